@@ -7,6 +7,8 @@
 
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
 
 #define SPACES " \t\r\n"
 /* So that all words fit a message. */
@@ -39,11 +41,68 @@ static const char *find_call(const char *rules, const char *call)
     return NULL;
 }
 
-static bool uses(const struct filter *filter, const struct term_dictionary *dictionary)
+/* What follows the condition's last name; NULL if the filter does not use the dictionary. */
+static const char *find_condition(const struct filter *filter,
+                                  const struct term_dictionary *dictionary)
 {
     const char *const *conditions = dictionary->conditions;
-    return find_call(filter->rules, conditions[0]) != NULL ||
-           (conditions[1] != NULL && find_call(filter->rules, conditions[1]) != NULL);
+    const char *end = find_call(filter->rules, conditions[0]);
+    return end == NULL && conditions[1] != NULL ? find_call(filter->rules, conditions[1]) : end;
+}
+
+/* The weight that the terms in a message must reach. muster's terms weigh 1. */
+static unsigned long read_threshold(const char *condition_end)
+{
+    const char *number = skip_call(condition_end, ",");
+    return number == NULL ? 1 : strtoul(number, NULL, 10);
+}
+
+static size_t token_size(const char *text)
+{
+    size_t size = 1;
+    if (*text == '"' || *text == '\'') {
+        while (text[size] != '\0' && text[size] != *text) {
+            size += text[size] == '\\' && text[size + 1] != '\0' ? 2 : 1;
+        }
+        return size + (text[size] != '\0');
+    }
+    while (isalnum((unsigned char)*text) &&
+           (isalnum((unsigned char)text[size]) || text[size] == '-' || text[size] == '_')) {
+        size++;
+    }
+    return size;
+}
+
+/* How often a word of the filters' language stands outside of quotes. */
+static size_t count_word(const char *rules, const char *word)
+{
+    size_t count = 0;
+    for (size_t size = 0; *rules != '\0'; rules += size) {
+        size = token_size(rules);
+        count += size == strlen(word) && strncasecmp(rules, word, size) == 0;
+    }
+    return count;
+}
+
+/* Whether the filter has more logic than alternatives of its condition. */
+static bool has_logic(const char *rules)
+{
+    return count_word(rules, "and") + count_word(rules, "else") + count_word(rules, "not") > 0 ||
+           count_word(rules, "if") > 1;
+}
+
+/* Whether "not" can apply to nothing but the condition. */
+static bool is_negated(const char *rules)
+{
+    return count_word(rules, "not") == 1 && count_word(rules, "if") == 1 &&
+           count_word(rules, "and") + count_word(rules, "or") + count_word(rules, "else") == 0;
+}
+
+static bool stops_mail(const char *rules)
+{
+    return count_word(rules, "quarantine") + count_word(rules, "drop") +
+               count_word(rules, "bounce") >
+           0;
 }
 
 static void read_quarantine(const struct filter *filter, char out[STORE_NAME_SIZE_MAX + 1])
@@ -82,7 +141,8 @@ static const struct filter *find_skipping(const struct filters *filters, const s
     return NULL;
 }
 
-static struct filter_verdict judge(const struct filters *filters, const struct filter *filter)
+static struct filter_verdict judge(const struct filters *filters, const struct filter *filter,
+                                   unsigned long threshold)
 {
     const struct slice name = slice_cut(filter->name, NAME_SIZE_MAX);
     const struct slice reason = slice_cut(filter->invalid_reason, REASON_SIZE_MAX);
@@ -94,6 +154,20 @@ static struct filter_verdict judge(const struct filters *filters, const struct f
                        SLICE_ARG(name), reason.size > 0 ? ": " : "", SLICE_ARG(reason));
     } else if (!filter->is_active) {
         (void)snprintf(out.words, sizeof out.words, "its filter %.*s is inactive", SLICE_ARG(name));
+    } else if (threshold > 1) {
+        (void)snprintf(out.words, sizeof out.words,
+                       "its filter %.*s has the threshold %lu, which one term does not reach",
+                       SLICE_ARG(name), threshold);
+    } else if (is_negated(filter->rules)) {
+        (void)snprintf(out.words, sizeof out.words,
+                       "its filter %.*s has `not`, so it acts on mail that is not listed",
+                       SLICE_ARG(name));
+    } else if (has_logic(filter->rules) || !stops_mail(filter->rules)) {
+        out.state = FILTER_UNCLEAR;
+        (void)snprintf(out.words, sizeof out.words, "its filter %.*s %s", SLICE_ARG(name),
+                       stops_mail(filter->rules)
+                           ? "has further conditions, which muster does not evaluate"
+                           : "does not quarantine, drop or bounce");
     } else if (skipping != NULL) {
         out.state = FILTER_PRECEDED;
         (void)snprintf(out.words, sizeof out.words,
@@ -116,8 +190,10 @@ struct filter_verdict filters_judge(const struct filters *filters,
                    "none of its message filters has %s); content filters cannot be seen",
                    dictionary->conditions[0]);
     for (size_t i = 0; i < filters->count && best.state != FILTER_WORKS; i++) {
-        if (uses(&filters->all[i], dictionary)) {
-            const struct filter_verdict verdict = judge(filters, &filters->all[i]);
+        const char *end = find_condition(&filters->all[i], dictionary);
+        if (end != NULL) {
+            const struct filter_verdict verdict =
+                judge(filters, &filters->all[i], read_threshold(end));
             best = verdict.state > best.state ? verdict : best;
         }
     }

@@ -1,8 +1,8 @@
 /*
  * Whether a gateway's message filters give one of muster's dictionaries an effect.
  *
- * A filter is found by its condition, whatever its name. Its logic is not evaluated: a filter that
- * negates the condition, or does nothing, counts too. No published route shows content filters.
+ * A filter is found by its condition, whatever its name. It is known to work only if one listed term
+ * is enough for it to quarantine, drop or bounce a message. No published route shows content filters.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -15,8 +15,10 @@
 /* From the worst to the best. */
 enum filter_state {
     FILTER_MISSING,
-    /* It is inactive or invalid. */
+    /* It is inactive or invalid, negates the condition, or needs more than one term. */
     FILTER_OFF,
+    /* Its logic is not evaluated, or it has no action that stops a message. */
+    FILTER_UNCLEAR,
     /* It runs, unless an earlier one ends the filtering. */
     FILTER_PRECEDED,
     FILTER_WORKS,

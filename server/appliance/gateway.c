@@ -6,16 +6,19 @@
 #include "gateway.h"
 
 #include <stdlib.h>
+#include <strings.h>
 #include <time.h>
 
 #include "base/clock.h"
 #include "gateway_reply.h"
 #include "https/investigate.h"
 #include "https/json_read.h"
+#include "protocol/remedy.h"
 #include "rest.h"
 
 #define MINUTE_MS UINT64_C(60000)
 #define DAY_MS (MINUTE_MS * 60 * 24)
+#define NAMESAKE_SPAN_MS (DAY_MS * 365)
 #define LAST_MINUTE_MS UINT64_C(253402300740000) /* Of the year 9999. */
 #define HTTP_FORBIDDEN 403
 #define HTTP_NOT_FOUND 404
@@ -233,8 +236,23 @@ struct status gateway_read_filters(struct visit *visit, struct arena *arena, str
 
 /* ---- Quarantines ---- */
 
-struct status quarantine_search(struct visit *visit, const struct quarantine_query *query,
-                                struct arena *arena, struct quarantine_rows *out)
+bool quarantine_is_called_spam(struct slice name)
+{
+    return name.size == strlen(REMEDY_SPAM) && strncasecmp(name.data, REMEDY_SPAM, name.size) == 0;
+}
+
+static struct slice without_mark(struct slice name)
+{
+    const size_t size = strlen(QUARANTINE_POLICY_MARK);
+    if (name.size <= size || memcmp(name.data, QUARANTINE_POLICY_MARK, size) != 0) {
+        return name;
+    }
+    const struct slice rest = {(const char *)name.data + size, name.size - size};
+    return quarantine_is_called_spam(rest) ? rest : name;
+}
+
+static struct status search(struct visit *visit, const struct quarantine_query *query,
+                            struct arena *arena, struct quarantine_rows *out)
 {
     const bool is_spam = query->quarantine.size == 0;
     struct path path = {0};
@@ -246,7 +264,7 @@ struct status quarantine_search(struct visit *visit, const struct quarantine_que
     append(&path,
            is_spam ? "&orderBy=date&quarantineType=spam"
                    : "&orderBy=received&quarantineType=pvo&quarantines=",
-           query->quarantine);
+           without_mark(query->quarantine));
     append_span(&path, query->from_ms, query->to_ms);
     if (query->sender.size > 0) {
         append(&path,
@@ -265,11 +283,43 @@ struct status quarantine_search(struct visit *visit, const struct quarantine_que
     return failed(status) ? status : gateway_reply_rows(answer.body, arena, out);
 }
 
+/* No published route lists the quarantines, so only a message shows that one exists. */
+static struct status check_namesake(struct visit *visit, struct slice name)
+{
+    const uint64_t now_ms = clock_now_ms();
+    const struct quarantine_query query = {.quarantine = name,
+                                           .from_ms = now_ms - NAMESAKE_SPAN_MS,
+                                           .to_ms = now_ms,
+                                           .is_trial = true};
+    struct arena arena = {0};
+    struct quarantine_rows found;
+    const struct status status = search(visit, &query, &arena, &found);
+    arena_release(&arena);
+    if (found.count > 0) {
+        return fail(STATUS_INVALID,
+                    "it has a policy quarantine called %.*s: name " QUARANTINE_POLICY_MARK
+                    "%.*s for that one, or " REMEDY_SPAM " for the spam quarantine",
+                    SLICE_ARG(name), SLICE_ARG(name));
+    }
+    /* What an appliance answers for a quarantine that it does not have is not published. */
+    return status.code == STATUS_UNREACHABLE || status.code == STATUS_UNAUTHORIZED ? status : OK;
+}
+
+struct status quarantine_search(struct visit *visit, const struct quarantine_query *query,
+                                struct arena *arena, struct quarantine_rows *out)
+{
+    const struct slice name = query->spam_name;
+    const bool is_clear = name.size == 0 || slice_equal(name, slice_of(REMEDY_SPAM));
+    const struct status status = is_clear ? OK : check_namesake(visit, name);
+    *out = (struct quarantine_rows){0};
+    return failed(status) ? status : search(visit, query, arena, out);
+}
+
 struct status quarantine_act(struct visit *visit, enum quarantine_action action,
                              struct slice quarantine, uint64_t mid)
 {
     const bool is_release = action == QUARANTINE_RELEASE;
-    const char *name = arena_copy(&visit->arena, quarantine).data;
+    const char *name = arena_copy(&visit->arena, without_mark(quarantine)).data;
     if (mid > INT64_MAX || !slice_is_text(quarantine)) {
         return fail(STATUS_INVALID, "no quarantine has such a name or number");
     }
@@ -330,7 +380,7 @@ struct status gateway_identify(struct visit *visit)
 {
     char shown[STORE_SERIAL_SIZE_MAX + 1];
     /* What a management appliance tracks has the serial numbers of its gateways. */
-    if (visit->is_serial_seen || entry_is_manager(&visit->entry.access)) {
+    if (entry_is_manager(&visit->entry.access)) {
         return OK;
     }
     read_serial(visit, shown);
@@ -339,6 +389,16 @@ struct status gateway_identify(struct visit *visit)
         rest_note(visit, fail(STATUS_UNAUTHORIZED, ANOTHER_SERIAL "%s", shown));
     }
     return visit->reply.is_stopped ? rest_check_allowed(visit) : OK;
+}
+
+const char *gateway_explain_unidentified(const struct visit *visit)
+{
+    if (visit->is_serial_seen) {
+        return NULL;
+    }
+    return entry_is_manager(&visit->entry.access)
+               ? "a management appliance shows none"
+               : "message tracking shows none, or the entry has a host name in its place";
 }
 
 static bool was_another_appliance(const struct entry_reply *stored)
@@ -367,11 +427,9 @@ static struct status log_in(struct visit *visit)
 struct status gateway_check(struct visit *visit)
 {
     struct status status = log_in(visit);
+    visit->is_serial_seen = false;
     /* A failed retry proves nothing, so what stopped the logins stands. */
     visit->reply.is_stopped |= failed(status) && visit->entry.reply.is_stopped;
-    if (visit->is_retry) {
-        visit->is_serial_seen = false;
-    }
     if (!failed(status)) {
         status = gateway_identify(visit);
     }

@@ -91,9 +91,18 @@ MUST_USE struct status gateway_read_filters(struct visit *visit, struct arena *a
 
 #define QUARANTINE_ROWS_MAX 100
 
+/* A policy quarantine may be called "Spam", as users call the spam quarantine. This before such a name tells it apart. */
+#define QUARANTINE_POLICY_MARK "policy:"
+
+/* Whether a name is "spam", in any letter case. */
+bool quarantine_is_called_spam(struct slice name);
+
 struct quarantine_query {
     /* Of a policy, virus or outbreak quarantine, such as "Policy". Empty: the spam quarantine. */
     struct slice quarantine;
+    /* What the user called the spam quarantine; may be empty. Unless that is "spam" in small letters, the search
+     * is STATUS_INVALID where a policy quarantine of that name holds mail. */
+    struct slice spam_name;
     /* When the message arrived. The span is widened to whole minutes. */
     uint64_t from_ms;
     uint64_t to_ms;
@@ -151,15 +160,18 @@ MUST_USE struct status quarantine_act(struct visit *visit, enum quarantine_actio
 
 /* ---- Checking ---- */
 
-/* Try the login; the result is also in `visit->reply`. A retry compares the serial number anew. */
+/* Try the login, and compare the serial number. The result is also in `visit->reply`. */
 MUST_USE struct status gateway_check(struct visit *visit);
 
 /*
- * Before anything else is asked of a gateway: compare its serial number, unless it has shown the
- * entry's before (`visit->is_serial_seen`). Another one is STATUS_UNAUTHORIZED, and stops the logins
- * until it shows the entry's. OK also if it shows none, as a management appliance never does,
- * or if the entry has a host name in place of a serial number.
+ * In each visit, before anything else is asked of a gateway: compare its serial number, and set
+ * `visit->is_serial_seen`. Another one is STATUS_UNAUTHORIZED, and stops the logins until it shows the
+ * entry's. OK also if it shows none, as a management appliance never does, or if the entry has a host
+ * name in place of a serial number.
  */
 MUST_USE struct status gateway_identify(struct visit *visit);
+
+/* After gateway_identify(): why the serial number was not compared; NULL if it was. */
+const char *gateway_explain_unidentified(const struct visit *visit);
 
 #endif

@@ -70,20 +70,10 @@ static bool has_domain(struct slice name)
     return first_label(name).size < name.size && bytes[end - 1] != '.';
 }
 
-static bool is_domain_known(const struct origins *origins, struct slice serial)
+/* Not the reverse: a host with a domain may be of any domain, and so of a gateway that muster does not know. */
+static bool is_short_for(struct slice name, struct slice host)
 {
-    for (size_t i = 0; i < origins->count; i++) {
-        if (entry_serials_equal(origins->all[i].serial, serial) &&
-            has_domain(origins->all[i].name)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool is_short_for(struct slice one, struct slice other)
-{
-    return is_same(one, first_label(other)) || is_same(first_label(one), other);
+    return has_domain(name) && is_same(first_label(name), host);
 }
 
 /* False if no name fits. `*out` is empty if those of several gateways do. */
@@ -115,5 +105,5 @@ struct slice origins_find(const struct origins *origins, struct slice host)
         return serial;
     }
     (void)find_by(origins, host, is_short_for, &serial);
-    return has_domain(host) && is_domain_known(origins, serial) ? slice_of("") : serial;
+    return serial;
 }

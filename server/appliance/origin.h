@@ -3,9 +3,8 @@
  * name, and records have only a serial number.
  *
  * A gateway goes by its entry's name, its entry's `machine`, and the host name in its log. Whole names
- * are compared first; then a name without a domain with the first label of one that has it. A name that
- * fits two gateways stands for none, and a gateway that is known with one domain is not taken for a host
- * of another.
+ * are compared first; then a host without a domain with the first label of the names that have one. A
+ * host that fits two gateways stands for none. A host with a domain must be known whole.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -17,19 +17,11 @@
 /* The one that the manual's filters name. */
 #define USUAL_QUARANTINE "Policy"
 
-struct check {
-    struct visit *visit;
-    bool has_manager;
-    struct readiness *out;
-    /* By dictionary: where its filter sends mail; empty if that is not known. */
-    char quarantines[TERM_DICTIONARY_COUNT][STORE_NAME_SIZE_MAX + 1];
-};
-
 /* `name` is `kind` and `subject`. */
-static struct need *add_need(struct check *check, const char *kind, const char *subject)
+static struct need *add_need(struct readiness *readiness, const char *kind, const char *subject)
 {
-    assert(check->out->count < READINESS_NEEDS_MAX);
-    struct need *need = &check->out->needs[check->out->count++];
+    assert(readiness->count < READINESS_NEEDS_MAX);
+    struct need *need = &readiness->needs[readiness->count++];
     *need = (struct need){0};
     (void)snprintf(need->name, sizeof need->name, "%s %s", kind, subject);
     return need;
@@ -41,28 +33,50 @@ static void settle(struct need *need, enum need_state state, const char *detail)
     (void)snprintf(need->detail, sizeof need->detail, "%s", detail);
 }
 
+/* The last place is kept for the spam quarantine. */
+static void add_trial(struct trials *trials, const char *quarantine)
+{
+    struct trial trial = {0};
+    (void)snprintf(trial.quarantine, sizeof trial.quarantine, "%s%s",
+                   quarantine_is_called_spam(slice_of(quarantine)) ? QUARANTINE_POLICY_MARK : "",
+                   quarantine);
+    for (size_t i = 0; i < trials->count; i++) {
+        if (strcmp(trials->all[i].quarantine, trial.quarantine) == 0) {
+            return;
+        }
+    }
+    if (trials->count + (quarantine[0] != '\0') < READINESS_QUARANTINES_MAX) {
+        trials->all[trials->count++] = trial;
+    } else {
+        trials->is_partial = true;
+    }
+}
+
 /* ---- Dictionaries and filters ---- */
 
-static void check_filter(struct check *check, size_t index, const struct filters *filters)
+static void check_filter(struct readiness *out, size_t index, const struct filters *filters)
 {
     static const enum need_state states[] = {[FILTER_MISSING] = NEED_UNSURE,
                                              [FILTER_OFF] = NEED_FAILED,
+                                             [FILTER_UNCLEAR] = NEED_UNSURE,
                                              [FILTER_PRECEDED] = NEED_UNSURE,
                                              [FILTER_WORKS] = NEED_OK};
     const struct filter_verdict verdict = filters_judge(filters, &term_dictionaries[index]);
-    settle(add_need(check, "filter for", term_dictionaries[index].name), states[verdict.state],
+    settle(add_need(out, "filter for", term_dictionaries[index].name), states[verdict.state],
            verdict.words);
-    memcpy(check->quarantines[index], verdict.quarantine, sizeof verdict.quarantine);
+    if (verdict.quarantine[0] != '\0') {
+        add_trial(&out->own, verdict.quarantine);
+    }
 }
 
-static void check_listing(struct check *check)
+static void check_listing(struct visit *visit, struct readiness *out)
 {
     struct arena arena = {0};
     struct filters filters;
-    const struct status read = gateway_read_filters(check->visit, &arena, &filters);
+    const struct status read = gateway_read_filters(visit, &arena, &filters);
     for (size_t i = 0; i < TERM_DICTIONARY_COUNT; i++) {
         const struct term_dictionary *dictionary = &term_dictionaries[i];
-        const struct status status = listing_try(check->visit, dictionary);
+        const struct status status = listing_try(visit, dictionary);
         /* What keeps an optional one from being read is said of the others. */
         if (dictionary->is_optional && failed(status) && status.code != STATUS_INVALID &&
             status.code != STATUS_UNKNOWN &&
@@ -70,14 +84,14 @@ static void check_listing(struct check *check)
             continue;
         }
         const enum need_state failure = status.code == STATUS_UNKNOWN ? NEED_UNSURE : NEED_FAILED;
-        settle(add_need(check, "dictionary", dictionary->name), failed(status) ? failure : NEED_OK,
+        settle(add_need(out, "dictionary", dictionary->name), failed(status) ? failure : NEED_OK,
                status.message);
         if (failed(read)) {
             /* The first release that shows its filters is not published. */
-            settle(add_need(check, "filter for", dictionary->name), NEED_UNSURE,
+            settle(add_need(out, "filter for", dictionary->name), NEED_UNSURE,
                    fail(read.code, "its filters were not read: %s", read.message).message);
         } else {
-            check_filter(check, i, &filters);
+            check_filter(out, i, &filters);
         }
     }
     arena_release(&arena);
@@ -103,66 +117,142 @@ static void note_filter_fault(struct visit *visit)
     arena_release(&arena);
 }
 
+void readiness_read_filters(struct visit *visit, struct trials *out)
+{
+    struct arena arena = {0};
+    struct filters filters = {0};
+    *out = (struct trials){0};
+    out->is_partial =
+        failed(gateway_identify(visit)) || failed(gateway_read_filters(visit, &arena, &filters));
+    for (size_t i = 0; i < TERM_DICTIONARY_COUNT; i++) {
+        const struct filter_verdict verdict = filters_judge(&filters, &term_dictionaries[i]);
+        if (verdict.quarantine[0] != '\0') {
+            add_trial(out, verdict.quarantine);
+        }
+    }
+    arena_release(&arena);
+}
+
 /* ---- Quarantines ---- */
 
-/* What an appliance answers for a quarantine that is off, central or not granted is not published. */
-static void check_quarantine(struct check *check, const char *name, bool is_spam)
+void readiness_add_quarantines(struct readiness *readiness, const struct trials *named)
+{
+    readiness->own.is_partial |= named->is_partial;
+    for (size_t i = 0; i < named->count; i++) {
+        add_trial(&readiness->own, named->all[i].quarantine);
+    }
+}
+
+static void try_quarantine(struct visit *visit, struct trial *trial)
 {
     const uint64_t now_ms = clock_now_ms();
-    const struct quarantine_query query = {.quarantine = slice_of(is_spam ? "" : name),
+    const struct quarantine_query query = {.quarantine = slice_of(trial->quarantine),
                                            .from_ms = now_ms - TRIAL_SPAN_MS,
                                            .to_ms = now_ms,
                                            .is_trial = true};
     struct arena arena = {0};
     struct quarantine_rows found;
-    struct need *need = add_need(check, "quarantine", name);
-    const struct status status = quarantine_search(check->visit, &query, &arena, &found);
-    if (status.code == STATUS_REFUSED && !found.is_denied && (is_spam || check->has_manager)) {
-        settle(need, NEED_UNSURE,
-               fail(status.code, "it may be off or central: %s", status.message).message);
-    } else if (failed(status)) {
-        settle(need, NEED_FAILED, status.message);
-    } else if (found.count == 0) {
-        settle(need, NEED_UNSURE, "it shows no message: it is empty, central, or not granted");
-    }
-    if (need->state == NEED_UNSURE && check->has_manager && !is_spam) {
-        settle(need, NEED_UNSURE,
-               fail(STATUS_UNKNOWN,
-                    "not tried on the management appliance: `muster quarantine search` does that. "
-                    "Here, %s",
-                    need->detail)
-                   .message);
+    trial->status = quarantine_search(visit, &query, &arena, &found);
+    if (!failed(trial->status)) {
+        trial->result = found.count > 0 ? TRIAL_HOLDS : TRIAL_EMPTY;
+    } else if (trial->status.code == STATUS_REFUSED && !found.is_denied) {
+        trial->result = TRIAL_REFUSED;
+    } else {
+        trial->result = TRIAL_FAILED;
     }
     arena_release(&arena);
 }
 
-static void check_quarantines(struct check *check)
+static void try_quarantines(struct visit *visit, struct trials *trials)
 {
-    bool has_one = false;
-    for (size_t i = 0; i < TERM_DICTIONARY_COUNT; i++) {
-        bool is_new = check->quarantines[i][0] != '\0';
-        for (size_t j = 0; j < i; j++) {
-            is_new = is_new && strcmp(check->quarantines[i], check->quarantines[j]) != 0;
-        }
-        if (is_new) {
-            check_quarantine(check, check->quarantines[i], false);
-            has_one = true;
+    if (trials->count == 0) {
+        add_trial(trials, USUAL_QUARANTINE);
+    }
+    add_trial(trials, "");
+    for (size_t i = 0; i < trials->count; i++) {
+        try_quarantine(visit, &trials->all[i]);
+    }
+}
+
+void readiness_try_central(struct visit *visit, struct trials *trials)
+{
+    for (size_t i = 0; i < trials->count; i++) {
+        if (trials->all[i].result != TRIAL_HOLDS) {
+            try_quarantine(visit, &trials->all[i]);
         }
     }
-    if (!has_one) {
-        check_quarantine(check, USUAL_QUARANTINE, false);
+}
+
+void readiness_add_central(struct readiness *readiness, const struct trials *tried)
+{
+    for (size_t i = 0; i < tried->count; i++) {
+        if (tried->all[i].result > readiness->central[i].result) {
+            readiness->central[i] = tried->all[i];
+        }
     }
-    check_quarantine(check, REMEDY_SPAM, true);
-    if (entry_is_manager(&check->visit->entry.access)) {
-        settle(add_need(check, "other", "quarantines"), NEED_UNSURE,
-               "not tried: search each that the gateways' filters name, with `muster quarantine "
-               "search`");
+}
+
+/* What an appliance answers for a quarantine that is off, central or not granted is not published.
+ * `may_be_elsewhere`: a refusal need not mean that mail is held out of reach. */
+static void settle_quarantine(struct need *need, const struct trial *trial, const char *where,
+                              bool may_be_elsewhere)
+{
+    const char *words = trial->status.message;
+    if (trial->result == TRIAL_HOLDS) {
+        settle(need, NEED_OK, "");
+    } else if (trial->result == TRIAL_EMPTY) {
+        settle(need, NEED_UNSURE, "it shows no message: it is empty, central, or not granted");
+    } else if (trial->result == TRIAL_REFUSED && may_be_elsewhere) {
+        settle(need, NEED_UNSURE,
+               fail(STATUS_REFUSED, "it may be off, or on another appliance: %s", words).message);
+    } else {
+        settle(need, NEED_FAILED, words);
+    }
+    if (where[0] != '\0') {
+        settle(
+            need, need->state,
+            fail(STATUS_UNKNOWN, "%s%s%s", where, need->detail[0] == '\0' ? "" : ": ", need->detail)
+                .message);
+    }
+}
+
+void readiness_finish(struct readiness *readiness)
+{
+    for (size_t i = 0; i < readiness->own.count; i++) {
+        const struct trial *own = &readiness->own.all[i];
+        const struct trial *central = &readiness->central[i];
+        const bool is_spam = own->quarantine[0] == '\0';
+        if (own->result == TRIAL_NONE) {
+            return;
+        }
+        struct need *need =
+            add_need(readiness, "quarantine", is_spam ? REMEDY_SPAM : own->quarantine);
+        if (own->result != TRIAL_HOLDS &&
+            (central->result == TRIAL_HOLDS ||
+             (central->result > TRIAL_REFUSED && own->result != TRIAL_FAILED))) {
+            settle_quarantine(need, central, "on the management appliance", false);
+        } else {
+            settle_quarantine(need, own, "", is_spam || readiness->may_be_local);
+        }
+    }
+    if (readiness->own.is_partial) {
+        settle(add_need(readiness, "other", "quarantines"), NEED_UNSURE,
+               "not tried: the filters of a gateway were not read, or they name too many");
     }
 }
 
 /* ---- All ---- */
 
-static void run(struct visit *visit, struct check *check)
+static void check_serial(const struct visit *visit, struct readiness *out)
+{
+    const char *why = gateway_explain_unidentified(visit);
+    if (why != NULL) {
+        settle(add_need(out, "serial", "number"), NEED_UNSURE,
+               fail(STATUS_UNKNOWN, "it was not compared: %s", why).message);
+    }
+}
+
+static void run(struct visit *visit, struct readiness *out)
 {
     const uint64_t deadline_ms = visit_shorten(visit, entry_has_ssh(&visit->entry) ? 2 : 1);
     const bool is_in = !failed(gateway_check(visit));
@@ -170,11 +260,13 @@ static void run(struct visit *visit, struct check *check)
     if (is_in && is_gateway) {
         note_filter_fault(visit);
     }
-    if (is_in && check != NULL) {
+    if (is_in && out != NULL) {
+        out->may_be_local = !is_gateway;
         if (is_gateway) {
-            check_listing(check);
+            check_serial(visit, out);
+            check_listing(visit, out);
         }
-        check_quarantines(check);
+        try_quarantines(visit, &out->own);
     }
     /* A read that failed is no fault of the login. */
     if (is_in && !visit->reply.is_stopped) {
@@ -183,13 +275,9 @@ static void run(struct visit *visit, struct check *check)
     visit->deadline_ms = deadline_ms;
 }
 
-void readiness_check(struct visit *visit, bool has_manager, struct readiness *out)
+void readiness_check(struct visit *visit, struct readiness *out)
 {
-    out->count = 0;
-    run(visit,
-        &(struct check){.visit = visit,
-                        .has_manager = has_manager && !entry_is_manager(&visit->entry.access),
-                        .out = out});
+    run(visit, out);
 }
 
 void readiness_watch(struct visit *visit)

@@ -2,37 +2,83 @@
  * Whether listing and releasing would work at an appliance, as far as reading can show it. The right
  * to change something is not tried.
  *
- * Both calls are for the `run` of a visit. They try the login first, whose result is in `visit->reply`,
- * and set `visit->filter_fault`. Half of the time stays for a look over SSH.
+ * A gateway's filters may name a quarantine that a management appliance holds. So the check of either
+ * also visits the other kind:
+ *
+ *     gateway:              readiness_check(), then readiness_try_central() at each management appliance
+ *     management appliance: readiness_read_filters() at each gateway, then readiness_check()
+ *
+ * Calls with a visit are for its `run`.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_READINESS_H
 #define SERVER_READINESS_H
 
+#include "gateway.h"
 #include "term.h"
 #include "visit.h"
 
-/* Each dictionary, its filter and that filter's quarantine; and the spam quarantine. */
-#define READINESS_NEEDS_MAX (3 * TERM_DICTIONARY_COUNT + 1)
+/* With the spam quarantine. More are not tried, which is said. */
+#define READINESS_QUARANTINES_MAX 8
+/* Each dictionary and its filter; the quarantines; the serial number, or the quarantines that were not tried. */
+#define READINESS_NEEDS_MAX (2 * TERM_DICTIONARY_COUNT + READINESS_QUARANTINES_MAX + 1)
 
 enum need_state { NEED_OK, NEED_UNSURE, NEED_FAILED };
 
 struct need {
-    char name[sizeof "quarantine " + STORE_NAME_SIZE_MAX];
+    char name[sizeof "quarantine " QUARANTINE_POLICY_MARK + STORE_NAME_SIZE_MAX];
     enum need_state state;
     /* Printable; may be empty. */
     char detail[STATUS_MESSAGE_SIZE];
 };
 
+/* What an appliance answers for a quarantine, from the worst to the best. */
+enum trial_result { TRIAL_NONE, TRIAL_REFUSED, TRIAL_FAILED, TRIAL_EMPTY, TRIAL_HOLDS };
+
+struct trial {
+    /* Empty: the spam quarantine. */
+    char quarantine[sizeof QUARANTINE_POLICY_MARK + STORE_NAME_SIZE_MAX];
+    enum trial_result result;
+    struct status status;
+};
+
+struct trials {
+    struct trial all[READINESS_QUARANTINES_MAX];
+    size_t count;
+    /* The filters of a gateway were not read, or name too many quarantines. */
+    bool is_partial;
+};
+
+/* Begins as zero. */
 struct readiness {
     struct need needs[READINESS_NEEDS_MAX];
     size_t count;
+    /* At the appliance that is checked, and at the management appliances. They are the same quarantines. */
+    struct trials own;
+    struct trial central[READINESS_QUARANTINES_MAX];
+    /* A management appliance is checked, and the gateways may keep a quarantine themselves. */
+    bool may_be_local;
 };
 
-/* `has_manager`: a management appliance was added, so a gateway may lack its quarantines. `*out` is
- * empty if the login fails. */
-void readiness_check(struct visit *visit, bool has_manager, struct readiness *out);
+/* Set `*out` to the quarantines that a gateway's filters name, untried. */
+void readiness_read_filters(struct visit *visit, struct trials *out);
+
+/* Take those over, for the check of a management appliance. */
+void readiness_add_quarantines(struct readiness *readiness, const struct trials *named);
+
+/* Tries the login first, whose result is in `visit->reply`, and sets `visit->filter_fault`. Half of the
+ * time stays for a look over SSH. If the login fails, nothing is added to `*out`. */
+void readiness_check(struct visit *visit, struct readiness *out);
+
+/* Try at a management appliance those of a gateway's `trials` that showed no message, and overwrite them. */
+void readiness_try_central(struct visit *visit, struct trials *trials);
+
+/* Take those over. Of several management appliances, the best answer counts. */
+void readiness_add_central(struct readiness *readiness, const struct trials *tried);
+
+/* Add the needs for the quarantines. */
+void readiness_finish(struct readiness *readiness);
 
 /* For the regular looks: only the login and the filters. */
 void readiness_watch(struct visit *visit);

@@ -72,7 +72,7 @@ static struct status check_effect(struct remedy_job *job)
     const bool is_read = !failed(gateway_read_filters(&job->visit, &arena, &filters));
     const struct filter_verdict verdict = filters_judge(&filters, job->term.dictionary);
     arena_release(&arena);
-    if (is_read && verdict.state == FILTER_MISSING) {
+    if (is_read && (verdict.state == FILTER_MISSING || verdict.state == FILTER_UNCLEAR)) {
         job->warning = fail(STATUS_UNKNOWN, "listed, but %.200s", verdict.words);
     }
     return verdict.state == FILTER_OFF
@@ -112,6 +112,17 @@ static struct status carry_out(struct remedy_job *job)
     return is_listing ? change_listing(job) : act_on_message(job);
 }
 
+static void warn_of_serial(struct remedy_job *job)
+{
+    const char *why = gateway_explain_unidentified(&job->visit);
+    const char *other = job->warning.message;
+    if (why != NULL && other[0] == '\0') {
+        job->warning = fail(STATUS_UNKNOWN, "its serial number was not compared: %s", why);
+    } else if (why != NULL) {
+        job->warning = fail(STATUS_UNKNOWN, "its serial number was not compared; %s", other);
+    }
+}
+
 static void run_job(struct visit *visit)
 {
     struct remedy_job *job = (struct remedy_job *)visit;
@@ -120,6 +131,9 @@ static void run_job(struct visit *visit)
     }
     fault_step(FAULT_ACTION_SEND);
     job->outcome = carry_out(job);
+    if (!job->is_checking) {
+        warn_of_serial(job);
+    }
     fault_step(FAULT_ACTION_ANSWERED);
 }
 

@@ -117,6 +117,13 @@ void handle_entry_list(struct call *call)
 
 /* ---- The visit of a call ---- */
 
+/* In the call's arena, like its errand. */
+struct side_visit {
+    struct visit visit; /* First. */
+    struct errand *errand;
+    struct trials trials;
+};
+
 /* In the call's arena. */
 struct errand {
     struct visit visit; /* First. */
@@ -130,8 +137,12 @@ struct errand {
     struct secret private_key;
     char public_key[STORE_PUBLIC_KEY_SIZE_MAX];
     struct buffer transcript;
-    bool has_manager;
     struct readiness readiness;
+    /* Of a check: the visits to the other kind of appliance (readiness.h). */
+    struct side_visit *sides;
+    size_t side_count;
+    size_t sides_done_count;
+    bool is_manager;
 };
 
 /* NULL if the call is answered. */
@@ -290,7 +301,7 @@ static void run_check(struct visit *visit)
 {
     struct errand *errand = (struct errand *)visit;
     if (entry_has_rest(&visit->entry)) {
-        readiness_check(visit, errand->has_manager, &errand->readiness);
+        readiness_check(visit, &errand->readiness);
     }
     shell_look(visit, &errand->transcript);
 }
@@ -306,6 +317,7 @@ static void answer_check(struct errand *errand)
     if (entry == NULL) {
         return;
     }
+    readiness_finish(&errand->readiness);
     for (size_t i = 0; i < errand->readiness.count; i++) {
         const struct need *need = &errand->readiness.needs[i];
         needs[i] = (struct rpc_entry_need){slice_of(need->name), slice_of(states[need->state]),
@@ -317,15 +329,66 @@ static void answer_check(struct errand *errand)
                                                  {needs, errand->readiness.count}});
 }
 
-static bool has_manager(const struct entries_view *view)
+static void run_side(struct visit *visit)
+{
+    struct side_visit *side = (struct side_visit *)visit;
+    if (side->errand->is_manager) {
+        (void)visit_shorten(visit, 2); /* The other half is for the management appliance. */
+        readiness_read_filters(visit, &side->trials);
+    } else {
+        readiness_try_central(visit, &side->trials);
+    }
+}
+
+static void on_side_visited(struct visit *visit)
+{
+    struct side_visit *side = (struct side_visit *)visit;
+    struct errand *errand = side->errand;
+    struct call *call = errand->call;
+    if (errand->is_manager) {
+        readiness_add_quarantines(&errand->readiness, &side->trials);
+    } else if (visit->has_run) {
+        readiness_add_central(&errand->readiness, &side->trials);
+    }
+    const bool goes_on = ++errand->sides_done_count == errand->side_count && !call->answered;
+    if (goes_on && errand->is_manager) {
+        begin_errand(errand, run_check, answer_check);
+    } else if (goes_on) {
+        answer_check(errand);
+    }
+    call_release(call);
+}
+
+static void begin_sides(struct errand *errand)
+{
+    for (size_t i = 0; i < errand->side_count; i++) {
+        struct side_visit *side = &errand->sides[i];
+        side->errand = errand;
+        side->trials = errand->readiness.own;
+        side->trials.is_partial = true; /* Until the visit has run. */
+        side->visit.run = run_side;
+        side->visit.done = on_side_visited;
+        side->visit.deadline_ms = survey_deadline_ms(errand->call);
+        call_hold(errand->call);
+        visit_begin(errand->call->daemon, &side->visit);
+    }
+}
+
+/* False when memory runs out. */
+static bool plan_sides(struct errand *errand, const struct entries_view *view,
+                       const struct appliance_entry *checked)
 {
     const struct appliance_entry *all = view->entries.items;
-    for (size_t i = 0; i < view->entries.count; i++) {
-        if (entry_is_manager(&all[i].access)) {
-            return true;
+    errand->is_manager = entry_is_manager(&checked->access);
+    errand->sides = arena_alloc(&errand->call->arena, view->entries.count, sizeof *errand->sides);
+    for (size_t i = 0; errand->sides != NULL && i < view->entries.count; i++) {
+        if (entry_has_rest(checked) && entry_has_rest(&all[i]) &&
+            entry_is_manager(&all[i].access) != errand->is_manager) {
+            struct visit *visit = &errand->sides[errand->side_count++].visit;
+            (void)slice_to_text(all[i].access.name, visit->name, sizeof visit->name);
         }
     }
-    return false;
+    return errand->sides != NULL;
 }
 
 void handle_entry_check(struct call *call)
@@ -333,12 +396,21 @@ void handle_entry_check(struct call *call)
     struct rpc_name params;
     struct entries_view view;
     struct errand *errand = create_errand(call);
-    if (errand != NULL && call_params(call, &params) &&
-        find_entry(call, params.name, &view) != NULL) {
-        (void)slice_to_text(params.name, errand->visit.name, sizeof errand->visit.name);
-        errand->visit.is_retry = true;
-        errand->has_manager = has_manager(&view);
+    const struct appliance_entry *entry =
+        errand != NULL && call_params(call, &params) ? find_entry(call, params.name, &view) : NULL;
+    if (entry == NULL) {
+        return;
+    }
+    (void)slice_to_text(params.name, errand->visit.name, sizeof errand->visit.name);
+    errand->visit.is_retry = true;
+    if (!plan_sides(errand, &view, entry)) {
+        call_fail_unchanged(call, fail(STATUS_NO_MEMORY, "visit an appliance"));
+    } else if (errand->side_count == 0) {
         begin_errand(errand, run_check, answer_check);
+    } else if (errand->is_manager) {
+        begin_sides(errand);
+    } else {
+        begin_errand(errand, run_check, begin_sides);
     }
 }
 

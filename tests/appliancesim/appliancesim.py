@@ -77,6 +77,7 @@ class State(RestState):
     rest_body: str = ""  # Instead of the reply's own; in Latin-1, so that it can be any bytes.
     rest_certificate: str = "first"  # See Certificates.
     # Wait here until the field changes: "login", "shell", "pager", a typed line, "before POST", "after GET", ...
+    # The request for the serial number, with which each visit begins, is "tracking" instead of "GET".
     hold_at: str = ""
     notes_callers: bool = False
 
@@ -237,7 +238,8 @@ class RestServer:
         method, target, headers, content = await read_request(reader)
         state.requests.append(f"{method} {target.removeprefix(state.base()).partition('?')[0]}")
         fault = state.rest_fault if state.requests[-1].startswith(state.rest_fault_on) else ""
-        await state.reach("before " + method)
+        step = "tracking" if "message-tracking" in state.requests[-1] else method
+        await state.reach("before " + step)
         if fault == "silence":
             await reader.read()
             return
@@ -251,7 +253,7 @@ class RestServer:
             code, reply = 200, {"data": {"message": "Done"}}
         else:
             code, reply = self.api.answer(method, target, headers, content)
-        await state.reach("after " + method)
+        await state.reach("after " + step)
         body = (state.rest_body or json.dumps(reply)).encode("latin-1")
         if fault == "endless":
             writer.write(head_of(code, 1 << 40))

@@ -123,7 +123,7 @@ def removed_while_listing(node: Node, gateway: Appliance) -> None:
         node.muster("appliance", "remove", gateway.name, "--yes")
         gateway.state(hold_at="")
         answer = asked.result()
-    check_equal("calls after the removal", gateway.state()["requests"][1:], [])
+    check_equal("calls after the removal", gateway.state()["requests"][2:], [])
     check(answer["state"] == "failed" and "removed meanwhile" in answer["error"], f"the answer: {answer}")
 
 
@@ -207,7 +207,8 @@ def new_leader_on_a_full_disk(node: Node, disk: Disk, gateway: Appliance) -> Non
     wait_for("it leads", lambda: node.call("export.status"), 60, PASSING)
     for _ in range(2):
         node.muster("quarantine", "search", "spam", "esa")
-    check_equal("calls on a full disk", gateway.state()["requests"], ["GET quarantine/messages"] * 2)
+    check_equal("calls on a full disk", gateway.state()["requests"],
+                ["GET message-tracking/messages", "GET quarantine/messages"] * 2)
     disk.empty()
     wait_for("the listing is made",
              lambda: "@late[.]example$" in gateway.state()["dictionaries"]["machine"]["muster_senders"], 60)

@@ -18,7 +18,7 @@ from muster_ledger import record
 from muster_wait import check, check_equal, wait_for
 from simulated_appliance import Appliance
 
-EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 1, 2, 3, 4
+EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE, EXIT_UNSURE = 1, 2, 3, 4, 7
 SENDERS, URLS, FROM = "muster_senders", "muster_urls", "muster_from"
 EMPTY: dict[str, list[str]] = {SENDERS: [], URLS: []}
 ACT = ("--reason", "why", "--yes")
@@ -165,26 +165,32 @@ class Test:
 
     def filters(self) -> None:
         """Rows: the filters for senders, what is said of them, and the exit codes of a listing and a check."""
+        match = f"mail-from-dictionary-match('{SENDERS}')"
         off = {**OF_SENDERS, "active": "false"}
         for filters, words, of_listing, of_check in [
                 ([off], "senders is inactive", EXIT_FAILED, EXIT_UNREACHABLE),
                 ([{**OF_SENDERS, "valid": "false", "invalid_reason": "Listener 'x' unknown"}],
                  "is invalid: Listener 'x' unknown", EXIT_FAILED, EXIT_UNREACHABLE),
-                ([], "none of its message filters", 0, 0),
-                ([rule("senders", f"rcpt-to-dictionary-match('{SENDERS}')")], "none of its", 0, 0),
+                ([], "none of its message filters", 0, EXIT_UNSURE),
+                ([rule("senders", f"rcpt-to-dictionary-match('{SENDERS}')")], "none of its", 0, EXIT_UNSURE),
+                ([rule("senders", f"{match[:-1]}, 5)")], "threshold 5", EXIT_FAILED, EXIT_UNREACHABLE),
+                ([rule("senders", f"NOT ({match})")], "has `not`", EXIT_FAILED, EXIT_UNREACHABLE),
+                ([rule("senders", f"{match} and body-size > 5M")], "further conditions", 0, EXIT_UNSURE),
+                ([rule("senders", match, "log-entry('drop');")], "does not quarantine", 0, EXIT_UNSURE),
+                ([rule("senders", f"subject == 'not this and that' or {match}", "drop();")], "", 0, 0),
                 ([off, OF_SENDERS], "", 0, 0)]:
             self.reset(filters=[*filters, OF_URLS])
             (outcome,) = self.told("dictionary", "add", "evil.example", *ACT, expect=of_listing)["outcomes"]
             check_equal("the term", self.terms(SENDERS), ["@evil[.]example$"])
             for said in (outcome.get("error", ""), "".join(self.needs(of_check).values())):
                 check(words in said and bool(said) == bool(words), f"of {filters}: {said}")
-            check(words in self.problem() if of_check else not self.problem(), f"of {filters}: {self.problem()}")
+            check(words in self.problem() if of_listing else not self.problem(), f"of {filters}: {self.problem()}")
             self.muster("dictionary", "remove", "evil.example", *ACT)
         for action in ("skip-filters();", "smime-gateway('p');"):
             self.reset(filters=[OF_URLS, rule("vip", "true", action), OF_SENDERS])
-            contains(self.needs(0)[f"filter for {SENDERS}"], "unsure", "after vip", action[:13])
+            contains(self.needs(EXIT_UNSURE)[f"filter for {SENDERS}"], "unsure", "after vip", action[:13])
         self.reset(filters=None)
-        contains(self.needs(0)[f"filter for {URLS}"], "unsure", "not read", "HTTP 404")
+        contains(self.needs(EXIT_UNSURE)[f"filter for {URLS}"], "unsure", "not read", "HTTP 404")
         self.muster("dictionary", "add", "evil.example", *ACT)
 
     def checks(self) -> None:
@@ -209,11 +215,13 @@ class Test:
         self.reset(*member, **clustered)
         check_equal("a member that is well set up", self.needs(0), {})
         self.reset(*member[:2], **clustered)
-        contains(self.needs(0)[of_urls], "unsure", "--machine")
+        contains(self.needs(EXIT_UNSURE)[of_urls], "unsure", "--machine")
         contains(self.muster("dictionary", "add", "evil.example", *ACT), "completed", "--machine")
         contains(self.muster("dictionary", "show", "esa"), "@evil[.]example$")
         self.reset(absent=[""], quarantined=[])
-        check_equal("quarantines that show nothing", [one[:6] for one in self.needs(0).values()], ["unsure"] * 2)
+        check_equal("quarantines that show nothing", [one[:6] for one in self.needs(EXIT_UNSURE).values()],
+                    ["unsure"] * 2)
+        contains(self.muster("appliance", "check", "esa", "--rest", expect=EXIT_UNSURE), "unsure: the login works")
         self.reset(dictionaries={"machine": {}}, filters=[])
         self.needs(EXIT_UNREACHABLE)
         check_equal("the problem of a site that lists nothing", self.problem(), "")
@@ -243,11 +251,29 @@ class Test:
         for own, exit_code in [("mx1", 0), ("mx-1.corp.example", 0), ("564D0A1B2C3D-EEEE", EXIT_UNREACHABLE)]:
             self.reset("--serial", own, serial="564D0A1B2C3D-FFFF")
             self.muster("quarantine", "search", "Policy", expect=exit_code)
-            self.muster("appliance", "check", "esa", "--rest", expect=exit_code)
+            self.muster("appliance", "check", "esa", "--rest", expect=exit_code or EXIT_UNSURE)
         self.reset()
-        for _ in range(2):
-            self.muster("quarantine", "search", "Policy")
-        check_equal("comparisons", self.state()["requests"].count("GET message-tracking/messages"), 1)
+        self.needs(0)
+        check("compared" not in self.muster("dictionary", "add", "evil.example", *ACT), "a needless warning")
+        self.state(tracks=False)
+        contains(self.needs(EXIT_UNSURE)["serial number"], "not compared")
+        contains(self.muster("quarantine", "release", "spam", "esa", "2", *ACT), "serial number was not compared")
+        self.state(tracks=True, quarantined=[message(1), message(2, "")])
+        self.needs(0)
+        self.state(serial="ESA2", requests=[])
+        contains(self.muster("dictionary", "add", "other.example", *ACT, expect=EXIT_FAILED), "serial number ESA2")
+        check_equal("requests after a swap", self.state()["requests"], ["GET message-tracking/messages"])
+
+    def namesakes(self) -> None:
+        """A policy quarantine is called Spam, and the spam quarantine has another message under the same number."""
+        held = [message(5, "Spam", subject="policy"), message(5, "", subject="spam")]
+        filters = [rule("senders", f"mail-from-dictionary-match('{SENDERS}')", "quarantine('Spam');"), OF_URLS]
+        self.reset(quarantined=[*held, message(1)], filters=filters)
+        contains(self.muster("appliance", "check", "esa", "--rest"), "quarantine policy:Spam")
+        for name, left in ("policy:Spam", "spam"), ("spam", "policy"):
+            self.state(quarantined=held)
+            self.muster("quarantine", "delete", name, "esa", "5", *ACT)
+            check_equal(f"after deleting from {name}", [one["subject"] for one in self.state()["quarantined"]], [left])
 
     def add_manager(self, *options: str, path: str = "/sma", expect: int = 0) -> None:
         self.sma.add_rest(self.node, "--rest-url", self.sma.endpoint("rest") + path, *options, expect=expect)
@@ -269,15 +295,23 @@ class Test:
         self.add_manager(path="")
         contains(self.muster("appliance", "check", "sma", "--rest", expect=EXIT_UNREACHABLE), "HTTP 404", "/sma")
         self.add_manager("--replace", path="/sma/api/v2.0")
-        check_equal("what the management appliance lacks", list(self.needs(0, "sma")), ["other quarantines"])
-        contains(self.needs(0)["quarantine Policy"], "unsure", "central", "not tried on the management appliance")
+        check_equal("what is lacking", (self.needs(0, "sma"), self.needs(0)), ({}, {}))
+        self.state(absent=["Policy", "Phish", ""],
+                   filters=[OF_SENDERS, rule("u", f"dictionary-match('{URLS}')", "quarantine('Phish');")])
+        self.sma.state(denied=["Phish"])
+        for name in "sma", "esa":
+            contains(self.needs(EXIT_UNREACHABLE, name)["quarantine Phish"], "failed", "privilege")
+        self.sma.state(denied=[], absent=["Phish"])
+        contains(self.needs(EXIT_UNREACHABLE)["quarantine Phish"], "failed", "not enabled")
+        self.state(filters=None)
+        check_equal("filters that are not read", list(self.needs(EXIT_UNSURE, "sma")), ["other quarantines"])
 
         def origins() -> dict[str, str]:
             found = self.told("quarantine", "search", "Policy", "sma")["messages"]
             return {one["gateway"]: one["serial"] for one in found}
         wait_for("the gateways are named", lambda: origins() == hosts)
         self.reset(quarantined=[], absent=["Policy", ""])
-        check_equal("a gateway that is known by a short name and an IP address", origins()["esa.west.example"], "ESA1")
+        check_equal("a gateway that is known by a short name only", origins()["esa.west.example"], "")
         contains(self.muster("quarantine", "search", "Policy", "sma"), "GATEWAY", "mx.east.example")
         (spam,) = self.told("quarantine", "search", "spam", "sma")["messages"]
         check_equal("the gateway of spam", spam["serial"], "")
@@ -312,7 +346,7 @@ def main() -> None:
     with World("appliance_setup") as world:
         test = Test(world)
         for step in (test.links, test.older_terms, test.headers, test.filters, test.checks, test.rights,
-                     test.serial_numbers, test.central_quarantines, test.watching):
+                     test.serial_numbers, test.namesakes, test.central_quarantines, test.watching):
             if step.__name__ in sys.argv[1:] or not sys.argv[1:]:
                 print(step.__name__, flush=True)
                 step()
