@@ -267,10 +267,11 @@ def test_unread_parts(world: World) -> None:
     good = [("esa1", 51), ("esa1", 52)]
     export = EXPORTS["Splunk, JSON"](TEXTS)
     for text in full(2, "Start MID 53 ICID 7"), "MID 53 queued for delivery", CEF, ACCESS:
-        Printed(world, export + lines([{"line": text}])).check(text, 7, good, "in an unknown field (rename it to _raw): 1")
+        Printed(world, export + lines([{"line": text}])).check(
+            text, 7, good, "in an unknown field (rename it to _raw): 1")
     Printed(world, export + lines([{"text": "Your search has ended"}])).check("no log text", 0, good)
-    Printed(world, table(["_raw", "host", "line"], [*([full(*row), "esa1", ""] for row in TEXTS), ["", "", CEF]])).check(
-        "another column", 7, good, "unknown field")
+    rows = [*([full(*row), "esa1", ""] for row in TEXTS), ["", "", CEF]]
+    Printed(world, table(["_raw", "host", "line"], rows)).check("another column", 7, good, "unknown field")
     hidden = zipped({"a": plain(1, "A"), ".old/b": plain(2, "A")})
     Printed(world, hidden).check("a hidden folder", 7, [("A", 1)], "hidden files")
     Printed(world, hidden, "--subfolder=.old").check("when it is named", 0, [("A", 2)])
@@ -286,7 +287,8 @@ def test_plain_forms(world: World) -> None:
                              ("rsyslog, CR", "2025-06-03T10:00:0{0}Z esa1 mail_logs: ", "#015"),
                              ("rsyslog, CR LF", "2025-06-03T10:00:0{0}Z esa1 mail_logs: ", "#015#012")]:
         Printed(world, "".join(f"{front.format(at)}Info: {text}{end}\n" for at, text in TEXTS)).check_message(name)
-    own = "".join(full(0, text) + "\n" for text in ("Start MID 1 ICID 0 (ISQ Notification)", "MID 1 Subject Order #012"))
+    own = "".join(full(0, text) + "\n"
+                  for text in ("Start MID 1 ICID 0 (ISQ Notification)", "MID 1 Subject Order #012"))
     check_equal("what only looks alike", Printed(world, own).fields("subject"), [("Order #012",)])
     first = "".join(f"{iso(at)} esa1 mail: Info: {text}\n" for at, text in TEXTS)
     rows = table(["_raw", "host"], ([f"{iso(3)} esa1 mail: Info: {text}", "esa1"]

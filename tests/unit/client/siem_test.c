@@ -117,11 +117,11 @@ static void test_completing(void **state)
         const char *completed;
     } cases[] = {
         {"Info: ICID 7 close", "1748944800",
-         "2025-06-03T10:00:00.000+00:00 h -: Info: ICID 7 close"},
+         "2025-06-03T10:00:00.000-00:00 h -: Info: ICID 7 close"},
         {"Info: ICID 7 close", "1748944800250",
-         "2025-06-03T10:00:00.250+00:00 h -: Info: ICID 7 close"},
+         "2025-06-03T10:00:00.250-00:00 h -: Info: ICID 7 close"},
         {"ICID 7 close", "1748944800250000000",
-         "2025-06-03T10:00:00.250+00:00 h -: Info: ICID 7 close"},
+         "2025-06-03T10:00:00.250-00:00 h -: Info: ICID 7 close"},
         {"Info: ICID 7 close", "2025-06-03 06:30:00 -0330",
          "2025-06-03T06:30:00.000-03:30 h -: Info: ICID 7 close"},
         {"Info: ICID 7 close", "Jun 3, 2025 @ 10:00:00.250",
@@ -152,7 +152,7 @@ static void test_completing(void **state)
          "2020-12-31T23:30:00.000 h -: Info: ICID 7 close"},
         {"Feb  3 10:00:00 Info: ICID 7 close", "2021-12-20T10:00:00Z",
          "2021-02-03T10:00:00.000 h -: Info: ICID 7 close"},
-        {"0|Cisco|C1", "1748944800", "2025-06-03T10:00:00.000+00:00 h -: 0|Cisco|C1"},
+        {"0|Cisco|C1", "1748944800", "2025-06-03T10:00:00.000-00:00 h -: 0|Cisco|C1"},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
         const struct siem_row row = {slice_of(cases[i].line), slice_of(cases[i].time),
