@@ -264,8 +264,8 @@ static const char *rest_in_words(const struct rpc_entry_checked *checked)
     }
     if (has_need(&checked->needs, "unsure")) {
         return checked->rest_serial_seen
-                   ? "unsure: the login works, but listing or releasing may fail"
-                   : "unsure: the login works, but listing or releasing may fail; no serial "
+                   ? "unsure: the login works, but listing or releasing is in doubt"
+                   : "unsure: the login works, but listing or releasing is in doubt; no serial "
                      "number was compared";
     }
     return checked->rest_serial_seen ? "ok, with the right serial number"

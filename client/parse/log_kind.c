@@ -113,8 +113,17 @@ static bool is_table(struct slice head)
     return false;
 }
 
-/* "Start MID 5 ICID 7" has no text of a stranger, and at most a remark in parentheses. Anything else behind it is
- * another column. */
+/* Of what follows "Start MID 5 ICID 7". That line has no text of a stranger, and at most a remark in parentheses. */
+static bool is_column(struct slice rest)
+{
+    struct slice remark;
+    if (scan_literal(&rest, " (") && !scan_until(&rest, ")", &remark)) {
+        return false;
+    }
+    rest = scan_trim(rest);
+    return rest.size > 0 && !scan_is(rest, "\t") && !scan_is(rest, "\r");
+}
+
 static bool has_columns_behind(struct slice head)
 {
     struct slice line;
@@ -125,11 +134,7 @@ static bool has_columns_behind(struct slice head)
         if (scan_until(&line, "Info: ", &front) && scan_literal(&line, "Start MID ") &&
             scan_number(&line, UINT64_MAX, &number) && scan_literal(&line, " ICID ") &&
             scan_number(&line, UINT64_MAX, &number)) {
-            if (scan_literal(&line, " (") && !scan_until(&line, ")", &front)) {
-                return false;
-            }
-            line = scan_trim(line);
-            return line.size > 0 && !scan_is(line, "\t") && !scan_is(line, "\r");
+            return is_column(line);
         }
     }
     return false;

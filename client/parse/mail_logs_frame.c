@@ -329,7 +329,7 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
         scan_blanks(&line);
         if (scan_level(&line, &out->level)) {
             out->text = scan_trim(line);
-            out->host = front.size == 0 ? out->host : syslog_collected_host(front, out->host);
+            out->host = syslog_collected_host(front, out->host);
             return front.size == 0 || !scan_is_wrapping(front);
         }
         struct mail_time time = {0};

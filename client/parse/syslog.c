@@ -171,6 +171,9 @@ struct slice syslog_collected_host(struct slice front, struct slice host)
 {
     struct slice before;
     struct slice sender;
+    if (front.size == 0) {
+        return host;
+    }
     /* The host of an RFC 5424 header stands before `front`. */
     const bool is_kiwi = is_priority(host) && (const char *)host.data >= (const char *)front.data;
     if (host.size > 0 && !is_kiwi) {
