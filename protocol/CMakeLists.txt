@@ -41,6 +41,7 @@ add_room(protocol
         rpc/protocol_relay.c
         rpc/protocol_report.c
         rpc/protocol_search.c
+        rpc/protocol_triage.c
         rpc/protocol_resume.c
         rpc/protocol_retention.c
         rpc/protocol_service.c
@@ -104,6 +105,7 @@ add_room(protocol
         search_terms.h
         sighting.h
         snapshot.h
+        triage.h
         withheld.h
     USES base
     NEEDS OpenSSL::Crypto PkgConfig::IDN2 PkgConfig::UTF8PROC)

@@ -9,13 +9,11 @@
 #include "base/clock.h"
 #include "protocol/csv.h"
 
-/* A person, a blank and a host. */
-#define PLACE_SIZE_MAX 1024
-
 const char *affected_list_name(enum affected_list list)
 {
     static const char *const names[AFFECTED_LIST_COUNT] = {
-        "received", "held", "waiting", "stopped", "unknown", "clicked", "blocked", "same_host"};
+        "received", "held",    "waiting",   "stopped",  "unknown",
+        "clicked",  "blocked", "same_host", "familiar", "replied"};
     return names[list];
 }
 
@@ -39,7 +37,8 @@ static const struct codec_field query_fields[] = {
                           &rpc_search_codec),
     CODEC_OPTIONAL(struct rpc_affected_query, 2, case_id, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_affected_query, 3, list, CODEC_TEXT, RPC_WORD_SIZE_MAX),
-    CODEC_OPTIONAL(struct rpc_affected_query, 4, after, CODEC_TEXT, PLACE_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_affected_query, 4, after, CODEC_TEXT, RPC_AFFECTED_PLACE_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_affected_query, 5, familiar, CODEC_BOOL, 1),
 };
 const struct codec rpc_affected_query_codec =
     CODEC(struct rpc_affected_query, "affected_query", query_fields);
@@ -50,6 +49,8 @@ static const struct codec_field row_fields[] = {
     CODEC_FIELD(struct rpc_affected_row, 3, first_ms, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_affected_row, 4, last_ms, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_affected_row, 5, detail, CODEC_TEXT, RPC_AFFECTED_DETAIL_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_affected_row, 6, recipient, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_affected_row, 7, wrapped, CODEC_BOOL, 1),
 };
 const struct codec rpc_affected_row_codec =
     CODEC(struct rpc_affected_row, "affected_row", row_fields);
@@ -59,10 +60,19 @@ static const struct codec_field list_fields[] = {
     CODEC_FIELD(struct rpc_affected_list, 2, people, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_affected_list, 3, rows, CODEC_LIST, RPC_AFFECTED_ROWS_MAX,
                           &rpc_affected_row_codec),
-    CODEC_OPTIONAL(struct rpc_affected_list, 4, next, CODEC_TEXT, PLACE_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_affected_list, 4, next, CODEC_TEXT, RPC_AFFECTED_PLACE_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_affected_list, 5, recipients, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_affected_list_codec =
     CODEC(struct rpc_affected_list, "affected_list", list_fields);
+
+static const struct codec_field link_fields[] = {
+    CODEC_FIELD(struct rpc_affected_link, 1, link, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+    CODEC_FIELD(struct rpc_affected_link, 2, familiar, CODEC_BOOL, 1),
+    CODEC_FIELD(struct rpc_affected_link, 3, requests, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_affected_link_codec =
+    CODEC(struct rpc_affected_link, "affected_link", link_fields);
 
 static const struct codec_field affected_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_affected, 1, lists, CODEC_LIST, AFFECTED_LIST_COUNT,
@@ -73,6 +83,8 @@ static const struct codec_field affected_fields[] = {
     CODEC_FIELD(struct rpc_affected, 5, complete, CODEC_BOOL, 1),
     CODEC_NESTED(struct rpc_affected, 6, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
     CODEC_OPTIONAL(struct rpc_affected, 7, limited, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_affected, 8, links, CODEC_LIST, RPC_AFFECTED_LINKS_MAX,
+                          &rpc_affected_link_codec),
 };
 const struct codec rpc_affected_codec = CODEC(struct rpc_affected, "affected", affected_fields);
 

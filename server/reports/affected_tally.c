@@ -165,7 +165,8 @@ static bool begin_lists(const struct rpc_affected_query *asked, struct arena *ar
         lists[i].rows.items = arena_alloc(arena, row_max, sizeof(struct rpc_affected_row));
         done = lists[i].rows.items != NULL;
     }
-    *out = (struct codec_list){.items = lists, .count = AFFECTED_LIST_COUNT};
+    *out =
+        (struct codec_list){.items = lists, .count = AFFECTED_FAMILIAR + (size_t)asked->familiar};
     return done;
 }
 

@@ -23,16 +23,28 @@ enum affected_list {
     AFFECTED_BLOCKED,
     /* An encrypted connection to the host of a link: the proxy did not see which page. */
     AFFECTED_SAME_HOST,
+    /* Requests for links that the site knew before the mail. */
+    AFFECTED_FAMILIAR,
+    /* Of report.triage: senders of later mail to the wave's addresses. */
+    AFFECTED_REPLIED,
     AFFECTED_LIST_COUNT,
 };
 
-/* "received", "held", ... "same_host". */
+static inline bool affected_list_is_web(enum affected_list list)
+{
+    return list >= AFFECTED_CLICKED && list <= AFFECTED_FAMILIAR;
+}
+
+/* "received", "held", ... "replied". */
 const char *affected_list_name(enum affected_list list);
 
 /* Rows of each list in an answer with all lists, and in an answer with one. */
 #define RPC_AFFECTED_ROWS_FIRST 100
 #define RPC_AFFECTED_ROWS_MAX 1000
 #define RPC_AFFECTED_DETAIL_SIZE_MAX 400
+/* Of `next`: a person, a blank and a host. */
+#define RPC_AFFECTED_PLACE_SIZE_MAX 1024
+#define RPC_AFFECTED_LINKS_MAX 100
 
 struct rpc_affected_query {
     struct rpc_search search;
@@ -42,6 +54,8 @@ struct rpc_affected_query {
     struct slice list;
     /* With `list`: `next` of the answer before. */
     struct slice after;
+    /* Add the list "familiar". Programs of 0.3.0 refuse an answer with more than eight lists. */
+    bool familiar;
 };
 extern const struct codec rpc_affected_query_codec;
 
@@ -54,6 +68,10 @@ struct rpc_affected_row {
     uint64_t last_ms;
     /* The subject or URL of the last one. */
     struct slice detail;
+    /* Of a user: a recipient's address has this name before its "@". */
+    bool recipient;
+    /* The proxy saw only the wrapper of the link, which may have shown a warning. */
+    bool wrapped;
 };
 extern const struct codec rpc_affected_row_codec;
 
@@ -65,11 +83,21 @@ struct rpc_affected_list {
     struct codec_list rows;
     /* If not empty, there are more rows after this. */
     struct slice next;
+    /* So many of `people` have `recipient`. */
+    uint64_t recipients;
 };
 extern const struct codec rpc_affected_list_codec;
 
+struct rpc_affected_link {
+    /* A URL, or a host that counts with all its pages. */
+    struct slice link;
+    bool familiar;
+    uint64_t requests;
+};
+extern const struct codec rpc_affected_link_codec;
+
 struct rpc_affected {
-    /* Of struct rpc_affected_list: one for each enum affected_list. */
+    /* Of struct rpc_affected_list, in the order of enum affected_list. */
     struct codec_list lists;
     /* Messages and web requests that are behind the lists. */
     uint64_t messages;
@@ -81,6 +109,8 @@ struct rpc_affected {
     struct rpc_freshness freshness;
     /* A limit was reached before all messages and requests were read. */
     bool limited;
+    /* Of struct rpc_affected_link: those of the messages; telling ones first, then by requests. */
+    struct codec_list links;
 };
 extern const struct codec rpc_affected_codec;
 

@@ -1,0 +1,157 @@
+/*
+ * Messages of report.triage: from a reported mail to its wave and its people (docs/triage.md).
+ *
+ * A node never sees the mail. muster-mime reads it, and the node gets what it found.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_TRIAGE_H
+#define PROTOCOL_TRIAGE_H
+
+#include "protocol/affected.h"
+
+/* ---- What a file says ---- */
+
+/* Of the file. Gateways commonly accept 25 to 35 MB, and a report encodes that once more. */
+#define TRIAGE_FILE_SIZE_MAX ((size_t)50 << 20U)
+
+/* A report, the report that it forwards, the mail, and one that the mail quotes. */
+#define TRIAGE_MAILS_MAX 4
+#define TRIAGE_MIDS_MAX 8
+#define TRIAGE_RECIPIENTS_MAX 16
+#define TRIAGE_LINKS_MAX 200
+/* Bytes of all links of one mail. */
+#define TRIAGE_LINKS_SIZE_MAX ((size_t)48 << 10U)
+
+#define TRIAGE_FORM_WHOLE "whole"
+#define TRIAGE_FORM_HEADERS "headers"
+#define TRIAGE_FORM_ATTACHED "attached"
+#define TRIAGE_FORM_INLINE "inline"
+
+/* Empty and zero mean that the file does not say. The mail's sender can have forged all of it. */
+struct rpc_reported_mail {
+    /* TRIAGE_FORM_*. */
+    struct slice form;
+    struct slice message_id;
+    /* Texts: the MIDs that gateways have noted, ours or anybody's. */
+    struct codec_list mids;
+    /* Addresses without names: of the envelope, and of two headers. */
+    struct slice sender;
+    struct slice from;
+    struct slice reply_to;
+    /* Texts: whoever reported it, then To and Cc. */
+    struct codec_list recipients;
+    struct slice subject;
+    /* Of an inline mail, in the zone of the report. */
+    uint64_t sent_at_ms;
+    /* Of the last Received header that was added. */
+    uint64_t received_at_ms;
+    /* Texts, without their wrappers. */
+    struct codec_list links;
+    /* Of struct message_attachment. */
+    struct codec_list files;
+    /* It has more links, files or parts than were read. */
+    bool cut;
+};
+extern const struct codec rpc_reported_mail_codec;
+
+/* ---- report.triage ---- */
+
+#define TRIAGE_FEATURES_MAX 64
+#define TRIAGE_MEMBERS_MAX 100
+#define TRIAGE_GUESSES_MAX 16
+
+struct rpc_triage_query {
+    /* Of struct rpc_reported_mail: the file's own mail, then those inside it. */
+    struct codec_list mails;
+    /* Texts: features to switch on and off, each by its `query`, its `value` or its `kind`. */
+    struct codec_list use;
+    struct codec_list ignore;
+    /* When the wave may have begun; 0: a day before the mail. */
+    uint64_t since_ms;
+    /* As in struct rpc_affected_query. */
+    struct slice list;
+    struct slice after;
+};
+extern const struct codec rpc_triage_query_codec;
+
+struct rpc_triage_feature {
+    /* "sender", "sender_domain", "from", "reply_to", "host", "link", "file", "sender_subject",
+     * "subject" or "ip". */
+    struct slice kind;
+    /* Of a file its SHA-256, and its name in `label`. */
+    struct slice value;
+    struct slice label;
+    /* The text of a search for it. It also names the feature. */
+    struct slice query;
+    /* "new" tells. "familiar", "own", "weak" and "unknown" do not. */
+    struct slice why;
+    /* It makes the wave: because it is new, or because it was `switched`. */
+    bool used;
+    bool switched;
+    /* In the wave's period, and before it. */
+    uint64_t messages;
+    uint64_t requests;
+    uint64_t earlier_messages;
+    uint64_t earlier_requests;
+    /* There may be more than these four say. */
+    bool at_least;
+};
+extern const struct codec rpc_triage_feature_codec;
+
+struct rpc_triage_member {
+    struct slice serial;
+    uint64_t mid;
+    uint64_t at_ms;
+    struct slice sender;
+    struct slice subject;
+    struct slice disposition;
+    /* The first one. */
+    struct slice recipient;
+    uint64_t recipient_count;
+    /* Texts: the `kind` of each used feature that it has. */
+    struct codec_list because;
+};
+extern const struct codec rpc_triage_member_codec;
+
+/* docs/triage.md lists the codes, and what `count` counts. */
+struct rpc_triage_guess {
+    struct slice code;
+    uint64_t count;
+};
+extern const struct codec rpc_triage_guess_codec;
+
+struct rpc_triage {
+    /* If false, there are only `mails`, `reported` and `features`. */
+    bool found;
+    /* As they were given, and the index of the one that was taken for the reported mail. */
+    struct codec_list mails;
+    uint64_t reported;
+    /* "message_id", "mid" or "subject". */
+    struct slice identified_by;
+    struct rpc_triage_member message;
+    /* Of struct rpc_triage_feature. */
+    struct codec_list features;
+
+    /* The wave: the key "query", a text, and `since_ms`. */
+    struct rpc_search search;
+    uint64_t first_ms;
+    uint64_t last_ms;
+    /* Of struct rpc_triage_member: the newest. */
+    struct codec_list members;
+    /* Of struct rpc_triage_guess. */
+    struct codec_list guesses;
+
+    /* As in struct rpc_affected; `lists` has "replied", and not "familiar". */
+    struct codec_list lists;
+    struct codec_list links;
+    uint64_t messages;
+    uint64_t requests;
+    uint64_t unnamed;
+    bool complete;
+    bool limited;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_triage_codec;
+
+#endif
