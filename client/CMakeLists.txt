@@ -4,6 +4,7 @@ add_room(client
         connection/json_params.c
         connection/json_view.c
         connection/known_nodes.c
+        connection/mail_reader.c
         connection/reply.c
         connection/rpc_request.c
         connection/transport.c
@@ -65,7 +66,7 @@ add_room(client
         feed/feed_batch.c
         feed/feed_link.c
         feed/feed_old.c
-    DOOR connection.h json_params.h json_view.h
+    DOOR connection.h json_params.h json_view.h mail_reader.h
     USES base protocol
     NEEDS OpenSSL::SSL PkgConfig::ARCHIVE PkgConfig::JANSSON PkgConfig::ZLIB)
 
@@ -117,6 +118,7 @@ add_program(muster
         muster/cmd_snapshot.c
         muster/cmd_status.c
         muster/cmd_story.c
+        muster/cmd_triage.c
         muster/cmd_try.c
         muster/doctor_cluster.c
         muster/doctor_outside.c
@@ -133,6 +135,9 @@ add_program(muster
         muster/way.c
     USES client
     NEEDS PkgConfig::SMARTCOLS)
+
+add_subdirectory(mime)
+add_dependencies(muster muster-mime)
 
 add_program(muster-feed
     SOURCES
@@ -185,7 +190,9 @@ add_program(muster-web
         web/web_proxy.c
         web/web_relay.c
         web/web_server.c
+        web/web_triage.c
         ${page_files}
     USES client
     NEEDS PkgConfig::MICROHTTPD PkgConfig::JANSSON OpenSSL::Crypto Threads::Threads)
+add_dependencies(muster-web muster-mime)
 target_include_directories(muster-web PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/web)

@@ -165,6 +165,7 @@ add_room(server
         search/rekeyer.c
         search/search_archive.c
         search/search_plan.c
+        reports/affected_links.c
         reports/affected_people.c
         reports/affected_tally.c
         reports/case_trend.c
@@ -175,6 +176,9 @@ add_room(server
         reports/reporter.c
         reports/summary_maker.c
         reports/tiles.c
+        reports/triage_features.c
+        reports/triage_identify.c
+        reports/triage_wave.c
         reports/search_count.c
         reports/search_offers.c
         reports/search_select.c
@@ -244,6 +248,7 @@ add_room(server
         handlers/handle_relay.c
         handlers/handle_relay_show.c
         handlers/handle_report.c
+        handlers/handle_triage.c
         handlers/handle_resume.c
         handlers/handle_retention.c
         handlers/handle_saved.c

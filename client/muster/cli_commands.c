@@ -80,6 +80,9 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
     [CLI_CLOUD] = {"cloud", NULL, "Also check with Cisco XDR; the text is sent to the cloud"},
     [CLI_ALL] = {"all", NULL, "Include removed members"},
     [CLI_BY] = {"by", "WHAT", "Order by messages (default), threats, or blocked web requests"},
+    [CLI_USE] = {"use", "FEATURES", "Also use these features, each by its value or its kind"},
+    [CLI_IGNORE] = {"ignore", "FEATURES", "Do not use these features"},
+    [CLI_CONTAIN] = {"contain", NULL, "Then contain the wave, after one confirmation"},
     [CLI_ARCHIVE_URL] = {"url", "URL", "https URL of OpenSearch; separate its nodes with commas"},
     [CLI_ARCHIVE_USER] = {"user", "NAME", "User in OpenSearch; its password is asked for"},
     [CLI_ARCHIVE_CA] = {"archive-ca", "FILE", "CA of OpenSearch (default: the system's CAs)"},
@@ -158,7 +161,7 @@ static const struct cli_command *const tables[] = {
     operator_commands,    directory_commands, access_commands,
     node_commands,        saved_commands,     doctor_commands,
     notify_commands,      inspect_commands,   cloudserviceconfig_commands,
-    api_token_commands,   proxy_commands,
+    api_token_commands,   proxy_commands,     triage_commands,
 };
 
 const struct cli_command *cli_command_at(size_t index)

@@ -15,6 +15,7 @@ extern const struct cli_command access_commands[];
 extern const struct cli_command api_token_commands[];
 extern const struct cli_command proxy_commands[];
 extern const struct cli_command affected_commands[];
+extern const struct cli_command triage_commands[];
 extern const struct cli_command appliance_commands[];
 extern const struct cli_command archive_commands[];
 extern const struct cli_command casebook_commands[];

@@ -4,12 +4,13 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "cmd_affected.h"
+
 #include <stdio.h>
 
 #include "cli_output.h"
 #include "cmd.h"
 #include "cmd_records.h"
-#include "protocol/affected.h"
 #include "protocol/cases.h"
 #include "protocol/csv.h"
 #include "result_text.h"
@@ -28,26 +29,86 @@ static const char *const titles[AFFECTED_LIST_COUNT] = {
     [AFFECTED_CLICKED] = "Clicked, and reached the site",
     [AFFECTED_BLOCKED] = "Clicked, and did not get through",
     [AFFECTED_SAME_HOST] = "Connected to the host; the proxy did not see which page",
+    [AFFECTED_FAMILIAR] = "Visited familiar links, which do not count as clicks",
+    [AFFECTED_REPLIED] = "Replied",
 };
 
-static int print_list(struct cli *cli, enum affected_list which,
-                      const struct rpc_affected_list *list)
+/* Of the links of a search. */
+#define LINKS_SHOWN_MAX 10
+
+/* One table has the recipients among the users, and the next all others. */
+static int print_rows(struct cli *cli, const struct rpc_affected_list *list, bool is_web,
+                      bool of_recipients)
 {
-    const bool is_web = which >= AFFECTED_CLICKED;
+    const char *users = of_recipients ? "USER (A RECIPIENT)" : "USER (NO RECIPIENT OF THIS NAME)";
     const struct column columns[] = {
-        {is_web ? "USER" : "RECIPIENT", "person", COLUMN_TEXT},
+        {is_web ? users : "RECIPIENT", "person", COLUMN_TEXT},
         {is_web ? "REQUESTS" : "MESSAGES", "count", COLUMN_COUNT},
         {"LAST", "last_ms", COLUMN_TIME},
         {is_web ? "URL" : "SUBJECT", "detail", COLUMN_TEXT},
     };
+    const struct rpc_affected_row *rows = list->rows.items;
+    struct rpc_affected_row *shown = arena_alloc(&cli->arena, list->rows.count, sizeof *shown);
+    size_t count = 0;
+    if (shown == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "write the list"));
+    }
+    for (size_t i = 0; i < list->rows.count; i++) {
+        shown[count] = rows[i];
+        if (rows[i].wrapped) {
+            shown[count].detail =
+                record_text(cli, "only the wrapper of %.*s", SLICE_ARG(rows[i].detail));
+        }
+        count += rows[i].recipient == of_recipients;
+    }
+    return count == 0
+               ? 0
+               : output_list(cli, &rpc_affected_row_codec, &(struct codec_list){shown, count},
+                             columns, COUNT(columns), "");
+}
+
+static int print_list(struct cli *cli, enum affected_list which,
+                      const struct rpc_affected_list *list)
+{
+    const bool is_web = affected_list_is_web(which);
     char count[OUTPUT_TEXT_SIZE];
     (void)printf("\n%s%s: %s%s\n", output_colour(cli, COLOUR_BOLD), titles[which],
                  output_count(list->people, count), output_plain(cli));
-    int exit_code = list->rows.count == 0 ? 0
-                                          : output_list(cli, &rpc_affected_row_codec, &list->rows,
-                                                        columns, COUNT(columns), "");
+    if (which == AFFECTED_FAMILIAR) {
+        (void)puts("-o csv lists them");
+        return 0;
+    }
+    int exit_code = print_rows(cli, list, is_web, true);
+    if (exit_code == 0) {
+        exit_code = print_rows(cli, list, is_web, false);
+    }
     if (list->next.size > 0) {
         (void)puts("... and more: -o csv lists all");
+    }
+    return exit_code;
+}
+
+/* With one link, the lists say as much. */
+static int print_links(struct cli *cli, struct codec_list links)
+{
+    static const struct column columns[] = {
+        {"REQUESTS", "requests", COLUMN_COUNT},
+        {"FAMILIAR", "familiar", COLUMN_YES_NO},
+        {"LINK", "link", COLUMN_TEXT},
+    };
+    const struct rpc_affected_link *items = links.items;
+    if (links.count == 0 || (links.count == 1 && !items[0].familiar)) {
+        return 0;
+    }
+    (void)printf("\n%sRequested links%s\n", output_colour(cli, COLOUR_BOLD), output_plain(cli));
+    const bool has_more = links.count > LINKS_SHOWN_MAX;
+    if (has_more) {
+        links.count = LINKS_SHOWN_MAX;
+    }
+    const int exit_code =
+        output_list(cli, &rpc_affected_link_codec, &links, columns, COUNT(columns), "");
+    if (has_more) {
+        (void)puts("... and more");
     }
     return exit_code;
 }
@@ -65,7 +126,7 @@ static int print_lists(struct cli *cli, const struct rpc_affected *affected)
             exit_code = print_list(cli, (enum affected_list)i, &lists[i]);
         }
     }
-    return exit_code;
+    return exit_code != 0 ? exit_code : print_links(cli, affected->links);
 }
 
 static int print_csv_rows(struct cli *cli, const struct rpc_affected_list *list)
@@ -80,16 +141,14 @@ static int print_csv_rows(struct cli *cli, const struct rpc_affected_list *list)
 }
 
 /* Print a list whose first rows are in `first`, and ask for the others. */
-static int print_csv_list(struct cli *cli, struct rpc_affected_query *query,
-                          const struct rpc_affected *first, size_t index, struct answer_gaps *gaps)
+static int print_csv_list(struct cli *cli, const struct rpc_affected *first, size_t index,
+                          struct answer_gaps *gaps, void *query, affected_pager ask)
 {
     const struct rpc_affected_list *list = (struct rpc_affected_list *)first->lists.items + index;
     int exit_code = print_csv_rows(cli, list);
     while (exit_code == 0 && list->next.size > 0) {
         struct rpc_affected page = {0};
-        query->list = list->list;
-        query->after = list->next;
-        exit_code = cli_call(cli, RPC_REPORT_AFFECTED, query, &page);
+        exit_code = ask(cli, query, list, &page);
         if (exit_code != 0 || index >= page.lists.count) {
             gaps->is_limited = gaps->is_limited || exit_code == 0;
             break;
@@ -101,13 +160,13 @@ static int print_csv_list(struct cli *cli, struct rpc_affected_query *query,
     return exit_code;
 }
 
-static int print_csv(struct cli *cli, struct rpc_affected_query *query,
-                     const struct rpc_affected *first, struct answer_gaps *gaps)
+static int print_csv(struct cli *cli, const struct rpc_affected *first, struct answer_gaps *gaps,
+                     void *query, affected_pager ask)
 {
     int exit_code = 0;
     (void)fputs(AFFECTED_CSV_TITLES, stdout);
     for (size_t i = 0; i < first->lists.count && exit_code == 0; i++) {
-        exit_code = print_csv_list(cli, query, first, i, gaps);
+        exit_code = print_csv_list(cli, first, i, gaps, query, ask);
     }
     if (exit_code != 0) {
         (void)fputs("\"" CSV_INCOMPLETE "\"\r\n", stdout);
@@ -115,18 +174,35 @@ static int print_csv(struct cli *cli, struct rpc_affected_query *query,
     return exit_code;
 }
 
+int cmd_affected_print(struct cli *cli, const struct rpc_affected *first, void *query,
+                       affected_pager ask)
+{
+    struct answer_gaps gaps = {0};
+    answer_gaps_add_affected(&gaps, first);
+    const int exit_code =
+        cli->csv ? print_csv(cli, first, &gaps, query, ask) : print_lists(cli, first);
+    cli_note_gaps(cli, &gaps);
+    return exit_code;
+}
+
+static int ask_for_rows(struct cli *cli, void *query, const struct rpc_affected_list *list,
+                        struct rpc_affected *out)
+{
+    struct rpc_affected_query next = *(struct rpc_affected_query *)query;
+    next.list = list->list;
+    next.after = list->next;
+    return cli_call(cli, RPC_REPORT_AFFECTED, &next, out);
+}
+
 static int show_affected(struct cli *cli, struct rpc_affected_query *query)
 {
     struct rpc_affected affected = {0};
-    struct answer_gaps gaps = {0};
+    query->familiar = true;
     int exit_code = cli_call(cli, RPC_REPORT_AFFECTED, query, &affected);
     if (exit_code != 0 || output_json(cli, &rpc_affected_codec, &affected, &exit_code)) {
         return exit_code;
     }
-    answer_gaps_add_affected(&gaps, &affected);
-    exit_code = cli->csv ? print_csv(cli, query, &affected, &gaps) : print_lists(cli, &affected);
-    cli_note_gaps(cli, &gaps);
-    return exit_code;
+    return cmd_affected_print(cli, &affected, query, ask_for_rows);
 }
 
 static int run_report_affected(struct cli *cli)

@@ -401,6 +401,39 @@ static void handle_download(const struct web_api *api, const struct web_request 
     }
 }
 
+/* The role is checked first, so that only those who may ask can have a mail read. */
+static void handle_triage(struct web_api *api, const struct web_request *request,
+                          struct web_answer *answer)
+{
+    if (strcmp(request->verb, "POST") != 0) {
+        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "a mail must be sent with POST");
+        return;
+    }
+    const enum rpc_role role = show_session(api, request, answer);
+    if (role == RPC_ROLE_ANYONE) {
+        return;
+    }
+    buffer_clear(&answer->body);
+    if (!rpc_role_allows(role, RPC_REPORT_TRIAGE)) {
+        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED, "triage needs the role viewer");
+        return;
+    }
+    if (request->asks_to_upload) {
+        return;
+    }
+    struct arena arena = {0};
+    struct rpc_triage triage = {0};
+    struct connection_error error = {0};
+    const struct status status =
+        web_triage_call(&api->triage, api->node, request, &arena, &triage, &error);
+    if (failed(status)) {
+        say_failure(answer, status, &error);
+    } else {
+        say_result(answer, &rpc_triage_codec, &triage);
+    }
+    arena_release(&arena);
+}
+
 /* ---- Files, and what monitoring asks ---- */
 
 static void handle_file(const struct web_request *request, struct web_answer *answer)
@@ -480,6 +513,8 @@ static void route(struct web_api *api, const struct web_request *request, struct
         handle_session(api, request, answer);
     } else if (strncmp(path, CALL, strlen(CALL)) == 0) {
         handle_call(api, request, answer);
+    } else if (strcmp(path, WEB_UPLOAD_PATH) == 0) {
+        handle_triage(api, request, answer);
     } else if (!reads) {
         say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "only GET and HEAD are allowed here");
     } else if (strcmp(path, "/api/v1/openapi.json") == 0) {

@@ -13,6 +13,7 @@
 #include "web_node.h"
 #include "web_relay.h"
 #include "web_server.h"
+#include "web_triage.h"
 
 #define WEB_SIGNING_IN_MAX                                                                         \
     4 /* At once: a password takes a while, and others' calls shall not wait for it. */
@@ -23,6 +24,7 @@ struct web_api {
     atomic_uint signing_in;
     struct web_ready ready;
     struct web_relay relay;
+    struct web_triage triage;
     struct rpc_web_report certificates; /* Set before a port opens. */
 };
 

@@ -11,7 +11,9 @@
 #include <stdio.h>
 
 #include "client/json_view.h"
+#include "protocol/triage.h"
 #include "protocol/web_messages.h"
+#include "web_server.h"
 
 #define NAME_SIZE 96
 #define SCHEMAS "#/components/schemas/"
@@ -154,6 +156,19 @@ static json_t *operation_of(struct description *description, enum rpc_method met
         "#/components/responses/error");
 }
 
+static json_t *triage_operation(struct description *description)
+{
+    return json_pack("{s:s,s:[s],s:s,s:s++,s:{s:b,s:{s:{}}},s:{s:{s:s,s:o},s:{s:s}}}",
+                     "operationId", "triage", "tags", "report", "summary",
+                     "Read a reported mail, and answer as `report.triage`.", "description",
+                     "Role: ", rpc_role_name(rpc_methods[RPC_REPORT_TRIAGE].role),
+                     ". The body is an .eml file, a mail's headers, or a forwarded text.",
+                     "requestBody", "required", true, "content", WEB_UPLOAD_TYPE, "responses",
+                     "200", "description", "The result.", "content",
+                     content_of(message_reference(description, &rpc_triage_codec, false)),
+                     "default", "$ref", "#/components/responses/error");
+}
+
 static json_t *error_schema(void)
 {
     return json_pack("{s:s,s:{s:{s:s},s:{s:s},s:{s:s}},s:[sss]}", "type", "object", "properties",
@@ -183,6 +198,8 @@ json_t *web_openapi_make(const struct codec *options)
                           operation_of(&description, (enum rpc_method)i, options)));
         }
     }
+    put(&description, paths, WEB_UPLOAD_PATH,
+        json_pack("{s:o}", "post", triage_operation(&description)));
     /* The version is that of the routes: strangers get this document, and need not learn the release. */
     json_t *document = json_pack("{s:s,s:{s:s,s:s},s:[{s:[]}],s:o,s:o}", "openapi", "3.1.0", "info",
                                  "title", "muster", "version", "1", "security", "token", "paths",

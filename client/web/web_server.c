@@ -23,6 +23,7 @@
 #include "base/hex.h"
 #include "base/log.h"
 #include "base/secret.h"
+#include "protocol/triage.h"
 #include "protocol/web_messages.h"
 #include "web_guests.h"
 
@@ -51,12 +52,16 @@ struct web_server {
     bool watching;
     bool stopping;
     struct web_guests guests;
+    unsigned upload_count;
 };
 
 /* One request on its way. */
 struct exchange {
     struct buffer body;
-    bool too_large;
+    /* It counts in `upload_count`. */
+    bool is_upload;
+    /* With a status: the rest of the body is dropped, and then this is sent. */
+    struct web_answer refusal;
 };
 
 /* ---- Who is late ---- */
@@ -227,13 +232,16 @@ static enum MHD_Result send_answer(struct MHD_Connection *connection, struct web
     return result;
 }
 
-static enum MHD_Result refuse(struct MHD_Connection *connection, unsigned status, const char *words)
+static struct web_answer refusal_of(unsigned status, const char *words)
 {
     struct web_answer answer = {.status = status, .type = "application/json"};
-    (void)buffer_print(&answer.body, "{\"code\":%d,\"message\":\"%s\",\"helps\":\"\"}",
-                       status == MHD_HTTP_FORBIDDEN || status == MHD_HTTP_UNAUTHORIZED ? 4 : 1,
+    enum rpc_error code = status == MHD_HTTP_TOO_MANY_REQUESTS ? RPC_BUSY : RPC_INVALID;
+    if (status == MHD_HTTP_FORBIDDEN || status == MHD_HTTP_UNAUTHORIZED) {
+        code = RPC_UNAUTHORIZED;
+    }
+    (void)buffer_print(&answer.body, "{\"code\":%d,\"message\":\"%s\",\"helps\":\"\"}", (int)code,
                        words);
-    return send_answer(connection, &answer);
+    return answer;
 }
 
 /* ---- Asking ---- */
@@ -255,15 +263,20 @@ static bool is_own_page(struct MHD_Connection *connection)
            (site == NULL || strcmp(site, "same-origin") == 0);
 }
 
-static bool is_json(struct MHD_Connection *connection, const char *verb)
+/* No form of another site can send either type. */
+static bool has_own_type(struct MHD_Connection *connection, const char *verb)
 {
-    static const char json[] = "application/json";
+    static const char *const types[] = {"application/json", WEB_UPLOAD_TYPE};
     const char *type = header_of(connection, MHD_HTTP_HEADER_CONTENT_TYPE);
     if (type == NULL) {
         return strcmp(verb, MHD_HTTP_METHOD_DELETE) == 0; /* It has no body. */
     }
-    return strncasecmp(type, json, sizeof json - 1) == 0 &&
-           (type[sizeof json - 1] == '\0' || type[sizeof json - 1] == ';');
+    const size_t size = strcspn(type, ";");
+    bool found = false;
+    for (size_t i = 0; i < sizeof types / sizeof types[0] && !found; i++) {
+        found = size == strlen(types[i]) && strncasecmp(type, types[i], size) == 0;
+    }
+    return found;
 }
 
 static bool is_our_host(const struct web_server *server, struct MHD_Connection *connection)
@@ -303,7 +316,7 @@ static unsigned check_headers(const struct web_server *server, struct MHD_Connec
         return MHD_HTTP_MISDIRECTED_REQUEST;
     }
     if (is_read(verb) || token_of(connection) != NULL ||
-        (is_own_page(connection) && is_json(connection, verb))) {
+        (is_own_page(connection) && has_own_type(connection, verb))) {
         return MHD_HTTP_OK;
     }
     if (bearer_of(connection) != NULL) {
@@ -363,18 +376,17 @@ static void read_session(struct MHD_Connection *connection, struct buffer *out)
     }
 }
 
-static enum MHD_Result handle(struct web_server *server, struct MHD_Connection *connection,
-                              const char *path, const char *verb, const struct exchange *exchange)
+/* `request` has its verb, path and body. False if the client has no address. */
+static bool ask_handler(struct web_server *server, struct MHD_Connection *connection,
+                        struct web_request request, struct web_answer *answer)
 {
-    struct web_request request = {
-        .verb = verb, .path = path, .body = buffer_slice(&exchange->body)};
-    struct web_answer answer = {.status = MHD_HTTP_INTERNAL_SERVER_ERROR};
+    *answer = (struct web_answer){.status = MHD_HTTP_INTERNAL_SERVER_ERROR};
     struct buffer session = {0};
     const union MHD_ConnectionInfo *info =
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
     if (info == NULL || info->client_addr == NULL ||
         !web_host_address(info->client_addr, request.address)) {
-        return MHD_NO;
+        return false;
     }
     web_host_source(info->client_addr, request.source);
     request.local = web_host_is_loopback(request.address);
@@ -387,8 +399,18 @@ static enum MHD_Result handle(struct web_server *server, struct MHD_Connection *
     (void)MHD_get_connection_values(connection, MHD_HEADER_KIND, note_header, &request.proxy);
     read_session(connection, &session);
     request.session = buffer_slice(&session);
-    server->options->handle(server->options->context, &request, &answer);
+    server->options->handle(server->options->context, &request, answer);
     secret_wipe_buffer(&session);
+    return true;
+}
+
+static enum MHD_Result handle(struct web_server *server, struct MHD_Connection *connection,
+                              struct web_request request)
+{
+    struct web_answer answer;
+    if (!ask_handler(server, connection, request, &answer)) {
+        return MHD_NO;
+    }
     if (answer.is_for_proxy) {
         exempt_from_limit(server, connection);
     }
@@ -396,6 +418,52 @@ static enum MHD_Result handle(struct web_server *server, struct MHD_Connection *
         set_late(server, connection, clock_monotonic_ms() + WEB_TAKE_MS, true);
     }
     return send_answer(connection, &answer);
+}
+
+/* Set the exchange's `is_upload`, or its `refusal`. */
+static void begin_upload(struct web_server *server, struct MHD_Connection *connection,
+                         const char *verb, struct exchange *exchange)
+{
+    const struct web_request request = {
+        .verb = verb, .path = WEB_UPLOAD_PATH, .asks_to_upload = true};
+    if (!ask_handler(server, connection, request, &exchange->refusal) ||
+        exchange->refusal.status != MHD_HTTP_OK) {
+        return;
+    }
+    secret_wipe_buffer(&exchange->refusal.body);
+    (void)pthread_mutex_lock(&server->lock);
+    exchange->is_upload = server->upload_count < WEB_UPLOADS_MAX;
+    server->upload_count += exchange->is_upload;
+    (void)pthread_mutex_unlock(&server->lock);
+    if (exchange->is_upload) {
+        exchange->refusal = (struct web_answer){0};
+        set_late(server, connection, clock_monotonic_ms() + WEB_UPLOAD_MS, true);
+    } else {
+        exchange->refusal =
+            refusal_of(MHD_HTTP_TOO_MANY_REQUESTS, "too many mails are being sent at the moment");
+    }
+}
+
+/* False when memory runs out. */
+static bool take_body(struct web_server *server, struct MHD_Connection *connection,
+                      struct web_request part, struct exchange *exchange)
+{
+    const size_t size = exchange->body.size + part.body.size;
+    const bool is_mail = !server->options->for_programs && strcmp(part.path, WEB_UPLOAD_PATH) == 0;
+    if (exchange->refusal.status == 0 && size > WEB_BODY_SIZE_MAX && !exchange->is_upload) {
+        if (is_mail) {
+            begin_upload(server, connection, part.verb, exchange);
+        } else {
+            exchange->refusal = refusal_of(MHD_HTTP_CONTENT_TOO_LARGE, "the request exceeds 1 MiB");
+        }
+    }
+    _Static_assert(TRIAGE_FILE_SIZE_MAX >> 20U == 50, "the refusal names the limit");
+    if (exchange->refusal.status == 0 && size > TRIAGE_FILE_SIZE_MAX) {
+        exchange->refusal = refusal_of(MHD_HTTP_CONTENT_TOO_LARGE,
+                                       "the mail is larger than 50 MiB: send its headers alone");
+    }
+    return exchange->refusal.status != 0 ||
+           buffer_append(&exchange->body, part.body.data, part.body.size);
 }
 
 /* For the headers, each part of the body, and the end. NOLINTNEXTLINE(readability-function-size) */
@@ -410,25 +478,23 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
         const char *words;
         unsigned status = check_headers(server, connection, verb, &words);
         if (status != MHD_HTTP_OK && !server->options->for_programs) {
-            return refuse(connection, status, words);
+            struct web_answer answer = refusal_of(status, words);
+            return send_answer(connection, &answer);
         }
         *slot = alloc_zeroed(1, sizeof *exchange);
         return *slot == NULL ? MHD_NO : MHD_YES;
     }
+    struct web_request request = {.verb = verb, .path = path, .body = {data, *size}};
     if (*size > 0) {
-        exchange->too_large =
-            exchange->too_large || exchange->body.size + *size > WEB_BODY_SIZE_MAX;
-        if (!exchange->too_large && !buffer_append(&exchange->body, data, *size)) {
-            return MHD_NO;
-        }
         *size = 0;
-        return MHD_YES;
+        return take_body(server, connection, request, exchange) ? MHD_YES : MHD_NO;
     }
-    if (exchange->too_large) {
-        return refuse(connection, MHD_HTTP_CONTENT_TOO_LARGE, "the request exceeds 1 MiB");
+    if (exchange->refusal.status != 0) {
+        return send_answer(connection, &exchange->refusal);
     }
     set_late(server, connection, 0, true);
-    return handle(server, connection, path, verb, exchange);
+    request.body = buffer_slice(&exchange->body);
+    return handle(server, connection, request);
 }
 
 static void on_completed(void *context, struct MHD_Connection *connection, void **slot,
@@ -438,6 +504,11 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
     (void)code;
     set_late(context, connection, clock_monotonic_ms() + WEB_ARRIVE_MS, false);
     if (exchange != NULL) {
+        struct web_server *server = context;
+        (void)pthread_mutex_lock(&server->lock);
+        server->upload_count -= exchange->is_upload;
+        (void)pthread_mutex_unlock(&server->lock);
+        secret_wipe_buffer(&exchange->refusal.body);
         secret_wipe_buffer(&exchange->body);
         free(exchange);
         *slot = NULL;

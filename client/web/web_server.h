@@ -9,6 +9,9 @@
  *   - the body has at most WEB_BODY_SIZE_MAX bytes, the request is there within WEB_ARRIVE_MS, and its answer was
  *     taken within WEB_TAKE_MS.
  *
+ * A mail for WEB_UPLOAD_PATH may be larger and slower. The handler is asked whether its sender may upload before
+ * more than WEB_BODY_SIZE_MAX bytes are kept, so strangers cannot fill the memory.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef WEB_SERVER_H
@@ -26,6 +29,10 @@
 #define WEB_HEADERS_SIZE_MAX                                                                       \
     ((size_t)24 << 10U) /* The memory of a connection: 16 KiB of them, and our own. */
 #define WEB_ARRIVE_MS 10000
+#define WEB_UPLOAD_PATH "/api/v1/triage"
+#define WEB_UPLOAD_TYPE "message/rfc822"
+#define WEB_UPLOAD_MS 120000
+#define WEB_UPLOADS_MAX 4  /* At once. */
 #define WEB_TAKE_MS 300000 /* For taking an answer: a long file, by a slow line. */
 #define WEB_CONNECTIONS_MAX 256
 #define WEB_CONNECTIONS_PER_ADDRESS_MAX 32 /* IPv6: of one /64 network. */
@@ -52,6 +59,7 @@ struct web_request {
     bool local;                      /* It is on this machine. */
     struct slice session; /* The cookie or the token, decoded; empty: nothing that could be one. */
     bool has_token;
+    bool asks_to_upload;   /* The body is still arriving. The status 200 lets it go on. */
     size_t argument_count; /* Of its address. */
     struct web_proxy_headers proxy;
 };

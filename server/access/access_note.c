@@ -18,6 +18,7 @@
 #include "protocol/relay.h"
 #include "protocol/remedy.h"
 #include "protocol/search_answers.h"
+#include "protocol/triage.h"
 
 #define CUT_MARK " ..."
 
@@ -96,6 +97,26 @@ static void describe_affected(struct note *note, const void *params)
     add(note, slice_of("list"), query->list);
     add(note, slice_of("case"), query->case_id);
     describe_search(note, &query->search);
+}
+
+/* The entry has the searches that were made, and nothing else of the mail. */
+static void describe_triage(struct note *note, const void *params)
+{
+    struct rpc_triage triage = {0};
+    (void)params;
+    add(note, slice_of("report"), slice_of("triage"));
+    if (failed(codec_decode(&rpc_triage_codec, CODEC_NAMES, note->result, &note->arena, &triage))) {
+        note->is_incomplete = true;
+        return;
+    }
+    const struct rpc_triage_feature *features = triage.features.items;
+    add_number(note, "mid", triage.message.mid);
+    add(note, slice_of("serial"), triage.message.serial);
+    add(note, slice_of("to"), triage.message.recipient);
+    describe_search(note, &triage.search);
+    for (size_t i = 0; i < triage.features.count && !triage.found; i++) {
+        add(note, (struct slice){0}, features[i].query);
+    }
 }
 
 static void describe_top(struct note *note, const void *params)
@@ -190,6 +211,7 @@ static const struct access_row rows[RPC_METHOD_COUNT] = {
     [RPC_QUARANTINE_SEARCH] = {"search", describe_quarantine},
     [RPC_RECORDS_SHOW] = {"open", describe_message},
     [RPC_REPORT_AFFECTED] = {"report", describe_affected},
+    [RPC_REPORT_TRIAGE] = {"report", describe_triage},
     [RPC_REPORT_HELD] = {"report", describe_held},
     [RPC_REPORT_FLOW] = {"report", describe_flow},
     [RPC_REPORT_TOP] = {"report", describe_top},

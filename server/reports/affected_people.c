@@ -5,14 +5,13 @@
  */
 #include "affected_people.h"
 
+#include <stdlib.h>
+
 #include "affected_tally.h"
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "protocol/link.h"
 #include "protocol/record_result.h"
-#include "search/message_finder.h"
-
-/* Different links, and different hosts, whose requests are looked up. */
-#define LINKS_MAX 2000
 
 /* The clocks of a gateway and a proxy differ, so a click may seem to come before its message. */
 #define CLOCK_SLACK_MS UINT64_C(900000)
@@ -23,28 +22,29 @@
 /* The first walk leaves this much of the report's time to the others. */
 #define LINKS_MS 1500
 
-struct link {
-    /* In its one form. */
-    struct slice value;
-    uint64_t since_ms;
-};
-
-struct links {
-    struct link *items;
-    size_t count;
-};
-
 struct gathering {
     struct report *report;
     const struct search_plan *plan;
+    /* NULL for a search. */
+    const struct affected_wave *wave;
     struct message_finder finder;
     struct affected_tally tally;
-    struct links urls;
-    struct links hosts;
+    struct affected_links urls;
+    struct affected_links hosts;
+    /* Of a wave: where replies would go, and the time of its first message. */
+    struct affected_links addresses;
+    uint64_t first_ms;
+    /* The one that is being looked up. */
+    struct affected_link *link;
     /* In the first walk: web requests that the search finds are clicks. */
     bool takes_requests;
     bool is_complete;
 };
+
+static uint64_t before(uint64_t at_ms, uint64_t span_ms)
+{
+    return at_ms > span_ms ? at_ms - span_ms : 0;
+}
 
 static bool is_web(const struct message_record *record)
 {
@@ -56,6 +56,57 @@ static enum message_disposition disposition_of(struct slice name)
     enum message_disposition disposition = MESSAGE_FINISHED;
     (void)message_disposition_parse(name, &disposition);
     return disposition;
+}
+
+/* ---- Familiar links ---- */
+
+/* What cannot be judged in time is taken as telling, so that no click is hidden. */
+static bool tells(struct gathering *gathering, struct affected_link *link,
+                  struct search_choice choice)
+{
+    if (link->familiarity == FAMILIARITY_UNKNOWN) {
+        struct report *report = gathering->report;
+        struct archive_reach *reach = report->reach;
+        const struct period memory =
+            gathering->wave != NULL
+                ? gathering->wave->link_memory
+                : affected_memory_before(before(link->first_ms, AFFECTED_LEAD_MS));
+        /* A search of recent mail must not come to depend on the archive. */
+        report->reach = gathering->wave != NULL ? reach : NULL;
+        link->familiarity = affected_probe_choices(report, &choice, 1, memory);
+        report->reach = reach;
+    }
+    return link->familiarity == FAMILIARITY_NEW || link->familiarity == FAMILIARITY_UNKNOWN;
+}
+
+static bool url_tells(struct gathering *gathering, struct affected_link *url)
+{
+    return tells(gathering, url, (struct search_choice){RECORD_KEY_URL, url->value});
+}
+
+static bool has_telling_url(struct gathering *gathering, struct slice host)
+{
+    bool found = false;
+    for (size_t i = 0; i < gathering->urls.count && !found; i++) {
+        struct affected_link *url = &gathering->urls.items[i];
+        found = slice_equal(record_url_host(url->value), host) && url_tells(gathering, url);
+    }
+    return found;
+}
+
+/* Whoever searches for a link or its domain means its visitors, however familiar it is. */
+static bool is_asked_for(const struct search_terms *terms, const struct message_record *request)
+{
+    bool found = false;
+    for (size_t i = 0; i < terms->count && !found; i++) {
+        const struct search_term *term = &terms->items[i];
+        for (size_t k = 0; k < term->count && !term->excludes && !found; k++) {
+            const enum key_form form = key_row_get(term->choices[k].kind)->form;
+            found = (form == FORM_URL || form == FORM_DOMAIN || form == FORM_IP) &&
+                    record_answers(request, term->choices[k].kind, term->choices[k].text);
+        }
+    }
+    return found;
 }
 
 /* ---- Web requests ---- */
@@ -74,10 +125,17 @@ static struct slice find_observable(const struct message_record *record, const c
 
 /* The proxy's demand for a password is no click: the request comes again, with its user. */
 static struct status add_request(struct gathering *gathering, const struct message_story *story,
-                                 enum affected_list if_allowed)
+                                 enum affected_list list)
 {
     const struct message_record *record = &story->whole;
-    const struct slice host = record_url_host(record->request.url);
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice url;
+    const bool is_wrapped = link_unwrap(record->request.url, buffer, &url);
+    if (!is_wrapped) {
+        url = record->request.url;
+    }
+    const struct slice host = record_url_host(url);
+    const bool is_allowed = disposition_of(record->disposition) == MESSAGE_DELIVERED;
     struct arena arena = {0};
     struct codec_list results;
     const bool done = record_results(record, &arena, &results);
@@ -86,17 +144,17 @@ static struct status add_request(struct gathering *gathering, const struct messa
         affected_tally_add(
             &gathering->tally,
             (struct meeting){
-                .list = disposition_of(record->disposition) == MESSAGE_DELIVERED ? if_allowed
-                                                                                 : AFFECTED_BLOCKED,
+                .list = is_allowed || list == AFFECTED_FAMILIAR ? list : AFFECTED_BLOCKED,
                 .person = record->request.user.size > 0 ? record->request.user : record->sender_ip,
-                .host = host.size > 0 ? host : record->request.url,
+                .host = host.size > 0 ? host : url,
+                .is_wrapped = is_wrapped,
                 .sequence = story->newest.sequence,
                 .at_ms = record->start_ms,
-                .detail = record->request.url});
+                .detail = url});
     }
     arena_release(&arena);
     gathering->finder.is_full = gathering->tally.is_full;
-    return done ? OK : fail(STATUS_NO_MEMORY, "list the affected people");
+    return done ? gathering->report->status : fail(STATUS_NO_MEMORY, "list the affected people");
 }
 
 static bool has_url(const struct message_record *record)
@@ -106,56 +164,87 @@ static bool has_url(const struct message_record *record)
 
 static struct status visit_click(void *context, const struct message_story *story)
 {
-    return add_request(context, story, AFFECTED_CLICKED);
+    struct gathering *gathering = context;
+    const bool is_click = url_tells(gathering, gathering->link) ||
+                          is_asked_for(&gathering->plan->terms, &story->whole);
+    gathering->link->requests++;
+    return add_request(gathering, story, is_click ? AFFECTED_CLICKED : AFFECTED_FAMILIAR);
 }
 
 static struct status visit_connection(void *context, const struct message_story *story)
 {
-    return has_url(&story->whole) ? OK : add_request(context, story, AFFECTED_SAME_HOST);
+    struct gathering *gathering = context;
+    if (has_url(&story->whole)) {
+        return OK;
+    }
+    const bool may_be_click = has_telling_url(gathering, gathering->link->value) ||
+                              is_asked_for(&gathering->plan->terms, &story->whole);
+    return add_request(gathering, story, may_be_click ? AFFECTED_SAME_HOST : AFFECTED_FAMILIAR);
+}
+
+static struct status visit_new_host(void *context, const struct message_story *story)
+{
+    struct gathering *gathering = context;
+    gathering->link->requests++;
+    return add_request(gathering, story,
+                       has_url(&story->whole) ? AFFECTED_CLICKED : AFFECTED_SAME_HOST);
 }
 
 /* ---- Mail ---- */
 
-static void add_link(struct gathering *gathering, struct links *links, enum record_key_kind kind,
-                     struct link link)
+static struct affected_link *add_host(struct gathering *gathering, struct slice host,
+                                      uint64_t at_ms)
 {
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    if (!record_key_normalise(kind, link.value, buffer, &link.value)) {
-        return;
+    return affected_links_add(&gathering->hosts, gathering->report, affected_host_choice(host).kind,
+                              host, at_ms);
+}
+
+/* A new host stands for all its links, of which there may be one for each recipient. */
+static bool is_covered_by_host(struct gathering *gathering, struct slice name, uint64_t at_ms)
+{
+    struct affected_link *host =
+        affected_links_find_host(&gathering->hosts, gathering->wave->hosts.count, name);
+    if (host == NULL || host->familiarity == FAMILIARITY_KNOWN) {
+        host = add_host(gathering, name, at_ms);
     }
-    /* A browser does not send the fragment. */
-    const char *text = link.value.data;
-    const char *fragment = memchr(text, '#', link.value.size);
-    link.value.size = fragment != NULL ? (size_t)(fragment - text) : link.value.size;
-    for (size_t i = 0; i < links->count; i++) {
-        struct link *known = &links->items[i];
-        if (slice_equal(known->value, link.value)) {
-            known->since_ms = link.since_ms < known->since_ms ? link.since_ms : known->since_ms;
-            return;
-        }
-    }
-    link.value = links->count < LINKS_MAX ? arena_copy(&gathering->report->arena, link.value)
-                                          : (struct slice){0};
-    if (link.value.data == NULL) {
-        gathering->is_complete = false;
-    } else {
-        links->items[links->count++] = link;
-    }
+    return host != NULL && (tells(gathering, host, affected_host_choice(host->value)) ||
+                            host->familiarity == FAMILIARITY_IGNORED);
 }
 
 static void add_links(struct gathering *gathering, const struct message_record *record)
 {
     const struct record_observable *observables = record->observables.items;
-    const uint64_t since_ms =
-        record->start_ms > CLOCK_SLACK_MS ? record->start_ms - CLOCK_SLACK_MS : 0;
     for (size_t i = 0; i < record->observables.count; i++) {
-        if (slice_equal(observables[i].type, slice_of("url"))) {
-            const struct slice url = observables[i].value;
-            add_link(gathering, &gathering->urls, RECORD_KEY_URL, (struct link){url, since_ms});
-            add_link(gathering, &gathering->hosts, RECORD_KEY_DOMAIN,
-                     (struct link){record_url_host(url), since_ms});
+        char buffer[RECORD_KEY_SIZE_MAX + 1];
+        if (!slice_equal(observables[i].type, slice_of("url"))) {
+            continue;
         }
+        const struct slice url = affected_link_target(observables[i].value, buffer);
+        if (gathering->wave == NULL) {
+            (void)add_host(gathering, record_url_host(url), record->start_ms);
+        } else if (is_covered_by_host(gathering, record_url_host(url), record->start_ms)) {
+            continue;
+        }
+        (void)affected_links_add(&gathering->urls, gathering->report, RECORD_KEY_URL, url,
+                                 record->start_ms);
     }
+}
+
+static void add_address(struct gathering *gathering, struct slice header, uint64_t at_ms)
+{
+    (void)affected_links_add(&gathering->addresses, gathering->report, RECORD_KEY_RECIPIENT,
+                             affected_address_in(header), at_ms);
+}
+
+static void add_member(struct gathering *gathering, const struct message_record *record)
+{
+    add_address(gathering, record->sender, record->start_ms);
+    add_address(gathering, record->from, record->start_ms);
+    add_address(gathering, record->reply_to, record->start_ms);
+    if (record->start_ms < gathering->first_ms) {
+        gathering->first_ms = record->start_ms;
+    }
+    gathering->wave->on_member(gathering->wave->context, record);
 }
 
 static enum affected_list list_of(enum message_disposition disposition)
@@ -286,13 +375,50 @@ static struct status visit_found(void *context, const struct message_story *stor
     }
     struct family family = {.members = {story}, .count = 1};
     struct status status = OK;
+    if (gathering->wave != NULL) {
+        add_member(gathering, &story->whole);
+    }
     for (size_t i = 0; i < family.count && !failed(status); i++) {
         add_message(gathering, family.members[i]);
         status = add_copies(gathering, family.members[i], &family);
     }
     arena_release(&family.arena);
     gathering->finder.is_full = gathering->tally.is_full;
-    return status;
+    return failed(status) ? status : gathering->report->status;
+}
+
+/* ---- Replies ---- */
+
+/* People write to a familiar address for other reasons, too. */
+static struct status visit_reply(void *context, const struct message_story *story)
+{
+    struct gathering *gathering = context;
+    struct affected_link *address = gathering->link;
+    const struct message_record *record = &story->whole;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice sender;
+    if (slice_equal(record->direction, slice_of("incoming")) ||
+        !record_key_normalise(RECORD_KEY_SENDER, record->sender, buffer, &sender)) {
+        return OK;
+    }
+    if (address->familiarity == FAMILIARITY_UNKNOWN) {
+        struct search_choice choices[] = {{RECORD_KEY_SENDER, address->value},
+                                          {RECORD_KEY_FROM, address->value},
+                                          {RECORD_KEY_RECIPIENT, address->value}};
+        address->familiarity =
+            affected_probe_choices(gathering->report, choices, sizeof choices / sizeof choices[0],
+                                   affected_memory_before(gathering->plan->period.from_ms));
+    }
+    if (address->familiarity != FAMILIARITY_KNOWN ||
+        affected_tally_has_subject(&gathering->tally, sender, record->subject)) {
+        affected_tally_add(&gathering->tally, (struct meeting){.list = AFFECTED_REPLIED,
+                                                               .person = sender,
+                                                               .sequence = story->newest.sequence,
+                                                               .at_ms = record->start_ms,
+                                                               .detail = record->subject});
+    }
+    gathering->finder.is_full = gathering->tally.is_full;
+    return gathering->report->status;
 }
 
 /* ---- Walks ---- */
@@ -300,35 +426,144 @@ static struct status visit_found(void *context, const struct message_story *stor
 static void walk(struct gathering *gathering, const struct search_plan *plan, uint64_t end_at_ms,
                  message_finder_visit visit)
 {
-    struct report *report = gathering->report;
-    bool is_complete = false;
-    gathering->finder = (struct message_finder){.store = report->store,
-                                                .reach = report->reach,
-                                                .plan = plan,
-                                                .end_at_ms = end_at_ms,
-                                                .context = gathering,
-                                                .visit = visit};
-    if (!failed(report->status) && clock_monotonic_ms() < end_at_ms) {
-        report->status = message_finder_run(&gathering->finder, &is_complete);
+    gathering->finder =
+        (struct message_finder){.end_at_ms = end_at_ms, .context = gathering, .visit = visit};
+    if (!affected_walk(gathering->report, plan, &gathering->finder)) {
+        gathering->is_complete = false;
     }
-    gathering->is_complete = gathering->is_complete && is_complete;
 }
 
-static void walk_links(struct gathering *gathering, const struct links *links,
-                       enum record_key_kind kind, message_finder_visit visit)
+/* The records of a link's key: replies if that is a recipient, and otherwise web requests. */
+static void walk_link(struct gathering *gathering, struct affected_link *link,
+                      enum record_key_kind kind, message_finder_visit visit)
 {
     struct report *report = gathering->report;
-    const struct search_choice web = {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)};
-    for (size_t i = 0; i < links->count && !failed(report->status); i++) {
-        struct arena arena = {0};
-        struct search_plan plan = {.period.from_ms = links->items[i].since_ms};
-        const struct search_choice link = {kind, links->items[i].value};
-        struct status status = search_terms_add(&plan.terms, link, &arena);
-        status = failed(status) ? status : search_terms_add(&plan.terms, web, &arena);
-        report->status = failed(status) ? status : search_plan_branch(&plan, &arena);
-        walk(gathering, &plan, report->end_at_ms, visit);
-        arena_release(&arena);
+    const bool is_reply = kind == RECORD_KEY_RECIPIENT;
+    struct search_choice choices[] = {
+        {kind, link->value},
+        {RECORD_KEY_CLASS, slice_of(is_reply ? RECORD_CLASS_MAIL : RECORD_DIRECTION_WEB)}};
+    struct search_plan plan = {.terms = {.items = {{.choices = &choices[0], .count = 1},
+                                                   {.choices = &choices[1], .count = 1}},
+                                         .count = 2},
+                               .period.from_ms = is_reply ? link->first_ms
+                                                          : before(link->first_ms, CLOCK_SLACK_MS)};
+    struct arena arena = {0};
+    if (gathering->wave != NULL && !is_reply) {
+        plan.period.from_ms = before(gathering->plan->period.from_ms, CLOCK_SLACK_MS);
     }
+    if (!failed(report->status)) {
+        report->status = search_plan_branch(&plan, &arena);
+    }
+    gathering->link = link;
+    walk(gathering, &plan, report->end_at_ms, visit);
+    arena_release(&arena);
+}
+
+static void walk_requests(struct gathering *gathering)
+{
+    const bool is_wave = gathering->wave != NULL;
+    for (size_t i = 0; i < gathering->urls.count; i++) {
+        struct affected_link *url = &gathering->urls.items[i];
+        if (!is_wave || url_tells(gathering, url)) {
+            walk_link(gathering, url, RECORD_KEY_URL, visit_click);
+        }
+    }
+    for (size_t i = 0; i < gathering->hosts.count; i++) {
+        struct affected_link *host = &gathering->hosts.items[i];
+        const struct search_choice choice = affected_host_choice(host->value);
+        if (is_wave && tells(gathering, host, choice)) {
+            walk_link(gathering, host, choice.kind, visit_new_host);
+        } else if (!is_wave || has_telling_url(gathering, host->value)) {
+            walk_link(gathering, host,
+                      choice.kind == RECORD_KEY_IP ? choice.kind : RECORD_KEY_DOMAIN,
+                      visit_connection);
+        }
+    }
+}
+
+static void walk_replies(struct gathering *gathering)
+{
+    if (gathering->first_ms != UINT64_MAX) {
+        add_address(gathering, gathering->wave->from, gathering->first_ms);
+        add_address(gathering, gathering->wave->reply_to, gathering->first_ms);
+    }
+    for (size_t i = 0; i < gathering->addresses.count; i++) {
+        walk_link(gathering, &gathering->addresses.items[i], RECORD_KEY_RECIPIENT, visit_reply);
+    }
+}
+
+/* ---- The answer ---- */
+
+static int compare_links(const void *left, const void *right)
+{
+    const struct rpc_affected_link *l = left;
+    const struct rpc_affected_link *r = right;
+    if (l->familiar != r->familiar) {
+        return l->familiar ? 1 : -1;
+    }
+    if (l->requests != r->requests) {
+        return l->requests < r->requests ? 1 : -1;
+    }
+    return slice_compare(l->link, r->link);
+}
+
+/* A search has judged only the links that somebody requested. */
+static void list_links(const struct gathering *gathering, const struct affected_links *links,
+                       struct codec_list *out)
+{
+    for (size_t i = 0; i < links->count; i++) {
+        const struct affected_link *link = &links->items[i];
+        if (link->requests > 0 ||
+            (gathering->wave != NULL && link->familiarity == FAMILIARITY_NEW)) {
+            ((struct rpc_affected_link *)out->items)[out->count++] =
+                (struct rpc_affected_link){.link = link->value,
+                                           .familiar = link->familiarity == FAMILIARITY_KNOWN,
+                                           .requests = link->requests};
+        }
+    }
+}
+
+static struct status make_answer(struct gathering *gathering,
+                                 const struct rpc_affected_query *asked, struct rpc_affected *out)
+{
+    struct arena *arena = &gathering->report->arena;
+    enum affected_list last = AFFECTED_SAME_HOST;
+    if (gathering->wave != NULL) {
+        last = AFFECTED_REPLIED;
+    } else if (asked->familiar ||
+               slice_equal(asked->list, slice_of(affected_list_name(AFFECTED_FAMILIAR)))) {
+        last = AFFECTED_FAMILIAR;
+    }
+    out->links.items = arena_alloc(arena, gathering->urls.count + gathering->hosts.count,
+                                   sizeof(struct rpc_affected_link));
+    if (out->links.items == NULL) {
+        return fail(STATUS_NO_MEMORY, "list the affected people");
+    }
+    list_links(gathering, &gathering->urls, &out->links);
+    list_links(gathering, &gathering->hosts, &out->links);
+    qsort(out->links.items, out->links.count, sizeof(struct rpc_affected_link), compare_links);
+    if (out->links.count > RPC_AFFECTED_LINKS_MAX) {
+        out->links.count = RPC_AFFECTED_LINKS_MAX;
+    }
+    return affected_tally_lists(&gathering->tally, asked, last, arena, out);
+}
+
+static void gather(struct gathering *gathering, const struct rpc_affected_query *asked,
+                   struct rpc_affected *out)
+{
+    struct report *report = gathering->report;
+    gathering->is_complete = true;
+    gathering->first_ms = UINT64_MAX;
+    walk(gathering, gathering->plan, report->end_at_ms - LINKS_MS, visit_found);
+    walk_requests(gathering);
+    walk_replies(gathering);
+    if (!failed(report->status)) {
+        report->status = make_answer(gathering, asked, out);
+    }
+    out->limited = !gathering->is_complete || gathering->urls.is_full || gathering->hosts.is_full ||
+                   gathering->addresses.is_full;
+    out->complete = !out->limited && out->unnamed == 0;
+    affected_tally_release(&gathering->tally);
 }
 
 /* Words are found in URLs, too, but whoever asks for a subject does not mean those requests. */
@@ -346,23 +581,15 @@ void affected_people(struct report *report, const struct search_plan *plan,
                      const struct rpc_affected_query *asked, struct rpc_affected *out)
 {
     struct gathering gathering = {
-        .report = report,
-        .plan = plan,
-        .urls.items = arena_alloc(&report->arena, LINKS_MAX, sizeof(struct link)),
-        .hosts.items = arena_alloc(&report->arena, LINKS_MAX, sizeof(struct link)),
-        .takes_requests = !asks_for_words(&plan->terms),
-        .is_complete = true,
-    };
-    if (gathering.urls.items == NULL || gathering.hosts.items == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "list the affected people");
-    }
-    walk(&gathering, plan, report->end_at_ms - LINKS_MS, visit_found);
-    walk_links(&gathering, &gathering.urls, RECORD_KEY_URL, visit_click);
-    walk_links(&gathering, &gathering.hosts, RECORD_KEY_DOMAIN, visit_connection);
-    if (!failed(report->status)) {
-        report->status = affected_tally_lists(&gathering.tally, asked, &report->arena, out);
-    }
-    out->limited = !gathering.is_complete;
-    out->complete = gathering.is_complete && out->unnamed == 0;
-    affected_tally_release(&gathering.tally);
+        .report = report, .plan = plan, .takes_requests = !asks_for_words(&plan->terms)};
+    gather(&gathering, asked, out);
+}
+
+void affected_people_of_wave(struct report *report, const struct search_plan *plan,
+                             const struct rpc_affected_query *asked,
+                             const struct affected_wave *wave, struct rpc_affected *out)
+{
+    struct gathering gathering = {
+        .report = report, .plan = plan, .wave = wave, .urls = wave->urls, .hosts = wave->hosts};
+    gather(&gathering, asked, out);
 }

@@ -1,22 +1,44 @@
 /*
- * Who is affected by what a search finds (docs/affected.md). On a worker thread, in three walks:
+ * Who is affected by what a search finds (docs/affected.md). On a worker thread, in these walks:
  *
  * 1. The search itself. A message adds its recipients, those of its split or rewritten copies, and
  *    its links. A web request adds its user.
- * 2. For each link, the web requests for it since the first message that had it.
+ * 2. For each link, the web requests for it since the first message that had it. Those for a
+ *    familiar link go to a list of their own.
  * 3. For each host of a link, the connections to it in which the proxy saw no URL.
+ *
+ * The wave of a reported mail differs in three ways. Every request to a new host is a click,
+ * familiar links are not looked up, and a fourth walk finds the replies.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_AFFECTED_PEOPLE_H
 #define SERVER_AFFECTED_PEOPLE_H
 
-#include "protocol/affected.h"
-#include "report.h"
-#include "search/search_plan.h"
+#include "affected_links.h"
 
-/* Of `asked`, only `list` and `after` count. Lack of time is no failure, but an incomplete answer. */
+/* Of `asked`, only `list`, `after` and `familiar` count. Lack of time is no failure, but an
+ * incomplete answer. */
 void affected_people(struct report *report, const struct search_plan *plan,
                      const struct rpc_affected_query *asked, struct rpc_affected *out);
+
+struct affected_wave {
+    /* Those of the reported mail, which are judged already. The members' are added. */
+    struct affected_links hosts;
+    struct affected_links urls;
+    /* Addresses that perhaps only the file knows; they may be empty. */
+    struct slice from;
+    struct slice reply_to;
+    /* What was seen in this time is familiar. */
+    struct period link_memory;
+
+    void *context;
+    /* For each message that the plan finds. */
+    void (*on_member)(void *context, const struct message_record *member);
+};
+
+void affected_people_of_wave(struct report *report, const struct search_plan *plan,
+                             const struct rpc_affected_query *asked,
+                             const struct affected_wave *wave, struct rpc_affected *out);
 
 #endif

@@ -7,10 +7,15 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 /* Stands between a person and a host in `next`. No name has it, and it sorts before all they have. */
 #define PLACE_SEPARATOR "\t"
 #define PLACE_SIZE (MESSAGE_ADDRESS_SIZE_MAX + MESSAGE_TEXT_SIZE_MAX + 2)
+
+/* A wrapper redirects the browser at once, or after somebody has read its warning. Two proxies may
+ * log the two requests in either order. */
+#define REDIRECT_MS UINT64_C(300000)
 
 static size_t count_of(const struct affected_tally *tally)
 {
@@ -58,6 +63,104 @@ static int compare_numbers(uint64_t left, uint64_t right)
     return (left > right) - (left < right);
 }
 
+bool affected_tally_has_subject(const struct affected_tally *tally, struct slice person,
+                                struct slice subject)
+{
+    const struct meeting *meetings = meetings_of(tally);
+    bool found = false;
+    for (size_t i = 0; i < count_of(tally) && !found; i++) {
+        const struct slice own = meetings[i].detail;
+        found = meetings[i].list < AFFECTED_CLICKED && slice_equal(meetings[i].person, person) &&
+                own.size > 0 && subject.size >= own.size &&
+                memmem(subject.data, subject.size, own.data, own.size) != NULL;
+    }
+    return found;
+}
+
+/* ---- Wrappers ---- */
+
+static int compare_visits(const void *left, const void *right)
+{
+    const struct meeting *l = left;
+    const struct meeting *r = right;
+    int order = slice_compare(l->person, r->person);
+    order = order != 0 ? order : slice_compare(l->host, r->host);
+    return order != 0 ? order : compare_numbers(l->at_ms, r->at_ms);
+}
+
+/* Take a wrapped request off its list if `*direct`, the nearest other one, shows where it led. */
+static void fold_wrapper(struct meeting *meeting, const struct meeting **direct)
+{
+    const struct meeting *other = *direct;
+    if (!meeting->is_wrapped) {
+        *direct = meeting->list == AFFECTED_SAME_HOST ? other : meeting;
+    } else if (other != NULL && slice_equal(other->person, meeting->person) &&
+               slice_equal(other->host, meeting->host) &&
+               other->at_ms <= meeting->at_ms + REDIRECT_MS &&
+               meeting->at_ms <= other->at_ms + REDIRECT_MS) {
+        meeting->list = AFFECTED_LIST_COUNT;
+    }
+}
+
+/* One click is two requests, and only the second says whether it reached the site. Returns the
+ * number of meetings that remain: those of the lists up to `last`. */
+static size_t fold_wrappers(struct meeting *meetings, size_t count, enum affected_list last)
+{
+    const struct meeting *earlier = NULL;
+    const struct meeting *later = NULL;
+    size_t kept = 0;
+    qsort(meetings, count, sizeof *meetings, compare_visits);
+    for (size_t i = 0; i < count; i++) {
+        fold_wrapper(&meetings[i], &earlier);
+        fold_wrapper(&meetings[count - 1 - i], &later);
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (meetings[i].list <= last) {
+            meetings[kept++] = meetings[i];
+        }
+    }
+    return kept;
+}
+
+/* ---- Recipients among users ---- */
+
+/* "ann" of "ann@example.com" and of "CORP\ann@AD". */
+static struct slice name_of(struct slice person)
+{
+    const char *first = person.data;
+    const char *at = memchr(first, '@', person.size);
+    const char *end = at != NULL ? at : first + person.size;
+    const char *slash = memrchr(first, '\\', (size_t)(end - first));
+    first = slash != NULL ? slash + 1 : first;
+    return (struct slice){first, (size_t)(end - first)};
+}
+
+static int compare_names(const void *left, const void *right)
+{
+    const struct slice *l = left;
+    const struct slice *r = right;
+    const int order = compare_numbers(l->size, r->size);
+    return order != 0 ? order : strncasecmp(l->data, r->data, l->size);
+}
+
+/* The names of all recipients, sorted. False when memory runs out. */
+static bool list_names(struct affected_tally *tally, size_t count, struct codec_list *out)
+{
+    const struct meeting *meetings = meetings_of(tally);
+    struct slice *names = arena_alloc(&tally->texts, count, sizeof *names);
+    *out = (struct codec_list){.items = names};
+    if (names == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (meetings[i].list < AFFECTED_CLICKED) {
+            names[out->count++] = name_of(meetings[i].person);
+        }
+    }
+    qsort(names, out->count, sizeof *names, compare_names);
+    return true;
+}
+
 /* ---- Totals ---- */
 
 static int compare_sequences(const void *left, const void *right)
@@ -65,7 +168,8 @@ static int compare_sequences(const void *left, const void *right)
     const struct meeting *l = left;
     const struct meeting *r = right;
     int order = compare_numbers(l->sequence, r->sequence);
-    return order != 0 ? order : compare_numbers(r->unnamed, l->unnamed);
+    order = order != 0 ? order : compare_numbers(r->unnamed, l->unnamed);
+    return order != 0 ? order : compare_numbers(l->list, r->list);
 }
 
 static void count_totals(struct meeting *meetings, size_t count, struct rpc_affected *out)
@@ -73,7 +177,8 @@ static void count_totals(struct meeting *meetings, size_t count, struct rpc_affe
     qsort(meetings, count, sizeof *meetings, compare_sequences);
     for (size_t i = 0; i < count; i++) {
         if (i == 0 || meetings[i].sequence != meetings[i - 1].sequence) {
-            out->requests += meetings[i].list >= AFFECTED_CLICKED;
+            out->requests +=
+                meetings[i].list >= AFFECTED_CLICKED && meetings[i].list < AFFECTED_FAMILIAR;
             out->messages += meetings[i].list < AFFECTED_CLICKED;
             out->unnamed += meetings[i].unnamed;
         }
@@ -111,8 +216,10 @@ static struct rpc_affected_row row_of(const struct meeting *meetings, size_t cou
     struct rpc_affected_row row = {.person = arena_copy(arena, meetings[0].person),
                                    .first_ms = meetings[0].at_ms,
                                    .last_ms = meetings[count - 1].at_ms,
-                                   .detail = arena_copy(arena, meetings[count - 1].detail)};
+                                   .detail = arena_copy(arena, meetings[count - 1].detail),
+                                   .wrapped = true};
     for (size_t i = 0; i < count; i++) {
+        row.wrapped = row.wrapped && meetings[i].is_wrapped;
         row.count += i == 0 || meetings[i].sequence != meetings[i - 1].sequence;
     }
     return row;
@@ -122,6 +229,8 @@ struct listing {
     struct rpc_affected_list *list;
     size_t row_max;
     struct slice after;
+    /* Of list_names(). */
+    struct codec_list names;
     /* Of the row before, and of the last one that was added. */
     const struct meeting *previous;
     const struct meeting *added;
@@ -133,8 +242,14 @@ static bool add_row(struct listing *listing, const struct meeting *meetings, siz
 {
     struct rpc_affected_list *list = listing->list;
     char place[PLACE_SIZE];
-    list->people +=
-        listing->previous == NULL || !slice_equal(listing->previous->person, meetings->person);
+    const struct slice name = name_of(meetings->person);
+    const bool is_recipient = affected_list_is_web(meetings->list) &&
+                              bsearch(&name, listing->names.items, listing->names.count,
+                                      sizeof name, compare_names) != NULL;
+    if (listing->previous == NULL || !slice_equal(listing->previous->person, meetings->person)) {
+        list->people++;
+        list->recipients += is_recipient;
+    }
     listing->previous = meetings;
     if (listing->row_max == 0 || list->next.size > 0 ||
         slice_compare(place_of(meetings, place), listing->after) <= 0) {
@@ -144,14 +259,16 @@ static bool add_row(struct listing *listing, const struct meeting *meetings, siz
         list->next = arena_copy(arena, place_of(listing->added, place));
         return list->next.data != NULL;
     }
-    const struct rpc_affected_row row = row_of(meetings, count, arena);
+    struct rpc_affected_row row = row_of(meetings, count, arena);
+    row.recipient = is_recipient;
     ((struct rpc_affected_row *)list->rows.items)[list->rows.count++] = row;
     listing->added = meetings;
     return row.person.data != NULL && row.detail.data != NULL;
 }
 
-static bool begin_lists(const struct rpc_affected_query *asked, struct arena *arena,
-                        struct listing listings[AFFECTED_LIST_COUNT], struct codec_list *out)
+static bool begin_lists(const struct rpc_affected_query *asked, struct codec_list names,
+                        struct arena *arena, struct listing listings[AFFECTED_LIST_COUNT],
+                        struct codec_list *out)
 {
     struct rpc_affected_list *lists = arena_alloc(arena, AFFECTED_LIST_COUNT, sizeof *lists);
     bool done = lists != NULL;
@@ -160,8 +277,8 @@ static bool begin_lists(const struct rpc_affected_query *asked, struct arena *ar
         const size_t row_max = asked->list.size == 0                     ? RPC_AFFECTED_ROWS_FIRST
                                : slice_equal(asked->list, lists[i].list) ? RPC_AFFECTED_ROWS_MAX
                                                                          : 0;
-        listings[i] =
-            (struct listing){.list = &lists[i], .row_max = row_max, .after = asked->after};
+        listings[i] = (struct listing){
+            .list = &lists[i], .row_max = row_max, .after = asked->after, .names = names};
         lists[i].rows.items = arena_alloc(arena, row_max, sizeof(struct rpc_affected_row));
         done = lists[i].rows.items != NULL;
     }
@@ -171,13 +288,16 @@ static bool begin_lists(const struct rpc_affected_query *asked, struct arena *ar
 }
 
 struct status affected_tally_lists(struct affected_tally *tally,
-                                   const struct rpc_affected_query *asked, struct arena *arena,
-                                   struct rpc_affected *out)
+                                   const struct rpc_affected_query *asked, enum affected_list last,
+                                   struct arena *arena, struct rpc_affected *out)
 {
     struct meeting *meetings = meetings_of(tally);
-    const size_t count = count_of(tally);
+    const size_t count = count_of(tally) > 0 ? fold_wrappers(meetings, count_of(tally), last) : 0;
     struct listing listings[AFFECTED_LIST_COUNT];
-    bool done = begin_lists(asked, arena, listings, &out->lists);
+    struct codec_list names;
+    bool done =
+        list_names(tally, count, &names) && begin_lists(asked, names, arena, listings, &out->lists);
+    out->lists.count = (size_t)last + 1;
     if (count > 0) {
         count_totals(meetings, count, out);
         qsort(meetings, count, sizeof *meetings, compare_meetings);

@@ -19,6 +19,8 @@ struct meeting {
     uint64_t unnamed;
     /* Of a request. */
     struct slice host;
+    /* The request was for a wrapper, and `host` is that of its target. */
+    bool is_wrapped;
     /* Tells messages and requests apart. */
     uint64_t sequence;
     uint64_t at_ms;
@@ -38,10 +40,15 @@ struct affected_tally {
 /* The texts are copied. */
 void affected_tally_add(struct affected_tally *tally, struct meeting meeting);
 
-/* Set everything but `complete`, `limited` and `freshness`, in `arena`. STATUS_NO_MEMORY. */
+/* Whether this person is a recipient of a message whose subject is part of `subject`. */
+bool affected_tally_has_subject(const struct affected_tally *tally, struct slice person,
+                                struct slice subject);
+
+/* Set the lists up to `last` and the totals, in `arena`. STATUS_NO_MEMORY. */
 MUST_USE struct status affected_tally_lists(struct affected_tally *tally,
                                             const struct rpc_affected_query *asked,
-                                            struct arena *arena, struct rpc_affected *out);
+                                            enum affected_list last, struct arena *arena,
+                                            struct rpc_affected *out);
 
 void affected_tally_release(struct affected_tally *tally);
 

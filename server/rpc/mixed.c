@@ -156,6 +156,10 @@ static bool needs_level_4(enum rpc_method method, const union question *question
 static bool keep_question_here(struct call *call, enum rpc_method method)
 {
     union question question;
+    if (method == RPC_REPORT_TRIAGE && has_older_leader(call, SEARCHING_REPORTS_LEVEL) &&
+        knows_level(call)) {
+        call->options.stale = true;
+    }
     const bool takes_search = call->row->params == &rpc_search_codec ||
                               method == RPC_REPORT_AFFECTED || method == RPC_REPORT_FLOW ||
                               method == RPC_REPORT_TOP;

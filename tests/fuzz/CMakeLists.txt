@@ -25,7 +25,7 @@ endfunction()
 
 if(FUZZERS)
     add_custom_target(fuzzers) # All of them, and nothing else.
-    foreach(room base store consensus protocol client server)
+    foreach(room base store consensus protocol client mime server)
         target_compile_options(${room} PRIVATE -fsanitize=fuzzer-no-link)
     endforeach()
 endif()
@@ -80,3 +80,4 @@ add_fuzzer(server node_file_fuzz NEEDS PkgConfig::UV)
 add_fuzzer(server join_answer_fuzz
     SOURCES fuzz_value.c
     NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON)
+add_fuzzer(mime reported_mail_fuzz)

@@ -210,6 +210,9 @@
         rpc_affected_query_codec, rpc_affected_codec, VIEWER, READ, WEB, NONE, STALE,              \
         "The recipients of the mail that a search or a case finds, by outcome, and the users "     \
         "who requested its links.")                                                                \
+    ROW(RPC_REPORT_TRIAGE, report_triage, "report.triage",                                         \
+        rpc_triage_query_codec, rpc_triage_codec, VIEWER, READ, WEB, NONE, STALE,                  \
+        "Find a reported mail and its wave: who received it, who clicked and who replied.")        \
     ROW(RPC_REPORT_HELD, report_held, "report.held",                                               \
         rpc_search_codec, rpc_held_codec, VIEWER, READ, WEB, NONE, STALE,                          \
         "What each quarantine holds and why, and waiting mail with its last answer.")              \

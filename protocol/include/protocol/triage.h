@@ -142,7 +142,7 @@ struct rpc_triage {
     /* Of struct rpc_triage_guess. */
     struct codec_list guesses;
 
-    /* As in struct rpc_affected; `lists` has "replied", and not "familiar". */
+    /* As in struct rpc_affected; `lists` also has "replied", and nobody in "familiar". */
     struct codec_list lists;
     struct codec_list links;
     uint64_t messages;

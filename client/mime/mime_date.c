@@ -1,0 +1,119 @@
+/*
+ * Collecting the numbers and words of a date, whatever stands between them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mime_date.h"
+
+#include <ctype.h>
+#include <strings.h>
+
+#include "base/clock.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define TEXT_SIZE 128
+
+struct date {
+    int year;
+    int named_month;
+    /* Day and month, in the order of the text. */
+    int numbers[2];
+    size_t number_count;
+    /* The year, or a dot, shows that order. */
+    bool is_month_first;
+    bool is_day_first;
+    int clock[3];
+    size_t clock_count;
+    enum { HALF_NONE, HALF_AM, HALF_PM } half;
+    int offset_s;
+};
+
+static bool begins(const char *text, const char *word)
+{
+    return strncasecmp(text, word, strlen(word)) == 0;
+}
+
+static void read_word(struct date *date, const char *word)
+{
+    static const char *const months[][2] = {{"jan", "jän"}, {"feb", "feb"}, {"mar", "mär"},
+                                            {"apr", "apr"}, {"may", "mai"}, {"jun", "jun"},
+                                            {"jul", "jul"}, {"aug", "aug"}, {"sep", "sep"},
+                                            {"oct", "okt"}, {"nov", "nov"}, {"dec", "dez"}};
+    for (size_t i = 0; i < COUNT(months); i++) {
+        if (begins(word, months[i][0]) || begins(word, months[i][1])) {
+            date->named_month = (int)i + 1;
+        }
+    }
+    if ((begins(word, "pm") && date->clock_count > 0) || begins(word, "午後")) {
+        date->half = HALF_PM;
+    } else if ((begins(word, "am") && date->clock_count > 0) || begins(word, "午前")) {
+        date->half = HALF_AM;
+    }
+}
+
+/* `sign` is the character before it. Returns its end. */
+static const char *read_number(struct date *date, const char *first, char sign)
+{
+    const char *end = first;
+    int number = 0;
+    for (; isdigit((unsigned char)*end) != 0; end++) {
+        number = end - first < 4 ? number * 10 + (*end - '0') : number;
+    }
+    if (end - first == 4 && date->clock_count > 0 && (sign == '+' || sign == '-')) {
+        date->offset_s = (sign == '+' ? 60 : -60) * (number / 100 * 60 + number % 100);
+    } else if (end - first == 4) {
+        date->year = number;
+        date->is_month_first = date->number_count == 0;
+    } else if (*end == ':' || sign == ':' || begins(end, "時") || begins(end, "分")) {
+        if (date->clock_count < COUNT(date->clock)) {
+            date->clock[date->clock_count++] = number;
+        }
+    } else if (date->number_count < COUNT(date->numbers)) {
+        date->is_day_first = date->is_day_first || *end == '.';
+        date->numbers[date->number_count++] = number;
+    }
+    return end;
+}
+
+static uint64_t time_of(const struct date *date)
+{
+    int month = date->named_month;
+    int day = date->numbers[0];
+    if (month == 0 && (date->is_month_first || date->numbers[1] > 12 || day == date->numbers[1])) {
+        month = date->numbers[0];
+        day = date->numbers[1];
+    } else if (month == 0 && (date->is_day_first || day > 12)) {
+        month = date->numbers[1];
+    }
+    int hour = date->clock_count > 0 ? date->clock[0] : 12;
+    if (date->half != HALF_NONE) {
+        hour = hour % 12 + (date->half == HALF_PM ? 12 : 0);
+    }
+    if (date->year < 1971 || date->year > 9000 || month < 1 || month > 12 || day < 1 || day > 31 ||
+        hour > 23 || date->clock[1] > 59) {
+        return 0;
+    }
+    const int64_t days = clock_days_from_civil(date->year, (unsigned)month, (unsigned)day);
+    return (uint64_t)(((days * 24 + hour) * 60 + date->clock[1]) * 60 - date->offset_s) * 1000;
+}
+
+uint64_t mime_date_parse(struct slice text, int offset_s)
+{
+    char copy[TEXT_SIZE];
+    struct date date = {.offset_s = offset_s};
+    if (!slice_to_text(text, copy, sizeof copy)) {
+        return 0;
+    }
+    for (const char *at = copy; *at != '\0';) {
+        const char *before = at > copy ? at - 1 : " ";
+        if (isdigit((unsigned char)*at) != 0) {
+            at = read_number(&date, at, *before);
+            continue;
+        }
+        if (isalpha((unsigned char)*before) == 0) {
+            read_word(&date, at);
+        }
+        at++;
+    }
+    return time_of(&date);
+}

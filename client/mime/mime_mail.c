@@ -1,0 +1,470 @@
+/*
+ * From GMime's tree of parts to the mails that a file holds.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mime_mail.h"
+
+#include <gmime/gmime.h>
+#include <strings.h>
+
+#include "base/typed_text.h"
+#include "mime_html.h"
+#include "mime_text.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* Where the headers of a pasted mail are looked for. */
+#define HEAD_SIZE_MAX ((size_t)256 << 10U)
+
+struct walk {
+    struct mime_reading reading;
+    size_t part_count;
+    bool has_outlook_file;
+};
+
+/* One mail, while its parts are read. */
+struct body {
+    struct walk *walk;
+    struct rpc_reported_mail *mail;
+    /* Strings: its own texts, in which a forwarded mail may stand. */
+    GPtrArray *texts;
+    bool has_content;
+};
+
+static bool is_compound_file(struct slice bytes)
+{
+    static const char magic[] = "\xD0\xCF\x11\xE0\xA1\xB1\x1A\xE1";
+    return bytes.size >= strlen(magic) && memcmp(bytes.data, magic, strlen(magic)) == 0;
+}
+
+static struct status refuse_outlook_file(void)
+{
+    return fail(STATUS_INVALID,
+                "Outlook's .msg cannot be read\nPaste the mail's headers (File, Properties), or "
+                "convert it with msgconvert, from the package libemail-outlook-message-perl.");
+}
+
+/* NULL if the bytes are no mail. */
+static GMimeMessage *parse(struct slice bytes)
+{
+    GMimeStream *stream = g_mime_stream_mem_new();
+    (void)g_mime_stream_write(stream, bytes.data, bytes.size);
+    /* Pasted headers may lack the end of their last line. */
+    if (bytes.size == 0 || ((const char *)bytes.data)[bytes.size - 1] != '\n') {
+        (void)g_mime_stream_write_string(stream, "\n");
+    }
+    (void)g_mime_stream_reset(stream);
+    GMimeParser *parser = g_mime_parser_new_with_stream(stream);
+    GMimeMessage *message = g_mime_parser_construct_message(parser, NULL);
+    g_object_unref(parser);
+    g_object_unref(stream);
+    return message;
+}
+
+/* ---- Headers ---- */
+
+static struct slice header_of(GMimeMessage *message, const char *name)
+{
+    return slice_of(g_mime_object_get_header(GMIME_OBJECT(message), name));
+}
+
+/* NULL for a group. */
+static const char *address_at(InternetAddressList *list, int index)
+{
+    InternetAddress *address = internet_address_list_get_address(list, index);
+    return address != NULL && INTERNET_ADDRESS_IS_MAILBOX(address)
+               ? internet_address_mailbox_get_addr(INTERNET_ADDRESS_MAILBOX(address))
+               : NULL;
+}
+
+/* Forgers write headers that are no list of addresses, but that mail programs show. */
+static struct slice first_address(struct mime_reading *reading, GMimeMessage *message,
+                                  GMimeAddressType type, const char *name)
+{
+    InternetAddressList *list = g_mime_message_get_addresses(message, type);
+    const struct slice address = mime_text_address(reading, slice_of(address_at(list, 0)));
+    return address.size > 0 ? address : mime_text_address(reading, header_of(message, name));
+}
+
+static void add_recipient(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                          struct slice text)
+{
+    (void)mime_text_add(reading, &mail->recipients, TRIAGE_RECIPIENTS_MAX,
+                        mime_text_address(reading, text));
+}
+
+static void add_recipients(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                           InternetAddressList *list)
+{
+    for (int i = 0; i < internet_address_list_length(list) && i < TRIAGE_RECIPIENTS_MAX; i++) {
+        add_recipient(reading, mail, slice_of(address_at(list, i)));
+    }
+}
+
+/* What follows a mark in a header, up to one of the characters in `ends`. */
+static struct slice value_after(const char *header, const char *mark, const char *ends)
+{
+    const char *found = strstr(header, mark);
+    const char *first = found != NULL ? found + strlen(mark) : "";
+    return (struct slice){first, strcspn(first, ends)};
+}
+
+static uint64_t time_of(GDateTime *time)
+{
+    const int64_t at_s = time != NULL ? g_date_time_to_unix(time) : 0;
+    return at_s > 0 && (uint64_t)at_s < RECORD_TIME_MAX_MS / 1000 ? (uint64_t)at_s * 1000 : 0;
+}
+
+static uint64_t time_of_received(const char *value)
+{
+    const char *semicolon = strrchr(value, ';');
+    GDateTime *time = semicolon != NULL ? g_mime_utils_header_decode_date(semicolon + 1) : NULL;
+    const uint64_t at_ms = time_of(time);
+    if (time != NULL) {
+        g_date_time_unref(time);
+    }
+    return at_ms;
+}
+
+/* A header that a server has added. The newest comes first. */
+static void read_trace(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                       const char *name, const char *value)
+{
+    struct slice mid = {0};
+    if (strcasecmp(name, "X-IronPort-AV") == 0) {
+        mid = value_after(value, "a=\"", ":\"");
+    } else if (strcasecmp(name, "X-IronPort-MID") == 0) {
+        mid = slice_of(value);
+    } else if (strcasecmp(name, "Received") == 0 && mail->received_at_ms == 0) {
+        mail->received_at_ms = time_of_received(value);
+    } else if (strcasestr(name, "Authentication-Results") != NULL && mail->sender.size == 0) {
+        mail->sender = mime_text_address(reading, value_after(value, "smtp.mailfrom=", "; \t"));
+    } else if (strcasecmp(name, "Delivered-To") == 0 || strcasecmp(name, "X-Original-To") == 0) {
+        add_recipient(reading, mail, slice_of(value));
+    }
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    if (mid.size > 0 && record_key_normalise(RECORD_KEY_MID, mid, buffer, &mid)) {
+        (void)mime_text_add(reading, &mail->mids, TRIAGE_MIDS_MAX, mid);
+    }
+}
+
+/* The last of a header's Message-IDs, as it is written: gateways log it so, even if it is malformed. */
+static struct slice message_id_in(struct mime_reading *reading, struct slice header)
+{
+    const char *open = header.size > 0 ? strrchr(header.data, '<') : NULL;
+    return mime_text_keep(reading, open != NULL ? value_after(open, "<", ">") : header,
+                          MESSAGE_ID_SIZE_MAX);
+}
+
+static void read_headers(struct mime_reading *reading, GMimeMessage *message,
+                         struct rpc_reported_mail *mail)
+{
+    GMimeHeaderList *headers = g_mime_object_get_header_list(GMIME_OBJECT(message));
+    mail->message_id = message_id_in(reading, header_of(message, "Message-ID"));
+    mail->sender = mime_text_address(reading, header_of(message, "Return-Path"));
+    mail->from = first_address(reading, message, GMIME_ADDRESS_TYPE_FROM, "From");
+    mail->reply_to = first_address(reading, message, GMIME_ADDRESS_TYPE_REPLY_TO, "Reply-To");
+    mail->subject = mime_text_keep(reading, slice_of(g_mime_message_get_subject(message)),
+                                   MESSAGE_SUBJECT_SIZE_MAX);
+    mail->sent_at_ms = time_of(g_mime_message_get_date(message));
+    for (int i = 0; i < g_mime_header_list_get_count(headers); i++) {
+        GMimeHeader *header = g_mime_header_list_get_header_at(headers, i);
+        const char *value = g_mime_header_get_value(header);
+        read_trace(reading, mail, g_mime_header_get_name(header), value != NULL ? value : "");
+    }
+    add_recipients(reading, mail, g_mime_message_get_to(message));
+    add_recipients(reading, mail, g_mime_message_get_cc(message));
+}
+
+/* ---- Parts ---- */
+
+static void read_message(struct walk *walk, GMimeMessage *message, struct rpc_reported_mail *outer,
+                         unsigned depth);
+
+static bool has_type(GMimeObject *part, const char *type, const char *subtype)
+{
+    return g_mime_content_type_is_type(g_mime_object_get_content_type(part), type, subtype) != 0;
+}
+
+static bool has_ending(const char *name, const char *ending)
+{
+    return name != NULL && strlen(name) >= strlen(ending) &&
+           strcasecmp(name + strlen(name) - strlen(ending), ending) == 0;
+}
+
+static void add_file(struct body *body, const char *name, struct slice content)
+{
+    struct mime_reading *reading = &body->walk->reading;
+    struct codec_list *files = &body->mail->files;
+    if (files->count == MESSAGE_ATTACHMENTS_MAX) {
+        body->mail->cut = true;
+        return;
+    }
+    char *digest = g_compute_checksum_for_data(G_CHECKSUM_SHA256, content.data, content.size);
+    ((struct message_attachment *)files->items)[files->count++] = (struct message_attachment){
+        .name = mime_text_keep(reading, slice_of(name), MESSAGE_TEXT_SIZE_MAX),
+        .sha256 = mime_text_keep(reading, slice_of(digest), strlen(digest))};
+    g_free(digest);
+}
+
+static void read_text(struct body *body, GMimeObject *part, bool is_file)
+{
+    struct mime_reading *reading = &body->walk->reading;
+    char *text = g_mime_text_part_get_text(GMIME_TEXT_PART(part));
+    if (text == NULL) {
+        return;
+    }
+    const size_t size = strnlen(text, MIME_TEXT_SIZE_MAX);
+    body->mail->cut = body->mail->cut || text[size] != '\0';
+    text[size] = '\0';
+    typed_text_blank(text, size);
+    if (has_type(part, "text", "html")) {
+        struct buffer plain = {0};
+        if (!mime_html_text(text, &plain)) {
+            reading->status = fail(STATUS_NO_MEMORY, "read the mail");
+        }
+        g_free(text);
+        text = g_strndup(plain.size > 0 ? plain.data : "", plain.size);
+        buffer_release(&plain);
+    }
+    mime_text_find_links(reading, body->mail, text);
+    if (is_file) {
+        g_free(text);
+    } else {
+        g_ptr_array_add(body->texts, text);
+    }
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by MIME_DEPTH_MAX. */
+static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
+{
+    GMimePart *part = GMIME_PART(object);
+    GMimeDataWrapper *wrapper = g_mime_part_get_content(part);
+    const char *name = g_mime_part_get_filename(part);
+    if (wrapper == NULL) {
+        return;
+    }
+    GMimeStream *stream = g_mime_stream_mem_new();
+    (void)g_mime_data_wrapper_write_to_stream(wrapper, stream);
+    const GByteArray *bytes = g_mime_stream_mem_get_byte_array(GMIME_STREAM_MEM(stream));
+    const struct slice content = {bytes->data, bytes->len};
+    const bool is_file = name != NULL || !GMIME_IS_TEXT_PART(object);
+    const bool is_mail = has_ending(name, ".eml") || has_type(object, "message", "rfc822") ||
+                         has_type(object, "message", "global") ||
+                         has_type(object, "text", "rfc822-headers");
+    /* Shorter ones are the empty lines after headers. */
+    const bool has_content = content.size > strlen("\r\n\r\n");
+    GMimeMessage *message = is_mail && has_content ? parse(content) : NULL;
+    body->has_content = body->has_content || has_content;
+    if (is_compound_file(content) &&
+        (has_ending(name, ".msg") || has_type(object, "application", "vnd.ms-outlook"))) {
+        body->walk->has_outlook_file = true;
+    }
+    if (is_file && has_content) {
+        add_file(body, name, content);
+    }
+    g_object_unref(stream);
+    if (message != NULL) {
+        read_message(body->walk, message, body->mail, depth + 1);
+        g_object_unref(message);
+    } else if (GMIME_IS_TEXT_PART(object)) {
+        read_text(body, object, is_file);
+    }
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by MIME_DEPTH_MAX. */
+static void read_part(struct body *body, GMimeObject *part, unsigned depth)
+{
+    struct walk *walk = body->walk;
+    if (part == NULL || failed(walk->reading.status)) {
+        return;
+    }
+    if (depth > MIME_DEPTH_MAX || ++walk->part_count > MIME_PARTS_MAX) {
+        body->mail->cut = true;
+    } else if (GMIME_IS_MULTIPART(part)) {
+        for (int i = 0; i < g_mime_multipart_get_count(GMIME_MULTIPART(part)); i++) {
+            read_part(body, g_mime_multipart_get_part(GMIME_MULTIPART(part), i), depth + 1);
+        }
+    } else if (GMIME_IS_MESSAGE_PART(part)) {
+        body->has_content = true;
+        read_message(walk, g_mime_message_part_get_message(GMIME_MESSAGE_PART(part)), body->mail,
+                     depth + 1);
+    } else if (GMIME_IS_PART(part)) {
+        read_leaf(body, part, depth);
+    }
+}
+
+/* ---- Mails ---- */
+
+static void add_links_of(struct mime_reading *reading, const struct rpc_reported_mail *from,
+                         struct rpc_reported_mail *to)
+{
+    for (size_t i = 0; i < from->links.count; i++) {
+        mime_text_add_link(reading, to, ((const struct slice *)from->links.items)[i]);
+    }
+}
+
+/* A mail in plain text and in HTML quotes the same mail twice, perhaps with other links. */
+static void read_quoted(struct body *body, GMimeMessage *message)
+{
+    struct mime_reading *reading = &body->walk->reading;
+    GDateTime *date = g_mime_message_get_date(message);
+    const int offset_s = date != NULL ? (int)(g_date_time_get_utc_offset(date) / 1000000) : 0;
+    const size_t first = reading->count;
+    for (unsigned i = 0; i < body->texts->len && first < TRIAGE_MAILS_MAX; i++) {
+        struct mime_reading other = {.arena = reading->arena};
+        mime_text_find_quoted(reading->count == first ? reading : &other, body->texts->pdata[i],
+                              body->mail->from, offset_s);
+        for (size_t k = 0; k < other.count && first + k < reading->count; k++) {
+            add_links_of(reading, &other.mails[k], &reading->mails[first + k]);
+        }
+    }
+    for (size_t i = first; i < reading->count; i++) {
+        reading->mails[i].files = body->mail->files;
+    }
+    if (reading->count > first) {
+        const struct slice parent = header_of(message, "In-Reply-To");
+        reading->mails[first].message_id =
+            message_id_in(reading, parent.size > 0 ? parent : header_of(message, "References"));
+    }
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by MIME_DEPTH_MAX. */
+static void read_message(struct walk *walk, GMimeMessage *message, struct rpc_reported_mail *outer,
+                         unsigned depth)
+{
+    struct mime_reading *reading = &walk->reading;
+    const char *form = outer != NULL ? TRIAGE_FORM_ATTACHED : TRIAGE_FORM_WHOLE;
+    struct body body = {.walk = walk,
+                        .mail = message != NULL ? mime_text_add_mail(reading, form) : NULL};
+    const size_t count = reading->count;
+    if (body.mail == NULL) {
+        if (outer != NULL) {
+            outer->cut = true;
+        }
+        return;
+    }
+    if (outer != NULL) {
+        add_recipient(reading, body.mail, outer->from);
+    }
+    read_headers(reading, message, body.mail);
+    body.texts = g_ptr_array_new_with_free_func(g_free);
+    read_part(&body, g_mime_message_get_mime_part(message), depth);
+    if (reading->count == count) {
+        read_quoted(&body, message);
+    }
+    g_ptr_array_unref(body.texts);
+    /* The outer mail may be the bait itself, which hides its link in an attached one. */
+    if (outer != NULL) {
+        add_links_of(reading, body.mail, outer);
+    } else if (!body.has_content && !body.mail->cut) {
+        body.mail->form = slice_of(TRIAGE_FORM_HEADERS);
+    }
+}
+
+/* ---- The file ---- */
+
+static bool is_header(const char *line, size_t size)
+{
+    size_t name_size = 0;
+    while (name_size < size && (g_ascii_isalnum(line[name_size]) || line[name_size] == '-')) {
+        name_size++;
+    }
+    return name_size > 0 && name_size < size && line[name_size] == ':';
+}
+
+/* A header that programs write, and that no quoted block has. */
+static bool is_source_header(const char *line, size_t size)
+{
+    static const char *const names[] = {"Message-ID:",   "Received:",   "Return-Path:",
+                                        "MIME-Version:", "X-IronPort-", "Content-Type:"};
+    bool found = false;
+    for (size_t i = 0; i < COUNT(names) && !found; i++) {
+        found = size >= strlen(names[i]) && strncasecmp(line, names[i], strlen(names[i])) == 0;
+    }
+    return found;
+}
+
+/* The source of a mail, without what somebody has pasted above it. Empty if the file is none. */
+static struct slice find_source(struct slice file)
+{
+    const char *at = file.data;
+    const char *end = at + file.size;
+    const char *first = NULL;
+    while (at < end && (size_t)(at - (const char *)file.data) < HEAD_SIZE_MAX) {
+        const char *line_end = memchr(at, '\n', (size_t)(end - at));
+        const size_t size = (size_t)((line_end != NULL ? line_end + 1 : end) - at);
+        if (first == NULL && is_header(at, size)) {
+            first = at;
+        } else if (*at == '\r' || *at == '\n') {
+            first = NULL;
+        }
+        if (first != NULL && is_source_header(at, size)) {
+            return (struct slice){first, (size_t)(end - first)};
+        }
+        at += size;
+    }
+    return (struct slice){0};
+}
+
+static void read_file(struct walk *walk, struct slice file)
+{
+    const struct slice source = find_source(file);
+    GMimeMessage *message = source.size > 0 ? parse(source) : NULL;
+    if (message != NULL) {
+        read_message(walk, message, NULL, 0);
+        g_object_unref(message);
+    } else {
+        const struct slice text = mime_text_keep(&walk->reading, file, MIME_TEXT_SIZE_MAX);
+        mime_text_find_quoted(&walk->reading, text.data, (struct slice){0}, 0);
+    }
+}
+
+/* Windows saves a text with a mark in front, and perhaps in UTF-16. */
+static void read_saved_file(struct walk *walk, struct slice file)
+{
+    const char *bytes = file.data;
+    if (file.size > 2 && (memcmp(bytes, "\xFF\xFE", 2) == 0 || memcmp(bytes, "\xFE\xFF", 2) == 0)) {
+        gsize size = 0;
+        char *text = g_convert(bytes, (gssize)file.size, "UTF-8", "UTF-16", NULL, &size, NULL);
+        if (text != NULL) {
+            read_file(walk, (struct slice){text, size});
+        }
+        g_free(text);
+    } else if (file.size > 3 && memcmp(bytes, "\xEF\xBB\xBF", 3) == 0) {
+        read_file(walk, (struct slice){bytes + 3, file.size - 3});
+    } else if (file.size > 0) {
+        read_file(walk, file);
+    }
+}
+
+void mime_mail_init(void)
+{
+    g_mime_init();
+}
+
+struct status mime_mail_read(struct slice file, struct arena *arena, struct codec_list *out)
+{
+    struct walk *walk = arena_alloc(arena, 1, sizeof *walk);
+    if (walk == NULL) {
+        return fail(STATUS_NO_MEMORY, "read the mail");
+    }
+    if (is_compound_file(file)) {
+        return refuse_outlook_file();
+    }
+    struct mime_reading *reading = &walk->reading;
+    reading->arena = arena;
+    read_saved_file(walk, file);
+    *out = (struct codec_list){reading->mails, reading->count};
+    if (failed(reading->status)) {
+        return reading->status;
+    }
+    if (walk->has_outlook_file && reading->count == 1) {
+        return refuse_outlook_file();
+    }
+    return reading->count > 0
+               ? OK
+               : fail(STATUS_INVALID, "this is not a mail\nGive an .eml file, a mail's headers, "
+                                      "or a forwarded text with its lines From and Subject.");
+}

@@ -1,0 +1,26 @@
+/*
+ * Reading a reported mail (docs/triage.md): the only user of GMime. It opens no file and no
+ * connection. For one thread, of a process that may crash.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef MIME_MAIL_H
+#define MIME_MAIL_H
+
+#include "protocol/triage.h"
+
+/* Parts within parts, and mails within those. */
+#define MIME_DEPTH_MAX 20
+#define MIME_PARTS_MAX 1000
+/* Of the text of one part. */
+#define MIME_TEXT_SIZE_MAX ((size_t)2 << 20U)
+
+/* Once, before the first mail. */
+void mime_mail_init(void);
+
+/* A list of struct rpc_reported_mail, with at least one, in `arena`. STATUS_INVALID says what to do
+ * instead. STATUS_NO_MEMORY. */
+MUST_USE struct status mime_mail_read(struct slice file, struct arena *arena,
+                                      struct codec_list *out);
+
+#endif

@@ -1,0 +1,354 @@
+/*
+ * Finding links and quoted headers in plain text.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mime_text.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <strings.h>
+
+#include "base/typed_text.h"
+#include "mime_date.h"
+#include "protocol/link.h"
+#include "protocol/pivot.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* A line that is longer may have been wrapped by a mail program. */
+#define WRAPPED_SIZE_MIN 60
+
+static struct slice between(const char *first, const char *end)
+{
+    return (struct slice){first, (size_t)(end - first)};
+}
+
+static bool begins(const char *text, const char *word)
+{
+    return strncasecmp(text, word, strlen(word)) == 0;
+}
+
+/* ---- The fields of a mail ---- */
+
+static void *allocate(struct mime_reading *reading, size_t count, size_t size)
+{
+    void *memory = arena_alloc(reading->arena, count, size);
+    if (memory == NULL) {
+        reading->status = fail(STATUS_NO_MEMORY, "read the mail");
+    }
+    return memory;
+}
+
+struct rpc_reported_mail *mime_text_add_mail(struct mime_reading *reading, const char *form)
+{
+    if (reading->count == TRIAGE_MAILS_MAX) {
+        return NULL;
+    }
+    struct rpc_reported_mail *mail = &reading->mails[reading->count];
+    *mail = (struct rpc_reported_mail){
+        .form = slice_of(form),
+        .mids.items = allocate(reading, TRIAGE_MIDS_MAX, sizeof(struct slice)),
+        .recipients.items = allocate(reading, TRIAGE_RECIPIENTS_MAX, sizeof(struct slice)),
+        .links.items = allocate(reading, TRIAGE_LINKS_MAX, sizeof(struct slice)),
+        .files.items =
+            allocate(reading, MESSAGE_ATTACHMENTS_MAX, sizeof(struct message_attachment))};
+    if (failed(reading->status)) {
+        return NULL;
+    }
+    reading->count++;
+    return mail;
+}
+
+struct slice mime_text_keep(struct mime_reading *reading, struct slice text, size_t size_max)
+{
+    size_t size = text.size < size_max ? text.size : size_max;
+    char *copy = allocate(reading, size + 1, 1);
+    if (copy == NULL || size == 0) {
+        return slice_of("");
+    }
+    memcpy(copy, text.data, size);
+    typed_text_blank(copy, size);
+    while (size > 0 && isspace((unsigned char)copy[size - 1]) != 0) {
+        copy[--size] = '\0';
+    }
+    return slice_of(copy + strspn(copy, " \t\r\n"));
+}
+
+bool mime_text_add(struct mime_reading *reading, struct codec_list *list, size_t count_max,
+                   struct slice text)
+{
+    struct slice *items = list->items;
+    for (size_t i = 0; i < list->count; i++) {
+        if (slice_equal(items[i], text)) {
+            return true;
+        }
+    }
+    if (list->count == count_max) {
+        return false;
+    }
+    items[list->count] = mime_text_keep(reading, text, CODEC_TEXTS_SIZE_MAX);
+    list->count += items[list->count].size > 0;
+    return true;
+}
+
+/* ---- Addresses ---- */
+
+/* The next address of `*rest`, which moves past it; empty if there is none. */
+static struct slice next_address(struct slice *rest, char buffer[RECORD_KEY_SIZE_MAX + 1])
+{
+    static const char marks[] = " \t\r\n<>[](),;:\"";
+    const char *at = rest->data;
+    const char *end = rest->size == 0 ? at : at + rest->size;
+    struct slice address = {0};
+    while (at < end && address.size == 0) {
+        const char *first = at + (*at == '\'');
+        while (at < end && strchr(marks, *at) == NULL) {
+            at++;
+        }
+        const struct slice word = between(first, at - (at > first && at[-1] == '\''));
+        if (word.size <= MESSAGE_ADDRESS_SIZE_MAX && memchr(word.data, '@', word.size) != NULL) {
+            (void)record_key_normalise(RECORD_KEY_SENDER, word, buffer, &address);
+        }
+        at += at < end;
+    }
+    *rest = between(at, end);
+    return address;
+}
+
+struct slice mime_text_address(struct mime_reading *reading, struct slice text)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice last = slice_of("");
+    for (struct slice address; (address = next_address(&text, buffer)).size > 0;) {
+        last = mime_text_keep(reading, address, MESSAGE_ADDRESS_SIZE_MAX);
+    }
+    return last;
+}
+
+static void add_recipients(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                           struct slice text)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    for (struct slice address; (address = next_address(&text, buffer)).size > 0;) {
+        (void)mime_text_add(reading, &mail->recipients, TRIAGE_RECIPIENTS_MAX, address);
+    }
+}
+
+/* ---- Links ---- */
+
+void mime_text_add_link(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                        struct slice link)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    const struct slice *links = mail->links.items;
+    struct slice url;
+    /* Of a link that is too long for a search, the host still counts. */
+    if (!link_unwrap(link, buffer, &url) &&
+        !record_key_normalise(RECORD_KEY_URL, slice_cut(link, RECORD_KEY_SIZE_MAX - 1), buffer,
+                              &url)) {
+        return;
+    }
+    size_t size = url.size;
+    for (size_t i = 0; i < mail->links.count; i++) {
+        size += slice_equal(links[i], url) ? 0 : links[i].size;
+    }
+    if (size > TRIAGE_LINKS_SIZE_MAX ||
+        !mime_text_add(reading, &mail->links, TRIAGE_LINKS_MAX, url)) {
+        mail->cut = true;
+    }
+}
+
+/* Japanese puts no blank after a link. */
+static bool ends_link(const char *at, bool is_enclosed)
+{
+    const unsigned char byte = (unsigned char)*at;
+    if (byte <= ' ' || byte == '<' || byte == '>' || byte == '"') {
+        return true;
+    }
+    return !is_enclosed &&
+           (byte == 0xE3 || byte == 0xEF || begins(at, "\u00A0") || begins(at, "”"));
+}
+
+static bool begins_link(const char *text, const char *at)
+{
+    static const char *const schemes[] = {"http://", "https://", "hxxp://", "hxxps://"};
+    bool found = begins(at, "www.") && (at == text || strchr(" \t\n(<", at[-1]) != NULL);
+    for (size_t i = 0; i < COUNT(schemes) && !found && (*at == 'h' || *at == 'H'); i++) {
+        found = begins(at, schemes[i]);
+    }
+    return found;
+}
+
+/* Returns its end. */
+static const char *read_link(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                             const char *first, bool is_enclosed)
+{
+    char link[LINK_SIZE_MAX];
+    struct arena arena = {0};
+    const char *end = first;
+    while (!ends_link(end, is_enclosed)) {
+        end++;
+    }
+    /* Outlook writes a link as its text, and then its destination in angle brackets. */
+    if (begins(end, "<http")) {
+        return end;
+    }
+    const char *last = end;
+    const bool has_bracket = memchr(first, '(', (size_t)(end - first)) != NULL;
+    while (!is_enclosed && last > first &&
+           strchr(has_bracket ? ".,;:!?'*]" : ".,;:!?'*])", last[-1]) != NULL) {
+        last--;
+    }
+    (void)snprintf(link, sizeof link, "%s%.*s", begins(first, "www.") ? "http://" : "",
+                   SLICE_ARG(slice_cut(between(first, last), sizeof link - sizeof "http://")));
+    mime_text_add_link(reading, mail, pivot_refang(slice_of(link), &arena));
+    arena_release(&arena);
+    return end;
+}
+
+void mime_text_find_links(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                          const char *text)
+{
+    for (const char *at = text; *at != '\0';) {
+        at = begins_link(text, at) ? read_link(reading, mail, at, at > text && at[-1] == '<')
+                                   : at + 1;
+    }
+}
+
+/* ---- Quoted mail ---- */
+
+enum field {
+    FIELD_FROM,
+    FIELD_SENT,
+    FIELD_TO,
+    FIELD_CC,
+    FIELD_SUBJECT,
+    FIELD_REPLY_TO,
+    FIELD_OTHER,
+    FIELD_COUNT,
+};
+
+static const char *const labels[FIELD_COUNT][10] = {
+    [FIELD_FROM] = {"From", "Von", "差出人", "送信者", "送信元"},
+    [FIELD_SENT] = {"Sent", "Date", "Gesendet", "Datum", "送信日時", "送信済み", "日付", "日時"},
+    [FIELD_TO] = {"To", "An", "宛先"},
+    [FIELD_CC] = {"Cc", "Kopie (CC)", "Kopie"},
+    [FIELD_SUBJECT] = {"Subject", "Betreff", "件名"},
+    [FIELD_REPLY_TO] = {"Reply-To", "Antwort an", "返信先"},
+    [FIELD_OTHER] = {"Importance", "Attachments", "Organization", "Priorität", "Wichtigkeit",
+                     "Anlagen", "重要度", "添付ファイル"},
+};
+
+struct line {
+    /* Without the marks of quoting. */
+    const char *first;
+    const char *end;
+    const char *next;
+    /* FIELD_COUNT if it has no label; otherwise `first` is after that. */
+    enum field field;
+};
+
+/* Where the value begins; NULL if the line does not have this label. Gmail puts stars around it. */
+static const char *after_label(const char *at, const char *label)
+{
+    at += *at == '*';
+    if (!begins(at, label)) {
+        return NULL;
+    }
+    at += strlen(label);
+    at += strspn(at, " *");
+    if (*at != ':' && !begins(at, "：")) {
+        return NULL;
+    }
+    at += *at == ':' ? 1 : strlen("：");
+    return at + (*at == '*');
+}
+
+static struct line read_line(const char *at)
+{
+    struct line line = {.first = at + strspn(at, "> \t\r"), .field = FIELD_COUNT};
+    line.end = strchrnul(line.first, '\n');
+    line.next = line.end + (*line.end == '\n');
+    for (size_t field = 0; field < FIELD_COUNT; field++) {
+        for (const char *const *label = labels[field]; *label != NULL; label++) {
+            const char *value = after_label(line.first, *label);
+            if (value != NULL) {
+                return (struct line){value, line.end, line.next, (enum field)field};
+            }
+        }
+    }
+    return line;
+}
+
+/* Read the lines of a block. A value includes the lines in which it goes on. Returns their end. */
+static const char *read_block(const char *at, struct slice values[FIELD_COUNT])
+{
+    enum field open = FIELD_COUNT;
+    size_t open_size = 0;
+    while (*at != '\0') {
+        const struct line line = read_line(at);
+        if (line.field != FIELD_COUNT &&
+            (values[line.field].data == NULL || line.field == FIELD_OTHER)) {
+            open = line.field;
+            values[open] = between(line.first, line.end);
+        } else if (line.field == FIELD_COUNT && line.first == line.end) {
+            open = FIELD_COUNT;
+        } else if (line.field == FIELD_COUNT && open != FIELD_COUNT &&
+                   (open_size >= WRAPPED_SIZE_MIN || *line.first == '<')) {
+            values[open] = between(values[open].data, line.end);
+        } else {
+            break;
+        }
+        open_size = (size_t)(line.end - at);
+        at = line.next;
+    }
+    return at;
+}
+
+/* A value in one line, with plain blanks. */
+static struct slice unfold(struct mime_reading *reading, struct slice value, size_t size_max)
+{
+    char text[MESSAGE_SUBJECT_SIZE_MAX];
+    const char *at = value.data;
+    const char *end = at + value.size;
+    size_t size = 0;
+    while (at < end && size < sizeof text) {
+        size_t blank = begins(at, "\u00A0") ? strlen("\u00A0") : 0;
+        if (*at == '\r' || *at == '\n') {
+            blank = strspn(at, "\r\n> \t");
+        }
+        text[size++] = *(blank > 0 ? " " : at);
+        at += blank > 0 ? blank : 1;
+    }
+    return mime_text_keep(reading, (struct slice){text, size}, size_max);
+}
+
+void mime_text_find_quoted(struct mime_reading *reading, const char *text, struct slice reporter,
+                           int offset_s)
+{
+    for (const char *at = text; *at != '\0';) {
+        struct slice values[FIELD_COUNT] = {0};
+        const struct line line = read_line(at);
+        at = line.field == FIELD_COUNT ? line.next : read_block(at, values);
+        if (values[FIELD_FROM].data == NULL || values[FIELD_SUBJECT].data == NULL) {
+            continue;
+        }
+        struct rpc_reported_mail *mail = mime_text_add_mail(reading, TRIAGE_FORM_INLINE);
+        if (mail == NULL) {
+            return;
+        }
+        mail->from = mime_text_address(reading, values[FIELD_FROM]);
+        mail->reply_to = mime_text_address(reading, values[FIELD_REPLY_TO]);
+        mail->subject = unfold(reading, values[FIELD_SUBJECT], MESSAGE_SUBJECT_SIZE_MAX);
+        if (values[FIELD_SENT].size > 0) {
+            mail->sent_at_ms = mime_date_parse(values[FIELD_SENT], offset_s);
+        }
+        add_recipients(reading, mail, reporter);
+        add_recipients(reading, mail, values[FIELD_TO]);
+        add_recipients(reading, mail, values[FIELD_CC]);
+        mime_text_find_links(reading, mail, at);
+        /* Whoever wrote this one has received the next. */
+        reporter = mail->from;
+    }
+}

@@ -1,0 +1,46 @@
+/*
+ * What the text of a mail says: its links, and the mails that it quotes. Also the lists of a
+ * struct rpc_reported_mail, which keep their limits and hold each value once.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef MIME_TEXT_H
+#define MIME_TEXT_H
+
+#include "protocol/triage.h"
+
+/* Begins as zero, but for the arena, in which everything lies. */
+struct mime_reading {
+    struct arena *arena;
+    struct rpc_reported_mail mails[TRIAGE_MAILS_MAX];
+    size_t count;
+    /* The first failure. */
+    struct status status;
+};
+
+/* Add a mail of this form. NULL if there are too many, or after a failure. */
+struct rpc_reported_mail *mime_text_add_mail(struct mime_reading *reading, const char *form);
+
+/* A copy that is UTF-8, without blanks around it and cut to `size_max`. */
+struct slice mime_text_keep(struct mime_reading *reading, struct slice text, size_t size_max);
+
+/* The last address in a text such as "Ann <ann@example.com>"; empty if it has none. */
+struct slice mime_text_address(struct mime_reading *reading, struct slice text);
+
+/* Add a copy to a list of texts that has space for `count_max`. False if it is full. */
+bool mime_text_add(struct mime_reading *reading, struct codec_list *list, size_t count_max,
+                   struct slice text);
+
+/* Add a link, without its wrappers, if it is one. */
+void mime_text_add_link(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                        struct slice link);
+
+void mime_text_find_links(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                          const char *text);
+
+/* Add a mail for each block of From, Sent, To and Subject. `reporter` may be empty; `offset_s` is
+ * that of the reporter's zone. */
+void mime_text_find_quoted(struct mime_reading *reading, const char *text, struct slice reporter,
+                           int offset_s);
+
+#endif

@@ -1,0 +1,28 @@
+/*
+ * Triage of an uploaded mail.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "web_triage.h"
+
+#include "client/mail_reader.h"
+#include "web_params.h"
+
+struct status web_triage_call(struct web_triage *triage, struct web_node *node,
+                              const struct web_request *request, struct arena *arena,
+                              struct rpc_triage *out, struct connection_error *error)
+{
+    struct rpc_triage_query query = {0};
+    if (request->argument_count > 0) {
+        return fail(STATUS_INVALID, "the address has an unknown argument\nTo switch features, call "
+                                    "report.triage with the `mails` of the answer.");
+    }
+    const struct status status =
+        atomic_fetch_add(&triage->reading, 1) < WEB_UPLOADS_MAX
+            ? mail_reader_read(request->body, arena, &query)
+            : fail(STATUS_BUSY, "too many mails are being read at the moment\nTry again.");
+    (void)atomic_fetch_sub(&triage->reading, 1);
+    const struct connection_request ask = {
+        .method = RPC_REPORT_TRIAGE, .params = &query, .options = web_params_caller(request)};
+    return failed(status) ? status : web_node_call(node, &ask, arena, out, error);
+}

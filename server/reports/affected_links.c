@@ -1,0 +1,166 @@
+/*
+ * Sets of links, and whether the site knew one.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "affected_links.h"
+
+#include "archive/archive_reach.h"
+#include "base/clock.h"
+#include "protocol/link.h"
+
+/* Records of one step of a probe. Nearly always the first one answers. */
+#define PROBE_STEP_COUNT 8
+
+struct affected_link *affected_links_add(struct affected_links *links, struct report *report,
+                                         enum record_key_kind kind, struct slice value,
+                                         uint64_t at_ms)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    if (!record_key_normalise(kind, value, buffer, &value)) {
+        return NULL;
+    }
+    /* A browser does not send the fragment. */
+    const char *fragment = kind == RECORD_KEY_URL ? memchr(value.data, '#', value.size) : NULL;
+    if (fragment != NULL) {
+        value.size = (size_t)(fragment - (const char *)value.data);
+    }
+    for (size_t i = 0; i < links->count; i++) {
+        struct affected_link *known = &links->items[i];
+        if (slice_equal(known->value, value)) {
+            known->first_ms = at_ms < known->first_ms ? at_ms : known->first_ms;
+            return known;
+        }
+    }
+    if (links->items == NULL) {
+        links->items = arena_alloc(&report->arena, AFFECTED_LINKS_MAX, sizeof *links->items);
+    }
+    const bool has_space = links->items != NULL && links->count < AFFECTED_LINKS_MAX;
+    value = has_space ? arena_copy(&report->arena, value) : (struct slice){0};
+    if (value.data == NULL) {
+        links->is_full = true;
+        return NULL;
+    }
+    links->items[links->count] = (struct affected_link){.value = value, .first_ms = at_ms};
+    return &links->items[links->count++];
+}
+
+struct affected_link *affected_links_find_host(const struct affected_links *hosts, size_t count,
+                                               struct slice host)
+{
+    const char *bytes = host.data;
+    for (size_t i = 0; i < count; i++) {
+        const struct slice domain = hosts->items[i].value;
+        const size_t below = host.size - domain.size;
+        if (host.size >= domain.size && memcmp(bytes + below, domain.data, domain.size) == 0 &&
+            (below == 0 || bytes[below - 1] == '.')) {
+            return &hosts->items[i];
+        }
+    }
+    return NULL;
+}
+
+struct slice affected_link_target(struct slice url, char buffer[RECORD_KEY_SIZE_MAX + 1])
+{
+    struct slice target;
+    if (link_unwrap(url, buffer, &target) ||
+        record_key_normalise(RECORD_KEY_URL, url, buffer, &target)) {
+        return target;
+    }
+    return url;
+}
+
+struct search_choice affected_host_choice(struct slice host)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice address;
+    const bool is_address = record_key_normalise(RECORD_KEY_IP, host, buffer, &address);
+    return (struct search_choice){is_address ? RECORD_KEY_IP : RECORD_KEY_PARENT_DOMAIN, host};
+}
+
+struct slice affected_address_in(struct slice header)
+{
+    const char *bytes = header.data;
+    const char *open = header.size == 0 ? NULL : memrchr(bytes, '<', header.size);
+    const char *close =
+        open == NULL ? NULL : memchr(open, '>', header.size - (size_t)(open - bytes));
+    return close == NULL ? header : (struct slice){open + 1, (size_t)(close - open - 1)};
+}
+
+struct period affected_memory_before(uint64_t at_ms)
+{
+    /* An end of 0 would be none. */
+    return (struct period){at_ms > AFFECTED_MEMORY_MS ? at_ms - AFFECTED_MEMORY_MS : 0,
+                           at_ms > 0 ? at_ms : 1};
+}
+
+bool affected_walk(struct report *report, const struct search_plan *plan,
+                   struct message_finder *finder)
+{
+    bool is_complete = false;
+    finder->store = report->store;
+    finder->reach = report->reach;
+    finder->plan = plan;
+    if (finder->end_at_ms == 0) {
+        finder->end_at_ms = report->end_at_ms;
+    }
+    if (!failed(report->status) && clock_monotonic_ms() < finder->end_at_ms) {
+        report->status = message_finder_run(finder, &is_complete);
+    }
+    return is_complete;
+}
+
+static struct status visit_any(void *context, const struct message_story *story)
+{
+    struct message_finder *finder = context;
+    (void)story;
+    finder->is_full = true;
+    return OK;
+}
+
+static enum familiarity probe(struct report *report, const struct search_plan *plan)
+{
+    struct message_finder finder = {.store = report->store,
+                                    .reach = report->reach,
+                                    .plan = plan,
+                                    .end_at_ms = report->end_at_ms,
+                                    .context = &finder,
+                                    .visit = visit_any};
+    while (!failed(report->status) && !message_finder_is_spent(&finder)) {
+        size_t found_count = 0;
+        report->status = message_finder_step(&finder, PROBE_STEP_COUNT, &found_count);
+        if (finder.is_full) {
+            return FAMILIARITY_KNOWN;
+        }
+        if (finder.position.sequence == 0 && !failed(report->status)) {
+            return FAMILIARITY_NEW;
+        }
+    }
+    return FAMILIARITY_UNKNOWN;
+}
+
+/* The answer is not about the probe's period, so what was deleted of that is no gap in it. */
+enum familiarity affected_probe(struct report *report, const struct search_plan *plan)
+{
+    if (report->reach == NULL) {
+        return probe(report, plan);
+    }
+    const struct rpc_deleted deleted = report->reach->deleted;
+    const enum familiarity found = probe(report, plan);
+    report->reach->deleted = deleted;
+    return found;
+}
+
+enum familiarity affected_probe_choices(struct report *report, struct search_choice *choices,
+                                        size_t count, struct period period)
+{
+    struct arena arena = {0};
+    struct search_plan plan = {
+        .terms = {.items = {{.choices = choices, .count = count}}, .count = 1}, .period = period};
+    if (!failed(report->status)) {
+        report->status = search_plan_branch(&plan, &arena);
+    }
+    const enum familiarity found = affected_probe(report, &plan);
+    arena_release(&arena);
+    return found;
+}

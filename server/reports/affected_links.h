@@ -1,0 +1,81 @@
+/*
+ * What the messages of a report lead to: their links, the hosts of those, and the addresses that a
+ * reply would go to. Each is familiar if the site knew it before the messages, and otherwise tells.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_AFFECTED_LINKS_H
+#define SERVER_AFFECTED_LINKS_H
+
+#include "protocol/affected.h"
+#include "report.h"
+#include "search/message_finder.h"
+
+/* Of each set. */
+#define AFFECTED_LINKS_MAX 2000
+
+/* A wave may begin so long before the message at hand. */
+#define AFFECTED_LEAD_MS REPORT_DAY_MS
+
+/* How far back the site remembers: a quarter, so that quarterly mail is familiar. */
+#define AFFECTED_MEMORY_MS (90 * REPORT_DAY_MS)
+
+enum familiarity {
+    FAMILIARITY_UNKNOWN,
+    FAMILIARITY_NEW,
+    FAMILIARITY_KNOWN,
+    /* The analyst has switched it off. */
+    FAMILIARITY_IGNORED,
+};
+
+struct affected_link {
+    /* In its one form. */
+    struct slice value;
+    /* Of the first message that has it. */
+    uint64_t first_ms;
+    enum familiarity familiarity;
+    uint64_t requests;
+};
+
+/* Begins as zero. It lies in the report's arena. */
+struct affected_links {
+    struct affected_link *items;
+    size_t count;
+    /* One was left out. */
+    bool is_full;
+};
+
+/* The entry for the value's one form as a key of this kind, which is added if it is new. NULL if
+ * it has no such form, or no space. */
+struct affected_link *affected_links_add(struct affected_links *links, struct report *report,
+                                         enum record_key_kind kind, struct slice value,
+                                         uint64_t at_ms);
+
+/* The entry for this host or a domain above it, among the first `count`; NULL if there is none. */
+struct affected_link *affected_links_find_host(const struct affected_links *hosts, size_t count,
+                                               struct slice host);
+
+/* A link without its wrappers. It may lie in `buffer`. */
+struct slice affected_link_target(struct slice url, char buffer[RECORD_KEY_SIZE_MAX + 1]);
+
+/* The key that finds a host with its subdomains, or the address that stands in its place. */
+struct search_choice affected_host_choice(struct slice host);
+
+/* The address in a header such as "Ann <ann@example.com>". It borrows. */
+struct slice affected_address_in(struct slice header);
+
+/* The time in which something must have been seen to be familiar at `at_ms`. */
+struct period affected_memory_before(uint64_t at_ms);
+
+/* Walk through a plan with the report's store and archive. False if the walk was not completed. */
+bool affected_walk(struct report *report, const struct search_plan *plan,
+                   struct message_finder *finder);
+
+/* Whether the plan finds anything. FAMILIARITY_UNKNOWN if the time ran out. */
+enum familiarity affected_probe(struct report *report, const struct search_plan *plan);
+
+/* The same for any one of the choices. */
+enum familiarity affected_probe_choices(struct report *report, struct search_choice *choices,
+                                        size_t count, struct period period);
+
+#endif

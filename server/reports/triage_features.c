@@ -1,0 +1,661 @@
+/*
+ * Judging features by their rarity at this site, and joining them into the search of a wave.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "triage_features.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "search_count.h"
+#include "triage_identify.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* For a count that the index cannot decide, such as that of a subject. */
+#define READING_MS 40
+
+/* Of the report's time, so much is left for the wave's people. */
+#define PEOPLE_MS 3000
+
+/* Links leave space for the three weak features. */
+#define STRONG_MAX (TRIAGE_FEATURES_MAX - 3)
+
+/* Of the search of a wave: what is kept for the classes, and for a pair of criteria. */
+#define CLASSES_SIZE 32
+#define PAIR_SIZE_MAX 700
+
+enum feature_kind {
+    FEATURE_SENDER,
+    FEATURE_SENDER_DOMAIN,
+    FEATURE_FROM,
+    FEATURE_REPLY_TO,
+    FEATURE_FILE,
+    FEATURE_HOST,
+    FEATURE_LINK,
+    FEATURE_SENDER_SUBJECT,
+    FEATURE_SUBJECT,
+    FEATURE_IP,
+};
+
+static const struct kind_row {
+    const char *name;
+    /* The key of a text that finds it, and the one under which it may have been seen before. */
+    const char *key;
+    const char *earlier_key;
+    /* It stands in the mail's body, and web requests can have it. */
+    bool is_content;
+    bool is_weak;
+} kinds[] = {
+    [FEATURE_SENDER] = {"sender", "sender", SEARCH_KEY_ADDRESS},
+    [FEATURE_SENDER_DOMAIN] = {"sender_domain", "sender_domain", "domain"},
+    [FEATURE_FROM] = {"from", "header_from", SEARCH_KEY_ADDRESS},
+    [FEATURE_REPLY_TO] = {"reply_to", "reply_to", SEARCH_KEY_ADDRESS},
+    [FEATURE_FILE] = {"file", "sha256", .is_content = true},
+    [FEATURE_HOST] = {"host", "domain", .is_content = true},
+    [FEATURE_LINK] = {"link", "url", .is_content = true},
+    [FEATURE_SENDER_SUBJECT] = {"sender_subject", "subject"},
+    [FEATURE_SUBJECT] = {"subject", "subject", .is_weak = true},
+    [FEATURE_IP] = {"ip", "ip", .is_weak = true},
+};
+
+static bool says(struct slice text, const char *word)
+{
+    return slice_equal(text, slice_of(word));
+}
+
+static bool is_kind(const struct rpc_triage_feature *feature, enum feature_kind kind)
+{
+    return says(feature->kind, kinds[kind].name);
+}
+
+/* ---- Texts of searches ---- */
+
+/* A copy in the report's arena; empty after a failure. */
+static struct slice keep(struct report *report, struct slice text)
+{
+    const struct slice copy = arena_copy(&report->arena, text);
+    if (copy.data == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "triage a mail");
+        return slice_of("");
+    }
+    return copy;
+}
+
+/* Empty if it is too long for a search. */
+static PRINTF_LIKE(2, 3) struct slice format_text(struct report *report, const char *format, ...)
+{
+    char text[RECORD_KEY_SIZE_MAX + 1];
+    va_list arguments;
+    va_start(arguments, format);
+    const int size = vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    return keep(report, slice_of(size >= 0 && (size_t)size < sizeof text ? text : ""));
+}
+
+static struct slice criterion(struct report *report, const char *key, struct slice value)
+{
+    struct buffer text = {0};
+    if (!search_value_print(&text, slice_of(key), value)) {
+        report->status = fail(STATUS_NO_MEMORY, "triage a mail");
+    }
+    const struct slice kept = keep(report, buffer_slice(&text));
+    buffer_release(&text);
+    return kept;
+}
+
+/* False if the text is no search, as that of a subject without a word. */
+static bool plan_text(struct report *report, struct slice text, struct period period,
+                      struct search_plan *out)
+{
+    const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY), .value = text};
+    if (text.size == 0 || failed(report->status)) {
+        return false;
+    }
+    const struct status status = search_plan_of(&search, &report->arena, out);
+    out->period = period;
+    if (status.code != STATUS_INVALID) {
+        report->status = status;
+    }
+    return !failed(status);
+}
+
+static struct search_count count_text(struct report *report, struct slice text,
+                                      struct period period)
+{
+    struct search_plan plan;
+    return plan_text(report, text, period, &plan) ? search_count(report, &plan, READING_MS)
+                                                  : (struct search_count){0};
+}
+
+/* The reports of a mail leave through the gateways with its links, and are no part of its wave. */
+static const char *classes_of(const struct triage_features *features)
+{
+    return says(features->record->direction, "outgoing") ? "class:mail"
+                                                         : "class:mail -class:outgoing";
+}
+
+/* ---- One feature ---- */
+
+struct candidate {
+    enum feature_kind kind;
+    struct rpc_triage_feature view;
+    /* The search for what makes it familiar. */
+    struct slice earlier;
+};
+
+static struct candidate candidate_of(struct report *report, enum feature_kind kind,
+                                     struct slice value)
+{
+    const struct kind_row *row = &kinds[kind];
+    const bool is_address =
+        kind == FEATURE_HOST && affected_host_choice(value).kind == RECORD_KEY_IP;
+    const struct slice query = criterion(report, is_address ? "ip" : row->key, value);
+    return (struct candidate){
+        .kind = kind,
+        .view = {.kind = slice_of(row->name), .value = keep(report, value), .query = query},
+        .earlier = row->earlier_key != NULL ? criterion(report, row->earlier_key, value) : query};
+}
+
+static void count_in_period(const struct triage_features *features, struct candidate *candidate)
+{
+    struct report *report = features->report;
+    struct rpc_triage_feature *view = &candidate->view;
+    const struct period period = {.from_ms = features->since_ms};
+    const struct search_count mail = count_text(
+        report, format_text(report, "%.*s %s", SLICE_ARG(view->query), classes_of(features)),
+        period);
+    view->messages = mail.count;
+    view->at_least = view->at_least || !mail.is_exact;
+    if (kinds[candidate->kind].is_content) {
+        const struct search_count all = count_text(report, view->query, period);
+        view->requests = all.requests;
+        view->at_least = view->at_least || !all.is_exact;
+    }
+}
+
+/* Set `why` and the counts. False if the candidate cannot be searched for. */
+static bool judge(struct triage_features *features, struct candidate *candidate)
+{
+    struct report *report = features->report;
+    struct rpc_triage_feature *view = &candidate->view;
+    const struct kind_row *row = &kinds[candidate->kind];
+    const struct period memory =
+        row->is_content ? features->link_memory : affected_memory_before(features->since_ms);
+    struct search_plan plan;
+    if (view->query.size > RECORD_KEY_SIZE_MAX - CLASSES_SIZE) {
+        features->is_cut = true;
+        return false;
+    }
+    if (!plan_text(report, candidate->earlier, memory, &plan)) {
+        return false;
+    }
+    const enum familiarity found = row->is_weak ? FAMILIARITY_KNOWN : affected_probe(report, &plan);
+    if (found == FAMILIARITY_KNOWN) {
+        const struct search_count earlier = search_count(report, &plan, READING_MS);
+        view->earlier_messages = earlier.count - earlier.requests;
+        view->earlier_requests = earlier.requests;
+        view->at_least = !earlier.is_exact;
+        view->why = slice_of(row->is_weak ? "weak" : "familiar");
+    } else {
+        view->why = slice_of(found == FAMILIARITY_NEW ? "new" : "unknown");
+        features->is_limited = features->is_limited || found != FAMILIARITY_NEW;
+    }
+    view->used = found == FAMILIARITY_NEW;
+    count_in_period(features, candidate);
+    return true;
+}
+
+static const struct rpc_triage_feature *find_feature(const struct triage_features *features,
+                                                     struct slice query)
+{
+    for (size_t i = 0; i < features->count; i++) {
+        if (slice_equal(features->items[i].query, query)) {
+            return &features->items[i];
+        }
+    }
+    return NULL;
+}
+
+static bool has_space(struct triage_features *features, enum feature_kind kind)
+{
+    const bool found =
+        features->count < (kind < FEATURE_SENDER_SUBJECT ? STRONG_MAX : TRIAGE_FEATURES_MAX);
+    features->is_cut = features->is_cut || !found;
+    return found;
+}
+
+static void add(struct triage_features *features, const struct candidate *candidate)
+{
+    struct search_plan plan;
+    if (find_feature(features, candidate->view.query) == NULL &&
+        has_space(features, candidate->kind) &&
+        plan_text(features->report, candidate->view.query, (struct period){0}, &plan)) {
+        features->terms[features->count] = plan.terms;
+        features->items[features->count++] = candidate->view;
+    }
+}
+
+/* Whether it is worth listing. */
+static bool judge_new(struct triage_features *features, struct candidate *candidate)
+{
+    return candidate->view.value.size > 0 &&
+           find_feature(features, candidate->view.query) == NULL &&
+           has_space(features, candidate->kind) && judge(features, candidate);
+}
+
+static void judge_and_add(struct triage_features *features, struct candidate candidate)
+{
+    if (judge_new(features, &candidate)) {
+        add(features, &candidate);
+    }
+}
+
+/* ---- Domains ---- */
+
+static struct slice after(struct slice text, char mark)
+{
+    const char *at = text.size == 0 ? NULL : memchr(text.data, mark, text.size);
+    return at == NULL
+               ? (struct slice){0}
+               : (struct slice){at + 1, text.size - (size_t)(at + 1 - (const char *)text.data)};
+}
+
+/* Empty above a name that somebody can register, as far as its form tells: "example.co.jp". */
+static struct slice parent_of(struct slice domain)
+{
+    const struct slice parent = after(domain, '.');
+    const struct slice top = after(parent, '.');
+    const bool is_registry = top.size == 2 && parent.size <= strlen("com.au");
+    return top.size == 0 || is_registry ? (struct slice){0} : parent;
+}
+
+static uint64_t total_of(const struct candidate *candidate)
+{
+    return candidate->view.messages + candidate->view.requests;
+}
+
+/* Senders vary the front of a name. Move up to the lowest new domain that finds the most. */
+static void widen(struct triage_features *features, struct candidate *candidate)
+{
+    struct report *report = features->report;
+    struct slice domain = parent_of(candidate->view.value);
+    for (; candidate->view.used && domain.size > 0; domain = parent_of(domain)) {
+        struct candidate wider = candidate_of(report, candidate->kind, domain);
+        if (candidate->kind == FEATURE_SENDER_DOMAIN) {
+            wider.view.query =
+                criterion(report, "sender", format_text(report, "@%.*s", SLICE_ARG(domain)));
+        }
+        if (!judge(features, &wider) || !wider.view.used) {
+            return;
+        }
+        if (total_of(&wider) > total_of(candidate)) {
+            *candidate = wider;
+        }
+    }
+}
+
+/* ---- The features of a mail ---- */
+
+/* Empty if the text has no such form. */
+static struct slice one_form(struct report *report, enum record_key_kind kind, struct slice text)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice value;
+    return record_key_normalise(kind, text, buffer, &value) ? keep(report, value) : slice_of("");
+}
+
+/* What the log says, or else the file. */
+static struct slice address_of(struct report *report, struct slice logged, struct slice read)
+{
+    const struct slice address = one_form(report, RECORD_KEY_SENDER, affected_address_in(logged));
+    return address.size > 0 ? address : one_form(report, RECORD_KEY_SENDER, read);
+}
+
+static void add_sender(struct triage_features *features, struct slice address)
+{
+    struct candidate sender = candidate_of(features->report, FEATURE_SENDER, address);
+    struct candidate domain =
+        candidate_of(features->report, FEATURE_SENDER_DOMAIN, after(address, '@'));
+    if (!judge_new(features, &sender)) {
+        return;
+    }
+    add(features, &sender);
+    if (judge_new(features, &domain)) {
+        widen(features, &domain);
+        if (!domain.view.used || total_of(&domain) > total_of(&sender)) {
+            add(features, &domain);
+        }
+    }
+}
+
+static void add_header(struct triage_features *features, enum feature_kind kind,
+                       struct slice address)
+{
+    struct report *report = features->report;
+    struct candidate header = candidate_of(report, kind, address);
+    if (kind == FEATURE_REPLY_TO) {
+        header.earlier = format_text(report, "%.*s or %.*s", SLICE_ARG(header.earlier),
+                                     SLICE_ARG(header.view.query));
+    }
+    if (!judge_new(features, &header)) {
+        return;
+    }
+    if (header.view.used && (triage_is_own(address, &features->record->recipients) ||
+                             triage_is_own(address, &features->mail->recipients))) {
+        header.view.why = slice_of("own");
+        header.view.used = false;
+    }
+    add(features, &header);
+    if (kind == FEATURE_REPLY_TO && header.view.used) {
+        /* Mail logs name only the domain of that header. */
+        struct candidate domain = candidate_of(report, kind, after(address, '@'));
+        domain.earlier = format_text(report, "domain:%.*s or %.*s", SLICE_ARG(domain.view.value),
+                                     SLICE_ARG(domain.view.query));
+        if (judge_new(features, &domain) && domain.view.used &&
+            total_of(&domain) > total_of(&header)) {
+            add(features, &domain);
+        }
+    }
+}
+
+static void add_files(struct triage_features *features, const struct codec_list *files)
+{
+    const struct message_attachment *items = files->items;
+    struct report *report = features->report;
+    for (size_t i = 0; i < files->count; i++) {
+        struct candidate file = candidate_of(report, FEATURE_FILE,
+                                             one_form(report, RECORD_KEY_SHA256, items[i].sha256));
+        file.view.label = items[i].name;
+        judge_and_add(features, file);
+    }
+}
+
+/* Whether a host that tells is this one or lies above it. */
+static bool is_covered(const struct triage_features *features, struct slice host)
+{
+    for (; host.size > 0; host = after(host, '.')) {
+        for (size_t i = 0; i < features->count; i++) {
+            const struct rpc_triage_feature *feature = &features->items[i];
+            if (is_kind(feature, FEATURE_HOST) && feature->used &&
+                slice_equal(feature->value, host)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void add_link(struct triage_features *features, enum feature_kind kind, struct slice link)
+{
+    struct report *report = features->report;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    const struct slice url = one_form(report, RECORD_KEY_URL, affected_link_target(link, buffer));
+    const struct slice name = record_url_host(url);
+    if (name.size == 0 || is_covered(features, name)) {
+        return;
+    }
+    struct candidate candidate = candidate_of(report, kind, kind == FEATURE_HOST ? name : url);
+    if (!judge_new(features, &candidate)) {
+        return;
+    }
+    if (kind == FEATURE_HOST && affected_host_choice(name).kind != RECORD_KEY_IP) {
+        widen(features, &candidate);
+    }
+    /* The front page of a familiar host says no more than the host. */
+    const bool is_front_page =
+        kind == FEATURE_LINK && after(after(after(url, '/'), '/'), '/').size == 0;
+    if (candidate.view.used || !is_front_page) {
+        add(features, &candidate);
+    }
+}
+
+static void add_links(struct triage_features *features, enum feature_kind kind)
+{
+    const struct record_observable *observables = features->record->observables.items;
+    const struct slice *links = features->mail->links.items;
+    for (size_t i = 0; i < features->mail->links.count; i++) {
+        add_link(features, kind, links[i]);
+    }
+    for (size_t i = 0; i < features->record->observables.count; i++) {
+        if (says(observables[i].type, "url")) {
+            add_link(features, kind, observables[i].value);
+        }
+    }
+}
+
+static bool finds_record(const struct triage_features *features)
+{
+    bool found = false;
+    for (size_t i = 0; i < features->count && !found; i++) {
+        found =
+            features->items[i].used && search_terms_match(&features->terms[i], features->record);
+    }
+    return found;
+}
+
+/* A partner's abused account has only its subject, if the gateway does not log links. */
+static void add_sender_subject(struct triage_features *features, struct slice sender)
+{
+    struct report *report = features->report;
+    const struct slice by_sender = criterion(report, "sender", sender);
+    const struct rpc_triage_feature *known = find_feature(features, by_sender);
+    struct candidate pair = candidate_of(report, FEATURE_SENDER_SUBJECT, features->record->subject);
+    pair.view.label = sender;
+    pair.view.query = pair.earlier =
+        format_text(report, "%.*s %.*s", SLICE_ARG(by_sender), SLICE_ARG(pair.view.query));
+    if (known == NULL || known->used || pair.view.query.size > PAIR_SIZE_MAX ||
+        !judge_new(features, &pair)) {
+        return;
+    }
+    if (pair.view.used && finds_record(features)) {
+        pair.view.why = slice_of("weak");
+        pair.view.used = false;
+    }
+    add(features, &pair);
+}
+
+void triage_features_find(struct triage_features *features)
+{
+    struct report *report = features->report;
+    const struct message_record *record = features->record;
+    const struct rpc_reported_mail *mail = features->mail;
+    const struct slice sender = address_of(report, record->sender, mail->sender);
+    const struct slice from = address_of(report, record->from, mail->from);
+    report->end_at_ms -= PEOPLE_MS;
+    add_sender(features, sender);
+    if (!slice_equal(from, sender)) {
+        add_header(features, FEATURE_FROM, from);
+    }
+    add_header(features, FEATURE_REPLY_TO, address_of(report, record->reply_to, mail->reply_to));
+    add_links(features, FEATURE_HOST);
+    add_files(features, &mail->files);
+    add_files(features, &record->attachments);
+    add_links(features, FEATURE_LINK);
+    add_sender_subject(features, sender);
+    judge_and_add(features, candidate_of(report, FEATURE_SUBJECT,
+                                         record->mid != 0 ? record->subject : mail->subject));
+    judge_and_add(features, candidate_of(report, FEATURE_IP, record->sender_ip));
+    report->end_at_ms += PEOPLE_MS;
+}
+
+/* ---- The analyst's choice ---- */
+
+static struct status switch_named(struct triage_features *features, struct slice name, bool used)
+{
+    bool is_known = false;
+    for (size_t i = 0; i < features->count; i++) {
+        struct rpc_triage_feature *feature = &features->items[i];
+        if (slice_equal(name, feature->query) || slice_equal(name, feature->value) ||
+            slice_equal(name, feature->kind)) {
+            is_known = true;
+            feature->used = used;
+            feature->switched = used != says(feature->why, "new");
+        }
+    }
+    return is_known ? OK
+                    : fail(STATUS_INVALID,
+                           "this mail has no feature %.*s\nName a value or a kind of its list.",
+                           SLICE_ARG(slice_cut(name, 120)));
+}
+
+struct status triage_features_switch(struct triage_features *features,
+                                     const struct rpc_triage_query *asked)
+{
+    const struct slice *on = asked->use.items;
+    const struct slice *off = asked->ignore.items;
+    struct status status = OK;
+    for (size_t i = 0; i < asked->use.count && !failed(status); i++) {
+        status = switch_named(features, on[i], true);
+    }
+    for (size_t i = 0; i < asked->ignore.count && !failed(status); i++) {
+        status = switch_named(features, off[i], false);
+    }
+    return status;
+}
+
+/* ---- The wave ---- */
+
+/* Two criteria that must both match. */
+struct pair {
+    struct slice first;
+    struct slice second;
+};
+
+/* The subject of a familiar sender, if that is used. Otherwise the record alone. */
+static struct pair pair_of(const struct triage_features *features)
+{
+    struct report *report = features->report;
+    const struct message_record *record = features->record;
+    for (size_t i = 0; i < features->count; i++) {
+        const struct rpc_triage_feature *feature = &features->items[i];
+        if (feature->used && is_kind(feature, FEATURE_SENDER_SUBJECT)) {
+            return (struct pair){criterion(report, "sender", feature->label),
+                                 criterion(report, "subject", feature->value)};
+        }
+    }
+    return (struct pair){format_text(report, "mid:%llu", (unsigned long long)record->mid),
+                         criterion(report, "serial", record->serial)};
+}
+
+/* Whether a feature finds a message that none of the joined ones before it finds. */
+static bool finds_more(const struct triage_features *features, size_t index, const bool *is_joined)
+{
+    struct search_choice choices[SEARCH_VALUES_MAX];
+    struct report *report = features->report;
+    struct search_plan plan;
+    const struct slice text = format_text(
+        report, "%.*s %s", SLICE_ARG(features->items[index].query), classes_of(features));
+    if (!plan_text(report, text, (struct period){.from_ms = features->since_ms}, &plan)) {
+        return true;
+    }
+    struct search_term *joined = &plan.terms.items[plan.terms.count++];
+    *joined = (struct search_term){.excludes = true, .choices = choices};
+    for (size_t i = 0; i < index; i++) {
+        if (is_joined[i]) {
+            choices[joined->count++] = features->terms[i].items[0].choices[0];
+        }
+    }
+    const struct search_count found = search_count(report, &plan, READING_MS);
+    return found.count > 0 || !found.is_exact;
+}
+
+/* The used features that find mail, each with an "or" after it, as many as a search takes. */
+static struct slice join(struct triage_features *features, size_t size_max)
+{
+    static const char word[] = " or ";
+    bool is_joined[TRIAGE_FEATURES_MAX] = {0};
+    struct slice text = slice_of("");
+    size_t count = 0;
+    for (size_t i = 0; i < features->count; i++) {
+        const struct rpc_triage_feature *feature = &features->items[i];
+        if (!feature->used || is_kind(feature, FEATURE_SENDER_SUBJECT) ||
+            (feature->messages == 0 && !feature->at_least)) {
+            continue;
+        }
+        is_joined[i] = count + 1 < SEARCH_VALUES_MAX &&
+                       text.size + feature->query.size + strlen(word) <= size_max;
+        if (is_joined[i]) {
+            text = format_text(features->report, "%.*s%.*s%s", SLICE_ARG(text),
+                               SLICE_ARG(feature->query), word);
+            count++;
+        } else if (finds_more(features, i, is_joined)) {
+            features->is_limited = true;
+        }
+    }
+    return text;
+}
+
+/* A search has no brackets, so "A or (x and y)" is written as "A or x  A or y". */
+struct rpc_search triage_features_search(struct triage_features *features)
+{
+    struct report *report = features->report;
+    const struct pair pair = pair_of(features);
+    const size_t size_max = RECORD_KEY_SIZE_MAX - CLASSES_SIZE;
+    struct slice any = {0};
+    struct slice text;
+    if (finds_record(features) &&
+        !triage_features_use(features, kinds[FEATURE_SENDER_SUBJECT].name)) {
+        any = join(features, size_max);
+    }
+    if (any.size > 0) {
+        any.size -= strlen("or ");
+        text = format_text(report, "%.*s%s", SLICE_ARG(any), classes_of(features));
+    } else {
+        any = join(features, (size_max - pair.first.size - pair.second.size) / 2);
+        text = format_text(report, "%.*s%.*s %.*s%.*s %s", SLICE_ARG(any), SLICE_ARG(pair.first),
+                           SLICE_ARG(any), SLICE_ARG(pair.second), classes_of(features));
+    }
+    return (struct rpc_search){
+        .key = slice_of(SEARCH_KEY_QUERY), .value = text, .since_ms = features->since_ms};
+}
+
+void triage_features_links(const struct triage_features *features, struct affected_wave *wave)
+{
+    for (size_t i = 0; i < features->count; i++) {
+        const struct rpc_triage_feature *feature = &features->items[i];
+        const bool is_host = is_kind(feature, FEATURE_HOST);
+        if (!is_host && !is_kind(feature, FEATURE_LINK)) {
+            continue;
+        }
+        struct affected_link *link =
+            affected_links_add(is_host ? &wave->hosts : &wave->urls, features->report,
+                               is_host ? affected_host_choice(feature->value).kind : RECORD_KEY_URL,
+                               feature->value, features->since_ms);
+        if (link != NULL && feature->used) {
+            link->familiarity = FAMILIARITY_NEW;
+        } else if (link != NULL && feature->switched) {
+            link->familiarity = FAMILIARITY_IGNORED;
+        } else if (link != NULL && says(feature->why, "familiar")) {
+            link->familiarity = FAMILIARITY_KNOWN;
+        }
+    }
+}
+
+bool triage_features_of(const struct triage_features *features,
+                        const struct message_record *message, struct codec_list *out)
+{
+    struct slice *names = arena_alloc(&features->report->arena, COUNT(kinds), sizeof *names);
+    *out = (struct codec_list){.items = names};
+    for (size_t kind = 0; kind < COUNT(kinds) && names != NULL; kind++) {
+        bool found = false;
+        for (size_t i = 0; i < features->count && !found; i++) {
+            found = features->items[i].used && says(features->items[i].kind, kinds[kind].name) &&
+                    search_terms_match(&features->terms[i], message);
+        }
+        if (found) {
+            names[out->count++] = slice_of(kinds[kind].name);
+        }
+    }
+    return names != NULL;
+}
+
+bool triage_features_use(const struct triage_features *features, const char *kind)
+{
+    bool found = false;
+    for (size_t i = 0; i < features->count && !found; i++) {
+        found = features->items[i].used && says(features->items[i].kind, kind);
+    }
+    return found;
+}

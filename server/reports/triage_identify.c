@@ -1,0 +1,376 @@
+/*
+ * Comparing what a file says of a mail with the stored messages.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "triage_identify.h"
+
+#include <strings.h>
+
+#include "affected_links.h"
+#include "base/clock.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* Between the clocks of a gateway and a mail server. */
+#define CLOCK_SLACK_MS UINT64_C(900000)
+
+/* A time without a zone can be so far from its moment. */
+#define ZONE_SLACK_MS (26 * REPORT_HOUR_MS)
+
+/* For one key of one mail. */
+#define WALK_MS 1000
+
+/* What agrees. A message with a higher sum is the better one. */
+enum agreement {
+    AGREES_MID = 1,
+    /* It is no original whose copies have taken its place. */
+    AGREES_COUNTED = 2,
+    AGREES_WHOLE_SUBJECT = 4,
+    AGREES_RECIPIENT = 8,
+    AGREES_SUBJECT = 16,
+    AGREES_SENDER = 32,
+};
+
+struct search {
+    struct report *report;
+    const struct rpc_reported_mail *mail;
+    enum triage_key key;
+    struct triage_identity best;
+    unsigned best_sum;
+    uint64_t best_distance_ms;
+};
+
+uint64_t triage_time_of(const struct rpc_reported_mail *mail)
+{
+    return mail->received_at_ms != 0 ? mail->received_at_ms : mail->sent_at_ms;
+}
+
+static uint64_t distance(uint64_t one_ms, uint64_t other_ms)
+{
+    return one_ms > other_ms ? one_ms - other_ms : other_ms - one_ms;
+}
+
+static bool is_inline(const struct rpc_reported_mail *mail)
+{
+    return slice_equal(mail->form, slice_of(TRIAGE_FORM_INLINE));
+}
+
+/* ---- Subjects ---- */
+
+/* Without blanks, which folding and quoting change, and in lower case. */
+static struct slice squeeze(struct slice text, char out[MESSAGE_SUBJECT_SIZE_MAX])
+{
+    const unsigned char *bytes = text.data;
+    size_t size = 0;
+    for (size_t i = 0; i < text.size && size < MESSAGE_SUBJECT_SIZE_MAX; i++) {
+        if (bytes[i] > ' ') {
+            out[size++] = (char)(bytes[i] >= 'A' && bytes[i] <= 'Z' ? bytes[i] | 0x20U : bytes[i]);
+        }
+    }
+    return (struct slice){out, size};
+}
+
+/* Whether the text has one of the marks at its end, or else at its beginning. */
+static bool has_mark(struct slice text, bool at_end)
+{
+    static const char *const marks[][2] = {{"[", "]"}, {"(", ")"},   {"{", "}"},   {"<", ">"},
+                                           {"*", "*"}, {"-", "-"},   {"!", "!"},   {"+", "+"},
+                                           {"|", ":"}, {"【", "】"}, {"（", "）"}, {"［", "］"}};
+    bool found = text.size == 0;
+    for (size_t i = 0; i < COUNT(marks) && !found; i++) {
+        const struct slice mark = slice_of(marks[i][at_end]);
+        found = text.size >= mark.size &&
+                memcmp((const char *)text.data + (at_end ? text.size - mark.size : 0), mark.data,
+                       mark.size) == 0;
+    }
+    return found;
+}
+
+/* A gateway adds its tags after it has logged the subject. */
+static unsigned compare_subjects(struct slice reported, struct slice logged)
+{
+    char buffers[2][MESSAGE_SUBJECT_SIZE_MAX];
+    const struct slice tagged = squeeze(reported, buffers[0]);
+    const struct slice plain = squeeze(logged, buffers[1]);
+    if (slice_equal(tagged, plain)) {
+        return plain.size > 0 ? AGREES_SUBJECT | AGREES_WHOLE_SUBJECT : AGREES_WHOLE_SUBJECT;
+    }
+    for (size_t at = 0; plain.size > 0 && at + plain.size <= tagged.size; at++) {
+        const struct slice behind = {buffers[0] + at + plain.size, tagged.size - at - plain.size};
+        if (memcmp(buffers[0] + at, plain.data, plain.size) == 0 &&
+            has_mark((struct slice){buffers[0], at}, true) && has_mark(behind, false)) {
+            return AGREES_SUBJECT;
+        }
+    }
+    return 0;
+}
+
+/* ---- One message ---- */
+
+static bool is_key(struct search_choice choice)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice value;
+    /* A From header is also found by words, which are no address. */
+    return record_key_normalise(choice.kind == RECORD_KEY_FROM ? RECORD_KEY_SENDER : choice.kind,
+                                choice.text, buffer, &value);
+}
+
+static bool has(const struct message_record *record, enum record_key_kind kind, struct slice value)
+{
+    return is_key((struct search_choice){kind, value}) && record_answers(record, kind, value);
+}
+
+static bool has_any(const struct message_record *record, enum record_key_kind kind,
+                    const struct codec_list *texts)
+{
+    bool found = false;
+    for (size_t i = 0; i < texts->count && !found; i++) {
+        found = has(record, kind, ((const struct slice *)texts->items)[i]);
+    }
+    return found;
+}
+
+static unsigned compare(const struct rpc_reported_mail *mail, const struct message_record *record)
+{
+    unsigned sum = compare_subjects(mail->subject, record->subject);
+    if (has(record, RECORD_KEY_SENDER, mail->sender) ||
+        has(record, RECORD_KEY_SENDER, mail->from) || has(record, RECORD_KEY_FROM, mail->from)) {
+        sum |= AGREES_SENDER;
+    }
+    if (has_any(record, RECORD_KEY_RECIPIENT, &mail->recipients)) {
+        sum |= AGREES_RECIPIENT;
+    }
+    if (has_any(record, RECORD_KEY_MID, &mail->mids) ||
+        has_any(record, RECORD_KEY_ORIGIN, &mail->mids)) {
+        sum |= AGREES_MID;
+    }
+    return record_is_replaced(record) ? sum : sum | AGREES_COUNTED;
+}
+
+/* The mail may have waited in a quarantine, so the time is that of its start or of its end. */
+static bool is_at_time(const struct rpc_reported_mail *mail, const struct message_record *record)
+{
+    const uint64_t at_ms = triage_time_of(mail);
+    return distance(at_ms, record->start_ms) <= CLOCK_SLACK_MS ||
+           distance(at_ms, record->last_ms) <= CLOCK_SLACK_MS ||
+           distance(mail->sent_at_ms, record->start_ms) <= CLOCK_SLACK_MS;
+}
+
+static bool fits_by_subject(const struct rpc_reported_mail *mail,
+                            const struct message_record *record, unsigned sum)
+{
+    /* A quoted mail has only its From header, which not every log has. */
+    const bool lacks_sender =
+        mail->sender.size == 0 && (mail->from.size == 0 || record->from.size == 0);
+    const bool has_other_id =
+        !is_inline(mail) && mail->message_id.size > 0 && record->message_id.size > 0;
+    const bool has_sender = (sum & AGREES_SENDER) != 0;
+    const bool has_recipient = (sum & AGREES_RECIPIENT) != 0;
+    if (has_other_id && !is_at_time(mail, record)) {
+        return false;
+    }
+    if ((sum & AGREES_SUBJECT) == 0) {
+        return (sum & AGREES_WHOLE_SUBJECT) != 0 && has_sender && has_recipient;
+    }
+    return has_sender ? has_recipient || mail->recipients.count == 0
+                      : has_recipient && lacks_sender;
+}
+
+static bool fits(const struct search *search, const struct message_record *record, unsigned sum)
+{
+    const struct rpc_reported_mail *mail = search->mail;
+    const bool says_no_more = mail->sender.size + mail->from.size + mail->subject.size == 0;
+    switch (search->key) {
+    case TRIAGE_BY_MESSAGE_ID:
+        /* The Message-ID of a quoted mail is only that which the report refers to. */
+        return (sum & AGREES_SUBJECT) != 0 ||
+               (!is_inline(mail) && ((sum & AGREES_SENDER) != 0 || says_no_more));
+    case TRIAGE_BY_MID: return (sum & AGREES_SENDER) != 0 && is_at_time(mail, record);
+    case TRIAGE_BY_SUBJECT: return fits_by_subject(mail, record, sum);
+    case TRIAGE_NOT_FOUND: break;
+    }
+    return false;
+}
+
+static struct status visit(void *context, const struct message_story *story)
+{
+    struct search *search = context;
+    struct triage_identity *best = &search->best;
+    const struct message_record *record = &story->whole;
+    const unsigned sum = compare(search->mail, record);
+    const uint64_t at_ms = triage_time_of(search->mail);
+    /* Without a time, the newest. */
+    const uint64_t distance_ms = distance(at_ms != 0 ? at_ms : UINT64_MAX, record->start_ms);
+    size_t size = 0;
+    if (record->mid == 0 || sum < search->best_sum || !fits(search, record, sum)) {
+        return OK;
+    }
+    const bool is_better = best->key == TRIAGE_NOT_FOUND || sum > search->best_sum;
+    if (is_better) {
+        best->equal_count = 1;
+    } else if (!slice_equal(record->message_id, best->record.message_id)) {
+        best->equal_count++;
+    }
+    if (!is_better && distance_ms >= search->best_distance_ms) {
+        return OK;
+    }
+    best->key = search->key;
+    best->record = *record;
+    search->best_sum = sum;
+    search->best_distance_ms = distance_ms;
+    return codec_keep(&message_record_codec, &best->record, &search->report->arena, &size);
+}
+
+/* ---- One mail ---- */
+
+static void add_choice(struct search_term *term, enum record_key_kind kind, struct slice text)
+{
+    const struct search_choice choice = {kind, text};
+    if (is_key(choice)) {
+        term->choices[term->count++] = choice;
+    }
+}
+
+static void add_choices(struct search_term *term, enum record_key_kind kind,
+                        const struct codec_list *texts)
+{
+    for (size_t i = 0; i < texts->count; i++) {
+        add_choice(term, kind, ((const struct slice *)texts->items)[i]);
+    }
+}
+
+/* The keys by which candidates are looked up. */
+static void choose(const struct search *search, struct search_term *term)
+{
+    const struct rpc_reported_mail *mail = search->mail;
+    if (search->key == TRIAGE_BY_MESSAGE_ID) {
+        add_choice(term, RECORD_KEY_MESSAGE_ID, mail->message_id);
+    } else if (search->key == TRIAGE_BY_MID) {
+        add_choices(term, RECORD_KEY_MID, &mail->mids);
+        add_choices(term, RECORD_KEY_ORIGIN, &mail->mids);
+    } else if (mail->recipients.count > 0) {
+        add_choices(term, RECORD_KEY_RECIPIENT, &mail->recipients);
+    } else {
+        add_choice(term, RECORD_KEY_SENDER, mail->sender);
+        add_choice(term, RECORD_KEY_SENDER, mail->from);
+        add_choice(term, RECORD_KEY_FROM, mail->from);
+    }
+}
+
+static void try_key(struct search *search, enum triage_key key, struct period period)
+{
+    _Static_assert(2 * TRIAGE_MIDS_MAX <= TRIAGE_RECIPIENTS_MAX, "the choices have space");
+    struct search_choice choices[TRIAGE_RECIPIENTS_MAX];
+    struct report *report = search->report;
+    struct search_plan plan = {.terms = {.items = {{.choices = choices}}, .count = 1},
+                               .period = period};
+    struct message_finder finder = {
+        .end_at_ms = clock_monotonic_ms() + WALK_MS, .context = search, .visit = visit};
+    struct arena arena = {0};
+    if (search->best.key != TRIAGE_NOT_FOUND || failed(report->status)) {
+        return;
+    }
+    search->key = key;
+    choose(search, &plan.terms.items[0]);
+    if (plan.terms.items[0].count == 0) {
+        return;
+    }
+    if (finder.end_at_ms > report->end_at_ms) {
+        finder.end_at_ms = report->end_at_ms;
+    }
+    report->status = search_plan_branch(&plan, &arena);
+    if (!affected_walk(report, &plan, &finder)) {
+        search->best.is_complete = false;
+    }
+    arena_release(&arena);
+}
+
+/* The days around the mail come first, since all time may mean asking the archive. */
+static struct triage_identity identify(struct report *report, const struct rpc_reported_mail *mail)
+{
+    struct search search = {.report = report, .mail = mail, .best.is_complete = true};
+    const uint64_t at_ms = triage_time_of(mail);
+    const struct period near = at_ms > ZONE_SLACK_MS
+                                   ? (struct period){at_ms - ZONE_SLACK_MS, at_ms + ZONE_SLACK_MS}
+                                   : (struct period){0};
+    try_key(&search, TRIAGE_BY_MESSAGE_ID, near);
+    if (near.until_ms != 0) {
+        try_key(&search, TRIAGE_BY_MESSAGE_ID, (struct period){0});
+        try_key(&search, TRIAGE_BY_MID, (struct period){0});
+    }
+    try_key(&search, TRIAGE_BY_SUBJECT, near);
+    return search.best;
+}
+
+/* ---- The mails of a file ---- */
+
+static struct slice domain_of(struct slice address)
+{
+    const char *at = address.size == 0 ? NULL : memrchr(address.data, '@', address.size);
+    return at == NULL
+               ? (struct slice){0}
+               : (struct slice){at, address.size - (size_t)(at - (const char *)address.data)};
+}
+
+bool triage_is_own(struct slice address, const struct codec_list *recipients)
+{
+    const struct slice domain = domain_of(address);
+    bool found = false;
+    for (size_t i = 0; i < recipients->count && domain.size > 0 && !found; i++) {
+        const struct slice own = domain_of(((const struct slice *)recipients->items)[i]);
+        found = own.size == domain.size && strncasecmp(own.data, domain.data, own.size) == 0;
+    }
+    return found;
+}
+
+static bool is_from_outside(const struct triage_identity *mail)
+{
+    return mail->key != TRIAGE_NOT_FOUND &&
+           !slice_equal(mail->record.direction, slice_of("outgoing")) &&
+           !triage_is_own(mail->record.sender, &mail->record.recipients);
+}
+
+/*
+ * A report holds the mail, but a mail may hold a real thread as its bait. So the reported one is the
+ * outermost from outside, unless that only passes on an attached one. Without such a mail it is the
+ * innermost: an own account may have sent it.
+ */
+static size_t choose_mail(const struct rpc_reported_mail *mails,
+                          const struct triage_identity *found, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (is_from_outside(&found[i]) &&
+            (i > 0 || count == 1 || is_inline(&mails[1]) || !is_from_outside(&found[1]))) {
+            return i;
+        }
+    }
+    for (size_t i = count - 1; i > 0; i--) {
+        const bool is_incoming = slice_equal(found[i].record.direction, slice_of("incoming"));
+        if (found[i].key != TRIAGE_NOT_FOUND && (i + 1 == count || is_incoming)) {
+            return i;
+        }
+    }
+    /* The sender may have forged an own address, and the thread. */
+    if (count > 1 && is_inline(&mails[1]) &&
+        slice_equal(found[0].record.direction, slice_of("incoming"))) {
+        return 0;
+    }
+    return count - 1;
+}
+
+struct triage_identity triage_identify(struct report *report, const struct codec_list *mails)
+{
+    const struct rpc_reported_mail *items = mails->items;
+    struct triage_identity found[TRIAGE_MAILS_MAX] = {0};
+    bool is_complete = true;
+    for (size_t i = 0; i < mails->count; i++) {
+        found[i] = identify(report, &items[i]);
+        found[i].index = i;
+        is_complete = is_complete && found[i].is_complete;
+    }
+    struct triage_identity chosen = found[choose_mail(items, found, mails->count)];
+    chosen.is_complete = is_complete;
+    return chosen;
+}

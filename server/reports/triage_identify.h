@@ -1,0 +1,41 @@
+/*
+ * Finding a reported mail in the logs (docs/triage.md). No single value is trusted: a sender can
+ * reuse a Message-ID, and every gateway in the world counts MIDs.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_TRIAGE_IDENTIFY_H
+#define SERVER_TRIAGE_IDENTIFY_H
+
+#include "protocol/triage.h"
+#include "report.h"
+
+enum triage_key {
+    TRIAGE_NOT_FOUND,
+    TRIAGE_BY_MESSAGE_ID,
+    TRIAGE_BY_MID,
+    TRIAGE_BY_SUBJECT,
+};
+
+struct triage_identity {
+    /* Of the file's mails: the reported one, also if it was not found. */
+    size_t index;
+    enum triage_key key;
+    /* In the report's arena; zero if it was not found. */
+    struct message_record record;
+    /* Different messages that fit equally. */
+    uint64_t equal_count;
+    /* If false, a better one may be stored. */
+    bool is_complete;
+};
+
+/* `mails` has at least one struct rpc_reported_mail. */
+struct triage_identity triage_identify(struct report *report, const struct codec_list *mails);
+
+/* When the mail arrived, as far as the file tells; 0 if it does not. */
+uint64_t triage_time_of(const struct rpc_reported_mail *mail);
+
+/* Whether the address is at the domain of one of the recipients, which are texts. */
+bool triage_is_own(struct slice address, const struct codec_list *recipients);
+
+#endif

@@ -1,0 +1,276 @@
+/*
+ * The steps of report.triage, and its guesses.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "triage_wave.h"
+
+#include "archive/archive_reach.h"
+#include "base/clock.h"
+#include "triage_features.h"
+#include "triage_identify.h"
+
+/* With fewer days of logs before the period, even weekly mail seems new. */
+#define HISTORY_DAYS_MIN 7
+
+/* Without a day of logs, links and files are familiar if they were seen so long before the first
+ * message of the mail's sender. */
+#define SHORT_LEAD_MS (3 * REPORT_HOUR_MS)
+
+struct triage {
+    struct report *report;
+    struct triage_features features;
+    struct rpc_triage *out;
+    struct rpc_triage_member members[TRIAGE_MEMBERS_MAX];
+    struct rpc_triage_guess guesses[TRIAGE_GUESSES_MAX];
+    /* The log of some member has a link. */
+    bool has_links;
+};
+
+static uint64_t before(uint64_t at_ms, uint64_t span_ms)
+{
+    return at_ms > span_ms ? at_ms - span_ms : 0;
+}
+
+static void guess_if(struct triage *triage, bool applies, const char *code, uint64_t count)
+{
+    if (applies && triage->out->guesses.count < TRIAGE_GUESSES_MAX) {
+        triage->guesses[triage->out->guesses.count++] =
+            (struct rpc_triage_guess){slice_of(code), count};
+    }
+}
+
+/* ---- History ---- */
+
+static bool lacks_class(struct report *report, const char *class, struct period period)
+{
+    struct search_choice choice = {RECORD_KEY_CLASS, slice_of(class)};
+    return affected_probe_choices(report, &choice, 1, period) == FAMILIARITY_NEW;
+}
+
+/* Whole days of mail logs before the time, up to HISTORY_DAYS_MIN. */
+static uint64_t count_history_days(struct report *report, uint64_t since_ms)
+{
+    uint64_t days = HISTORY_DAYS_MIN;
+    while (days > 0 &&
+           lacks_class(report, RECORD_CLASS_MAIL,
+                       affected_memory_before(before(since_ms, days * REPORT_DAY_MS)))) {
+        days--;
+    }
+    return days;
+}
+
+static struct status visit_earlier(void *context, const struct message_story *story)
+{
+    uint64_t *first_ms = context;
+    if (story->whole.start_ms < *first_ms) {
+        *first_ms = story->whole.start_ms;
+    }
+    return OK;
+}
+
+/* Up to `first_ms`, and since the period's start. */
+static uint64_t find_first_of_sender(const struct triage_features *features, uint64_t first_ms)
+{
+    struct report *report = features->report;
+    struct search_choice sender = {RECORD_KEY_SENDER, features->record->sender};
+    struct search_plan plan = {.terms = {.items = {{.choices = &sender, .count = 1}}, .count = 1},
+                               .period = {features->since_ms, first_ms}};
+    struct message_finder finder = {
+        .revision_max = AFFECTED_LINKS_MAX, .context = &first_ms, .visit = visit_earlier};
+    if (search_choice_is_key(&sender) && !period_is_empty(plan.period) && !failed(report->status)) {
+        report->status = search_plan_branch(&plan, &report->arena);
+        (void)affected_walk(report, &plan, &finder);
+    }
+    return first_ms;
+}
+
+static void choose_periods(struct triage *triage, uint64_t asked_since_ms)
+{
+    struct triage_features *features = &triage->features;
+    uint64_t at_ms =
+        triage->out->found ? features->record->start_ms : triage_time_of(features->mail);
+    if (at_ms == 0) {
+        at_ms = clock_now_ms();
+    }
+    features->since_ms = before(at_ms, AFFECTED_LEAD_MS);
+    if (asked_since_ms != 0) {
+        features->since_ms = asked_since_ms < at_ms ? asked_since_ms : at_ms;
+    }
+    const uint64_t days = count_history_days(triage->report, features->since_ms);
+    uint64_t until_ms = features->since_ms;
+    if (days == 0 && asked_since_ms == 0) {
+        const uint64_t lead_ms = before(find_first_of_sender(features, at_ms), SHORT_LEAD_MS);
+        until_ms = lead_ms > until_ms ? lead_ms : until_ms;
+    }
+    features->link_memory = affected_memory_before(until_ms);
+    guess_if(triage, days < HISTORY_DAYS_MIN, "short_history", days);
+}
+
+/* ---- The wave ---- */
+
+static void view_member(struct triage *triage, const struct message_record *record,
+                        struct rpc_triage_member *out)
+{
+    struct report *report = triage->report;
+    const struct slice *recipients = record->recipients.items;
+    size_t size = 0;
+    *out = (struct rpc_triage_member){.serial = record->serial,
+                                      .mid = record->mid,
+                                      .at_ms = record->start_ms,
+                                      .sender = record->sender,
+                                      .subject = record->subject,
+                                      .disposition = record->disposition,
+                                      .recipient = record->recipients.count > 0 ? recipients[0]
+                                                                                : (struct slice){0},
+                                      .recipient_count = record->recipient_count};
+    if (!failed(report->status)) {
+        report->status = triage_features_of(&triage->features, record, &out->because)
+                             ? codec_keep(&rpc_triage_member_codec, out, &report->arena, &size)
+                             : fail(STATUS_NO_MEMORY, "triage a mail");
+    }
+}
+
+static void on_member(void *context, const struct message_record *member)
+{
+    struct triage *triage = context;
+    struct rpc_triage *out = triage->out;
+    const struct record_observable *observables = member->observables.items;
+    if (out->first_ms == 0 || member->start_ms < out->first_ms) {
+        out->first_ms = member->start_ms;
+    }
+    if (member->start_ms > out->last_ms) {
+        out->last_ms = member->start_ms;
+    }
+    for (size_t i = 0; i < member->observables.count && !triage->has_links; i++) {
+        triage->has_links = slice_equal(observables[i].type, slice_of("url"));
+    }
+    if (out->members.count < TRIAGE_MEMBERS_MAX) {
+        view_member(triage, member, &triage->members[out->members.count++]);
+    }
+}
+
+static void find_people(struct triage *triage, const struct rpc_triage_query *asked)
+{
+    struct report *report = triage->report;
+    struct triage_features *features = &triage->features;
+    struct rpc_triage *out = triage->out;
+    struct affected_wave wave = {.from = features->mail->from,
+                                 .reply_to = features->mail->reply_to,
+                                 .link_memory = features->link_memory,
+                                 .context = triage,
+                                 .on_member = on_member};
+    const struct rpc_affected_query page = {.list = asked->list, .after = asked->after};
+    struct rpc_affected people = {0};
+    struct search_plan plan;
+    out->search = triage_features_search(features);
+    triage_features_links(features, &wave);
+    if (!failed(report->status)) {
+        report->status = search_plan_of(&out->search, &report->arena, &plan);
+    }
+    if (!failed(report->status)) {
+        affected_people_of_wave(report, &plan, &page, &wave, &people);
+    }
+    out->lists = people.lists;
+    out->links = people.links;
+    out->messages = people.messages;
+    out->requests = people.requests;
+    out->unnamed = people.unnamed;
+    out->limited = people.limited;
+}
+
+/* ---- Guesses ---- */
+
+static uint64_t count_wrapped(const struct rpc_affected_list *list)
+{
+    const struct rpc_affected_row *rows = list->rows.items;
+    uint64_t count = 0;
+    for (size_t i = 0; i < list->rows.count; i++) {
+        count += rows[i].wrapped;
+    }
+    return count;
+}
+
+static void guess_about_wave(struct triage *triage, const struct triage_identity *identity)
+{
+    const struct rpc_triage *out = triage->out;
+    const struct triage_features *features = &triage->features;
+    const struct rpc_reported_mail *mail = features->mail;
+    const struct rpc_affected_list *lists = out->lists.items;
+    const uint64_t wrapped = count_wrapped(&lists[AFFECTED_CLICKED]);
+    const uint64_t replied = lists[AFFECTED_REPLIED].people;
+    const struct period period = {.from_ms = features->since_ms};
+    guess_if(triage, identity->key == TRIAGE_BY_SUBJECT, "by_subject", 0);
+    guess_if(triage, identity->equal_count > 1, "several", identity->equal_count);
+    guess_if(triage, identity->index + 1 < out->mails.count, "holds_another", 0);
+    guess_if(triage, triage_features_use(features, "sender_subject"), "same_subject", 0);
+    guess_if(triage, slice_equal(mail->form, slice_of(TRIAGE_FORM_HEADERS)) && !triage->has_links,
+             "no_links", 0);
+    guess_if(triage,
+             out->links.count > 0 && lacks_class(triage->report, RECORD_DIRECTION_WEB, period),
+             "no_web", 0);
+    guess_if(triage, wrapped > 0, "wrapped", wrapped);
+    guess_if(triage, mail->reply_to.size > 0 && out->messages > 1, "reply_to", 0);
+    guess_if(triage, replied > 0, "automatic", replied);
+}
+
+/* ---- All together ---- */
+
+static void examine(struct triage *triage, const struct rpc_triage_query *asked,
+                    const struct triage_identity *identity)
+{
+    static const char *const keys[] = {[TRIAGE_NOT_FOUND] = "",
+                                       [TRIAGE_BY_MESSAGE_ID] = "message_id",
+                                       [TRIAGE_BY_MID] = "mid",
+                                       [TRIAGE_BY_SUBJECT] = "subject"};
+    struct report *report = triage->report;
+    struct triage_features *features = &triage->features;
+    struct rpc_triage *out = triage->out;
+    out->identified_by = slice_of(keys[identity->key]);
+    choose_periods(triage, asked->since_ms);
+    triage_features_find(features);
+    out->features = (struct codec_list){features->items, features->count};
+    guess_if(triage, features->is_cut || features->mail->cut, "cut", 0);
+    if (!out->found) {
+        for (size_t i = 0; i < features->count; i++) {
+            features->items[i].used = false;
+        }
+        return;
+    }
+    if (!failed(report->status)) {
+        report->status = triage_features_switch(features, asked);
+    }
+    /* Of what retention has deleted, only the wave's own period is a gap. */
+    if (report->reach != NULL) {
+        report->reach->deleted = (struct rpc_deleted){0};
+    }
+    view_member(triage, &identity->record, &out->message);
+    find_people(triage, asked);
+    if (!failed(report->status)) {
+        guess_about_wave(triage, identity);
+    }
+}
+
+void triage_mail(struct report *report, const struct rpc_triage_query *asked,
+                 struct rpc_triage *out)
+{
+    struct triage *triage = arena_alloc(&report->arena, 1, sizeof *triage);
+    if (triage == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "triage a mail");
+        return;
+    }
+    const struct triage_identity identity = triage_identify(report, &asked->mails);
+    *out = (struct rpc_triage){.found = identity.key != TRIAGE_NOT_FOUND,
+                               .mails = asked->mails,
+                               .reported = identity.index,
+                               .members.items = triage->members,
+                               .guesses.items = triage->guesses};
+    triage->report = report;
+    triage->out = out;
+    triage->features.report = report;
+    triage->features.mail = (const struct rpc_reported_mail *)asked->mails.items + identity.index;
+    triage->features.record = &identity.record;
+    examine(triage, asked, &identity);
+    out->limited = out->limited || !identity.is_complete || triage->features.is_limited;
+    out->complete = !out->limited && out->unnamed == 0;
+}

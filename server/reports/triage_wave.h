@@ -1,0 +1,21 @@
+/*
+ * From a reported mail to its people (docs/triage.md). On a worker thread:
+ *
+ * 1. triage_identify.h finds the mail among the stored messages.
+ * 2. triage_features.h asks the index which of its features are new here, and makes a search of those.
+ * 3. affected_people.h walks through that search, its clicks and its replies.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_TRIAGE_WAVE_H
+#define SERVER_TRIAGE_WAVE_H
+
+#include "protocol/triage.h"
+#include "report.h"
+
+/* `asked` has at least one mail, and the answer borrows from it. A failure becomes the report's;
+ * lack of time is none, but an incomplete answer. */
+void triage_mail(struct report *report, const struct rpc_triage_query *asked,
+                 struct rpc_triage *out);
+
+#endif
