@@ -98,6 +98,8 @@ add_program(muster
         muster/cmd_domain.c
         muster/cmd_entry.c
         muster/cmd_remedy.c
+        muster/cmd_contain.c
+        muster/cmd_indicators.c
         muster/cmd_export.c
         muster/cmd_follow.c
         muster/cmd_inspect.c

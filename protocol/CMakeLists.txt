@@ -34,6 +34,8 @@ add_room(protocol
         rpc/protocol_entries.c
         rpc/protocol_own_domains.c
         rpc/protocol_remedy.c
+        rpc/protocol_wave.c
+        rpc/protocol_indicators.c
         rpc/protocol_pivot.c
         rpc/protocol_probe.c
         rpc/protocol_records.c
@@ -53,6 +55,7 @@ add_room(protocol
         ctim/ctim_report.c
         ctim/json_write.c
         ctim/markdown.c
+        extract/indicator_list.c
         ctim/sighting.c
         ctim/sighting_text.c
         ctim/withheld.c
@@ -87,6 +90,8 @@ add_room(protocol
         web_messages.h
         own_domains.h
         remedy.h
+        wave.h
+        indicators.h
         period.h
         pivot.h
         protocol.h

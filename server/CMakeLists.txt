@@ -82,6 +82,7 @@ add_room(server
         appliance/survey.c
         appliance/term.c
         appliance/filters.c
+        appliance/held_copies.c
         appliance/listing.c
         appliance/origin.c
         appliance/readiness.c
@@ -168,6 +169,8 @@ add_room(server
         reports/affected_people.c
         reports/affected_tally.c
         reports/case_trend.c
+        reports/wave_blocks.c
+        reports/wave_reading.c
         reports/held_mail.c
         reports/report.c
         reports/report_archive.c
@@ -231,6 +234,10 @@ add_room(server
         handlers/action_request.c
         handlers/handle_dictionary.c
         handlers/handle_held_mail.c
+        handlers/case_markdown.c
+        handlers/handle_case_report.c
+        handlers/handle_contain.c
+        handlers/handle_indicators.c
         handlers/handle_export.c
         handlers/handle_key.c
         handlers/handle_node.c

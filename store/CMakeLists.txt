@@ -92,6 +92,7 @@ add_room(store
         query_web_access.c
         query_entry.c
         query_audit.c
+        query_case_wave.c
         query_casebook.c
         query_cluster.c
         query_compress.c

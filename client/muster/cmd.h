@@ -28,6 +28,8 @@ extern const struct cli_command doctor_commands[];
 extern const struct cli_command domain_commands[];
 extern const struct cli_command entry_commands[];
 extern const struct cli_command remedy_commands[];
+extern const struct cli_command contain_commands[];
+extern const struct cli_command indicator_commands[];
 extern const struct cli_command export_commands[];
 extern const struct cli_command follow_commands[];
 extern const struct cli_command import_commands[];

@@ -136,9 +136,10 @@ static int change_dictionary(struct cli *cli, enum rpc_method method)
     if (method == RPC_DICTIONARY_ADD && strcmp(kind.type, "email") == 0) {
         warn_unless_envelope(cli, value);
     }
-    if (!cli_confirm(cli, &exit_code, "%s %s %s on all gateways with REST access.",
-                     method == RPC_DICTIONARY_ADD ? "List" : "Unlist", kind.words,
-                     safe(cli, value))) {
+    if (!cli_confirm(cli, &exit_code,
+                     "%s %s %s %s the block list of all gateways with REST access.",
+                     method == RPC_DICTIONARY_ADD ? "Add" : "Remove", kind.words, safe(cli, value),
+                     method == RPC_DICTIONARY_ADD ? "to" : "from")) {
         return exit_code;
     }
     return ask_for_remedy(cli, method, &change, &change.request_id);
@@ -281,9 +282,10 @@ static bool confirm_message(struct cli *cli, enum rpc_method method,
                             const struct rpc_quarantine_message *message, int *exit_code)
 {
     return cli_confirm(
-        cli, exit_code, "%s \"%s\" from %s to %s.%s muster cannot undo it.",
+        cli, exit_code, "%s \"%s\" (%s %s) to %s.%s muster cannot undo it.",
         method == RPC_QUARANTINE_RELEASE ? "Release" : "Delete", safe(cli, message->subject),
-        safe(cli, message->sender), safe(cli, recipients_of(cli, message)),
+        message->from_header ? "From header" : "envelope sender", safe(cli, message->sender),
+        safe(cli, recipients_of(cli, message)),
         method == RPC_QUARANTINE_RELEASE ? "" : " No other quarantine can deliver it then.");
 }
 

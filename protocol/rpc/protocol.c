@@ -16,6 +16,7 @@
 #include "protocol/deliveries.h"
 #include "protocol/directory_messages.h"
 #include "protocol/entries.h"
+#include "protocol/indicators.h"
 #include "protocol/mail_report.h"
 #include "protocol/own_domains.h"
 #include "protocol/pivot.h"
@@ -25,6 +26,7 @@
 #include "protocol/resume_messages.h"
 #include "protocol/retention_messages.h"
 #include "protocol/search_answers.h"
+#include "protocol/wave.h"
 #include "protocol/web_messages.h"
 
 /* The words of the table's columns `web` and `secrets`. */

@@ -5,13 +5,6 @@
  */
 #include "protocol/cases.h"
 
-/* "case" is a word of C. */
-#define CASE_OPTIONAL(type, tag_)                                                                  \
-    {                                                                                              \
-        .tag = (tag_), .kind = CODEC_TEXT, .optional = true, .offset = offsetof(type, casebook),   \
-        .limit = RPC_CASE_ID_SIZE_MAX, .name = "case"                                              \
-    }
-
 #define REQUEST_ID(type, tag)                                                                      \
     CODEC_OPTIONAL(type, tag, request_id, CODEC_BYTES, RPC_REQUEST_ID_SIZE_MAX)
 

@@ -5,11 +5,14 @@
  */
 #include "protocol/remedy.h"
 
+#include "protocol/cases.h"
+
 static const struct codec_field change_fields[] = {
     CODEC_NESTED(struct rpc_dictionary_change, 1, observable, CODEC_MESSAGE, 0,
                  &record_observable_codec),
     CODEC_FIELD(struct rpc_dictionary_change, 2, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_dictionary_change, 3, request_id, CODEC_BYTES, PIVOT_REQUEST_SIZE),
+    CASE_OPTIONAL(struct rpc_dictionary_change, 4),
 };
 const struct codec rpc_dictionary_change_codec =
     CODEC(struct rpc_dictionary_change, "dictionary_change", change_fields);
@@ -82,6 +85,7 @@ static const struct codec_field act_fields[] = {
     CODEC_FIELD(struct rpc_quarantine_act, 3, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_quarantine_act, 4, request_id, CODEC_BYTES, PIVOT_REQUEST_SIZE),
     CODEC_FIELD(struct rpc_quarantine_act, 5, generation, CODEC_U64, UINT64_MAX),
+    CASE_OPTIONAL(struct rpc_quarantine_act, 6),
 };
 const struct codec rpc_quarantine_act_codec =
     CODEC(struct rpc_quarantine_act, "quarantine_act", act_fields);

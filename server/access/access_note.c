@@ -13,11 +13,13 @@
 #include "protocol/affected.h"
 #include "protocol/cases.h"
 #include "protocol/csv.h"
+#include "protocol/indicators.h"
 #include "protocol/mail_report.h"
 #include "protocol/pivot.h"
 #include "protocol/relay.h"
 #include "protocol/remedy.h"
 #include "protocol/search_answers.h"
+#include "protocol/wave.h"
 
 #define CUT_MARK " ..."
 
@@ -163,6 +165,21 @@ static void describe_case(struct note *note, const void *params)
     add(note, slice_of("case"), id->casebook.size > 0 ? id->casebook : slice_of("current"));
 }
 
+static void describe_wave(struct note *note, const void *params)
+{
+    const struct rpc_wave_query *query = params;
+    add(note, slice_of("report"), slice_of("wave"));
+    describe_search(note, &query->search);
+}
+
+static void describe_indicators(struct note *note, const void *params)
+{
+    const struct rpc_indicator_query *query = params;
+    add_criterion(note, slice_of("indicators"), slice_cut(query->text, RPC_ACCESS_TARGET_SIZE_MAX));
+    note->entry.since_ms = query->since_ms;
+    note->entry.until_ms = query->until_ms;
+}
+
 static void describe_relay(struct note *note, const void *params)
 {
     const struct rpc_relay_question *question = params;
@@ -194,6 +211,11 @@ static const struct access_row rows[RPC_METHOD_COUNT] = {
     [RPC_REPORT_FLOW] = {"report", describe_flow},
     [RPC_REPORT_TOP] = {"report", describe_top},
     [RPC_CASE_SHOW] = {NULL, describe_case},
+    [RPC_CASE_PLAN] = {"report", describe_wave},
+    [RPC_CASE_CONTAIN] = {"report", describe_wave},
+    [RPC_CASE_WAVE] = {"report", describe_case},
+    [RPC_CASE_REPORT] = {"download", describe_case},
+    [RPC_REPORT_INDICATORS] = {"search", describe_indicators},
     [RPC_RELAY_ASK] = {"relay", describe_relay},
     [RPC_ACCESS_LIST] = {"review", describe_review},
 };

@@ -7,7 +7,9 @@
 
 #include <string.h>
 
+#include "appliance/visit.h"
 #include "base/random.h"
+#include "case_view.h"
 #include "node/audit_reason.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -93,13 +95,22 @@ void *action_request_create(struct call *call, size_t size)
     return call->state;
 }
 
-static struct status check_request(const struct call *call, struct slice reason, struct slice id)
+struct status action_check_role(const struct call *call)
 {
     if (strcmp(call->daemon->config.respond_role, "admin") == 0 &&
         call->caller.role < RPC_ROLE_ADMIN) {
         return fail(
             STATUS_UNAUTHORIZED,
             "response actions need the role admin here, as set by the option `respond_role`");
+    }
+    return OK;
+}
+
+static struct status check_request(const struct call *call, struct slice reason, struct slice id)
+{
+    const struct status status = action_check_role(call);
+    if (failed(status)) {
+        return status;
     }
     /* Release 0.2.0 took blanks as the reason for an action in the cloud. */
     if (call->row == &rpc_methods[RPC_PIVOT_ACT] ? reason.size == 0
@@ -146,10 +157,28 @@ static void on_remedy_asked(struct call *call, struct apply_outcome outcome)
     remedies_wait(&request->wait);
 }
 
+static struct status find_case(struct call *call, uint64_t *out)
+{
+    const struct action_request *request = call->state;
+    struct case_view view;
+    if (request->casebook.size == 0) {
+        return OK;
+    }
+    if (!visits_have_level(call->daemon, STORE_CASE_ACTIONS_LEVEL)) {
+        return fail(STATUS_REFUSED,
+                    "an action can be filed with a case once all members are upgraded");
+    }
+    const struct status status = case_parse_id(request->casebook, out);
+    return failed(status) ? status : store_case(call->daemon->store, &call->arena, *out, &view);
+}
+
 void action_request_remedy(struct call *call, const struct remedy_ask *remedy)
 {
     struct command command = {.type = COMMAND_REMEDY_ASK, .body.remedy_ask = *remedy};
-    const struct status status = remedies_admit(call->daemon);
+    struct status status = find_case(call, &command.body.remedy_ask.casebook);
+    if (!failed(status)) {
+        status = remedies_admit(call->daemon);
+    }
     if (failed(status)) {
         call_fail_unchanged(call, status);
         return;

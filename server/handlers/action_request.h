@@ -8,17 +8,23 @@
 #define SERVER_ACTION_REQUEST_H
 
 #include "appliance/remedies.h"
+#include "protocol/cases.h"
 #include "protocol/pivot.h"
 #include "store/store.h"
 
 struct action_request {
     uint8_t id[PIVOT_REQUEST_SIZE];
     struct slice reason;
+    /* That a remedy is filed with, as the caller named it; may be empty. */
+    struct slice casebook;
     struct remedy_wait wait;
 };
 
 /* A zeroed state of this size for the call. NULL if the call is answered. */
 void *action_request_create(struct call *call, size_t size);
+
+/* STATUS_UNAUTHORIZED if `respond_role` keeps the caller from acting. */
+MUST_USE struct status action_check_role(const struct call *call);
 
 /* False if the call is answered: refused, or with the action that has this id already. */
 bool action_request_begin(struct call *call, struct slice reason, struct slice id);
@@ -38,6 +44,17 @@ enum action_target { ACTION_ON_DICTIONARIES, ACTION_ON_QUARANTINES };
  * empty. False if the call is answered, as it is when there are none. */
 bool action_gateways(struct call *call, enum action_target target, struct slice name,
                      struct codec_list *out);
+
+struct term;
+struct rpc_own_domains;
+
+/* Why the term of the value `given` must not be listed. In handle_dictionary.c. */
+MUST_USE struct status action_check_listing(const struct term *term, struct slice given,
+                                            const struct rpc_own_domains *own);
+
+/* The answer of pivot.history. In handle_pivot_act.c. */
+MUST_USE struct status action_history(struct call *call, struct rpc_pivot_history params,
+                                      struct rpc_pivot_answers *out);
 
 MUST_USE struct status action_show(struct arena *arena, const struct action_view *action,
                                    struct rpc_pivot_answer *out);

@@ -22,6 +22,12 @@ MUST_USE struct status case_parse_id(struct slice text, uint64_t *out);
 /* For the caller, in its arena. STATUS_NOT_FOUND. */
 MUST_USE struct status case_view(struct call *call, uint64_t id, struct rpc_case *out);
 
+/* These two are in handle_casebook.c. The first gives the observables in their one form, as a list of
+ * struct observable. The second answers with struct rpc_case_change; `wave` may be empty. */
+MUST_USE struct status case_check(struct call *call, const struct rpc_case_new *params,
+                                  struct codec_list *out);
+void case_create(struct call *call, struct rpc_case_new params, struct slice wave);
+
 const char *case_view_tlp(uint64_t tlp);
 bool case_view_tlp_parse(struct slice name, uint64_t *out);
 

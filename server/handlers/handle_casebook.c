@@ -321,14 +321,14 @@ static struct slice default_title(struct arena *arena)
     return view_text(arena, "Casebook %d %s", parts.tm_mday, month_on);
 }
 
-void handle_case_new(struct call *call)
+void case_create(struct call *call, struct rpc_case_new params, struct slice wave)
 {
-    struct rpc_case_new params;
     uint8_t key[STORE_REQUEST_SIZE_MAX];
     struct command command = {.type = COMMAND_CASE_NEW};
     struct case_new *new = &command.body.case_new;
-    if (!call_params(call, &params)) {
-        return;
+    if (wave.size > 0) {
+        command = (struct command){.type = COMMAND_CASE_CONTAIN, .body.case_contain.wave = wave};
+        new = &command.body.case_contain.opening;
     }
     random_bytes(key, sizeof key);
     *new = (struct case_new){
@@ -338,11 +338,22 @@ void handle_case_new(struct call *call)
         .tlp = TLP_AMBER,
         .current = params.current,
     };
-    struct status status = check_text("the title", new->title, TITLE_UNITS_MAX);
-    if (!failed(status)) {
-        status = take_observables(call, &params.observables, &new->observables);
+    propose_change(call, case_check(call, &params, &new->observables), &command, 0, 0);
+}
+
+void handle_case_new(struct call *call)
+{
+    struct rpc_case_new params;
+    if (call_params(call, &params)) {
+        case_create(call, params, (struct slice){0});
     }
-    propose_change(call, status, &command, 0, 0);
+}
+
+struct status case_check(struct call *call, const struct rpc_case_new *params,
+                         struct codec_list *out)
+{
+    const struct status status = check_text("the title", params->title, TITLE_UNITS_MAX);
+    return failed(status) ? status : take_observables(call, &params->observables, out);
 }
 
 static void use_form_of(const struct rpc_case_observable *stored, struct codec_list *observables)

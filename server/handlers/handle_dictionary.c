@@ -41,6 +41,7 @@ static bool read_change(struct call *call)
         return false;
     }
     state->given = params.observable.value;
+    state->request.casebook = params.casebook;
     return action_gateways(call, ACTION_ON_DICTIONARIES, slice_of(""), &state->gateways);
 }
 
@@ -73,23 +74,35 @@ static void ask_for_change(struct call *call, enum remedy_kind kind)
     action_request_remedy(call, &remedy);
 }
 
+struct status action_check_listing(const struct term *term, struct slice given,
+                                   const struct rpc_own_domains *own)
+{
+    const struct record_observable site = term_site(term);
+    const struct rpc_own_domain *domain = own_domain_find(own, &site);
+    if (domain != NULL) {
+        return fail(STATUS_REFUSED,
+                    "%.*s is your own domain, and cannot be listed\n"
+                    "`muster domain list` shows your domains.",
+                    SLICE_ARG(slice_cut(domain->domain, 80)));
+    }
+    if (site.internal) {
+        return fail(STATUS_REFUSED, "this is an internal address");
+    }
+    if (!term_matches(term, given)) {
+        return fail(STATUS_INVALID,
+                    "no term would match the URL as it is spelt here\n"
+                    "Its usual spelling can be listed: %.*s",
+                    SLICE_ARG(slice_cut(term->observable.value, 150)));
+    }
+    return OK;
+}
+
 static void list_unless_own(struct call *call, const struct rpc_own_domains *own)
 {
     const struct change_state *state = call->state;
-    const struct record_observable site = term_site(&state->term);
-    const struct rpc_own_domain *domain = own_domain_find(own, &site);
-    if (domain != NULL) {
-        call_fail_unchanged(call, fail(STATUS_REFUSED,
-                                       "%.*s is your own domain, and cannot be listed\n"
-                                       "`muster domain list` shows your domains.",
-                                       SLICE_ARG(slice_cut(domain->domain, 80))));
-    } else if (site.internal) {
-        call_fail_unchanged(call, fail(STATUS_REFUSED, "this is an internal address"));
-    } else if (!term_matches(&state->term, state->given)) {
-        call_fail_unchanged(call, fail(STATUS_INVALID,
-                                       "no term would match the URL as it is spelt here\n"
-                                       "Its usual spelling can be listed: %.*s",
-                                       SLICE_ARG(slice_cut(state->term.observable.value, 150))));
+    const struct status status = action_check_listing(&state->term, state->given, own);
+    if (failed(status)) {
+        call_fail_unchanged(call, status);
     } else {
         ask_for_change(call, REMEDY_LIST);
     }

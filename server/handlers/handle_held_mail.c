@@ -300,6 +300,7 @@ static void act(struct call *call, enum remedy_kind kind)
     }
     const struct slice quarantine = state->params.search.quarantine;
     state->kind = kind;
+    state->request.casebook = state->params.casebook;
     if (state->params.search.appliance.size == 0) {
         call_fail_unchanged(call,
                             fail(STATUS_INVALID, "name the appliance that holds the message"));

@@ -112,14 +112,11 @@ static bool is_at_listed_domain(const struct codec_list *values, const struct ac
            is_listed(values, (struct slice){at + 1, action->value.size - (size_t)(at + 1 - bytes)});
 }
 
-void handle_pivot_history(struct call *call)
+struct status action_history(struct call *call, struct rpc_pivot_history params,
+                             struct rpc_pivot_answers *out)
 {
-    struct rpc_pivot_history params;
     struct codec_list values = {0};
     struct codec_list actions = {0};
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct rpc_pivot_answer *rows = arena_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
     struct rpc_pivot_answers view = {
         .actions.items = rows, .freshness = daemon_freshness(call->daemon, call->options.stale)};
@@ -137,6 +134,18 @@ void handle_pivot_history(struct call *call)
             status = action_show(&call->arena, action, &rows[view.actions.count++]);
         }
     }
+    *out = view;
+    return status;
+}
+
+void handle_pivot_history(struct call *call)
+{
+    struct rpc_pivot_history params;
+    struct rpc_pivot_answers view;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    const struct status status = action_history(call, params, &view);
     if (failed(status)) {
         call_fail(call, status);
     } else {

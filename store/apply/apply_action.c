@@ -7,6 +7,7 @@
 
 #include "apply.h"
 #include "rows/action_row.h"
+#include "rows/case_row.h"
 #include "rows/entry_row.h"
 
 static const struct codec_field action_ask_fields[] = {
@@ -85,6 +86,7 @@ static const struct codec_field remedy_ask_fields[] = {
     CODEC_OPTIONAL(struct remedy_ask, 4, quarantine, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct remedy_ask, 5, mid, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct remedy_ask, 6, generation, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct remedy_ask, 7, casebook, CODEC_U64, UINT64_MAX),
 };
 COMMAND_CODEC(remedy_ask);
 
@@ -143,6 +145,9 @@ enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *reme
     if (!remedy_is_listing(remedy->remedy) && is_message_taken(apply->txn, remedy)) {
         return REFUSAL_MESSAGE_TAKEN;
     }
+    if (case_action_count(apply->txn, remedy->casebook) >= STORE_CASE_ACTIONS_MAX) {
+        return REFUSAL_CASE_FULL;
+    }
     for (size_t i = 0; i < remedy->appliances.count; i++) {
         outcomes[i] = (struct remedy_outcome){.appliance = names[i], .state = ACTION_ASKED};
     }
@@ -151,7 +156,8 @@ enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *reme
                                     .outcomes = {outcomes, remedy->appliances.count},
                                     .quarantine = remedy->quarantine,
                                     .mid = remedy->mid,
-                                    .generation = remedy->generation});
+                                    .generation = remedy->generation,
+                                    .casebook = remedy->casebook});
     return REFUSAL_NONE;
 }
 

@@ -110,6 +110,27 @@ enum refusal apply_case_new(struct apply *apply, const struct case_new *new)
     return done(apply, COMMAND_CASE_NEW, new->request, row.id);
 }
 
+static const struct codec_field case_contain_fields[] = {
+    CODEC_NESTED(struct case_contain, 1, opening, CODEC_MESSAGE, 0, &case_new_codec),
+    CODEC_FIELD(struct case_contain, 2, wave, CODEC_BYTES, STORE_WAVE_SIZE_MAX),
+};
+COMMAND_CODEC(case_contain);
+
+enum refusal apply_case_contain(struct apply *apply, const struct case_contain *contain)
+{
+    if (is_repeated(apply, COMMAND_CASE_NEW, contain->opening.request)) {
+        return REFUSAL_NONE;
+    }
+    if (contain->wave.size == 0) {
+        return REFUSAL_FIELD;
+    }
+    const enum refusal refusal = apply_case_new(apply, &contain->opening);
+    if (refusal == REFUSAL_NONE) {
+        case_wave_put(apply->txn, apply->value, contain->wave);
+    }
+    return refusal;
+}
+
 static const struct codec_field case_add_fields[] = {
     CODEC_OPTIONAL(struct case_add, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
     CODEC_FIELD(struct case_add, 2, casebook, CODEC_U64, UINT64_MAX),

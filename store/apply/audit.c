@@ -156,6 +156,13 @@ static void print_case_new(struct txn *txn, const struct command *command,
     print_title(out, command->body.case_new.title);
 }
 
+static void print_case_contain(struct txn *txn, const struct command *command,
+                               char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_title(out, command->body.case_contain.opening.title);
+}
+
 static void print_case_mirror(struct txn *txn, const struct command *command,
                               char out[AUDIT_TARGET_SIZE])
 {

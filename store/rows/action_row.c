@@ -8,6 +8,7 @@
 #include <endian.h>
 #include <string.h>
 
+#include "case_row.h"
 #include "command_fields.h"
 
 static const struct codec_field outcome_fields[] = {
@@ -36,8 +37,9 @@ static const struct codec_field action_fields[] = {
     CODEC_OPTIONAL(struct action_view, 15, quarantine, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct action_view, 16, mid, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct action_view, 17, generation, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct action_view, 18, casebook, CODEC_U64, UINT64_MAX),
 };
-static const struct codec action_codec = CODEC(struct action_view, "action", action_fields);
+const struct codec action_view_codec = CODEC(struct action_view, "action", action_fields);
 
 static const char by_number[] = "action/";
 static const char by_request[] = "action_request/";
@@ -63,14 +65,15 @@ static struct slice request_key(struct slice request_id, char room[KEY_SIZE])
 bool action_row_get(struct txn *txn, uint64_t number, struct action_view *out)
 {
     char room[KEY_SIZE];
-    return row_get(txn, TABLE_META, number_key(number, room), &action_codec, out);
+    return row_get(txn, TABLE_META, number_key(number, room), &action_view_codec, out);
 }
 
 void action_row_put(struct txn *txn, const struct action_view *row)
 {
     char room[KEY_SIZE];
     uint64_t storage;
-    row_put(txn, TABLE_META, number_key(row->number, room), &action_codec, row);
+    row_put(txn, TABLE_META, number_key(row->number, room), &action_view_codec, row);
+    case_action_put(txn, row);
     txn_put(txn, TABLE_META, request_key(row->request_id, room), u64_key(row->number, &storage));
 }
 

@@ -10,6 +10,7 @@
 #include "db/txn.h"
 #include "store/store.h"
 
+extern const struct codec action_view_codec;
 extern const struct codec remedy_outcome_codec;
 
 bool action_row_get(struct txn *txn, uint64_t number, struct action_view *out);

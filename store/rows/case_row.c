@@ -9,6 +9,7 @@
 #include <openssl/evp.h>
 #include <string.h>
 
+#include "action_row.h"
 #include "command_fields.h"
 
 #define PREFIX "case/"
@@ -191,6 +192,93 @@ void case_counters_put(struct txn *txn, const struct case_counters *counters)
     row_put(txn, TABLE_META, key_slice(&key), &case_counters_codec, counters);
 }
 
+/* ---- The wave and the actions of a case ---- */
+
+bool case_wave_get(struct txn *txn, uint64_t id, struct slice *out)
+{
+    const struct key key = key_of_id('m', id);
+    return txn_get(txn, TABLE_META, key_slice(&key), out);
+}
+
+void case_wave_put(struct txn *txn, uint64_t id, struct slice wave)
+{
+    const struct key key = key_of_id('m', id);
+    txn_put(txn, TABLE_META, key_slice(&key), wave);
+}
+
+static struct key action_key(uint64_t id, uint64_t number)
+{
+    const uint64_t both[] = {htobe64(id), htobe64(number)};
+    return key_of('a', (struct slice){both, sizeof both});
+}
+
+struct found_ids {
+    uint64_t *ids;
+    size_t count;
+    size_t count_max;
+};
+
+static bool add_id(struct txn *txn, struct slice key, struct slice value, void *context)
+{
+    struct found_ids *found = context;
+    (void)value;
+    found->ids[found->count++] = case_id_of_key(txn, key);
+    return found->count < found->count_max;
+}
+
+/* NOLINTNEXTLINE(readability-non-const-parameter): add_id() writes to `numbers`. */
+static size_t find_actions(struct txn *txn, uint64_t id, uint64_t numbers[STORE_CASE_ACTIONS_MAX])
+{
+    const struct key prefix = key_of_id('a', id);
+    struct found_ids found = {.ids = numbers, .count_max = STORE_CASE_ACTIONS_MAX};
+    scan_prefix(txn, key_slice(&prefix), key_slice(&prefix), add_id, &found);
+    return found.count;
+}
+
+void case_action_put(struct txn *txn, const struct action_view *action)
+{
+    const struct key key = action_key(action->casebook, action->number);
+    struct case_brief brief;
+    if (action->casebook != 0 && case_brief_get(txn, action->casebook, &brief)) {
+        row_put(txn, TABLE_META, key_slice(&key), &action_view_codec, action);
+    }
+}
+
+size_t case_action_count(struct txn *txn, uint64_t id)
+{
+    uint64_t numbers[STORE_CASE_ACTIONS_MAX];
+    return find_actions(txn, id, numbers);
+}
+
+void case_action_list(struct txn *txn, uint64_t id, struct codec_list *out)
+{
+    uint64_t numbers[STORE_CASE_ACTIONS_MAX];
+    const size_t count = find_actions(txn, id, numbers);
+    struct action_view *rows = arena_alloc(txn->arena, count, sizeof *rows);
+    *out = (struct codec_list){.items = rows};
+    if (rows == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "read the actions of a case"));
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        const struct key key = action_key(id, numbers[i]);
+        out->count +=
+            row_get(txn, TABLE_META, key_slice(&key), &action_view_codec, &rows[out->count]);
+    }
+}
+
+static void delete_evidence(struct txn *txn, uint64_t id)
+{
+    uint64_t numbers[STORE_CASE_ACTIONS_MAX];
+    const size_t count = find_actions(txn, id, numbers);
+    const struct key wave = key_of_id('m', id);
+    txn_delete(txn, TABLE_META, key_slice(&wave));
+    for (size_t i = 0; i < count; i++) {
+        const struct key key = action_key(id, numbers[i]);
+        txn_delete(txn, TABLE_META, key_slice(&key));
+    }
+}
+
 /* ---- Cases ---- */
 
 bool case_row_get(struct txn *txn, uint64_t id, struct case_view *out)
@@ -227,6 +315,7 @@ void case_row_put(struct txn *txn, const struct case_view *row)
     row_put(txn, TABLE_META, key_slice(&key), &case_codec, row);
     if (row->removing) {
         txn_delete(txn, TABLE_META, key_slice(&brief_key));
+        delete_evidence(txn, row->id);
     } else {
         row_put(txn, TABLE_META, key_slice(&brief_key), &case_brief_codec, &brief);
     }
@@ -248,6 +337,7 @@ void case_row_delete(struct txn *txn, const struct case_view *row)
         const struct key key = key_of_id(kinds[i], row->id);
         txn_delete(txn, TABLE_META, key_slice(&key));
     }
+    delete_evidence(txn, row->id);
     case_cloud_forget(txn, row->cloud_id);
 }
 
@@ -331,20 +421,6 @@ void case_index_delete(struct txn *txn, struct slice value, uint64_t id)
 {
     const struct key key = index_key(txn, value, id);
     txn_delete(txn, TABLE_META, key_slice(&key));
-}
-
-struct found_ids {
-    uint64_t *ids;
-    size_t count;
-    size_t count_max;
-};
-
-static bool add_id(struct txn *txn, struct slice key, struct slice value, void *context)
-{
-    struct found_ids *found = context;
-    (void)value;
-    found->ids[found->count++] = case_id_of_key(txn, key);
-    return found->count < found->count_max;
 }
 
 /* NOLINTNEXTLINE(readability-non-const-parameter): add_id() writes to `ids`. */

@@ -6,6 +6,8 @@
  *   case/h ID           struct case_brief: what a list shows of it
  *   case/b ID           struct case_content: the base, what the cloud had at the last look
  *   case/s ID           struct case_step: the write that is under way, or may be
+ *   case/m ID           its wave of mail, as case_contain gave it
+ *   case/a ID NUMBER    struct action_view: a copy of a remedy, which outlives the list of all actions
  *   case/x CLOUD_ID     the case that mirrors this casebook
  *   case/w ID           it waits for the leader to write it to the cloud, or to remove it there
  *   case/o HASH ID      an observable's value, and a case that has it
@@ -49,6 +51,16 @@ void case_row_put(struct txn *txn, const struct case_view *row);
 
 /* With all that belongs to it. */
 void case_row_delete(struct txn *txn, const struct case_view *row);
+
+bool case_wave_get(struct txn *txn, uint64_t id, struct slice *out);
+void case_wave_put(struct txn *txn, uint64_t id, struct slice wave);
+
+/* Nothing happens if the action names no case, or one that is gone. */
+void case_action_put(struct txn *txn, const struct action_view *action);
+size_t case_action_count(struct txn *txn, uint64_t id);
+
+/* A list of struct action_view, the oldest first. */
+void case_action_list(struct txn *txn, uint64_t id, struct codec_list *out);
 
 /* Nothing if the cloud was never seen to have it. */
 bool case_base_get(struct txn *txn, uint64_t id, struct case_content *out);

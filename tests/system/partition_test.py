@@ -156,7 +156,8 @@ def check_stale(alone):
     check(len(reads) > 10, f"the reads that the node describes: {reads}")
     for method in reads:
         # Between nodes, and never stale; there is no case; and what the cloud says.
-        if method in ("cluster.standing", "case.show", "case.refresh") or method.startswith("pivot."):
+        if method in ("cluster.standing", "case.show", "case.refresh", "case.wave", "case.report") \
+                or method.startswith("pivot."):
             continue
         day = {"from_ms": 1767225600000, "until_ms": 1767312000000}
         params = {"records.search": {"key": "mid", "value": "1"}, "records.show": {"mid": 1}, "report.flow": day,

@@ -8,6 +8,8 @@ import { test } from 'node:test';
 import { atRest, hands, stage } from './harness';
 import { heldMessage } from './mock/held';
 
+const LIST = 'Add to the gateways’ block list';
+
 for (const { name: by, press, write } of hands) {
   test(`a held message is released, and its sender is listed with each gateway's outcome, by ${by}`, async () => {
     await stage.visit({ at: 'quarantines', who: 'analyst', state: 'gateways' }, async page => {
@@ -31,10 +33,10 @@ for (const { name: by, press, write } of hands) {
       await press(now.getByRole('button', { name: 'Pivot menu for billing@evil.example' }));
       await atRest(page);
       assert.equal(await page.getByText('Already done').count(), 0); /* That was done to one message. */
-      await press(page.getByRole('button', { name: 'List this sender …', exact: true }));
+      await press(page.getByRole('button', { name: `${LIST} …`, exact: true }));
       await write(dialog.getByLabel('Reason'), 'phishing');
       assert.doesNotMatch(await dialog.innerText(), /none of your own domains/);
-      await press(dialog.getByRole('button', { name: 'List this sender' }));
+      await press(dialog.getByRole('button', { name: LIST }));
       await dialog.getByText('Not known to be listed on all gateways').waitFor();
       assert.match(await dialog.innerText(), /esa1\s+completed\s+down\s+failed\s+it does not answer/);
       const listed = stage.calls('dictionary.add').map(({ observable }) => observable);
@@ -56,9 +58,9 @@ test('the outcome of a listing or a release is told even if its dialog was close
     };
     await page.getByRole('button', { name: 'Ask the gateways' }).click();
     await page.getByRole('button', { name: 'Pivot menu for billing@evil.example' }).first().click();
-    await page.getByRole('button', { name: 'List this sender …', exact: true }).click();
+    await page.getByRole('button', { name: `${LIST} …`, exact: true }).click();
     await confirmAndClose();
-    await page.getByText('Gateways: List this sender – failed').waitFor();
+    await page.getByText(`${LIST} (Envelope sender) – failed`).waitFor();
 
     await page.getByRole('button', { name: 'Release' }).first().click();
     stage.mock.world.held = [];
@@ -73,7 +75,7 @@ test('listing warns if no own domain is known', async () => {
     await page.reload();
     await page.getByRole('button', { name: 'Ask the gateways' }).click();
     await page.getByRole('button', { name: 'Pivot menu for billing@evil.example' }).first().click();
-    await page.getByRole('button', { name: 'List this sender …', exact: true }).click();
+    await page.getByRole('button', { name: `${LIST} …`, exact: true }).click();
     await page.getByText('muster knows none of your own domains').waitFor();
   });
 });
@@ -92,7 +94,7 @@ test('a sender is listed from the report of senders', async () => {
     const row = page.locator('main tbody tr').first();
     const value = await row.locator('.val').innerText();
     await row.getByRole('button', { name: `Pivot menu for ${value}` }).click();
-    await page.getByRole('button', { name: 'List this sender …', exact: true }).click();
+    await page.getByRole('button', { name: `${LIST} …`, exact: true }).click();
     await page.getByLabel('Reason').fill('the most threats');
     await page.keyboard.press('Enter');
     await page.getByText('Not known to be listed on all gateways').waitFor();
@@ -114,14 +116,14 @@ test('the address of a spam row is not listed as a sender unless the user choose
       await page.getByRole('button', { name: 'Ask the gateways' }).click();
       await page.getByRole('columnheader', { name: 'From header' }).waitFor();
       await page.getByRole('button', { name: 'Pivot menu for boss@bank.example' }).click();
-      await page.getByRole('button', { name: 'List this sender …', exact: true }).click();
+      await page.getByRole('button', { name: `${LIST} …`, exact: true }).click();
       await dialog.getByText('only in its From header').waitFor();
       await dialog.getByLabel('Reason').fill('why');
       await page.keyboard.press('Enter');
       await atRest(page);
       assert.deepEqual(stage.calls('dictionary.add'), []);
       await dialog.getByLabel(choice).check();
-      await dialog.getByRole('button', { name: /^List this/ }).click();
+      await dialog.getByRole('button', { name: LIST }).click();
       await dialog.getByText('Not known to be listed on all gateways').waitFor();
       assert.deepEqual(stage.calls('dictionary.add')[0]?.observable, observable);
     });

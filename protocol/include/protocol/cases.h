@@ -26,6 +26,13 @@
 #define RPC_REQUEST_ID_SIZE_MAX 16
 #define RPC_LINK_SIZE_MAX 2083 /* Bytes of an address that every browser takes. */
 
+/* The field `casebook` in a codec's table: "case" is a word of C. */
+#define CASE_OPTIONAL(type, tag_)                                                                  \
+    {                                                                                              \
+        .tag = (tag_), .kind = CODEC_TEXT, .optional = true, .offset = offsetof(type, casebook),   \
+        .limit = RPC_CASE_ID_SIZE_MAX, .name = "case"                                              \
+    }
+
 /* ---- Questions ---- */
 
 struct rpc_case_query {

@@ -213,6 +213,9 @@
     ROW(RPC_REPORT_HELD, report_held, "report.held",                                               \
         rpc_search_codec, rpc_held_codec, VIEWER, READ, WEB, NONE, STALE,                          \
         "What each quarantine holds and why, and waiting mail with its last answer.")              \
+    ROW(RPC_REPORT_INDICATORS, report_indicators, "report.indicators",                             \
+        rpc_indicator_query_codec, rpc_indicator_hits_codec, VIEWER, READ, WEB, NONE, STALE,       \
+        "How often each indicator of a list (text or CSV) was seen, and when last.")               \
     ROW(RPC_REPORT_FLOW, report_flow, "report.flow",                                               \
         rpc_flow_query_codec, rpc_flow_codec, VIEWER, READ, WEB, NONE, STALE,                      \
         "Message counts per hour or day, by category: of all mail, or of a search.")               \
@@ -377,6 +380,19 @@
     ROW(RPC_CASE_NEW, case_new, "case.new",                                                        \
         rpc_case_new_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,             \
         "Create a case.")                                                                          \
+    ROW(RPC_CASE_PLAN, case_plan, "case.plan",                                                     \
+        rpc_wave_query_codec, rpc_wave_plan_codec, OPERATOR, LEADER, WEB, NONE, NEVER,             \
+        "What it takes to contain the mail of a search: its counts, the held copies as the "       \
+        "gateways show them, and what can be listed. Changes nothing.")                            \
+    ROW(RPC_CASE_CONTAIN, case_contain, "case.contain",                                            \
+        rpc_wave_query_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,           \
+        "Create a case that keeps the messages and people of a search. It acts on no gateway.")    \
+    ROW(RPC_CASE_WAVE, case_wave, "case.wave",                                                     \
+        rpc_case_id_codec, rpc_case_wave_codec, VIEWER, READ, WEB, NONE, STALE,                    \
+        "The messages and people that a case keeps, and its response actions.")                    \
+    ROW(RPC_CASE_REPORT, case_report, "case.report",                                               \
+        rpc_case_id_codec, rpc_case_report_codec, VIEWER, READ, WEB, NONE, STALE,                  \
+        "A report of a case in Markdown: what happened, to whom, and what was done.")              \
     ROW(RPC_CASE_ADD, case_add, "case.add",                                                        \
         rpc_case_observables_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,     \
         "Add observables to a case.")                                                              \

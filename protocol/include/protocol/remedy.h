@@ -24,6 +24,8 @@ struct rpc_dictionary_change {
     /* Both as in struct rpc_pivot_act. */
     struct slice reason;
     struct slice request_id;
+    /* `case` on the wire: that keeps a copy of the action for its report. May be empty. */
+    struct slice casebook;
 };
 extern const struct codec rpc_dictionary_change_codec;
 
@@ -102,6 +104,8 @@ struct rpc_quarantine_act {
     /* Both as in struct rpc_pivot_act. */
     struct slice reason;
     struct slice request_id;
+    /* As in struct rpc_dictionary_change. */
+    struct slice casebook;
 };
 extern const struct codec rpc_quarantine_act_codec;
 

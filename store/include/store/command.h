@@ -747,6 +747,7 @@ struct remedy_ask {
     struct slice quarantine;      /* Of a message; empty for the spam quarantine. */
     uint64_t mid;                 /* The quarantine's number for the message. */
     uint64_t generation;          /* Of the entry at which the message was found. */
+    uint64_t casebook;            /* That keeps a copy of the action; 0: none. */
 };
 
 /* What became of it at one gateway. Refused unless that was asked and not settled yet. */
@@ -911,6 +912,16 @@ struct case_reopen {
 struct case_assign {
     uint64_t casebook;
     struct slice owner; /* A name; empty: nobody. */
+};
+
+#define STORE_WAVE_SIZE_MAX (256U << 10)
+#define STORE_CASE_ACTIONS_MAX 600 /* Remedies that are filed with one case. */
+#define STORE_CASE_ACTIONS_LEVEL 4
+
+/* As case_new, for a case that keeps a wave of mail. The wave stays in the cluster. */
+struct case_contain {
+    struct case_new opening;
+    struct slice wave; /* Opaque, like the body of a record. */
 };
 
 #define STORE_OWN_DOMAINS_SIZE_MAX 4096

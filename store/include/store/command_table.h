@@ -108,6 +108,7 @@
     ROW(COMMAND_CASE_CLOSE,                81, case_close,              3, NUMBER, casebook)       \
     ROW(COMMAND_CASE_REOPEN,               82, case_reopen,             3, NUMBER, casebook)       \
     ROW(COMMAND_CASE_ASSIGN,               83, case_assign,             3, NUMBER, casebook)       \
+    ROW(COMMAND_CASE_CONTAIN,             201, case_contain,            4, OWN,    -)              \
     ROW(COMMAND_OWN_DOMAINS_SET,           84, own_domains_set,         3, OWN,    -)              \
     ROW(COMMAND_ACTION_ASK,                85, action_ask,              2, OWN,    -)              \
     ROW(COMMAND_ACTION_SETTLE,             86, action_settle,           2, OWN,    -)              \

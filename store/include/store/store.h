@@ -600,6 +600,7 @@ struct action_view {
     struct slice quarantine;
     uint64_t mid;
     uint64_t generation;
+    uint64_t casebook;
 };
 
 /* Newest first, those below `before` (0: all), at most `count_max`. */
@@ -719,6 +720,14 @@ MUST_USE struct status store_cases(struct store *store, struct arena *arena,
 /* STATUS_NOT_FOUND. */
 MUST_USE struct status store_case(struct store *store, struct arena *arena, uint64_t id,
                                   struct case_view *out);
+
+/* The wave of case_contain; empty for another case. */
+MUST_USE struct status store_case_wave(struct store *store, struct arena *arena, uint64_t id,
+                                       struct slice *out);
+
+/* The remedies that were filed with a case, the oldest first. A list of struct action_view. */
+MUST_USE struct status store_case_actions(struct store *store, struct arena *arena, uint64_t id,
+                                          struct codec_list *out);
 
 /* The current case of somebody. STATUS_NOT_FOUND if there is none, or no more. */
 MUST_USE struct status store_case_current(struct store *store, struct arena *arena,

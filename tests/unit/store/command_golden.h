@@ -360,6 +360,10 @@
     "017e84010102a26d6503a56c6f63616c04a377687983010302040305"},
 {{.type = COMMAND_ARCHIVE_FORGET, .body.archive_forget = {3}},
     "017f84010102a26d6503a56c6f63616c04a3776879810103"},
+{{.type = COMMAND_CASE_CONTAIN,
+  .body.case_contain = {
+      .opening = {.key = TEXT("k"), .title = TEXT("t"), .tlp = TLP_AMBER}, .wave = TEXT("w")}},
+    "01c984010102a26d6503a56c6f63616c04a377687982018302c4016b03a174050302c40177"},
 {{.type = COMMAND_CASE_NEW,
   .body.case_new = {
       .request = TEXT("r"), .key = TEXT("k"), .title = TEXT("t"),

@@ -650,6 +650,9 @@ static void live_cases(struct life *life)
     STEP(life, CASE_SETTLE, .case_settle = {1, 4, CASE_FAULT_REFUSED, slice_of("error")});
     STEP(life, CASE_DROP, .case_drop = {slice_of("r"), 1, one});
     STEP(life, CASE_MIRROR, .case_mirror = {slice_of("r"), slice_of("key"), other});
+    STEP(life, CASE_CONTAIN,
+         .case_contain = {{.key = slice_of("key"), .title = slice_of("title"), .tlp = TLP_AMBER},
+                          slice_of("wave")});
     STEP(life, CASE_CLOSE, .case_close = {1});
     STEP(life, CASE_REOPEN, .case_reopen = {1});
     STEP(life, CASE_ASSIGN, .case_assign = {1, slice_of("anna")});

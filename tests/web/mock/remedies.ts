@@ -5,6 +5,7 @@
  */
 import type { Answer, HeldSearch, Observable, Params } from '../../../client/web/page/src/wire/types';
 import { Refusal } from './methods';
+import { waveMethods } from './wave';
 import { ago, type Person, type World } from './world';
 
 const DOWN = 'it does not answer';
@@ -64,6 +65,7 @@ export function remedyMethods(world: World) {
       return record(action, appliance, [appliance], { type: 'email', value: message.sender ?? '', reason }, who);
     };
   return {
+    ...waveMethods(world),
     'dictionary.add': change('list'),
     'dictionary.remove': change('unlist'),
     'quarantine.search': (search: HeldSearch) => {

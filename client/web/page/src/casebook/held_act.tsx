@@ -14,16 +14,16 @@ import { Moment } from '../show/time';
 import { CallError, call } from '../wire/call';
 import { type Answer, code, type HeldMessage, type HeldSearch, type MessageRecord } from '../wire/types';
 import { t, word } from '../words/words';
-import { type Hold, type Match, matchOf, searchesFor } from './held_match';
-import { ReasonField } from './remedy';
+import { type Hold, isSame, type Match, matchOf, searchesFor } from './held_match';
+import { ReasonField, useRestEntries } from './remedy';
 
 export const acts = ['release', 'delete'] as const;
 export type Act = (typeof acts)[number];
 
-export const messageName = ({ mid, serial }: MessageRecord) =>
-  t('message_on', { mid: String(mid), on: applianceName(serial) });
+export const messageName = ({ mid, serial }: MessageRecord, on = applianceName(serial)) =>
+  t('message_on', { mid: String(mid), on });
 
-export const senderName = (of?: HeldMessage) => t(of?.from_header ? 'key_header_from' : 'from');
+export const senderName = (of?: HeldMessage) => t(of?.from_header ? 'key_header_from' : 'remedy_envelope');
 
 /* With all recipients that the gateway named: the action concerns each of them. */
 function Facts({ of, search }: { of: HeldMessage; search: HeldSearch }) {
@@ -177,10 +177,15 @@ export function ActOnRecord({ of, onClose }: { of: RecordAct; onClose: () => voi
   useEffect(() => {
     lookUp(of).then(setFound, error => setFound(failure(error) ?? { text: t('held_not_asked') }));
   }, []);
+  /* The rest of the dialog calls the gateway by the name of its entry, and a node on it may have another. */
+  const entry = useRestEntries().find(one => isSame(one.serial, record.serial));
   const about = (
     <>
-      {messageName(record)}, <Moment at={record.start} />, <Foreign text={record.from || record.sender || '<>'} />:{' '}
+      {messageName(record, entry && plain(entry.name))}, <Moment at={record.start} />:{' '}
       <Foreign text={record.subject} max={255} />
+      <br />
+      {t('remedy_envelope')}: <Foreign text={record.sender || '<>'} />
+      {record.from && [<br />, `${t('key_header_from')}: `, <Foreign text={record.from} />]}
     </>
   );
   if (found && 'search' in found) {

@@ -28,7 +28,13 @@ export function useRestEntries(): Entry[] {
 /* The names of those that have dictionaries. */
 export const useGateways = () => useRestEntries().flatMap(entry => (entry.management ? [] : entry.name));
 
-export const listingTitle = (listing: string, type: string) => word('remedy', `${listing}_${type}`);
+/* The same for every type of observable. */
+export const listingTitle = (listing: string, _type?: string) => word('remedy', listing);
+
+const kindNames = { email: 'remedy_envelope', from: 'key_header_from', domain: 'remedy_domain' } as const;
+
+/* What the gateways compare a listed value with. */
+export const kindName = (type: string) => t(kindNames[type as 'email'] ?? 'key_url');
 
 /* "Umbrella: Block this domain". The cloud's modules have their own words; muster's are translated. */
 export function actionName({ module, action, title, type, outcomes }: Answer): string {
@@ -36,7 +42,7 @@ export function actionName({ module, action, title, type, outcomes }: Answer): s
     return plain(`${module}: ${title ?? action}`);
   }
   return action === 'list' || action === 'unlist'
-    ? `${t('gateways')}: ${listingTitle(action, type)}`
+    ? `${listingTitle(action)} (${kindName(type)})`
     : `${plain(module)}: ${word('remedy', action)}`;
 }
 
@@ -144,7 +150,7 @@ function WhichAddress({ value, others, chosen, choose }: AddressProps) {
             onChange={() => choose(one)}
           />
           <span>
-            {t(one.type === 'from' ? 'key_header_from' : 'remedy_envelope')}: <Foreign text={one.value} max={255} />
+            {kindName(one.type)}: <Foreign text={one.value} max={255} />
           </span>
         </label>
       ))}
@@ -180,15 +186,16 @@ export function ListOnGateways({ observable, listing, onClose }: ListProps) {
       tell({ text, helps: plain(given.error ?? '', 512), bad: given.state !== 'done' });
     }
   };
-  const title = (
+  const about = (
     <>
-      {listingTitle(listing, type)}: <Foreign text={value} max={200} short />
+      {kindName(type)}: <Foreign text={value} max={200} short />
     </>
   );
   return (
     <Dialog
-      title={title}
-      ok={answer ? t('close') : listingTitle(listing, type)}
+      title={listingTitle(listing)}
+      about={about}
+      ok={answer ? t('close') : listingTitle(listing)}
       only={Boolean(answer)}
       stays={!answer}
       off={refusal || false}

@@ -11,6 +11,7 @@ import { drag, Obs, VerdictMark } from '../casebook/observable';
 import { keyOf } from '../casebook/pivot';
 import { actionName, isDoneToValue } from '../casebook/remedy';
 import { quotaUntil, verdictOf } from '../casebook/verdicts';
+import { WaveFacts } from '../casebook/wave_facts';
 import { Investigate, makeCurrent } from '../casebook/widget';
 import { has, lacks } from '../live/cluster';
 import { type Reply, useReply } from '../live/reply';
@@ -22,11 +23,12 @@ import { clock, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
 import { caseFile } from '../wire/files';
 import { exists, mayCall } from '../wire/session';
-import type { Answer, Case, CaseObservable } from '../wire/types';
+import type { Answer, Case, CaseObservable, Wave } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { number, t } from '../words/words';
 import { Affected } from './affected';
 import { Handling } from './case_handling';
+import { arrival, CaseReport } from './case_report';
 import { ActionLog } from './cases';
 import { Trend } from './charts';
 import { Failed } from './freshness';
@@ -196,7 +198,10 @@ function ObservableRow({ of, done, ticked, tick }: RowProps) {
             {actionName(done)} – {t('action_done')}
           </div>
         )}
-        {of.withheld && <span class="dim"> {t('verdict_withheld')}</span>}
+        <div class="dim" title={of.at ? moment(of.at) : undefined}>
+          {t('added_by')}: {of.by === 'cloud' ? t('the_cloud') : plain(actorName(of.by), 64)}
+          {of.withheld && [' · ', <span>{t('verdict_withheld')}</span>]}
+        </div>
       </td>
       <td class="wide">
         {has('pivot_menu') || verdictOf(of).value ? <VerdictMark of={of} /> : <span class="dim">–</span>}
@@ -209,11 +214,6 @@ function ObservableRow({ of, done, ticked, tick }: RowProps) {
       </td>
       <td class="num dim wide">
         <Moment at={of.last_seen} briefly />
-      </td>
-      <td class="dim wide">
-        <span title={of.at ? moment(of.at) : undefined}>
-          {of.by === 'cloud' ? t('the_cloud') : plain(actorName(of.by), 64)}
-        </span>
       </td>
     </tr>
   );
@@ -282,12 +282,11 @@ function Observables({ of, actions, put }: { of: Case; actions: Answer[]; put: (
                   onChange={() => setTicked(new Set(all ? [] : of.observables.map(one => one.value)))}
                 />
               </th>
-              <th class="w-40">{t('observable')}</th>
-              <th class="wide">{t('verdict')}</th>
+              <th>{t('observable')}</th>
+              <th class="wide w-l">{t('verdict')}</th>
               <th class="num w-m">{t('messages')}</th>
               <th class="wide w-time">{t('seven_days')}</th>
               <th class="num wide w-m">{t('last_seen')}</th>
-              <th class="wide w-m">{t('added_by')}</th>
             </tr>
           </thead>
           <tbody>
@@ -512,6 +511,21 @@ function People({ of }: { of: Case }) {
   );
 }
 
+function KeptWave({ of }: { of: Wave }) {
+  return (
+    <div class="panel">
+      <header>
+        <h2>{t('case_report_happened')}</h2>
+        <span class="dim">{arrival(of)}</span>
+      </header>
+      <div class="body grid tighter">
+        <WaveFacts of={of} />
+        <p class="dim">{t('wave_as_of')}</p>
+      </div>
+    </div>
+  );
+}
+
 function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
   const [removing, setRemoving] = useState(false);
   const { id, revision, description } = of;
@@ -569,6 +583,11 @@ function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
         >
           {t('more')}
         </Menu>
+        {exists('case.wave') && (
+          <a class="btn" href={address('cases', of.id, { view: 'report' })}>
+            {t('case_report')}
+          </a>
+        )}
         <Investigate of={of} />
       </div>
       <p class="row">
@@ -593,7 +612,10 @@ function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
 export function CasePage({ id }: { id: string }) {
   const reply: Reply<Case> = useReply('case.show', { case: id }, ['cases', 'actions']);
   const one = reply.value;
-  const actions = useReply('pivot.history', { case: id }, ['cases', 'actions']).value?.actions ?? [];
+  const kept = useReply('case.wave', { case: id }, ['cases', 'actions']);
+  /* An older leader does not know case.wave. */
+  const history = useReply('pivot.history', !exists('case.wave') || kept.error ? { case: id } : null, ['actions']);
+  const actions = (kept.value ?? history.value)?.actions ?? [];
   const old = one?.saved && Date.now() - Date.parse(one.saved) > OLD_AFTER_MS;
   useEffect(() => {
     if (old && has('casebook')) {
@@ -603,12 +625,16 @@ export function CasePage({ id }: { id: string }) {
   if (!one) {
     return <Failed reply={reply} />;
   }
+  if (route.value.query.view === 'report') {
+    return kept.value ? <CaseReport of={one} kept={kept.value} /> : <Failed reply={kept} />;
+  }
   return (
     <>
       <Head of={one} put={reply.put} />
       <Saved of={one} put={reply.put} />
       <div class="split gap">
         <div class="grid">
+          {kept.value?.wave.at && <KeptWave of={kept.value.wave} />}
           <Observables of={one} actions={actions} put={reply.put} />
           {showsPeople() && one.observables.length > 0 && <People of={one} />}
           <ActionLog actions={actions} />

@@ -5,6 +5,7 @@
  */
 import { useState } from 'preact/hooks';
 import { newCase } from '../casebook/current';
+import { Indicators } from '../casebook/indicators';
 import { OwnDomains } from '../casebook/own_domains';
 import { actionName, isAboutMessage, Outcomes, StateTag } from '../casebook/remedy';
 import { useReply } from '../live/reply';
@@ -12,7 +13,7 @@ import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { address, go, refine, route } from '../show/route';
 import { Moment } from '../show/time';
-import { session } from '../wire/session';
+import { exists, session } from '../wire/session';
 import type { Answer } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { number, t } from '../words/words';
@@ -60,6 +61,7 @@ export function CasesPage() {
   const [text, setText] = useState('');
   const reply = useReply('case.list', { ...(text ? { text } : {}), limit: CASES_MAX }, ['cases']);
   const actions = useReply('pivot.actions', { limit: 20 }, ['actions']).value?.actions;
+  const looksUp = route.value.query.view === 'indicators';
   const closed = route.value.query.state === 'closed';
   const all = reply.value?.cases ?? [];
   const withState = (isClosed: boolean) => all.filter(one => Boolean(one.closed) === isClosed);
@@ -70,6 +72,15 @@ export function CasesPage() {
         <h1>{t('page_cases')}</h1>
         <Freshness reply={reply} />
         <span class="sp" />
+        {exists('report.indicators') && (
+          <Button
+            icon="list"
+            aria-pressed={looksUp}
+            onPress={() => refine({ view: looksUp ? undefined : 'indicators' })}
+          >
+            {t('indicators')}
+          </Button>
+        )}
         <Button
           kind="primary"
           icon="plus"
@@ -83,7 +94,8 @@ export function CasesPage() {
         </Button>
       </div>
       <Failed reply={reply} />
-      <div class="bar">
+      {looksUp && <Indicators />}
+      <div class={looksUp ? 'bar gap' : 'bar'}>
         <input
           class="by"
           type="search"

@@ -757,6 +757,95 @@ export interface HeldMessages {
   faults?: { module: string; what: string }[];
 }
 
+export interface WaveList {
+  list: string;
+  people: number;
+  rows?: { person: string; count: number; last: Time; detail?: string }[];
+}
+
+export interface WaveMessage {
+  appliance: string;
+  mid: number;
+  at: Time;
+  sender?: string;
+  from?: string;
+  subject?: string;
+  recipients?: string[];
+  recipient_count?: number;
+  disposition: string;
+}
+
+/* The mail of a search and its people, as they were at a moment. */
+export interface Wave {
+  search: string;
+  at?: Time;
+  message_count: number;
+  held_count?: number;
+  first?: Time;
+  last?: Time;
+  messages?: WaveMessage[];
+  lists?: WaveList[];
+  has_web?: boolean;
+  complete: boolean;
+}
+
+export interface HeldCopy {
+  state: 'found' | 'guessed' | 'gone' | 'unread' | 'no_access';
+  appliance: string;
+  mid: number;
+  quarantine?: string;
+  recipient?: string;
+  error?: string;
+  search: HeldSearch;
+  id: number;
+  generation: number;
+}
+
+export interface WaveBlock {
+  type: string;
+  value: string;
+  messages: number;
+  earlier: number | null;
+  suggested?: boolean;
+  refusal?: string;
+}
+
+export interface WaveQuery {
+  search: Search;
+  title?: string;
+  keep_title?: boolean;
+  observables?: Observable[];
+}
+
+export interface WavePlan {
+  wave: Wave;
+  until: Time;
+  title: string;
+  copies?: HeldCopy[];
+  more_copies?: boolean;
+  blocks?: WaveBlock[];
+  gateways?: string[];
+  no_actions?: string;
+}
+
+export interface IndicatorRow {
+  type: string;
+  value: string;
+  query: string;
+  messages: number;
+  requests: number;
+  last_seen?: Time;
+  at_least?: boolean;
+}
+
+export interface IndicatorHits {
+  rows?: IndicatorRow[];
+  unread_count?: number;
+  unread?: string[];
+  rest?: string;
+  layout?: number;
+}
+
 export interface OwnDomain {
   domain: string;
   set: boolean;
@@ -864,6 +953,11 @@ export interface Methods {
   'case.list': [{ text?: string; after?: string; limit?: number }, { cases: CaseBrief[]; more: boolean }];
   'case.show': [InCase, Case];
   'case.new': [{ title?: string; observables?: Observable[]; current?: boolean }, CaseChange];
+  'case.plan': [WaveQuery, WavePlan];
+  'case.contain': [WaveQuery, CaseChange];
+  'case.wave': [InCase, { wave: Wave; actions?: Answer[]; more_actions?: boolean }];
+  'case.report': [InCase, { markdown: string }];
+  'report.indicators': [{ text: string; more?: boolean; layout?: number; since?: Time; until?: Time }, IndicatorHits];
   'case.add': [InCase & { observables: Observable[] }, CaseChange];
   'case.drop': [InCase & { observables: Observable[] }, CaseChange];
   /* The description is replaced, even by nothing; a title or TLP that is not given stays. */
@@ -885,11 +979,11 @@ export interface Methods {
   'pivot.menu': [{ observable: Observable; unless_withheld?: boolean }, PivotMenu];
   'pivot.observe': [{ observable: Observable }, PivotReport];
   'pivot.act': [{ observable: Observable; module: string; action: string; reason: string }, Answer];
-  'dictionary.add': [{ observable: Observable; reason: string }, Answer];
+  'dictionary.add': [InCase & { observable: Observable; reason: string }, Answer];
   'dictionary.remove': [{ observable: Observable; reason: string }, Answer];
   'quarantine.search': [HeldSearch, HeldMessages];
-  'quarantine.release': [{ search: HeldSearch; id: number; generation: number; reason: string }, Answer];
-  'quarantine.delete': [{ search: HeldSearch; id: number; generation: number; reason: string }, Answer];
+  'quarantine.release': [InCase & { search: HeldSearch; id: number; generation: number; reason: string }, Answer];
+  'quarantine.delete': [InCase & { search: HeldSearch; id: number; generation: number; reason: string }, Answer];
   'pivot.actions': [{ after?: number; limit?: number }, { actions: Answer[] }];
 }
 
@@ -938,6 +1032,8 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'export.retry': 'operator',
   'export.discard': 'operator',
   'case.new': 'operator',
+  'case.plan': 'operator',
+  'case.contain': 'operator',
   'case.add': 'operator',
   'case.drop': 'operator',
   'case.edit': 'operator',
@@ -961,6 +1057,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
 /* Those that carry a request_id: the same id again gives the first answer, so a lost answer can be asked for. */
 export const repeatable: ReadonlySet<Method> = new Set<Method>([
   'case.new',
+  'case.contain',
   'case.add',
   'case.drop',
   'case.edit',
@@ -983,6 +1080,9 @@ export const patience: Partial<Record<Method, number>> = {
   'pivot.menu': 65_000,
   'pivot.observe': 95_000,
   'pivot.act': 65_000,
+  'case.plan': 65_000,
+  'case.contain': 65_000,
+  'report.indicators': 30_000,
   'dictionary.add': 65_000,
   'dictionary.remove': 65_000,
   'quarantine.search': 65_000,

@@ -1,0 +1,481 @@
+/*
+ * `muster case contain` and `muster case report`.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cmd_contain.h"
+
+#include <stdio.h>
+
+#include "base/random.h"
+#include "cli_output.h"
+#include "cmd.h"
+#include "cmd_records.h"
+#include "protocol/wave.h"
+
+/* A gateway may take 25 s, and a remedy may need it twice. */
+#define PATIENCE_MS 65000U
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* Something that is to be done, or is left alone. */
+struct item {
+    /* block, delete or release. */
+    struct slice what;
+    /* An observable with its kind, or a held copy. */
+    struct slice target;
+    /* planned, left; then done, failed or unknown. */
+    struct slice state;
+    struct slice detail;
+    /* Of the response action. */
+    struct slice action;
+    /* One of them is set. */
+    const struct rpc_wave_block *block;
+    const struct rpc_held_copy *copy;
+};
+
+static const struct codec_field item_fields[] = {
+    CODEC_FIELD(struct item, 1, what, CODEC_TEXT, 0),
+    CODEC_FIELD(struct item, 2, target, CODEC_TEXT, 0),
+    CODEC_FIELD(struct item, 3, state, CODEC_TEXT, 0),
+    CODEC_FIELD(struct item, 4, detail, CODEC_TEXT, 0),
+    CODEC_FIELD(struct item, 5, action, CODEC_TEXT, 0),
+};
+static const struct codec item_codec = CODEC(struct item, "item", item_fields);
+
+struct containment {
+    struct slice casebook;
+    struct rpc_wave_plan plan;
+    struct codec_list items; /* struct item */
+    /* delete, release or keep. */
+    struct slice held;
+    struct slice reason;
+};
+
+static const struct codec_field containment_fields[] = {
+    CASE_OPTIONAL(struct containment, 1),
+    CODEC_NESTED(struct containment, 2, plan, CODEC_MESSAGE, 0, &rpc_wave_plan_codec),
+    CODEC_NESTED(struct containment, 3, items, CODEC_LIST, 0, &item_codec),
+};
+static const struct codec containment_codec =
+    CODEC(struct containment, "containment", containment_fields);
+
+static const struct block_kind {
+    const char *option;
+    const char *type;
+    const char *words;
+} block_kinds[] = {
+    {"sender", "email", "envelope sender"},
+    {"from", "from", "From header"},
+    {"domain", "domain", "sender domain"},
+    {"link", "url", "link"},
+};
+
+static bool is(struct slice text, const char *word)
+{
+    return slice_equal(text, slice_of(word));
+}
+
+static const char *safe(struct cli *cli, struct slice text)
+{
+    return output_safe(&cli->arena, text);
+}
+
+/* ---- Choosing ---- */
+
+static size_t find_kind(struct slice option, struct slice type)
+{
+    size_t i = 0;
+    while (i < COUNT(block_kinds) && !is(option, block_kinds[i].option) &&
+           !is(type, block_kinds[i].type)) {
+        i++;
+    }
+    return i;
+}
+
+/* A bit for each of `block_kinds` that --block names. False if it has another word. */
+static bool read_kinds(const struct cli *cli, unsigned *out)
+{
+    const char *text = cli->values[CLI_BLOCK];
+    *out = 0;
+    if (text == NULL || strcmp(text, "none") == 0) {
+        return true;
+    }
+    do {
+        const struct slice word = {text, strcspn(text, ",")};
+        const size_t kind = find_kind(word, (struct slice){0});
+        if (kind == COUNT(block_kinds)) {
+            return false;
+        }
+        *out |= 1U << kind;
+        text += word.size;
+    } while (*text++ == ',');
+    return true;
+}
+
+static struct item choose_block(struct cli *cli, const struct rpc_wave_block *block, unsigned kinds)
+{
+    const size_t kind = find_kind((struct slice){0}, block->type);
+    const bool is_chosen = cli_has(cli, CLI_BLOCK) ? (kinds >> kind & 1U) != 0 : block->suggested;
+    struct item item = {
+        .what = slice_of("block"),
+        .target = record_text(cli, "%s %.*s",
+                              kind < COUNT(block_kinds) ? block_kinds[kind].words : "value",
+                              SLICE_ARG(block->value)),
+        .state = slice_of(is_chosen && block->refusal.size == 0 ? "planned" : "left"),
+        .detail = block->refusal,
+        .block = block,
+    };
+    if (item.detail.size == 0) {
+        const struct slice earlier =
+            block->earlier == UINT64_MAX
+                ? slice_of("an unknown number")
+                : record_text(cli, "%llu", (unsigned long long)block->earlier);
+        item.detail = record_text(cli, "messages: %llu of the wave, %.*s before it",
+                                  (unsigned long long)block->messages, SLICE_ARG(earlier));
+    }
+    return item;
+}
+
+static struct item choose_copy(struct cli *cli, const struct rpc_held_copy *copy, struct slice held)
+{
+    const bool is_guess = is(copy->state, "guessed");
+    const bool is_chosen = is(copy->state, "found") || (is_guess && cli_has(cli, CLI_GUESSED));
+    struct item item = {
+        .what = held,
+        .target = record_text(
+            cli, "MID %llu of %.*s in %.*s, to %.*s", (unsigned long long)copy->mid,
+            SLICE_ARG(copy->appliance),
+            SLICE_ARG(copy->quarantine.size > 0 ? copy->quarantine : slice_of("a quarantine")),
+            SLICE_ARG(copy->recipient)),
+        .state = slice_of(is_chosen && !is(held, "keep") ? "planned" : "left"),
+        .detail = copy->error,
+        .copy = copy,
+    };
+    if (is_guess) {
+        item.detail = slice_of(is_chosen ? "a guess: it only looks the same"
+                                         : "one there looks the same; --guessed includes it");
+    } else if (is(copy->state, "gone")) {
+        item.detail = slice_of("the quarantine no longer shows it");
+    } else if (is(copy->state, "no_access")) {
+        item.detail = slice_of(copy->quarantine.size > 0 ? "muster has no REST access there"
+                                                         : "the log does not name the quarantine");
+    }
+    return item;
+}
+
+/* The block list comes first: it stops what is still arriving. */
+static bool choose(struct cli *cli, struct containment *containment, unsigned kinds)
+{
+    const struct rpc_wave_plan *plan = &containment->plan;
+    const struct rpc_wave_block *blocks = plan->blocks.items;
+    const struct rpc_held_copy *copies = plan->copies.items;
+    const size_t count = plan->blocks.count + plan->copies.count;
+    struct item *items = arena_alloc(&cli->arena, count, sizeof *items);
+    for (size_t i = 0; items != NULL && i < count; i++) {
+        items[i] = i < plan->blocks.count
+                       ? choose_block(cli, &blocks[i], kinds)
+                       : choose_copy(cli, &copies[i - plan->blocks.count], containment->held);
+    }
+    containment->items = (struct codec_list){items, count};
+    return items != NULL;
+}
+
+static size_t count_planned(const struct containment *containment, struct slice what)
+{
+    const struct item *items = containment->items.items;
+    size_t count = 0;
+    for (size_t i = 0; i < containment->items.count; i++) {
+        count += slice_equal(items[i].what, what) && is(items[i].state, "planned");
+    }
+    return count;
+}
+
+/* ---- Showing ---- */
+
+/* On stderr, as the question that follows it. */
+static void print_plan(struct cli *cli, const struct containment *containment)
+{
+    const struct rpc_wave_plan *plan = &containment->plan;
+    const struct rpc_wave *wave = &plan->wave;
+    const struct rpc_wave_list *lists = wave->lists.items;
+    const struct item *items = containment->items.items;
+    char first[OUTPUT_TEXT_SIZE];
+    char last[OUTPUT_TEXT_SIZE];
+    (void)fflush(stdout);
+    (void)fprintf(stderr, "Messages: %llu%s, from %s to %s\n",
+                  (unsigned long long)wave->message_count, wave->complete ? "" : " or more",
+                  output_time(wave->first_ms, first), output_time(wave->last_ms, last));
+    for (size_t i = 0; i < wave->lists.count; i++) {
+        (void)fprintf(stderr, "%s: %llu\n", safe(cli, wave_list_title(lists[i].list)),
+                      (unsigned long long)lists[i].people);
+    }
+    for (size_t i = 0; i < containment->items.count; i++) {
+        (void)fprintf(stderr, "  %-7s %s%s%s\n",
+                      is(items[i].state, "planned") ? safe(cli, items[i].what) : "leave",
+                      safe(cli, items[i].target), items[i].detail.size > 0 ? ": " : "",
+                      safe(cli, items[i].detail));
+    }
+    if (plan->more_copies) {
+        (void)fprintf(stderr, "More copies are held than one step takes. Run it again once the "
+                              "logs have these, or with an earlier --until.\n");
+    }
+    if (plan->no_actions.size > 0) {
+        (void)fprintf(stderr, "Nothing can be done at the gateways: %s\n",
+                      safe(cli, plan->no_actions));
+    } else if (plan->gateways.count == 0) {
+        (void)fprintf(stderr, "No gateway has REST access, so there is no block list.\n");
+    }
+}
+
+static bool confirm(struct cli *cli, const struct containment *containment, int *exit_code)
+{
+    const size_t blocks = count_planned(containment, slice_of("block"));
+    const size_t copies = count_planned(containment, containment->held);
+    const struct slice listing =
+        record_text(cli, " Add %zu %s to the block list of %zu %s.", blocks,
+                    blocks == 1 ? "entry" : "entries", containment->plan.gateways.count,
+                    containment->plan.gateways.count == 1 ? "gateway" : "gateways");
+    const struct slice acting = record_text(cli, " %s %zu held %s; muster cannot undo that.",
+                                            is(containment->held, "release") ? "Release" : "Delete",
+                                            copies, copies == 1 ? "copy" : "copies");
+    return cli_confirm(cli, exit_code, "Create the case \"%s\".%s%s",
+                       safe(cli, slice_cut(containment->plan.title, 100)),
+                       blocks > 0 ? safe(cli, listing) : "", copies > 0 ? safe(cli, acting) : "");
+}
+
+static int print_outcomes(struct cli *cli, const struct containment *containment)
+{
+    static const struct column columns[] = {
+        {"WHAT", "what", COLUMN_TEXT},
+        {"TARGET", "target", COLUMN_TEXT},
+        {"STATE", "state", COLUMN_TEXT},
+        {"DETAIL", "detail", COLUMN_TEXT},
+    };
+    int exit_code = 0;
+    if (output_json(cli, &containment_codec, containment, &exit_code) ||
+        containment->casebook.size == 0) {
+        return exit_code;
+    }
+    if (!cli->csv) {
+        (void)printf("created: case %s, %s\n", safe(cli, containment->casebook),
+                     safe(cli, containment->plan.title));
+    }
+    return output_list(cli, &item_codec, &containment->items, columns, COUNT(columns),
+                       "Nothing was done at the gateways.");
+}
+
+/* ---- Acting ---- */
+
+static struct slice new_request_id(struct cli *cli)
+{
+    uint8_t id[PIVOT_REQUEST_SIZE];
+    random_bytes(id, sizeof id);
+    return arena_copy(&cli->arena, (struct slice){id, sizeof id});
+}
+
+/* "esa2: it has no dictionary muster_senders", for each gateway that has something to say. */
+static struct slice detail_of(struct cli *cli, const struct rpc_pivot_answer *answer)
+{
+    const struct rpc_action_outcome *outcomes = answer->outcomes.items;
+    struct slice text = slice_of("");
+    for (size_t i = 0; i < answer->outcomes.count; i++) {
+        if (outcomes[i].error.size > 0) {
+            text = record_text(cli, "%.*s%s%.*s: %.*s", SLICE_ARG(text), text.size > 0 ? "; " : "",
+                               SLICE_ARG(outcomes[i].appliance), SLICE_ARG(outcomes[i].error));
+        }
+    }
+    return text;
+}
+
+/* The failure of the call, if it brought no answer. */
+static enum status_code carry_out(struct cli *cli, const struct containment *containment,
+                                  struct item *item)
+{
+    struct rpc_pivot_answer answer = {0};
+    struct connection_error error = {0};
+    struct status status;
+    if (item->block != NULL) {
+        const struct rpc_dictionary_change change = {
+            .observable = {.type = item->block->type, .value = item->block->value},
+            .reason = containment->reason,
+            .request_id = new_request_id(cli),
+            .casebook = containment->casebook};
+        status = cli_try_patiently(cli, RPC_DICTIONARY_ADD, &change, &answer, &error);
+    } else {
+        const struct rpc_quarantine_act act = {.search = item->copy->search,
+                                               .id = item->copy->id,
+                                               .generation = item->copy->generation,
+                                               .reason = containment->reason,
+                                               .request_id = new_request_id(cli),
+                                               .casebook = containment->casebook};
+        status = cli_try_patiently(
+            cli, is(item->what, "release") ? RPC_QUARANTINE_RELEASE : RPC_QUARANTINE_DELETE, &act,
+            &answer, &error);
+    }
+    if (failed(status)) {
+        item->state = slice_of(status.code == STATUS_UNKNOWN ? "unknown" : "failed");
+        item->detail = record_text(cli, "%.*s", (int)strcspn(error.message, "\n"), error.message);
+        return status.code;
+    }
+    item->action = answer.id;
+    item->state = is(answer.state, "asked") ? slice_of("unknown") : answer.state;
+    item->detail = detail_of(cli, &answer);
+    return STATUS_OK;
+}
+
+/* Each further copy would wait for the silent appliance again. */
+static void leave_others(struct containment *containment, const struct item *failed_item)
+{
+    struct item *items = containment->items.items;
+    for (size_t i = 0; i < containment->items.count; i++) {
+        if (items[i].copy != NULL && is(items[i].state, "planned") &&
+            slice_equal(items[i].copy->search.appliance, failed_item->copy->search.appliance)) {
+            items[i].state = slice_of("failed");
+            items[i].detail = slice_of("not sent, because an earlier copy was not reached");
+        }
+    }
+}
+
+static void act(struct cli *cli, struct containment *containment)
+{
+    struct item *items = containment->items.items;
+    char last[CMD_PROGRESS_SIZE] = "";
+    for (size_t i = 0; i < containment->items.count; i++) {
+        if (!is(items[i].state, "planned")) {
+            continue;
+        }
+        if (cli->terminal) {
+            cmd_progress(last, "item %zu of %zu", i + 1, containment->items.count);
+        }
+        if (carry_out(cli, containment, &items[i]) == STATUS_UNREACHABLE && items[i].copy != NULL) {
+            leave_others(containment, &items[i]);
+        }
+    }
+    cmd_progress_end(last);
+}
+
+static int exit_of(const struct containment *containment)
+{
+    const struct item *items = containment->items.items;
+    const bool wants_copies = !is(containment->held, "keep");
+    bool has_failed = false;
+    bool is_left = wants_copies && containment->plan.more_copies;
+    for (size_t i = 0; i < containment->items.count; i++) {
+        if (is(items[i].state, "unknown")) {
+            return CLI_EXIT_UNKNOWN;
+        }
+        has_failed = has_failed || is(items[i].state, "failed");
+        is_left = is_left || (wants_copies && items[i].copy != NULL && is(items[i].state, "left") &&
+                              !is(items[i].copy->state, "gone"));
+    }
+    if (containment->plan.no_actions.size > 0) {
+        return CLI_EXIT_REFUSED;
+    }
+    if (has_failed) {
+        return CLI_EXIT_ERROR;
+    }
+    return is_left || !containment->plan.wave.complete ? CLI_EXIT_WARNING : 0;
+}
+
+static int read_options(struct cli *cli, struct containment *containment, unsigned *kinds)
+{
+    containment->held = cli_has(cli, CLI_HELD) ? cli_value(cli, CLI_HELD) : slice_of("delete");
+    containment->reason = cli_value(cli, CLI_REASON);
+    if (!is(containment->held, "delete") && !is(containment->held, "release") &&
+        !is(containment->held, "keep")) {
+        return cli_usage(cli, "--held takes delete, release or keep");
+    }
+    if (!read_kinds(cli, kinds)) {
+        return cli_usage(cli, "--block takes none, or some of sender,from,domain,link");
+    }
+    const char *reason = cli_has(cli, CLI_REASON) ? cli->values[CLI_REASON] : "";
+    if (!cli_has(cli, CLI_CHECK) && reason[strspn(reason, " \t\n")] == '\0') {
+        return cli_usage(cli, "a response action needs --reason, for the audit log");
+    }
+    return containment->reason.size <= RPC_TEXT_SIZE_MAX
+               ? 0
+               : cli_usage(cli, "--reason has at most %d bytes", RPC_TEXT_SIZE_MAX);
+}
+
+int cmd_contain(struct cli *cli, const struct rpc_search *search, struct slice title,
+                struct codec_list observables)
+{
+    struct containment containment = {0};
+    struct rpc_wave_query query = {
+        .search = *search,
+        .title = cli_has(cli, CLI_TITLE) ? cli_value(cli, CLI_TITLE) : title,
+        .keep_title = cli_has(cli, CLI_TITLE),
+        .observables = observables,
+    };
+    struct rpc_case_change change = {0};
+    unsigned kinds = 0;
+    int exit_code = read_options(cli, &containment, &kinds);
+    cli->timeout_ms = cli->timeout_ms == 0 ? PATIENCE_MS : cli->timeout_ms;
+    if (exit_code == 0) {
+        exit_code = cli_call(cli, RPC_CASE_PLAN, &query, &containment.plan);
+    }
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    /* Whoever releases the mail does not want its sender blocked. */
+    for (size_t i = 0; is(containment.held, "release") && i < containment.plan.blocks.count; i++) {
+        ((struct rpc_wave_block *)containment.plan.blocks.items)[i].suggested = false;
+    }
+    if (!choose(cli, &containment, kinds)) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "contain a wave"));
+    }
+    if (!cli->json || (!cli_has(cli, CLI_YES) && !cli_has(cli, CLI_CHECK))) {
+        print_plan(cli, &containment);
+    }
+    if (cli_has(cli, CLI_CHECK)) {
+        return print_outcomes(cli, &containment);
+    }
+    if (!confirm(cli, &containment, &exit_code)) {
+        return exit_code;
+    }
+    query.search.until_ms = containment.plan.until_ms;
+    query.request_id = new_request_id(cli);
+    exit_code = cli_call(cli, RPC_CASE_CONTAIN, &query, &change);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    containment.casebook = change.casebook.id;
+    act(cli, &containment);
+    exit_code = print_outcomes(cli, &containment);
+    return exit_code != 0 ? exit_code : exit_of(&containment);
+}
+
+/* ---- Commands ---- */
+
+static int run_case_contain(struct cli *cli)
+{
+    struct rpc_search search;
+    return record_search_read(cli, &search)
+               ? cmd_contain(cli, &search, (struct slice){0}, (struct codec_list){0})
+               : CLI_EXIT_USAGE;
+}
+
+static int run_case_report(struct cli *cli)
+{
+    const struct rpc_case_id params = {.casebook = cli_argument(cli, 0)};
+    struct rpc_case_report report = {0};
+    int exit_code = cli_call(cli, RPC_CASE_REPORT, &params, &report);
+    if (exit_code != 0 || output_json(cli, &rpc_case_report_codec, &report, &exit_code)) {
+        return exit_code;
+    }
+    return fwrite(report.markdown.data, 1, report.markdown.size, stdout) == report.markdown.size
+               ? 0
+               : cli_explain_status(cli, fail(STATUS_IO, "write the report"));
+}
+
+const struct cli_command contain_commands[] = {
+    {"case contain", "TEXT...", 1, CLI_ARGUMENTS_MAX,
+     CMD_CONTAIN_OPTIONS | CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_SERIAL),
+     NULL, "Make a case of the mail that a search finds, delete its held copies, and block it",
+     run_case_contain},
+    {"case report", "[CASE]", 0, 1, 0, NULL,
+     "Print a report of a case in Markdown: what happened, to whom, and what was done",
+     run_case_report},
+    {0},
+};

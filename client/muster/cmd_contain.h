@@ -1,0 +1,27 @@
+/*
+ * Containing a wave in one step, for `muster case contain` and `muster triage --contain`.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef CMD_CONTAIN_H
+#define CMD_CONTAIN_H
+
+#include "cli.h"
+
+/* The options that cmd_contain() reads. */
+#define CMD_CONTAIN_OPTIONS                                                                        \
+    (CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK) | CLI_TAKES(CLI_REASON) | CLI_TAKES(CLI_TITLE) |    \
+     CLI_TAKES(CLI_HELD) | CLI_TAKES(CLI_GUESSED) | CLI_TAKES(CLI_BLOCK))
+
+/*
+ * Show the plan, ask once, create the case, act, and print an outcome for each item. With -o json it prints
+ * one object. The exit code: 0 only if every item was done, and no held copy may be left.
+ *
+ * `title` is a proposal, such as the subject, and may be empty. `observables` is a list of up to 100 struct
+ * record_observable (email, domain, url, sha256, ip) that tell the wave from other mail; if it is empty,
+ * those of the search count.
+ */
+int cmd_contain(struct cli *cli, const struct rpc_search *search, struct slice title,
+                struct codec_list observables);
+
+#endif

@@ -1,0 +1,294 @@
+/*
+ * Containing a wave in one step: a case, the block list, and the held copies. The plan is asked for once, so what is
+ * done is what was shown. Each item is then a response action of its own.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { Button, Dialog, Problem } from '../show/controls';
+import { Foreign, plain } from '../show/foreign';
+import { failure, type Notice, tell } from '../show/notice';
+import { address } from '../show/route';
+import { CallError, call } from '../wire/call';
+import { exists } from '../wire/session';
+import { type Answer, code, type HeldCopy, type Observable, type WaveBlock, type WavePlan } from '../wire/types';
+import { number, t, word } from '../words/words';
+import { took } from './current';
+import { kindName, Outcomes, ReasonField } from './remedy';
+import { WaveFacts } from './wave_facts';
+
+interface ContainProps {
+  /* The text of the search that finds the wave. */
+  search: string;
+  since?: string | null | undefined;
+  until?: string | null | undefined;
+  /* A proposal for the case, such as the subject. */
+  title: string;
+  /* What tells the wave from other mail: of the types email, domain, url, sha256 and ip. */
+  observables: Observable[];
+}
+
+type Held = 'delete' | 'release' | 'keep';
+
+interface Choices {
+  held: Held;
+  guessed: boolean;
+  blocks: WaveBlock[];
+}
+
+interface Item {
+  name: string;
+  /* The appliance that holds a copy. */
+  at?: string | undefined;
+  send: (to: { case: string; reason: string }) => Promise<Answer>;
+  state: Answer['state'] | 'unsent';
+  answer?: Answer;
+  error?: string;
+}
+
+const copyName = ({ mid, appliance, quarantine = '', recipient = '' }: HeldCopy) =>
+  plain(`${recipient} (${appliance}, ${quarantine}, MID ${mid})`, 200);
+
+const isTaken = ({ state }: HeldCopy, guessed: boolean) => state === 'found' || (guessed && state === 'guessed');
+
+/* The block list comes first: it stops what is still arriving. */
+function itemsOf({ copies = [] }: WavePlan, { held, guessed, blocks }: Choices): Item[] {
+  const listings = blocks.map<Item>(({ type, value }) => ({
+    name: `${t('remedy_list')}: ${plain(value, 200)}`,
+    state: 'unsent',
+    send: to => call('dictionary.add', { ...to, observable: { type, value } }),
+  }));
+  if (held === 'keep') {
+    return listings;
+  }
+  const acts = copies
+    .filter(one => isTaken(one, guessed))
+    .map<Item>(one => ({
+      name: `${word('remedy', held)}: ${copyName(one)}`,
+      at: one.search.appliance,
+      state: 'unsent',
+      send: to => call(`quarantine.${held}`, { ...to, search: one.search, id: one.id, generation: one.generation }),
+    }));
+  return [...listings, ...acts];
+}
+
+/* A password that is not given ends it. An appliance that is not reached gets no further copies. */
+async function carryOut(items: Item[], to: { case: string; reason: string }, redraw: () => void): Promise<void> {
+  const silent = new Set<string | undefined>();
+  for (const item of items) {
+    if (item.at && silent.has(item.at)) {
+      continue;
+    }
+    item.state = 'asked';
+    redraw();
+    try {
+      item.answer = await item.send(to);
+      item.state = item.answer.state === 'asked' ? 'unknown' : item.answer.state;
+    } catch (error) {
+      if (!(error instanceof CallError)) {
+        item.state = 'unsent';
+        return;
+      }
+      item.state = error.code === code.unknown ? 'unknown' : 'failed';
+      item.error = failure(error)?.text ?? '';
+      if (item.at && error.message.startsWith(`${item.at}: `)) {
+        silent.add(item.at);
+      }
+    }
+  }
+}
+
+const summaryOf = (items: Item[]) =>
+  t('contain_summary', { done: items.filter(one => one.state === 'done').length, n: items.length });
+
+function Results({ id, items }: { id: string; items: Item[] }) {
+  return (
+    <>
+      <p role="status">
+        {t('contain_made')} {items.length > 0 && summaryOf(items)}
+      </p>
+      <p class="row">
+        <a href={address('cases', id)}>{t('contain_open')}</a>
+        <a href={address('cases', id, { view: 'report' })}>{t('case_report')}</a>
+      </p>
+      <ul class="grid tighter">
+        {items.map(({ name, state, answer, error }) => (
+          <li>
+            <div class="row">
+              <span class="foreign sp">{name}</span>
+              <span class={`tag ${state === 'done' ? '' : state === 'asked' ? 'warn' : 'bad'}`}>
+                {word('action', state)}
+              </span>
+            </div>
+            {answer && <Outcomes of={answer} />}
+            {error && <span class="dim">{error}</span>}
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
+interface ChoiceProps {
+  plan: WavePlan;
+  choices: Choices;
+  choose: (change: Partial<Choices>) => void;
+}
+
+function Copies({ plan: { copies = [], more_copies }, choices: { held, guessed }, choose }: ChoiceProps) {
+  const left = copies.filter(one => !isTaken(one, guessed));
+  const n = copies.length - left.length;
+  const guesses = copies.filter(one => one.state === 'guessed').length;
+  const names = { delete: t('contain_delete', { n }), release: t('contain_release', { n }), keep: t('contain_keep') };
+  return (
+    <fieldset class="choice">
+      <legend>{t('contain_copies')}</legend>
+      {(n > 0 ? (['delete', 'release', 'keep'] as const) : []).map(one => (
+        <label class="tick">
+          <input
+            type="radio"
+            name="held"
+            checked={held === one}
+            onChange={() => choose(one === 'release' ? { held: one, blocks: [] } : { held: one })}
+          />
+          {names[one]}
+        </label>
+      ))}
+      {guesses > 0 && (
+        <label class="tick">
+          <input type="checkbox" checked={guessed} onChange={() => choose({ guessed: !guessed })} />
+          {t('contain_guessed', { n: guesses })}
+        </label>
+      )}
+      {n > 0 && held !== 'keep' && <p class="dim">{t('contain_final')}</p>}
+      {more_copies && <p class="danger">{t('contain_more')}</p>}
+      {left.length > 0 && (
+        <details>
+          <summary>{t('contain_left', { n: left.length })}</summary>
+          {left.map(one => (
+            <p class="dim foreign">
+              {copyName(one)}: {word('copy', one.state)} <Foreign text={one.error} max={256} />
+            </p>
+          ))}
+        </details>
+      )}
+    </fieldset>
+  );
+}
+
+function Blocks({ plan: { blocks = [], gateways = [] }, choices, choose }: ChoiceProps) {
+  const isOn = (one: WaveBlock) => choices.blocks.includes(one);
+  return (
+    <fieldset class="choice">
+      <legend>{t('remedy_list')}</legend>
+      {blocks.map(one => (
+        <label class="tick">
+          <input
+            type="checkbox"
+            disabled={Boolean(one.refusal)}
+            checked={isOn(one)}
+            onChange={() => choose({ blocks: blocks.filter(other => isOn(other) !== (other === one)) })}
+          />
+          <span>
+            {kindName(one.type)}: <Foreign text={one.value} max={200} />
+            <div class={one.earlier === 0 || one.refusal ? 'dim' : 'danger'}>
+              {one.refusal
+                ? failure(new CallError(code.refused, one.refusal, '', '', 409))?.text
+                : t('contain_block', { n: one.messages, earlier: one.earlier === null ? '?' : number(one.earlier) })}
+            </div>
+          </span>
+        </label>
+      ))}
+      <p class="dim">{t('remedy_where', { gateways: plain(gateways.join(', '), 400) })}</p>
+    </fieldset>
+  );
+}
+
+function Plan(props: ChoiceProps) {
+  const { wave, copies = [], blocks = [], no_actions } = props.plan;
+  const [, refusal = '', why = ''] = /^(?:\[(\w+)\] ?)?(.*)/.exec(no_actions ?? '') ?? [];
+  return (
+    <>
+      <p>{t('contain_case', { n: wave.message_count })}</p>
+      <WaveFacts of={wave} />
+      {no_actions && (
+        <p class="note">
+          {t('contain_no_actions')} {failure(new CallError(code.refused, why, '', refusal, 409))?.text}
+        </p>
+      )}
+      {copies.length > 0 && <Copies {...props} />}
+      {blocks.length > 0 && <Blocks {...props} />}
+    </>
+  );
+}
+
+function Containing({ search, since, until, title, observables, onClose }: ContainProps & { onClose: () => void }) {
+  const [plan, setPlan] = useState<WavePlan>();
+  const [problem, setProblem] = useState<Notice | null>(null);
+  const [choices, setChoices] = useState<Choices>({ held: 'delete', guessed: false, blocks: [] });
+  const [reason, setReason] = useState('');
+  const [made, setMade] = useState<{ id: string; items: Item[] }>();
+  const isClosed = useRef(false);
+  /* As it was when the dialog opened. */
+  const [queryUntil] = useState(() => (end: string | null | undefined) => ({
+    search: { key: 'query', value: search, ...(since ? { since } : {}), ...(end ? { until: end } : {}) },
+    title,
+    observables: observables.slice(0, 100).map(({ type, value }) => ({ type, value })),
+  }));
+  useEffect(() => {
+    call('case.plan', queryUntil(until), { reads: true }).then(
+      given => {
+        setPlan(given);
+        setReason(given.title.slice(0, 128).replace(/[\ud800-\udbff]$/, ''));
+        setChoices({ ...choices, blocks: given.blocks?.filter(one => one.suggested) ?? [] });
+      },
+      error => setProblem(failure(error) ?? { text: t('held_not_asked') }),
+    );
+  }, []);
+  const items = plan ? itemsOf(plan, choices) : [];
+  const contain = async () => {
+    const { id } = took(await call('case.contain', queryUntil(plan?.until)));
+    const redraw = () => setMade({ id, items });
+    await carryOut(items, { case: id, reason }, redraw);
+    redraw();
+    if (isClosed.current) {
+      tell({ text: `${t('contain_made')} ${summaryOf(items)}`, bad: items.some(one => one.state !== 'done') });
+    }
+  };
+  const isAsking = Boolean(plan && !made);
+  return (
+    <Dialog
+      title={t('contain')}
+      about={<Foreign text={plan?.title ?? title} max={200} />}
+      ok={isAsking ? t('contain_ok') : t('close')}
+      danger={isAsking && choices.held === 'delete' && items.some(one => one.at)}
+      only={!isAsking}
+      stays={isAsking}
+      {...(isAsking ? { does: 'case.contain' } : {})}
+      onOk={() => (isAsking ? contain() : undefined)}
+      onClose={() => {
+        isClosed.current = true;
+        onClose();
+      }}
+    >
+      {!plan && !problem && <p role="status">{t('contain_asking')}</p>}
+      {problem && <Problem {...problem} />}
+      {plan && !made && <Plan plan={plan} choices={choices} choose={change => setChoices({ ...choices, ...change })} />}
+      {!made && items.length > 0 && <ReasonField value={reason} onValue={setReason} />}
+      {made && <Results {...made} />}
+    </Dialog>
+  );
+}
+
+/* A button, and the dialog that it opens. Viewers see neither. */
+export function Contain(props: ContainProps) {
+  const [isOpen, setOpen] = useState(false);
+  return exists('case.plan') ? (
+    <>
+      <Button kind="primary" icon="stop" does="case.plan" onPress={() => setOpen(true)}>
+        {t('contain')} …
+      </Button>
+      {isOpen && <Containing {...props} onClose={() => setOpen(false)} />}
+    </>
+  ) : null;
+}

@@ -1,0 +1,217 @@
+/*
+ * A list of indicators, pasted or from a file, and those of them that the logs have. The node reads the list, a part
+ * at a time: each begins with what it left of the one before.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { read } from '../live/reply';
+import { TimeMenu, useRange } from '../pages/time_menu';
+import { Button, Problem } from '../show/controls';
+import { Foreign } from '../show/foreign';
+import { failure, type Notice } from '../show/notice';
+import type { Range } from '../show/range';
+import { address } from '../show/route';
+import { Moment } from '../show/time';
+import { CallError } from '../wire/call';
+import { code, type IndicatorRow } from '../wire/types';
+import { number, t } from '../words/words';
+import { add } from './current';
+
+/* UTF-16 units, of up to three bytes each. The node may need 32 KiB to see the end of one row. */
+const PART = 32_768;
+const ROWS_MAX = 20_000;
+const SHOWN_MAX = 500;
+const UNREAD_MAX = 10;
+const FILE_SIZE_MAX = 64 << 20;
+
+interface Lookup {
+  rows: IndicatorRow[];
+  unreadCount: number;
+  unread: string[];
+  isDone: boolean;
+}
+
+/* Excel and PowerShell save "Unicode text" as UTF-16. */
+async function textOf(file: File): Promise<string> {
+  if (file.size > FILE_SIZE_MAX) {
+    throw new CallError(code.invalid, t('indicators_too_many'));
+  }
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const [first, second] = bytes;
+  const encoding = first === 0xff || second === 0 ? 'utf-16le' : first === 0xfe || first === 0 ? 'utf-16be' : 'utf-8';
+  const text = new TextDecoder(encoding).decode(bytes);
+  if (text.includes('\0') || text.startsWith('%PDF')) {
+    throw new CallError(code.invalid, t('indicators_no_text'));
+  }
+  return text;
+}
+
+/* `show` says whether the answer is still wanted. */
+async function lookUp(list: string, range: Range | undefined, show: (found: Lookup) => boolean): Promise<void> {
+  const period = range && { since: range.from, until: new Date(Date.parse(range.until) - 1).toISOString() };
+  const rows = new Map<string, IndicatorRow>();
+  const found: Lookup = { rows: [], unreadCount: 0, unread: [], isDone: false };
+  for (let at = 0, layout = 0; show({ ...found }) && !found.isDone; ) {
+    const text = list.slice(at, at + PART).replace(/[\ud800-\udbff]$/, '');
+    const answer = await read('report.indicators', { text, more: at + PART < list.length, layout, ...period });
+    const size = text.length - (answer.rest?.length ?? 0);
+    for (const row of answer.rows ?? []) {
+      rows.set(row.query, row);
+    }
+    if (rows.size > ROWS_MAX || (size === 0 && text)) {
+      throw new CallError(code.invalid, t('indicators_too_many'));
+    }
+    at += size;
+    layout = answer.layout ?? 0;
+    found.rows = [...rows.values()];
+    found.unreadCount += answer.unread_count ?? 0;
+    found.unread = [...found.unread, ...(answer.unread ?? [])].slice(0, UNREAD_MAX);
+    found.isDone = at >= list.length || !text;
+  }
+}
+
+const isHit = (row: IndicatorRow) => row.messages + row.requests > 0;
+
+function Hits({ rows, range }: { rows: IndicatorRow[]; range: Range | undefined }) {
+  const count = ({ query, at_least }: IndicatorRow, n: number, direction: string) => (
+    <td class="num">
+      <a href={address('messages', '', { q: query, direction, from: range?.from, until: range?.until })}>
+        {number(n)}
+        {at_least && '+'}
+      </a>
+    </td>
+  );
+  return (
+    <table class="fixed">
+      <thead>
+        <tr>
+          <th>{t('observable')}</th>
+          <th class="num w-m">{t('messages')}</th>
+          <th class="num w-m">{t('requests')}</th>
+          <th class="num w-l">{t('last_seen')}</th>
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map(row => (
+          <tr key={row.query}>
+            <td>
+              <Foreign text={row.value} />
+            </td>
+            {count(row, row.messages, 'mail')}
+            {count(row, row.requests, 'web')}
+            <td class="num dim">
+              <Moment at={row.last_seen} />
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function Found({ of: { rows, unread, unreadCount, isDone }, range }: { of: Lookup; range: Range | undefined }) {
+  const [shownCount, setShownCount] = useState(SHOWN_MAX);
+  const listed = rows
+    .filter(row => isHit(row) || row.at_least)
+    .sort((a, b) => (b.last_seen ?? '').localeCompare(a.last_seen ?? ''));
+  const hits = listed.filter(isHit);
+  const observables = hits.filter(one => one.type !== 'network');
+  return (
+    <>
+      <div class="foot grid tighter">
+        <p class="row" role="status">
+          {isDone
+            ? t('indicators_seen', { hits: hits.length, n: rows.length })
+            : t('indicators_busy', { n: rows.length })}
+          {isDone && observables.length > 0 && observables.length <= SHOWN_MAX && (
+            <Button kind="link" does="case.add" onPress={() => add(observables)}>
+              {t('add_n_to_case', { n: observables.length })}
+            </Button>
+          )}
+        </p>
+        {unreadCount > 0 && (
+          <details>
+            <summary class="danger">{t('indicators_unread', { n: unreadCount })}</summary>
+            {unread.map(text => (
+              <p class="dim">
+                <Foreign text={text} />
+              </p>
+            ))}
+          </details>
+        )}
+      </div>
+      {isDone && listed.length > 0 && <Hits rows={listed.slice(0, shownCount)} range={range} />}
+      {isDone && listed.length > shownCount && (
+        <p class="body">
+          <Button onPress={() => setShownCount(shownCount + SHOWN_MAX)}>{t('show_more')}</Button>
+        </p>
+      )}
+    </>
+  );
+}
+
+export function Indicators() {
+  const range = useRange();
+  const [typed, setTyped] = useState('');
+  const [list, setList] = useState<{ text: string | File }>();
+  const [found, setFound] = useState<Lookup>();
+  const [problem, setProblem] = useState<Notice | null>(null);
+  const picker = useRef<HTMLInputElement>(null);
+  useEffect(() => {
+    let isWanted = true;
+    const show = (next: Lookup | undefined) => {
+      if (isWanted) {
+        setFound(next);
+      }
+      return isWanted;
+    };
+    setProblem(null);
+    if (list) {
+      Promise.resolve(typeof list.text === 'string' ? list.text : textOf(list.text))
+        .then(text => lookUp(text, range, show))
+        .catch(error => show(undefined) && setProblem(failure(error)));
+    }
+    return () => {
+      isWanted = false;
+    };
+  }, [list, range?.from, range?.until]);
+  return (
+    <section class="panel gap" aria-label={t('indicators')}>
+      <header>
+        <h2>{t('indicators')}</h2>
+        <span class="dim">{t('indicators_about')}</span>
+      </header>
+      <div class="body grid tighter">
+        <textarea
+          rows={4}
+          aria-label={t('indicators')}
+          spellcheck={false}
+          value={typed}
+          onInput={event => setTyped(event.currentTarget.value)}
+        />
+        <div class="row wrap">
+          <Button
+            kind="primary"
+            onPress={() => setList({ text: typed.trim() ? typed : (picker.current?.files?.[0] ?? '') })}
+          >
+            {t('indicators_ask')}
+          </Button>
+          <TimeMenu range={range} any />
+          <input
+            ref={picker}
+            class="by"
+            type="file"
+            aria-label={t('indicators_file')}
+            onChange={({ currentTarget: { files } }) => {
+              setTyped('');
+              setList({ text: files?.[0] ?? '' });
+            }}
+          />
+        </div>
+        <Problem {...problem} />
+      </div>
+      {found && <Found of={found} range={range} />}
+    </section>
+  );
+}

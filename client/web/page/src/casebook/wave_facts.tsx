@@ -1,0 +1,48 @@
+/*
+ * A wave in a few lines: who it says it is from, who sent it, and how many people met it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { Foreign } from '../show/foreign';
+import type { Wave } from '../wire/types';
+import { number, t, word } from '../words/words';
+
+const EXAMPLES_MAX = 3;
+
+export function WaveFacts({ of: { messages = [], lists = [], has_web, complete } }: { of: Wave }) {
+  const examples = (name: string, field: 'subject' | 'from' | 'sender') => {
+    const all = [...new Set(messages.flatMap(one => one[field] || []))];
+    return (
+      all.length > 0 && (
+        <>
+          <dt>{name}</dt>
+          <dd>
+            {all.slice(0, EXAMPLES_MAX).map((text, at) => [at > 0 && '; ', <Foreign text={text} max={200} />])}
+            {all.length > EXAMPLES_MAX && ' …'}
+          </dd>
+        </>
+      )
+    );
+  };
+  const names = new Set(['received', 'held', ...(has_web ? ['clicked'] : []), ...lists.map(one => one.list)]);
+  return (
+    <>
+      <dl class="kv">
+        {examples(t('subject'), 'subject')}
+        {examples(t('key_header_from'), 'from')}
+        {examples(t('remedy_envelope'), 'sender')}
+        {[...names].map(name => (
+          <>
+            <dt>{word('affected', name)}</dt>
+            <dd>
+              {number(lists.find(one => one.list === name)?.people ?? 0)}
+              {!complete && '+'}
+            </dd>
+          </>
+        ))}
+      </dl>
+      {!has_web && <p class="dim">{t('affected_no_web')}</p>}
+      {!complete && <p class="danger">{t('affected_incomplete')}</p>}
+    </>
+  );
+}

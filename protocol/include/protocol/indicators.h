@@ -1,0 +1,84 @@
+/*
+ * Lists of indicators, as people save them, and the messages of report.indicators (docs/casebook.md).
+ *
+ * A list may be longer than a call may be, and take longer. So the caller sends it in parts, cut anywhere,
+ * and begins each with the `rest` of the answer before.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_INDICATORS_H
+#define PROTOCOL_INDICATORS_H
+
+#include "protocol/protocol.h"
+
+/* Different ones in a list; the terminal and the page refuse more. A link may be looked up in two forms. */
+#define INDICATORS_MAX 20000
+
+#define INDICATOR_TEXT_SIZE_MAX ((size_t)96 << 10) /* Bytes of one part. */
+#define INDICATOR_ROWS_MAX 3000                    /* Of one answer. */
+#define INDICATOR_UNREAD_MAX 10
+#define INDICATOR_UNREAD_SIZE_MAX 120
+
+struct rpc_indicator_query {
+    struct slice text;
+    /* The list goes on after this part. */
+    bool more;
+    /* That of the answer before; 0 at the beginning of a list. */
+    uint64_t layout;
+    /* Both included; 0: no bound. */
+    uint64_t since_ms;
+    uint64_t until_ms;
+};
+extern const struct codec rpc_indicator_query_codec;
+
+struct rpc_indicator_row {
+    /* ip, ipv6, network, domain, url, sha256 or email; and the value in its one form. */
+    struct slice type;
+    struct slice value;
+    /* The text of the search that was counted. */
+    struct slice query;
+    /* Mail, and web requests. */
+    uint64_t messages;
+    uint64_t requests;
+    uint64_t last_seen_ms;
+    /* The time ran out, or the archive did not answer: there may be more. */
+    bool at_least;
+};
+extern const struct codec rpc_indicator_row_codec;
+
+struct rpc_indicator_hits {
+    /* Of struct rpc_indicator_row, in the order of the text. One may come twice. */
+    struct codec_list rows;
+    /* Lines or cells without an indicator that can be searched for, and the first of them as texts. */
+    uint64_t unread_count;
+    struct codec_list unread;
+    /* The end of the text, which was not looked at. */
+    struct slice rest;
+    uint64_t layout;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_indicator_hits_codec;
+
+/* ---- Reading a list ---- */
+
+/* The caller sets all three, as in struct rpc_indicator_query. */
+struct indicator_list {
+    /* What is still to be read. */
+    struct slice text;
+    bool more;
+    uint64_t layout;
+};
+
+/* A line, a row of a table, or a piece of a long line. */
+struct indicator_entry {
+    struct codec_list indicators; /* struct record_observable */
+    /* What looks like an indicator but is none, such as an MD5 or a mistyped address. Or empty. */
+    struct slice unread;
+};
+
+/* Take the next entry off the list; it lies in `arena`. STATUS_NOT_FOUND at the end, and if the entry may go
+ * on in the next part. STATUS_NO_MEMORY. Any text is safe. */
+MUST_USE struct status indicator_list_next(struct indicator_list *list, struct arena *arena,
+                                           struct indicator_entry *out);
+
+#endif

@@ -1,0 +1,179 @@
+/*
+ * Messages of the admin RPC about containing a wave: the mail that one search finds (docs/casebook.md).
+ *
+ *     case.plan ─► a person confirms ─► case.contain ─► dictionary.add, quarantine.delete ... for each item
+ *
+ * No method acts on many items. Each is a response action of its own, so every rule for actions holds,
+ * and a copy that arrives after the plan is not touched.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_WAVE_H
+#define PROTOCOL_WAVE_H
+
+#include "protocol/cases.h"
+#include "protocol/remedy.h"
+
+/* What a case keeps by name. It counts all. */
+#define WAVE_MESSAGES_MAX 500
+#define WAVE_RECIPIENTS_MAX 5 /* Of one message; the lists have the others. */
+#define WAVE_PEOPLE_MAX 1000  /* Rows of one list. */
+#define WAVE_LISTS_MAX 16
+#define WAVE_TEXT_SIZE_MAX 320
+#define WAVE_SEARCH_SIZE_MAX 16384
+
+/* Of one plan. */
+#define WAVE_COPIES_MAX 500
+#define WAVE_BLOCKS_MAX 40
+
+#define WAVE_ACTIONS_MAX 700
+#define CASE_REPORT_SIZE_MAX (RPC_FORWARD_SIZE_MAX - 4096U)
+
+/* ---- The wave. Cases store it with these tags. ---- */
+
+struct rpc_wave_message {
+    /* The name of its gateway's entry, or else `serial`. */
+    struct slice appliance;
+    struct slice serial;
+    uint64_t mid;
+    uint64_t at_ms;
+    /* The envelope sender, and the From header. */
+    struct slice sender;
+    struct slice from;
+    struct slice subject;
+    /* Texts: the first of `recipient_count`. */
+    struct codec_list recipients;
+    uint64_t recipient_count;
+    struct slice disposition;
+};
+
+/* As struct rpc_affected_row. Only a user of the proxy has a `detail`. */
+struct rpc_wave_person {
+    struct slice person;
+    uint64_t count;
+    uint64_t last_ms;
+    struct slice detail;
+};
+
+/* As struct rpc_affected_list. */
+struct rpc_wave_list {
+    struct slice list;
+    uint64_t people;
+    struct codec_list rows; /* struct rpc_wave_person */
+    /* There were more rows. */
+    bool cut;
+};
+
+struct rpc_wave {
+    /* As it is typed. */
+    struct slice search;
+    uint64_t since_ms;
+    uint64_t until_ms;
+    /* When it was read; 0: there is no wave. */
+    uint64_t at_ms;
+    /* A message that was split or rewritten counts as its copies. */
+    uint64_t message_count;
+    uint64_t held_count;
+    uint64_t first_ms;
+    uint64_t last_ms;
+    struct codec_list messages; /* struct rpc_wave_message, the oldest first. */
+    struct codec_list lists;    /* struct rpc_wave_list; none is empty. */
+    /* Web requests since its first message are stored. Otherwise nothing is known of clicks. */
+    bool has_web;
+    /* If false, the counts are too low. */
+    bool complete;
+};
+extern const struct codec rpc_wave_codec;
+
+/* The people of a list such as "received"; 0 if the wave has none. */
+uint64_t wave_people(const struct rpc_wave *wave, const char *list);
+
+/* "Received it" for "received"; the name itself if it is not known. */
+struct slice wave_list_title(struct slice list);
+
+/* ---- case.plan and case.contain ---- */
+
+struct rpc_wave_query {
+    struct rpc_search search;
+    /* A proposal. The cloud gets titles as they are, so it is not used while `export omit` withholds
+     * anything, unless `keep_title` says that a person has chosen it. */
+    struct slice title;
+    bool keep_title;
+    /* Of struct record_observable: what tells the wave from other mail. None: those of the search. */
+    struct codec_list observables;
+    struct slice request_id;
+};
+extern const struct codec rpc_wave_query_codec;
+
+/* A message that the logs call held, and what the appliances say of it now. */
+struct rpc_held_copy {
+    /* found      it has the logged gateway, MID and envelope sender
+     * guessed    it only looks the same: it is spam, or its gateway is not named
+     * gone       no appliance shows it
+     * unread     an appliance did not answer, or has too many similar messages; see `error`
+     * no_access  muster cannot ask its gateway, or the log names no quarantine */
+    struct slice state;
+    /* As in struct rpc_wave_message. */
+    struct slice appliance;
+    uint64_t mid;
+    struct slice quarantine;
+    /* One for whom it is held. */
+    struct slice recipient;
+    struct slice error;
+    /* If it is found or guessed: as struct rpc_quarantine_act takes them. */
+    struct rpc_quarantine_search search;
+    uint64_t id;
+    uint64_t generation;
+};
+extern const struct codec rpc_held_copy_codec;
+
+/* What could go on the gateways' block list. */
+struct rpc_wave_block {
+    /* As struct rpc_dictionary_change takes them. */
+    struct slice type;
+    struct slice value;
+    /* Of the wave, as far as the logs tell. */
+    uint64_t messages;
+    /* Stored mail from before the wave that has it, too. UINT64_MAX: not counted. */
+    uint64_t earlier;
+    /* It tells the wave, and no earlier mail has it. */
+    bool suggested;
+    /* Why it cannot be listed. */
+    struct slice refusal;
+};
+extern const struct codec rpc_wave_block_codec;
+
+struct rpc_wave_plan {
+    /* With its first message, and no rows of people. */
+    struct rpc_wave wave;
+    /* For the search of case.contain, so that later mail stays out. */
+    uint64_t until_ms;
+    struct slice title;
+    struct codec_list copies; /* struct rpc_held_copy */
+    bool more_copies;
+    struct codec_list blocks;   /* struct rpc_wave_block */
+    struct codec_list gateways; /* Texts: those that have a block list. */
+    /* Why the caller's actions would be refused. Then there are no copies and no blocks. */
+    struct slice no_actions;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_wave_plan_codec;
+
+/* ---- case.wave and case.report ---- */
+
+struct rpc_case_wave {
+    struct rpc_wave wave;
+    /* Of struct rpc_pivot_answer, newest first: those filed with the case, and those of pivot.history. */
+    struct codec_list actions;
+    bool more_actions;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_case_wave_codec;
+
+struct rpc_case_report {
+    struct slice markdown;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_case_report_codec;
+
+#endif

@@ -1,0 +1,152 @@
+/*
+ * The admin RPC's tables about waves. How they are written: see protocol_common.c.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/wave.h"
+
+static const struct codec_field message_fields[] = {
+    CODEC_FIELD(struct rpc_wave_message, 1, appliance, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_wave_message, 2, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct rpc_wave_message, 3, mid, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_wave_message, 4, at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_message, 5, sender, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_message, 6, from, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_message, 7, subject, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_message, 8, recipients, CODEC_TEXTS, WAVE_RECIPIENTS_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_message, 9, recipient_count, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_wave_message, 10, disposition, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+};
+static const struct codec message_codec =
+    CODEC(struct rpc_wave_message, "wave_message", message_fields);
+
+static const struct codec_field person_fields[] = {
+    CODEC_FIELD(struct rpc_wave_person, 1, person, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
+    CODEC_FIELD(struct rpc_wave_person, 2, count, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_wave_person, 3, last_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_person, 4, detail, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
+};
+static const struct codec person_codec =
+    CODEC(struct rpc_wave_person, "wave_person", person_fields);
+
+static const struct codec_field list_fields[] = {
+    CODEC_FIELD(struct rpc_wave_list, 1, list, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_FIELD(struct rpc_wave_list, 2, people, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_list, 3, rows, CODEC_LIST, WAVE_PEOPLE_MAX,
+                          &person_codec),
+    CODEC_OPTIONAL(struct rpc_wave_list, 4, cut, CODEC_BOOL, 1),
+};
+static const struct codec list_codec = CODEC(struct rpc_wave_list, "wave_list", list_fields);
+
+static const struct codec_field wave_fields[] = {
+    CODEC_OPTIONAL(struct rpc_wave, 1, search, CODEC_TEXT, WAVE_SEARCH_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_wave, 2, since_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_wave, 3, until_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_wave, 4, at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_wave, 5, message_count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_wave, 6, held_count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_wave, 7, first_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_wave, 8, last_ms, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave, 9, messages, CODEC_LIST, WAVE_MESSAGES_MAX,
+                          &message_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave, 10, lists, CODEC_LIST, WAVE_LISTS_MAX, &list_codec),
+    CODEC_OPTIONAL(struct rpc_wave, 11, has_web, CODEC_BOOL, 1),
+    CODEC_FIELD(struct rpc_wave, 12, complete, CODEC_BOOL, 1),
+};
+const struct codec rpc_wave_codec = CODEC(struct rpc_wave, "wave", wave_fields);
+
+uint64_t wave_people(const struct rpc_wave *wave, const char *list)
+{
+    const struct rpc_wave_list *lists = wave->lists.items;
+    for (size_t i = 0; i < wave->lists.count; i++) {
+        if (slice_equal(lists[i].list, slice_of(list))) {
+            return lists[i].people;
+        }
+    }
+    return 0;
+}
+
+struct slice wave_list_title(struct slice list)
+{
+    static const char *const titles[][2] = {
+        {"received", "Received it"},
+        {"held", "Held for"},
+        {"waiting", "Not yet delivered to"},
+        {"stopped", "Not delivered to"},
+        {"unknown", "Outcome not logged for"},
+        {"clicked", "Clicked, and reached the site"},
+        {"blocked", "Clicked, and did not get through"},
+        {"same_host", "Connected to the host, at an unknown page"},
+        {"replied", "Replied"},
+    };
+    for (size_t i = 0; i < sizeof titles / sizeof titles[0]; i++) {
+        if (slice_equal(list, slice_of(titles[i][0]))) {
+            return slice_of(titles[i][1]);
+        }
+    }
+    return list;
+}
+
+static const struct codec_field query_fields[] = {
+    CODEC_NESTED(struct rpc_wave_query, 1, search, CODEC_MESSAGE, 0, &rpc_search_codec),
+    CODEC_OPTIONAL(struct rpc_wave_query, 2, title, CODEC_TEXT, RPC_TITLE_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_query, 3, keep_title, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_query, 4, observables, CODEC_LIST, RPC_CASE_CHANGE_MAX,
+                          &record_observable_codec),
+    CODEC_OPTIONAL(struct rpc_wave_query, 5, request_id, CODEC_BYTES, RPC_REQUEST_ID_SIZE_MAX),
+};
+const struct codec rpc_wave_query_codec = CODEC(struct rpc_wave_query, "wave_query", query_fields);
+
+static const struct codec_field copy_fields[] = {
+    CODEC_FIELD(struct rpc_held_copy, 1, state, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_FIELD(struct rpc_held_copy, 2, appliance, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_held_copy, 3, mid, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 4, quarantine, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 5, recipient, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 6, error, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_NESTED(struct rpc_held_copy, 7, search, CODEC_MESSAGE, 0, &rpc_quarantine_search_codec),
+    CODEC_OPTIONAL(struct rpc_held_copy, 8, id, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 9, generation, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_held_copy_codec = CODEC(struct rpc_held_copy, "held_copy", copy_fields);
+
+static const struct codec_field block_fields[] = {
+    CODEC_FIELD(struct rpc_wave_block, 1, type, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_FIELD(struct rpc_wave_block, 2, value, CODEC_TEXT, RPC_OBSERVABLE_SIZE_MAX),
+    CODEC_FIELD(struct rpc_wave_block, 3, messages, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_wave_block, 4, earlier, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_block, 5, suggested, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave_block, 6, refusal, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+};
+const struct codec rpc_wave_block_codec = CODEC(struct rpc_wave_block, "wave_block", block_fields);
+
+static const struct codec_field plan_fields[] = {
+    CODEC_NESTED(struct rpc_wave_plan, 1, wave, CODEC_MESSAGE, 0, &rpc_wave_codec),
+    CODEC_FIELD(struct rpc_wave_plan, 2, until_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_wave_plan, 3, title, CODEC_TEXT, RPC_TITLE_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_plan, 4, copies, CODEC_LIST, WAVE_COPIES_MAX,
+                          &rpc_held_copy_codec),
+    CODEC_OPTIONAL(struct rpc_wave_plan, 5, more_copies, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_plan, 6, blocks, CODEC_LIST, WAVE_BLOCKS_MAX,
+                          &rpc_wave_block_codec),
+    CODEC_OPTIONAL(struct rpc_wave_plan, 7, gateways, CODEC_TEXTS, PIVOT_ROWS_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_plan, 8, no_actions, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_NESTED(struct rpc_wave_plan, 9, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+};
+const struct codec rpc_wave_plan_codec = CODEC(struct rpc_wave_plan, "wave_plan", plan_fields);
+
+static const struct codec_field case_wave_fields[] = {
+    CODEC_NESTED(struct rpc_case_wave, 1, wave, CODEC_MESSAGE, 0, &rpc_wave_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_case_wave, 2, actions, CODEC_LIST, WAVE_ACTIONS_MAX,
+                          &rpc_pivot_answer_codec),
+    CODEC_OPTIONAL(struct rpc_case_wave, 3, more_actions, CODEC_BOOL, 1),
+    CODEC_NESTED(struct rpc_case_wave, 4, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+};
+const struct codec rpc_case_wave_codec = CODEC(struct rpc_case_wave, "case_wave", case_wave_fields);
+
+static const struct codec_field report_fields[] = {
+    CODEC_FIELD(struct rpc_case_report, 1, markdown, CODEC_TEXT, CASE_REPORT_SIZE_MAX),
+    CODEC_NESTED(struct rpc_case_report, 2, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+};
+const struct codec rpc_case_report_codec =
+    CODEC(struct rpc_case_report, "case_report", report_fields);

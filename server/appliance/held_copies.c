@@ -1,0 +1,395 @@
+/*
+ * The visits that look for held copies.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "held_copies.h"
+
+#include <stdio.h>
+#include <strings.h>
+
+#include "gateway.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "origin.h"
+#include "store/entry.h"
+#include "survey.h"
+
+#define NEAR_MS UINT64_C(600000)
+/* A log may have been read in the wrong time zone. */
+#define FAR_MS UINT64_C(86400000)
+
+/* Of several appliances, the one that comes last here says what became of a message. */
+enum copy_state {
+    COPY_NO_ACCESS,
+    COPY_GONE,
+    COPY_UNREAD,
+    COPY_GUESSED,
+    COPY_FOUND,
+    /* It is the copy of another recipient of the same message. */
+    COPY_SHARED,
+};
+
+struct finding {
+    enum copy_state state;
+    struct quarantine_query query;
+    uint64_t id;
+    struct slice error;
+};
+
+struct lookup;
+
+struct lookup_visit {
+    struct visit visit; /* First. */
+    struct lookup *lookup;
+    struct slice serial;
+    bool is_manager;
+    /* One for each message. */
+    struct finding *findings;
+    /* After a failure the appliance is not asked for that quarantine again. */
+    struct slice failed_quarantine;
+    struct status status;
+};
+
+/* In the call's arena, like its visits. */
+struct lookup {
+    struct call *call;
+    const struct held_message *messages;
+    size_t count;
+    struct origins origins;
+    struct lookup_visit *visits;
+    size_t visit_count;
+    size_t done_count;
+    held_copies_found found;
+};
+
+static bool is_same(struct slice one, struct slice other)
+{
+    return one.size == other.size &&
+           (one.size == 0 || strncasecmp(one.data, other.data, one.size) == 0);
+}
+
+bool held_message_is_spam(const struct held_message *held)
+{
+    return is_same(held->quarantine, slice_of(REMEDY_SPAM));
+}
+
+/* ---- On the visit's thread ---- */
+
+static bool may_hold(const struct lookup_visit *own, const struct held_message *held)
+{
+    return held->quarantine.size > 0 &&
+           (own->is_manager || entry_serials_equal(own->serial, held->message->serial));
+}
+
+static bool is_within(const struct quarantine_row *row, const struct held_message *held,
+                      uint64_t span_ms)
+{
+    return row->received_ms + span_ms >= held->message->at_ms &&
+           row->received_ms <= held->last_ms + span_ms;
+}
+
+static bool has_recipient(const struct quarantine_row *row, struct slice recipient)
+{
+    for (size_t i = 0; i < row->recipient_count; i++) {
+        if (is_same(row->recipients[i], recipient)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool looks_like(const struct quarantine_row *row, const struct held_message *held)
+{
+    const struct rpc_wave_message *message = held->message;
+    return row->sender.size > 0 &&
+           (is_same(row->sender, held->from) || is_same(row->sender, message->sender)) &&
+           slice_equal(row->subject, slice_cut(message->subject, GATEWAY_TEXT_SIZE_MAX)) &&
+           has_recipient(row, held->recipient);
+}
+
+/* `is_timely`: the appliance was asked for this message's period. It matters if the row has no time. */
+static enum copy_state compare(const struct lookup_visit *own, const struct quarantine_row *row,
+                               const struct held_message *held, bool is_timely)
+{
+    const struct rpc_wave_message *message = held->message;
+    const bool is_spam = held_message_is_spam(held);
+    /* The appliance tells whole minutes. */
+    const uint64_t span_ms = (is_spam ? NEAR_MS : FAR_MS) + 60000;
+    if (row->received_ms == 0 ? !is_timely : !is_within(row, held, span_ms)) {
+        return COPY_GONE;
+    }
+    if (is_spam) {
+        return looks_like(row, held) ? COPY_GUESSED : COPY_GONE;
+    }
+    if (row->esa_mid != message->mid ||
+        (message->sender.size > 0 && !is_same(row->sender, message->sender))) {
+        return COPY_GONE;
+    }
+    const struct slice serial =
+        own->is_manager ? origins_find(&own->lookup->origins, row->esa_host) : own->serial;
+    if (serial.size == 0) {
+        return COPY_GUESSED;
+    }
+    return entry_serials_equal(serial, message->serial) ? COPY_FOUND : COPY_GONE;
+}
+
+/* The message that already has this number of the quarantine; NULL if none does. */
+static const struct held_message *find_owner(const struct lookup_visit *own,
+                                             struct slice quarantine, uint64_t id)
+{
+    for (size_t i = 0; i < own->lookup->count; i++) {
+        const struct held_message *held = &own->lookup->messages[i];
+        if (own->findings[i].state >= COPY_GUESSED && own->findings[i].id == id &&
+            is_same(held->quarantine, quarantine)) {
+            return held;
+        }
+    }
+    return NULL;
+}
+
+static void match_rows(struct lookup_visit *own, const struct quarantine_query *query,
+                       const struct quarantine_rows *rows, size_t index, bool is_timely)
+{
+    const struct held_message *held = &own->lookup->messages[index];
+    struct finding *finding = &own->findings[index];
+    for (size_t i = 0; i < rows->count && finding->state < COPY_FOUND; i++) {
+        const struct quarantine_row *row = &rows->rows[i];
+        const enum copy_state state = compare(own, row, held, is_timely);
+        if (state < COPY_GUESSED || state <= finding->state) {
+            continue;
+        }
+        const struct held_message *owner = find_owner(own, held->quarantine, row->mid);
+        if (owner == NULL || owner->message == held->message) {
+            *finding = (struct finding){
+                .state = owner == NULL ? state : COPY_SHARED, .query = *query, .id = row->mid};
+        }
+    }
+}
+
+static struct quarantine_query query_for(const struct held_message *held, bool is_narrow)
+{
+    const bool is_spam = held_message_is_spam(held);
+    const uint64_t span_ms = is_spam || is_narrow ? NEAR_MS : FAR_MS;
+    const uint64_t at_ms = held->message->at_ms;
+    return (struct quarantine_query){
+        .quarantine = is_spam ? slice_of("") : held->quarantine,
+        .from_ms = at_ms > span_ms ? at_ms - span_ms : 1,
+        .to_ms = held->last_ms + span_ms,
+        .sender = is_spam ? slice_of("") : held->message->sender,
+        .recipient = is_spam || is_narrow ? held->recipient : slice_of(""),
+    };
+}
+
+/* Search for one message, and compare what comes with the later ones, too. True if there may be more. */
+static bool search(struct lookup_visit *own, size_t index, bool is_narrow)
+{
+    const struct lookup *lookup = own->lookup;
+    const struct held_message *held = &lookup->messages[index];
+    const struct quarantine_query query = query_for(held, is_narrow);
+    struct quarantine_rows rows;
+    struct arena arena = {0};
+    const struct status status = quarantine_search(&own->visit, &query, &arena, &rows);
+    if (failed(status)) {
+        own->status = status;
+        own->failed_quarantine = held->quarantine;
+    }
+    for (size_t i = index; i < lookup->count && !failed(status); i++) {
+        if (may_hold(own, &lookup->messages[i]) &&
+            is_same(lookup->messages[i].quarantine, held->quarantine)) {
+            match_rows(own, &query, &rows, i, i == index);
+        }
+    }
+    arena_release(&arena);
+    return failed(status) || rows.is_cut;
+}
+
+static bool has_failed_for(const struct lookup_visit *own, const struct held_message *held)
+{
+    return is_same(own->failed_quarantine, held->quarantine) || visit_is_over(&own->visit);
+}
+
+static void look_for(struct lookup_visit *own, size_t index)
+{
+    const struct held_message *held = &own->lookup->messages[index];
+    struct finding *finding = &own->findings[index];
+    if (finding->state != COPY_UNREAD || has_failed_for(own, held)) {
+        return;
+    }
+    const bool is_cut = search(own, index, false);
+    if (finding->state != COPY_UNREAD || has_failed_for(own, held)) {
+        return;
+    }
+    if (!is_cut) {
+        finding->state = COPY_GONE;
+        return;
+    }
+    (void)search(own, index, true);
+    if (!has_failed_for(own, held)) {
+        finding->error = slice_of("it has too many similar messages to find this one");
+    }
+}
+
+static void run_visit(struct visit *visit)
+{
+    struct lookup_visit *own = (struct lookup_visit *)visit;
+    /* The entry may have been replaced while the visit waited for its turn. */
+    own->status = slice_equal(visit->entry.access.serial, own->serial)
+                      ? gateway_identify(visit)
+                      : fail(STATUS_REFUSED, "its entry was replaced");
+    const bool is_identified = !failed(own->status);
+    for (size_t i = 0; i < own->lookup->count && is_identified; i++) {
+        look_for(own, i);
+    }
+}
+
+/* ---- On the loop ---- */
+
+static struct slice explain_unread(struct arena *arena, const struct lookup_visit *own,
+                                   const struct finding *finding)
+{
+    const struct status *status = own->visit.has_run ? &own->status : &own->visit.status;
+    struct slice why = finding->error;
+    char text[RPC_TEXT_SIZE_MAX];
+    if (why.size == 0) {
+        why = failed(*status) ? (struct slice){status->message, strcspn(status->message, "\n")}
+                              : slice_of("the time ran out");
+    }
+    (void)snprintf(text, sizeof text, "%s: %.*s", own->visit.name, SLICE_ARG(why));
+    return arena_copy(arena, slice_of(text));
+}
+
+/* False if another row has the copy. */
+static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held_copy *out)
+{
+    static const char *const names[] = {
+        [COPY_NO_ACCESS] = "no_access", [COPY_GONE] = "gone",   [COPY_UNREAD] = "unread",
+        [COPY_GUESSED] = "guessed",     [COPY_FOUND] = "found", [COPY_SHARED] = "",
+    };
+    const struct held_message *held = &lookup->messages[index];
+    const struct lookup_visit *best = NULL;
+    struct finding finding = {0};
+    for (size_t i = 0; i < lookup->visit_count; i++) {
+        if (lookup->visits[i].findings[index].state > finding.state) {
+            best = &lookup->visits[i];
+            finding = best->findings[index];
+        }
+    }
+    *out = (struct rpc_held_copy){
+        .state = slice_of(names[finding.state]),
+        .appliance = held->message->appliance,
+        .mid = held->message->mid,
+        .quarantine = held->quarantine,
+        .recipient = held->recipient,
+    };
+    if (best != NULL && finding.state == COPY_UNREAD) {
+        out->error = explain_unread(&lookup->call->arena, best, &finding);
+    }
+    if (best != NULL && finding.state >= COPY_GUESSED) {
+        out->id = finding.id;
+        out->generation = best->visit.entry.generation;
+        out->search = (struct rpc_quarantine_search){
+            .quarantine = held->quarantine,
+            .appliance = slice_of(best->visit.name),
+            .sender = finding.query.sender,
+            .recipient = finding.query.recipient,
+            .since_ms = finding.query.from_ms,
+            .until_ms = finding.query.to_ms,
+        };
+    }
+    return finding.state != COPY_SHARED;
+}
+
+static void finish(const struct lookup *lookup)
+{
+    struct rpc_held_copy *copies = arena_alloc(&lookup->call->arena, lookup->count, sizeof *copies);
+    size_t count = 0;
+    if (copies == NULL) {
+        call_fail(lookup->call, fail(STATUS_NO_MEMORY, "look for held copies"));
+        return;
+    }
+    for (size_t i = 0; i < lookup->count; i++) {
+        count += show_copy(lookup, i, &copies[count]);
+    }
+    lookup->found(lookup->call, (struct codec_list){copies, count});
+}
+
+static void on_visited(struct visit *visit)
+{
+    struct lookup *lookup = ((struct lookup_visit *)visit)->lookup;
+    if (++lookup->done_count < lookup->visit_count) {
+        return;
+    }
+    if (!lookup->call->answered) {
+        finish(lookup);
+    }
+    call_release(lookup->call);
+}
+
+/* The entry gets a visit if it may hold one of the messages. False when memory runs out. */
+static bool add_visit(struct lookup *lookup, const struct entry_access *access)
+{
+    struct lookup_visit *own = &lookup->visits[lookup->visit_count];
+    bool is_needed = false;
+    own->lookup = lookup;
+    own->serial = access->serial;
+    own->is_manager = entry_is_manager(access);
+    own->findings = arena_alloc(&lookup->call->arena, lookup->count, sizeof *own->findings);
+    for (size_t i = 0; own->findings != NULL && i < lookup->count; i++) {
+        if (may_hold(own, &lookup->messages[i])) {
+            own->findings[i].state = COPY_UNREAD;
+            is_needed = true;
+        }
+    }
+    own->visit.deadline_ms = survey_deadline_ms(lookup->call);
+    own->visit.run = run_visit;
+    own->visit.done = on_visited;
+    (void)slice_to_text(access->name, own->visit.name, sizeof own->visit.name);
+    lookup->visit_count += is_needed;
+    return own->findings != NULL;
+}
+
+static struct status plan_visits(struct lookup *lookup)
+{
+    struct store *store = lookup->call->daemon->store;
+    struct arena *arena = &lookup->call->arena;
+    struct entries_view view;
+    struct status status = store_entries(store, arena, &view);
+    if (!failed(status)) {
+        status = origins_load(store, arena, &lookup->origins);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    const struct appliance_entry *entries = view.entries.items;
+    lookup->visits = arena_alloc(arena, view.entries.count, sizeof *lookup->visits);
+    bool done = lookup->visits != NULL;
+    for (size_t i = 0; i < view.entries.count && done; i++) {
+        done = !entry_has_rest(&entries[i]) || add_visit(lookup, &entries[i].access);
+    }
+    return done ? OK : fail(STATUS_NO_MEMORY, "look for held copies");
+}
+
+void held_copies_find(struct call *call, struct codec_list messages, held_copies_found found)
+{
+    struct lookup *lookup = arena_alloc(&call->arena, 1, sizeof *lookup);
+    if (lookup == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "look for held copies"));
+        return;
+    }
+    *lookup = (struct lookup){
+        .call = call, .messages = messages.items, .count = messages.count, .found = found};
+    const struct status status = plan_visits(lookup);
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    if (lookup->visit_count == 0) {
+        finish(lookup);
+        return;
+    }
+    call_hold(call);
+    for (size_t i = 0; i < lookup->visit_count; i++) {
+        visit_begin(call->daemon, &lookup->visits[i].visit);
+    }
+}

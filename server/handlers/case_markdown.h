@@ -1,0 +1,17 @@
+/*
+ * The report of a case, in Markdown, for somebody who was not there. Times are in UTC. Nothing that a user
+ * or a sender wrote can become markup or a link (protocol/markdown.h).
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_CASE_MARKDOWN_H
+#define SERVER_CASE_MARKDOWN_H
+
+#include "protocol/wave.h"
+
+/* At most CASE_REPORT_SIZE_MAX bytes: a section that is too long says so, and ends. STATUS_NO_MEMORY. */
+MUST_USE struct status case_markdown(const struct rpc_case *casebook,
+                                     const struct rpc_case_wave *kept, uint64_t now_ms,
+                                     struct buffer *out);
+
+#endif

@@ -1,0 +1,147 @@
+/*
+ * Handlers of case.wave and case.report. They read only the case, and no record, so retention does not
+ * change what they say.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdlib.h>
+
+#include "action_request.h"
+#include "base/clock.h"
+#include "case_markdown.h"
+#include "case_view.h"
+#include "handlers.h"
+#include "node/call.h"
+#include "node/daemon.h"
+
+/* What the wave leaves of an answer. */
+#define ACTIONS_SIZE_MAX (450U << 10)
+
+_Static_assert(STORE_CASE_ACTIONS_MAX + PIVOT_ROWS_MAX <= WAVE_ACTIONS_MAX, "an answer has all");
+
+/* The ids are decimal numbers, so the longer one is the greater. */
+static int compare_newest_first(const void *left, const void *right)
+{
+    const struct slice one = ((const struct rpc_pivot_answer *)left)->id;
+    const struct slice other = ((const struct rpc_pivot_answer *)right)->id;
+    if (one.size != other.size) {
+        return one.size > other.size ? -1 : 1;
+    }
+    return slice_compare(other, one);
+}
+
+/* Keep each action once, and as many as fit. */
+static struct status sift_actions(struct arena *arena, struct rpc_case_wave *view)
+{
+    struct rpc_pivot_answer *rows = view->actions.items;
+    const size_t count = view->actions.count;
+    struct status status = OK;
+    size_t total = 0;
+    qsort(rows, count, sizeof *rows, compare_newest_first);
+    view->actions.count = 0;
+    for (size_t i = 0; i < count && !failed(status); i++) {
+        size_t size = 0;
+        if (i + 1 < count && slice_equal(rows[i].id, rows[i + 1].id)) {
+            continue;
+        }
+        status = codec_keep(&rpc_pivot_answer_codec, &rows[i], arena, &size);
+        total += size;
+        if (total > ACTIONS_SIZE_MAX) {
+            view->more_actions = true;
+            break;
+        }
+        rows[view->actions.count++] = rows[i];
+    }
+    return status;
+}
+
+static struct status list_actions(struct call *call, struct slice name, uint64_t id,
+                                  struct rpc_case_wave *view)
+{
+    struct rpc_pivot_answers history = {0};
+    struct codec_list filed = {0};
+    struct status status =
+        action_history(call, (struct rpc_pivot_history){.casebook = name}, &history);
+    if (!failed(status)) {
+        status = store_case_actions(call->daemon->store, &call->arena, id, &filed);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    const struct action_view *stored = filed.items;
+    const size_t count = filed.count + history.actions.count;
+    struct rpc_pivot_answer *rows = arena_alloc(&call->arena, count, sizeof *rows);
+    if (rows == NULL) {
+        return fail(STATUS_NO_MEMORY, "list the actions of a case");
+    }
+    for (size_t i = 0; i < filed.count && !failed(status); i++) {
+        status = action_show(&call->arena, &stored[i], &rows[i]);
+    }
+    memcpy(rows + filed.count, history.actions.items, history.actions.count * sizeof *rows);
+    view->actions = (struct codec_list){rows, count};
+    if (!failed(status)) {
+        status = sift_actions(&call->arena, view);
+    }
+    /* Where the history ends among the case's own actions, those go on. */
+    view->more_actions |= history.more && view->actions.count <= history.actions.count;
+    return status;
+}
+
+static struct status read_case(struct call *call, struct slice name, uint64_t *id,
+                               struct rpc_case_wave *out)
+{
+    struct slice stored = {0};
+    *out = (struct rpc_case_wave){.freshness = daemon_freshness(call->daemon, call->options.stale)};
+    struct status status = case_find(call, name, id);
+    if (!failed(status)) {
+        status = list_actions(call, name, *id, out);
+    }
+    if (!failed(status)) {
+        status = store_case_wave(call->daemon->store, &call->arena, *id, &stored);
+    }
+    if (failed(status) || stored.size == 0) {
+        return status;
+    }
+    return codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &call->arena, &out->wave);
+}
+
+void handle_case_wave(struct call *call)
+{
+    struct rpc_case_id params;
+    struct rpc_case_wave view;
+    uint64_t id = 0;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    const struct status status = read_case(call, params.casebook, &id, &view);
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_reply(call, &view);
+    }
+}
+
+void handle_case_report(struct call *call)
+{
+    struct rpc_case_id params;
+    struct rpc_case_wave kept;
+    struct rpc_case casebook;
+    struct buffer text = {0};
+    uint64_t id = 0;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    struct status status = read_case(call, params.casebook, &id, &kept);
+    if (!failed(status)) {
+        status = case_view(call, id, &casebook);
+    }
+    if (!failed(status)) {
+        status = case_markdown(&casebook, &kept, clock_now_ms(), &text);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_reply(call, &(struct rpc_case_report){buffer_slice(&text), kept.freshness});
+    }
+    buffer_release(&text);
+}

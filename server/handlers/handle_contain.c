@@ -1,0 +1,485 @@
+/*
+ * Handlers of case.plan and case.contain (protocol/wave.h). Both read the wave on a worker thread first.
+ *
+ *     the wave ─┬─► own domains ─► what cannot be listed ─► the held copies at the gateways ─► the plan
+ *               └─► a case that keeps it
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdlib.h>
+
+#include "action_request.h"
+#include "appliance/held_copies.h"
+#include "appliance/term.h"
+#include "base/alloc.h"
+#include "base/clock.h"
+#include "case_view.h"
+#include "handlers.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "node/view_text.h"
+#include "protocol/record_result.h"
+#include "repair/restore_pause.h"
+#include "reports/wave_blocks.h"
+#include "search/reads.h"
+#include "store/entry.h"
+#include "withheld_view.h"
+
+/* Of the copies in one answer, with their searches. */
+#define COPIES_SIZE_MAX (700U << 10)
+#define COPY_SIZE 400
+
+/* In the call's arena. The thread reads it, and writes only to its job. */
+struct containing {
+    struct rpc_wave_query query;
+    struct search_plan search;
+    /* With the observables that the case gets. */
+    struct rpc_case_new opening;
+    /* The same in their one form: struct observable. */
+    struct codec_list observables;
+    struct codec_list entries; /* struct appliance_entry */
+    struct codec_list held;    /* struct held_message */
+    struct rpc_wave_plan plan;
+};
+
+struct wave_job {
+    struct read_job read; /* First. */
+    const struct containing *containing;
+    bool is_plan;
+    uint64_t end_at_ms;
+    struct report report;
+    struct wave_reading reading;
+    struct codec_list blocks;
+};
+
+/* ---- The question ---- */
+
+/* The type of an observable for a choice of a search; NULL if a case cannot hold it. */
+static const char *type_of(struct search_choice choice)
+{
+    static const struct {
+        enum record_key_kind key;
+        enum record_key_kind form;
+        const char *type;
+    } rows[] = {
+        {RECORD_KEY_SENDER, RECORD_KEY_SENDER, "email"},
+        {RECORD_KEY_FROM, RECORD_KEY_SENDER, "email"},
+        {RECORD_KEY_PARENT_DOMAIN, RECORD_KEY_DOMAIN, "domain"},
+        {RECORD_KEY_DOMAIN, RECORD_KEY_DOMAIN, "domain"},
+        {RECORD_KEY_SENDER_DOMAIN, RECORD_KEY_DOMAIN, "domain"},
+        {RECORD_KEY_URL, RECORD_KEY_URL, "url"},
+        {RECORD_KEY_SHA256, RECORD_KEY_SHA256, "sha256"},
+        {RECORD_KEY_IP, RECORD_KEY_IP, "ip"},
+    };
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice normal;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (rows[i].key == choice.kind &&
+            record_key_normalise(rows[i].form, choice.text, buffer, &normal)) {
+            const void *at = memchr(normal.data, '@', normal.size);
+            const bool is_address = at != NULL && at != normal.data;
+            return rows[i].form != RECORD_KEY_SENDER || is_address ? rows[i].type : NULL;
+        }
+    }
+    return NULL;
+}
+
+static struct status take_from_search(struct arena *arena, const struct search_terms *terms,
+                                      struct codec_list *out)
+{
+    struct record_observable *all = arena_alloc(arena, RPC_CASE_CHANGE_MAX, sizeof *all);
+    *out = (struct codec_list){.items = all};
+    for (size_t i = 0; all != NULL && i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        for (size_t j = 0; !term->excludes && j < term->count; j++) {
+            const char *type = type_of(term->choices[j]);
+            if (type != NULL && out->count < RPC_CASE_CHANGE_MAX) {
+                all[out->count++] = (struct record_observable){.type = slice_of(type),
+                                                               .value = term->choices[j].text};
+            }
+        }
+    }
+    return all != NULL ? OK : fail(STATUS_NO_MEMORY, "read a search");
+}
+
+static bool asks_for_something(const struct search_terms *terms)
+{
+    for (size_t i = 0; i < terms->count; i++) {
+        if (!terms->items[i].excludes) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct status read_question(struct call *call, struct containing *containing)
+{
+    const struct rpc_wave_query *query = &containing->query;
+    struct entries_view view;
+    struct status status = search_plan_of(&query->search, &call->arena, &containing->search);
+    if (failed(status)) {
+        return status;
+    }
+    if (!asks_for_something(&containing->search.terms)) {
+        return fail(STATUS_INVALID, "a wave needs a search, such as its sender or a link");
+    }
+    containing->opening = (struct rpc_case_new){.title = query->title,
+                                                .observables = query->observables,
+                                                .current = true,
+                                                .request_id = query->request_id};
+    if (query->observables.count == 0) {
+        status = take_from_search(&call->arena, &containing->search.terms,
+                                  &containing->opening.observables);
+    }
+    if (!failed(status)) {
+        status = case_check(call, &containing->opening, &containing->observables);
+    }
+    if (!failed(status)) {
+        status = store_entries(call->daemon->store, &call->arena, &view);
+        containing->entries = view.entries;
+    }
+    return status;
+}
+
+/* ---- What both methods say of the wave ---- */
+
+static struct slice choose_title(struct call *call, const struct rpc_wave *wave)
+{
+    const struct rpc_wave_query *query = &((struct containing *)call->state)->query;
+    const struct rpc_wave_message *first = wave->messages.items;
+    const struct slice proposed = query->title.size > 0 ? query->title : first->subject;
+    char time[CLOCK_TEXT_SIZE];
+    if (query->keep_title && query->title.size > 0) {
+        return query->title;
+    }
+    if (proposed.size > 0 && withheld_view_omitted(call) == 0) {
+        return arena_copy(&call->arena, proposed);
+    }
+    return view_text(&call->arena, "Wave of mail, %.10s", clock_format(wave->first_ms, time));
+}
+
+static bool print_criterion(struct buffer *out, struct slice key, struct slice value)
+{
+    enum record_key_kind kind;
+    if (value.size == 0) {
+        return true;
+    }
+    if (out->size > 0 && !buffer_append(out, " ", 1)) {
+        return false;
+    }
+    if (slice_equal(key, slice_of(SEARCH_KEY_QUERY))) {
+        return buffer_append(out, value.data, value.size);
+    }
+    return search_value_print(
+        out, record_key_kind_parse(key, &kind) ? slice_of(key_row_get(kind)->text_name) : key,
+        value);
+}
+
+static struct slice print_search(struct arena *arena, const struct rpc_search *search)
+{
+    const struct rpc_search_key *also = search->also.items;
+    struct buffer text = {0};
+    bool done = print_criterion(&text, search->key, search->value);
+    for (size_t i = 0; i < search->also.count && done; i++) {
+        done = print_criterion(&text, also[i].key, also[i].value);
+    }
+    done = done && print_criterion(&text, slice_of("serial"), search->serial);
+    const struct slice copy =
+        done ? arena_copy(arena, slice_cut(buffer_slice(&text), WAVE_SEARCH_SIZE_MAX))
+             : (struct slice){0};
+    buffer_release(&text);
+    return copy;
+}
+
+static void name_gateway(const struct containing *containing, struct rpc_wave_message *message)
+{
+    const struct appliance_entry *entries = containing->entries.items;
+    for (size_t i = 0; i < containing->entries.count; i++) {
+        if (entry_serials_equal(entries[i].access.serial, message->serial)) {
+            message->appliance = entries[i].access.name;
+        }
+    }
+}
+
+/* ---- case.contain ---- */
+
+static void open_case(struct call *call, struct rpc_wave *wave)
+{
+    const struct containing *containing = call->state;
+    struct rpc_case_new opening = containing->opening;
+    struct buffer stored = {0};
+    opening.title = choose_title(call, wave);
+    for (size_t i = 0; i < wave->messages.count; i++) {
+        name_gateway(containing, (struct rpc_wave_message *)wave->messages.items + i);
+    }
+    const struct status status = wave_encode(wave, STORE_WAVE_SIZE_MAX, &stored);
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        case_create(call, opening, buffer_slice(&stored));
+    }
+    buffer_release(&stored);
+}
+
+/* ---- case.plan ---- */
+
+static void on_copies(struct call *call, struct codec_list copies)
+{
+    struct containing *containing = call->state;
+    containing->plan.copies = copies;
+    call_reply(call, &containing->plan);
+}
+
+static void on_own_domains(struct call *call, const struct rpc_own_domains *own)
+{
+    struct containing *containing = call->state;
+    struct rpc_wave_block *blocks = containing->plan.blocks.items;
+    for (size_t i = 0; i < containing->plan.blocks.count; i++) {
+        struct term term;
+        struct status status = term_make(blocks[i].type, blocks[i].value, &call->arena, &term);
+        if (!failed(status)) {
+            status = action_check_listing(&term, blocks[i].value, own);
+        }
+        if (failed(status)) {
+            blocks[i].suggested = false;
+            blocks[i].refusal =
+                view_text(&call->arena, "%.*s", (int)strcspn(status.message, "\n"), status.message);
+        }
+    }
+    held_copies_find(call, containing->held, on_copies);
+}
+
+/* CEF logs write these in capitals. */
+static struct slice spell_quarantine(struct slice logged)
+{
+    static const char *const names[][2] = {
+        {"POLICY", "Policy"}, {"VIRUS", "Virus"}, {"OUTBREAK", "Outbreak"}};
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (slice_equal(logged, slice_of(names[i][0]))) {
+            return slice_of(names[i][1]);
+        }
+    }
+    return logged;
+}
+
+struct holding {
+    struct containing *containing;
+    struct arena *arena;
+    size_t size;
+    bool has_no_memory;
+};
+
+static struct slice copy_text(struct holding *holding, struct slice text)
+{
+    const struct slice copy = arena_copy(holding->arena, text);
+    holding->has_no_memory |= copy.data == NULL;
+    return copy;
+}
+
+/* The spam quarantine may keep a copy for each recipient; the others keep the message. */
+static void add_held(struct holding *holding, struct held_message held, struct codec_list names)
+{
+    struct containing *containing = holding->containing;
+    struct held_message *all = containing->held.items;
+    const bool is_spam = held_message_is_spam(&held);
+    for (size_t i = containing->held.count; !is_spam && i > 0; i--) {
+        if (all[i - 1].message == held.message &&
+            slice_equal(all[i - 1].quarantine, held.quarantine)) {
+            return;
+        }
+    }
+    for (size_t i = 0; i == 0 || (is_spam && i < names.count); i++) {
+        if (i < names.count) {
+            held.recipient = copy_text(holding, ((const struct slice *)names.items)[i]);
+        }
+        holding->size += COPY_SIZE + 2 * (held.recipient.size + held.message->sender.size);
+        if (containing->held.count == WAVE_COPIES_MAX || holding->size > COPIES_SIZE_MAX) {
+            containing->plan.more_copies = true;
+            return;
+        }
+        all[containing->held.count++] = held;
+    }
+}
+
+static void add_member(struct holding *holding, const struct wave_member *member)
+{
+    const struct record_result *holds = member->holds.items;
+    struct rpc_wave_message *message = arena_alloc(holding->arena, 1, sizeof *message);
+    if (message == NULL) {
+        holding->has_no_memory = true;
+        return;
+    }
+    *message = (struct rpc_wave_message){.serial = copy_text(holding, member->message.serial),
+                                         .mid = member->message.mid,
+                                         .at_ms = member->message.at_ms,
+                                         .sender = copy_text(holding, member->message.sender),
+                                         .subject = copy_text(holding, member->message.subject)};
+    message->appliance = message->serial;
+    name_gateway(holding->containing, message);
+    for (size_t i = 0; i < member->holds.count; i++) {
+        const struct held_message held = {
+            .message = message,
+            .last_ms = member->last_ms,
+            .from = copy_text(holding, member->from),
+            .quarantine = spell_quarantine(copy_text(holding, holds[i].quarantine))};
+        add_held(holding, held, holds[i].recipients);
+    }
+}
+
+/* The newest first: each deletion then makes room for an older one among a search's newest. */
+static struct status list_held(struct call *call, const struct wave_reading *reading)
+{
+    struct containing *containing = call->state;
+    struct holding holding = {.containing = containing, .arena = &call->arena};
+    containing->held.items =
+        arena_alloc(&call->arena, WAVE_COPIES_MAX, sizeof(struct held_message));
+    holding.has_no_memory = containing->held.items == NULL;
+    for (size_t i = reading->member_count;
+         i > 0 && !holding.has_no_memory && !containing->plan.more_copies; i--) {
+        if (reading->members[i - 1].holds.count > 0) {
+            add_member(&holding, &reading->members[i - 1]);
+        }
+    }
+    return holding.has_no_memory ? fail(STATUS_NO_MEMORY, "read a wave") : OK;
+}
+
+static struct status list_gateways(struct call *call, struct containing *containing)
+{
+    const struct appliance_entry *entries = containing->entries.items;
+    struct codec_list *out = &containing->plan.gateways;
+    struct slice *names = arena_alloc(&call->arena, containing->entries.count, sizeof *names);
+    out->items = names;
+    for (size_t i = 0; names != NULL && i < containing->entries.count; i++) {
+        if (entry_has_rest(&entries[i]) && !entry_is_manager(&entries[i].access)) {
+            names[out->count++] = entries[i].access.name;
+        }
+    }
+    return names != NULL ? OK : fail(STATUS_NO_MEMORY, "list the gateways");
+}
+
+static struct status check_actions(const struct call *call)
+{
+    const struct status status = action_check_role(call);
+    return failed(status) ? status : restore_pause_check(call->daemon->store, RPC_DICTIONARY_ADD);
+}
+
+static void make_plan(struct call *call, struct wave_job *job)
+{
+    struct containing *containing = call->state;
+    struct rpc_wave_plan *plan = &containing->plan;
+    struct rpc_wave *wave = &job->reading.wave;
+    const struct status allowed = check_actions(call);
+    size_t size = 0;
+    plan->title = choose_title(call, wave);
+    plan->freshness = reads_freshness(&job->read);
+    /* A gateway's clock may be ahead. */
+    plan->until_ms = wave->last_ms > wave->at_ms ? wave->last_ms : wave->at_ms;
+    if (wave->until_ms != 0 && wave->until_ms < plan->until_ms) {
+        plan->until_ms = wave->until_ms;
+    }
+    plan->wave = *wave;
+    plan->wave.messages.count = 1;
+    for (size_t i = 0; i < wave->lists.count; i++) {
+        ((struct rpc_wave_list *)plan->wave.lists.items)[i].rows.count = 0;
+    }
+    struct status status = list_gateways(call, containing);
+    if (failed(allowed)) {
+        plan->no_actions = view_text(&call->arena, "%s", allowed.message);
+    } else if (!failed(status)) {
+        plan->blocks = plan->gateways.count > 0 ? job->blocks : (struct codec_list){0};
+        status = list_held(call, &job->reading);
+    }
+    if (!failed(status)) {
+        status = codec_keep(&rpc_wave_plan_codec, plan, &call->arena, &size);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        learn_own_domains(call, on_own_domains);
+    }
+}
+
+/* ---- Reading ---- */
+
+static void run_job(struct read_job *read)
+{
+    struct wave_job *job = (struct wave_job *)read;
+    arena_release(&job->report.arena);
+    job->report.end_at_ms = job->end_at_ms;
+    job->report.status = OK;
+    wave_read(&job->report, &job->containing->search, &job->reading);
+    if (job->is_plan && !failed(job->report.status)) {
+        job->blocks = wave_blocks(&job->report, &job->reading, job->containing->observables);
+    }
+    read->status = job->report.status;
+}
+
+static void use_wave(struct call *call, struct wave_job *job)
+{
+    const struct containing *containing = job->containing;
+    struct rpc_wave *wave = &job->reading.wave;
+    wave->search = print_search(&call->arena, &containing->query.search);
+    wave->since_ms = containing->search.period.from_ms;
+    wave->until_ms = period_last_ms(containing->search.period);
+    wave->complete = wave->complete && job->read.reach.missing.until_ms == 0;
+    if (wave->search.data == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "read a wave"));
+    } else if (wave->message_count == 0) {
+        call_fail_unchanged(call, wave->complete
+                                      ? fail(STATUS_NOT_FOUND, "the search finds no mail")
+                                      : fail(STATUS_BUSY, "the search found no mail, but could not "
+                                                          "read all\nChoose a shorter period."));
+    } else if (job->is_plan) {
+        make_plan(call, job);
+    } else {
+        open_case(call, wave);
+    }
+}
+
+static void on_read(struct read_job *read)
+{
+    struct wave_job *job = (struct wave_job *)read;
+    struct call *call = read->call;
+    if (!call->answered && failed(read->status)) {
+        call_fail(call, read->status);
+    } else if (!call->answered) {
+        use_wave(call, job);
+    }
+    arena_release(&job->report.arena);
+    free(job);
+}
+
+static void begin(struct call *call, bool is_plan)
+{
+    struct containing *containing = arena_alloc(&call->arena, 1, sizeof *containing);
+    if (containing == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "read a wave"));
+        return;
+    }
+    if (!call_params(call, &containing->query)) {
+        return;
+    }
+    struct status status = read_question(call, containing);
+    struct wave_job *job = failed(status) ? NULL : alloc_zeroed(1, sizeof *job);
+    if (job == NULL) {
+        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "read a wave"));
+        return;
+    }
+    call->state = containing;
+    job->read = (struct read_job){.call = call, .run = run_job, .may_reach = true, .done = on_read};
+    job->containing = containing;
+    job->is_plan = is_plan;
+    job->end_at_ms = reads_end_at_ms(call);
+    job->report = (struct report){.store = call->daemon->store, .reach = &job->read.reach};
+    reads_begin(&job->read);
+}
+
+void handle_case_plan(struct call *call)
+{
+    begin(call, true);
+}
+
+void handle_case_contain(struct call *call)
+{
+    begin(call, false);
+}

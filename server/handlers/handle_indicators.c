@@ -1,0 +1,210 @@
+/*
+ * The handler of report.indicators. On a worker thread, each indicator becomes the text of a search, and that
+ * search is counted. So a number opens as many records as it says.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdlib.h>
+
+#include "base/alloc.h"
+#include "base/clock.h"
+#include "handlers.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "protocol/indicators.h"
+#include "reports/search_count.h"
+#include "search/message_finder.h"
+#include "search/reads.h"
+
+/* No entry of the list is begun after so long, so that other reads get their turn. */
+#define PART_MS 2000
+#define COUNT_READING_MS 500
+
+/* No entry is begun after so many rows, or bytes of them. */
+#define ROWS_FULL 1000
+#define ROWS_SIZE_FULL (400U << 10)
+
+struct indicator_job {
+    struct read_job read; /* First. */
+    /* Its text lies in the call. */
+    struct rpc_indicator_query query;
+    uint64_t end_at_ms;
+    struct report report;
+    struct rpc_indicator_hits hits;
+    size_t rows_size;
+};
+
+struct newest {
+    struct message_finder finder;
+    uint64_t at_ms;
+};
+
+static struct status visit_newest(void *context, const struct message_story *story)
+{
+    struct newest *newest = context;
+    newest->at_ms = story->whole.start_ms;
+    newest->finder.is_full = true;
+    return OK;
+}
+
+static uint64_t find_newest(struct report *report, const struct search_plan *plan)
+{
+    struct newest newest = {.finder = {.store = report->store,
+                                       .reach = report->reach,
+                                       .plan = plan,
+                                       .end_at_ms = report->end_at_ms,
+                                       .context = &newest,
+                                       .visit = visit_newest}};
+    bool is_complete = false;
+    report->status = message_finder_run(&newest.finder, &is_complete);
+    return newest.at_ms;
+}
+
+/* An address counts as the envelope sender and in the From header. */
+static struct slice query_of(const struct record_observable *indicator, struct arena *arena)
+{
+    struct slice key = indicator->type;
+    struct buffer text = {0};
+    if (slice_equal(key, slice_of("email"))) {
+        key = slice_of("from");
+    } else if (slice_equal(key, slice_of("ipv6"))) {
+        key = slice_of("ip");
+    }
+    const struct slice query = search_value_print(&text, key, indicator->value)
+                                   ? arena_copy(arena, buffer_slice(&text))
+                                   : (struct slice){0};
+    buffer_release(&text);
+    return query;
+}
+
+static void note_unread(struct indicator_job *job, struct slice text)
+{
+    struct rpc_indicator_hits *hits = &job->hits;
+    hits->unread_count++;
+    if (hits->unread.count < INDICATOR_UNREAD_MAX) {
+        ((struct slice *)hits->unread.items)[hits->unread.count++] =
+            slice_cut(text, INDICATOR_UNREAD_SIZE_MAX);
+    }
+}
+
+static void count_row(struct report *report, const struct search_plan *plan,
+                      struct rpc_indicator_row *row)
+{
+    const struct search_count found = clock_monotonic_ms() < report->end_at_ms
+                                          ? search_count(report, plan, COUNT_READING_MS)
+                                          : (struct search_count){0};
+    row->messages = found.count - found.requests;
+    row->requests = found.requests;
+    row->at_least =
+        !found.is_exact || report->reach->missing.until_ms != 0 || failed(report->reach->status);
+    if (found.count > 0 && !failed(report->status)) {
+        row->last_seen_ms = find_newest(report, plan);
+    }
+}
+
+static void look_up(struct indicator_job *job, const struct record_observable *indicator)
+{
+    struct report *report = &job->report;
+    struct rpc_indicator_row row = {.type = indicator->type,
+                                    .value = indicator->value,
+                                    .query = query_of(indicator, &report->arena)};
+    const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY),
+                                      .value = row.query,
+                                      .since_ms = job->query.since_ms,
+                                      .until_ms = job->query.until_ms};
+    struct arena arena = {0};
+    struct search_plan plan;
+    const struct status status = row.query.data != NULL
+                                     ? search_plan_of(&search, &arena, &plan)
+                                     : fail(STATUS_NO_MEMORY, "look up an indicator");
+    if (status.code == STATUS_INVALID || job->hits.rows.count == INDICATOR_ROWS_MAX) {
+        note_unread(job, indicator->value);
+    } else if (failed(status)) {
+        report->status = status;
+    } else {
+        count_row(report, &plan, &row);
+        ((struct rpc_indicator_row *)job->hits.rows.items)[job->hits.rows.count++] = row;
+        job->rows_size += row.value.size + row.query.size;
+    }
+    arena_release(&arena);
+}
+
+static void read_list(struct indicator_job *job, struct indicator_list *list)
+{
+    struct report *report = &job->report;
+    const uint64_t pause_at_ms = clock_monotonic_ms() + PART_MS;
+    do {
+        struct indicator_entry entry;
+        const struct status status = indicator_list_next(list, &report->arena, &entry);
+        if (failed(status)) {
+            report->status = status.code == STATUS_NOT_FOUND ? OK : status;
+            return;
+        }
+        if (entry.unread.size > 0) {
+            note_unread(job, entry.unread);
+        }
+        for (size_t i = 0; i < entry.indicators.count && !failed(report->status); i++) {
+            look_up(job, (const struct record_observable *)entry.indicators.items + i);
+        }
+    } while (!failed(report->status) && job->hits.rows.count < ROWS_FULL &&
+             job->rows_size < ROWS_SIZE_FULL && clock_monotonic_ms() < pause_at_ms);
+}
+
+static void run_job(struct read_job *read)
+{
+    struct indicator_job *job = (struct indicator_job *)read;
+    struct report *report = &job->report;
+    struct indicator_list list = {job->query.text, job->query.more, job->query.layout};
+    arena_release(&report->arena);
+    report->end_at_ms = job->end_at_ms;
+    report->status = OK;
+    job->rows_size = 0;
+    job->hits = (struct rpc_indicator_hits){
+        .rows.items =
+            arena_alloc(&report->arena, INDICATOR_ROWS_MAX, sizeof(struct rpc_indicator_row)),
+        .unread.items = arena_alloc(&report->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
+    };
+    if (job->hits.rows.items == NULL || job->hits.unread.items == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "look up indicators");
+    } else {
+        read_list(job, &list);
+    }
+    job->hits.rest = list.text;
+    job->hits.layout = list.layout;
+    read->status = report->status;
+}
+
+static void on_done(struct read_job *read)
+{
+    struct indicator_job *job = (struct indicator_job *)read;
+    if (!read->call->answered && failed(read->status)) {
+        call_fail(read->call, read->status);
+    } else if (!read->call->answered) {
+        job->hits.freshness = reads_freshness(read);
+        call_reply(read->call, &job->hits);
+    }
+    arena_release(&job->report.arena);
+    free(job);
+}
+
+void handle_report_indicators(struct call *call)
+{
+    struct rpc_indicator_query query;
+    if (!call_params(call, &query)) {
+        return;
+    }
+    if (query.until_ms != 0 && query.until_ms < query.since_ms) {
+        call_fail(call, fail(STATUS_INVALID, "the period ends before it begins"));
+        return;
+    }
+    struct indicator_job *job = alloc_zeroed(1, sizeof *job);
+    if (job == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "look up indicators"));
+        return;
+    }
+    job->read = (struct read_job){.call = call, .run = run_job, .may_reach = true, .done = on_done};
+    job->query = query;
+    job->end_at_ms = reads_end_at_ms(call);
+    job->report = (struct report){.store = call->daemon->store, .reach = &job->read.reach};
+    reads_begin(&job->read);
+}

@@ -1,0 +1,24 @@
+/*
+ * What could go on the gateways' block list to stop a wave. On a worker thread.
+ *
+ *   email    each envelope sender of the wave
+ *   from     an observable that is the address of a From header, and no envelope sender
+ *   domain   the domain of each envelope sender
+ *   url      an observable, and each logged link on a host that is one
+ *
+ * Listing a familiar sender stops good mail. So one is suggested only if an observable names it, and no
+ * stored mail from before the wave has it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_WAVE_BLOCKS_H
+#define SERVER_WAVE_BLOCKS_H
+
+#include "wave_reading.h"
+
+/* `observables` is a list of struct observable in their one form. The result is a list of struct
+ * rpc_wave_block in the report's arena, without refusals. */
+struct codec_list wave_blocks(struct report *report, const struct wave_reading *reading,
+                              struct codec_list observables);
+
+#endif

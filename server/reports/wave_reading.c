@@ -1,0 +1,402 @@
+/*
+ * Reading a wave.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "wave_reading.h"
+
+#include <stdlib.h>
+
+#include "affected_people.h"
+#include "archive/archive_reach.h"
+#include "base/clock.h"
+#include "protocol/record_result.h"
+#include "search/message_finder.h"
+
+/* Copies of copies that are followed from one message. */
+#define COPIES_MAX 64
+
+/* Rows that each list keeps, however long its texts are. */
+#define ROWS_MIN 20
+
+struct walk {
+    struct report *report;
+    const struct search_plan *plan;
+    struct message_finder finder;
+    /* Of struct wave_member. One may be there several times. */
+    struct buffer members;
+    bool has_no_memory;
+    bool is_complete;
+};
+
+static struct slice keep(struct walk *walk, struct slice text, size_t size_max)
+{
+    const struct slice copy = arena_copy(&walk->report->arena, slice_cut(text, size_max));
+    walk->has_no_memory |= copy.data == NULL;
+    return copy;
+}
+
+static void *allocate(struct walk *walk, size_t count, size_t size)
+{
+    void *items = arena_alloc(&walk->report->arena, count, size);
+    walk->has_no_memory |= items == NULL;
+    return items;
+}
+
+static struct codec_list keep_addresses(struct walk *walk, struct codec_list texts,
+                                        size_t count_max)
+{
+    const size_t count = texts.count < count_max ? texts.count : count_max;
+    struct slice *copies = allocate(walk, count, sizeof *copies);
+    for (size_t i = 0; copies != NULL && i < count; i++) {
+        copies[i] = keep(walk, ((const struct slice *)texts.items)[i], WAVE_TEXT_SIZE_MAX);
+    }
+    return (struct codec_list){copies, copies != NULL ? count : 0};
+}
+
+/* ---- Messages ---- */
+
+static struct codec_list links_of(struct walk *walk, const struct message_record *record)
+{
+    const struct record_observable *all = record->observables.items;
+    struct slice *links = allocate(walk, record->observables.count, sizeof *links);
+    size_t count = 0;
+    for (size_t i = 0; links != NULL && i < record->observables.count; i++) {
+        if (slice_equal(all[i].type, slice_of("url"))) {
+            links[count++] = keep(walk, all[i].value, RECORD_KEY_SIZE_MAX);
+        }
+    }
+    return (struct codec_list){links, count};
+}
+
+static struct codec_list holds_of(struct walk *walk, const struct message_record *record)
+{
+    struct arena arena = {0};
+    struct codec_list results = {0};
+    walk->has_no_memory |= !record_results(record, &arena, &results);
+    const struct record_result *all = results.items;
+    struct record_result *holds = allocate(walk, results.count, sizeof *holds);
+    size_t count = 0;
+    for (size_t i = 0; !walk->has_no_memory && i < results.count; i++) {
+        if (slice_equal(all[i].disposition, slice_of("quarantined"))) {
+            holds[count++] = (struct record_result){
+                .quarantine = keep(walk, all[i].quarantine, RPC_NAME_SIZE_MAX),
+                .recipients = keep_addresses(walk, all[i].recipients, MESSAGE_RECIPIENTS_MAX)};
+        }
+    }
+    arena_release(&arena);
+    return (struct codec_list){holds, count};
+}
+
+/* "ann@x.test" of "Ann <ann@x.test>". */
+static struct slice address_of(struct slice from)
+{
+    const char *text = from.data;
+    const char *open = from.size > 0 ? memrchr(text, '<', from.size) : NULL;
+    return open != NULL && text[from.size - 1] == '>'
+               ? (struct slice){open + 1, (size_t)(text + from.size - open) - 2}
+               : from;
+}
+
+static void add_member(struct walk *walk, const struct message_story *story)
+{
+    const struct message_record *record = &story->whole;
+    const struct slice serial = keep(walk, record->serial, RECORD_SERIAL_SIZE_MAX);
+    const struct wave_member member = {
+        .message = {.appliance = serial,
+                    .serial = serial,
+                    .mid = record->mid,
+                    .at_ms = record->start_ms,
+                    .sender = keep(walk, record->sender, WAVE_TEXT_SIZE_MAX),
+                    .from = keep(walk, record->from, WAVE_TEXT_SIZE_MAX),
+                    .subject = keep(walk, record->subject, WAVE_TEXT_SIZE_MAX),
+                    .recipients = keep_addresses(walk, record->recipients, WAVE_RECIPIENTS_MAX),
+                    .recipient_count = record->recipient_count,
+                    .disposition = keep(walk, record->disposition, RECORD_WORD_SIZE_MAX)},
+        .last_ms = record->last_ms,
+        .from = keep(walk, address_of(record->from), WAVE_TEXT_SIZE_MAX),
+        .links = links_of(walk, record),
+        .holds = holds_of(walk, record),
+    };
+    walk->has_no_memory |= !buffer_append(&walk->members, &member, sizeof member);
+}
+
+/* The appliance may have used the MID before. `*out` stays NULL if the copy is not stored. */
+static struct status find_copy(const struct report *report, const struct message_story *original,
+                               uint64_t mid, struct arena *arena, const struct message_story **out)
+{
+    char id[RECORD_ID_SIZE];
+    const struct story_query query = {
+        .kind = original->newest.kind,
+        .serial = original->newest.serial,
+        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
+    struct codec_list list;
+    const struct status status =
+        original->whole.start_ms < archive_reach_cut_ms(report->reach, ARCHIVE_MAIL)
+            ? archive_reach_stories(report->reach, report->store, arena, &query, &list)
+            : message_stories(report->store, arena, &query, &list);
+    for (size_t i = 0; !failed(status) && i < list.count && *out == NULL; i++) {
+        const struct message_story *story = (const struct message_story *)list.items + i;
+        if (story->whole.last_ms >= original->whole.start_ms) {
+            *out = story;
+        }
+    }
+    return status;
+}
+
+/* A copy need not have the link that found its original. But it must be for a recipient who was asked
+ * for, and nothing that the search excludes. */
+static bool belongs(const struct search_terms *terms, const struct message_record *copy)
+{
+    for (size_t i = 0; i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        const bool binds = term->excludes || term->choices[0].kind == RECORD_KEY_RECIPIENT;
+        if (binds && !search_term_matches(term, copy)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+struct family {
+    const struct message_story *members[COPIES_MAX];
+    size_t count;
+    struct arena arena;
+};
+
+/* Add the message to the wave, unless its copies stand for it; and those to the family. */
+static struct status add_with_copies(struct walk *walk, const struct message_story *story,
+                                     struct family *family)
+{
+    const struct message_relation *relations = story->whole.relations.items;
+    struct status status = OK;
+    bool has_copy = false;
+    for (size_t i = 0; i < story->whole.relations.count && !failed(status); i++) {
+        const struct message_story *copy = NULL;
+        if (slice_equal(relations[i].relation, slice_of("split_into")) ||
+            slice_equal(relations[i].relation, slice_of("rewritten_as"))) {
+            status = find_copy(walk->report, story, relations[i].mid, &family->arena, &copy);
+        }
+        has_copy |= copy != NULL;
+        if (copy != NULL && family->count == COPIES_MAX) {
+            walk->is_complete = false;
+        } else if (copy != NULL && belongs(&walk->plan->terms, &copy->whole)) {
+            family->members[family->count++] = copy;
+        }
+    }
+    if (!has_copy || !record_is_replaced(&story->whole)) {
+        add_member(walk, story);
+    }
+    return status;
+}
+
+static struct status visit_message(void *context, const struct message_story *story)
+{
+    struct walk *walk = context;
+    struct family family = {.members = {story}, .count = 1};
+    struct status status = OK;
+    if (record_form_of(&story->whole)->kind != RECORD_MESSAGE || story->whole.mid == 0) {
+        return OK;
+    }
+    if (walk->members.size >= WAVE_MEMBERS_MAX * sizeof(struct wave_member)) {
+        walk->finder.is_full = true;
+        return OK;
+    }
+    for (size_t i = 0; i < family.count && !failed(status); i++) {
+        status = add_with_copies(walk, family.members[i], &family);
+    }
+    arena_release(&family.arena);
+    return walk->has_no_memory ? fail(STATUS_NO_MEMORY, "read a wave") : status;
+}
+
+static int compare_members(const void *left, const void *right)
+{
+    const struct wave_member *one = left;
+    const struct wave_member *other = right;
+    if (one->message.at_ms != other->message.at_ms) {
+        return one->message.at_ms < other->message.at_ms ? -1 : 1;
+    }
+    if (one->message.mid != other->message.mid) {
+        return one->message.mid < other->message.mid ? -1 : 1;
+    }
+    return slice_compare(one->message.serial, other->message.serial);
+}
+
+static void list_members(struct walk *walk, struct wave_reading *out)
+{
+    const size_t count = walk->members.size / sizeof(struct wave_member);
+    struct wave_member *members = allocate(walk, count, sizeof *members);
+    struct rpc_wave_message *messages = allocate(walk, WAVE_MESSAGES_MAX, sizeof *messages);
+    struct rpc_wave *wave = &out->wave;
+    if (count == 0 || walk->has_no_memory) {
+        return;
+    }
+    memcpy(members, walk->members.data, walk->members.size);
+    qsort(members, count, sizeof *members, compare_members);
+    out->members = members;
+    wave->messages.items = messages;
+    for (size_t i = 0; i < count; i++) {
+        if (i > 0 && compare_members(&members[out->member_count - 1], &members[i]) == 0) {
+            continue;
+        }
+        members[out->member_count++] = members[i];
+        wave->held_count += members[i].holds.count > 0;
+        if (wave->messages.count < WAVE_MESSAGES_MAX) {
+            messages[wave->messages.count++] = members[i].message;
+        }
+    }
+    wave->message_count = out->member_count;
+    wave->first_ms = members[0].message.at_ms;
+    wave->last_ms = members[out->member_count - 1].message.at_ms;
+}
+
+static uint64_t end_of_step(uint64_t end_at_ms)
+{
+    const uint64_t at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
+    return at_ms < end_at_ms ? at_ms : end_at_ms;
+}
+
+static bool run_finder(struct walk *walk, const struct search_plan *plan,
+                       message_finder_visit visit)
+{
+    struct report *report = walk->report;
+    bool is_complete = false;
+    walk->finder = (struct message_finder){.store = report->store,
+                                           .reach = report->reach,
+                                           .plan = plan,
+                                           .end_at_ms = end_of_step(report->end_at_ms),
+                                           .context = walk,
+                                           .visit = visit};
+    if (!failed(report->status)) {
+        report->status = message_finder_run(&walk->finder, &is_complete);
+    }
+    return is_complete;
+}
+
+/* ---- People ---- */
+
+static struct status visit_request(void *context, const struct message_story *story)
+{
+    (void)story;
+    ((struct walk *)context)->finder.is_full = true;
+    return OK;
+}
+
+static bool has_requests(struct walk *walk, uint64_t since_ms)
+{
+    struct report *report = walk->report;
+    struct search_choice web = {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)};
+    struct search_plan plan = {.terms = {.items = {{.choices = &web, .count = 1}}, .count = 1},
+                               .period.from_ms = since_ms};
+    if (!failed(report->status)) {
+        report->status = search_plan_branch(&plan, &report->arena);
+    }
+    (void)run_finder(walk, &plan, visit_request);
+    return walk->finder.is_full;
+}
+
+/* With `list` empty, the first rows of all lists. */
+static struct rpc_affected find_people(struct walk *walk, struct slice list)
+{
+    struct report *report = walk->report;
+    const uint64_t end_at_ms = report->end_at_ms;
+    struct rpc_affected affected = {0};
+    report->end_at_ms = end_of_step(end_at_ms);
+    affected_people(report, walk->plan, &(struct rpc_affected_query){.list = list}, &affected);
+    report->end_at_ms = end_at_ms;
+    walk->is_complete = walk->is_complete && affected.complete;
+    return affected;
+}
+
+static struct rpc_wave_list keep_list(struct walk *walk, const struct rpc_affected_list *list,
+                                      bool is_web)
+{
+    const struct rpc_affected_row *rows = list->rows.items;
+    const size_t count = list->rows.count < WAVE_PEOPLE_MAX ? list->rows.count : WAVE_PEOPLE_MAX;
+    struct rpc_wave_person *people = allocate(walk, count, sizeof *people);
+    for (size_t i = 0; people != NULL && i < count; i++) {
+        people[i] = (struct rpc_wave_person){
+            .person = slice_cut(rows[i].person, WAVE_TEXT_SIZE_MAX),
+            .count = rows[i].count,
+            .last_ms = rows[i].last_ms,
+            .detail = slice_cut(rows[i].detail, is_web ? WAVE_TEXT_SIZE_MAX : 0),
+        };
+    }
+    return (struct rpc_wave_list){.list = list->list,
+                                  .people = list->people,
+                                  .rows = {people, count},
+                                  .cut = list->next.size > 0 || count < list->rows.count};
+}
+
+static void list_people(struct walk *walk, struct rpc_wave *wave)
+{
+    const struct rpc_affected first = find_people(walk, (struct slice){0});
+    struct rpc_wave_list *lists = allocate(walk, WAVE_LISTS_MAX, sizeof *lists);
+    _Static_assert(AFFECTED_LIST_COUNT <= WAVE_LISTS_MAX, "a wave has every list");
+    wave->lists.items = lists;
+    for (size_t i = 0; lists != NULL && i < first.lists.count; i++) {
+        const struct rpc_affected_list *list = (struct rpc_affected_list *)first.lists.items + i;
+        if (list->next.size > 0) {
+            const struct rpc_affected whole = find_people(walk, list->list);
+            if (i < whole.lists.count && !whole.limited) {
+                list = (struct rpc_affected_list *)whole.lists.items + i;
+            }
+        }
+        if (list->people > 0) {
+            lists[wave->lists.count++] = keep_list(walk, list, i >= AFFECTED_CLICKED);
+        }
+    }
+}
+
+void wave_read(struct report *report, const struct search_plan *plan, struct wave_reading *out)
+{
+    struct walk walk = {.report = report, .plan = plan, .is_complete = true};
+    *out = (struct wave_reading){.wave.at_ms = clock_now_ms()};
+    if (!run_finder(&walk, plan, visit_message)) {
+        walk.is_complete = false;
+    }
+    list_members(&walk, out);
+    buffer_release(&walk.members);
+    if (out->member_count > 0 && !failed(report->status)) {
+        list_people(&walk, &out->wave);
+        out->wave.has_web = has_requests(&walk, out->wave.first_ms);
+    }
+    if (walk.has_no_memory) {
+        report->status = fail(STATUS_NO_MEMORY, "read a wave");
+    }
+    out->wave.complete = walk.is_complete;
+}
+
+/* ---- Keeping it ---- */
+
+/* Take a quarter off the longest list. A message counts as two people. False if little is left. */
+static bool shorten(struct rpc_wave *wave)
+{
+    struct rpc_wave_list *lists = wave->lists.items;
+    struct rpc_wave_list *longest = NULL;
+    size_t count = wave->messages.count * (WAVE_PEOPLE_MAX / WAVE_MESSAGES_MAX);
+    for (size_t i = 0; i < wave->lists.count; i++) {
+        if (lists[i].rows.count > count) {
+            longest = &lists[i];
+            count = longest->rows.count;
+        }
+    }
+    struct codec_list *rows = longest != NULL ? &longest->rows : &wave->messages;
+    rows->count -= rows->count / 4;
+    if (longest != NULL) {
+        longest->cut = true;
+    }
+    return count > ROWS_MIN;
+}
+
+struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer *out)
+{
+    do {
+        buffer_clear(out);
+        const struct status status = codec_encode(&rpc_wave_codec, CODEC_TAGS, wave, out);
+        if (failed(status) || out->size <= size_max) {
+            return status;
+        }
+    } while (shorten(wave));
+    return fail(STATUS_INVALID, "the wave does not fit into a case");
+}

@@ -1,0 +1,43 @@
+/*
+ * A wave as the logs have it now: the mail that a search finds, with its split and rewritten copies, and
+ * the people of report.affected. On a worker thread.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_WAVE_READING_H
+#define SERVER_WAVE_READING_H
+
+#include "protocol/wave.h"
+#include "report.h"
+
+/* Messages that are read. A larger wave is not complete. */
+#define WAVE_MEMBERS_MAX 20000
+
+struct wave_member {
+    /* Its `appliance` is the serial number. */
+    struct rpc_wave_message message;
+    uint64_t last_ms;
+    /* The address of its From header. */
+    struct slice from;
+    /* Texts. */
+    struct codec_list links;
+    /* Of struct record_result: those that are quarantined. */
+    struct codec_list holds;
+};
+
+struct wave_reading {
+    /* Without its search. */
+    struct rpc_wave wave;
+    /* The oldest first. */
+    struct wave_member *members;
+    size_t member_count;
+};
+
+/* All lies in the report's arena. It takes up to REPORT_MS_MAX for the messages, and as long for each list,
+ * but ends at the report's `end_at_ms`. Lack of time is no failure, but an incomplete wave. */
+void wave_read(struct report *report, const struct search_plan *plan, struct wave_reading *out);
+
+/* Encode it for a case. Rows are left out at the end of its lists until it has at most `size_max` bytes. */
+MUST_USE struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer *out);
+
+#endif

@@ -1,0 +1,231 @@
+#!/usr/bin/env python3
+"""A wave is contained in one step, and its case still tells of it after retention. The truth is what the logs were
+written to say, and what the simulated appliances hold.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import os
+import pathlib
+import re
+import subprocess
+import time
+
+from muster_cluster import PASSING, Cluster, Node, World
+from muster_ledger import record
+from muster_wait import check, check_equal, wait_for
+from simulated_appliance import Appliance
+
+EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_UNKNOWN, EXIT_LEFT = 1, 2, 3, 6, 7
+ACT = ("--reason", "payroll phishing", "--yes")
+SENDER, LINK, SUBJECT = "bounce@evil.example", "https://login.evil.example/sso", "Confirm | <b>your</b> `pay`"
+SEARCH = f"url:{LINK} or sender:{SENDER}"
+START_S = int(time.time()) // 60 * 60 - 5 * 86400
+HELD = 'MID {mid} quarantined to "Policy" (content filter:Review)'
+DELIVERED = "Delivery start DCID {mid} MID {mid} to RID [0]\nMessage done DCID {mid} MID {mid} to RID [0]"
+
+
+def contains(text: str, *parts: str) -> None:
+    check(all(part in text for part in parts), f"{parts} are not all in: {text}")
+
+
+def lines(mid: int, name: str, end: str, sender: str = SENDER, link: str = LINK) -> str:
+    return f"""Start MID {mid} ICID {mid}
+MID {mid} ICID {mid} From: <{sender}>
+MID {mid} ICID {mid} RID 0 To: <{name}@corp.example>
+MID {mid} Subject '{SUBJECT}'
+MID {mid} URL {link} has reputation 0.0 matched Condition: URL Reputation Rule
+{end.format(mid=mid)}
+Message finished MID {mid} done
+"""
+
+
+def held(number: int, mid: int, name: str, **more: object) -> dict:
+    return {"quarantine": "Policy", "mid": number, "esa_mid": mid, "sender": SENDER, "subject": SUBJECT,
+            "recipients": [f"{name}@corp.example"], "received": START_S, **more}
+
+
+class Test:
+    def __init__(self, world: World) -> None:
+        self.world = world
+        self.one, self.two = Appliance(world, "mx1", "MX1"), Appliance(world, "mx2", "MX2")
+        self.cluster = Cluster(world, 1)
+        self.cluster.form()
+        self.node = self.cluster.leader()
+        wait_for("it knows the commands", lambda: self.node.status()["level"] >= 4, 30, PASSING)
+        for gateway in (self.one, self.two):
+            gateway.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}},
+                          case_sensitive=["muster_urls"])
+            gateway.add_rest(self.node)
+        self.node.muster("domain", "set", "corp.example")
+        self.report = ""
+
+    def feed(self, serial: str, text: str, at_s: int = START_S) -> None:
+        stamp = time.strftime("%a %b %e %T %Y Info: ", time.gmtime(at_s))
+        log = pathlib.Path(self.world.directory, f"{serial}-{time.monotonic_ns()}")
+        log.write_text(text if serial == "WEB" else "".join(f"{stamp}{line}\n" for line in text.splitlines()))
+        subprocess.run([self.world.program("muster-feed"), "--socket", self.node.socket, "--serial", serial,
+                        "--timezone", "UTC", log], check=True, capture_output=True, timeout=120,
+                       env=self.world.environment())
+
+    def contain(self, *arguments: str, expect: int = 0) -> dict:
+        code, out, err = self.world.muster(self.node, "-o", "json", "case", "contain", *arguments)
+        check_equal(f"the exit code of {arguments}: {err}{out}", code, expect)
+        return json.loads(out)
+
+    def changes(self) -> list[str]:
+        return [one for gateway in (self.one, self.two) for one in gateway.state()["requests"]
+                if not one.startswith("GET")]
+
+    def write_logs(self) -> None:
+        """Seven messages: two delivered, one held as a rewritten copy, one as spam, and three more in Policy."""
+        rewritten = "MID 13 rewritten to MID 14 by url-threat-protection filter 'Threat Protection'"
+        self.feed("MX1", lines(1, "old", DELIVERED, "news@evil.example", "https://good.example/"), START_S - 86400)
+        self.feed("MX1", lines(11, "ann", DELIVERED) + lines(12, "ben", HELD) + lines(13, "cat", rewritten)
+                  + HELD.format(mid=14) + "\nMessage finished MID 14 done\n"
+                  + lines(15, "dan", "ISQ: Quarantined MID {mid}") + lines(16, "eve", HELD)
+                  + lines(17, "fay", HELD, "friend@good.example", "https://good.example/"))
+        self.feed("MX2", lines(11, "gus", DELIVERED) + lines(12, "hal", HELD))
+        self.feed("WEB", f"{START_S + 300}.000 97 10.0.0.7 TCP_MISS/200 8187 GET {LINK} \"CORP\\ann@AD\" "
+                  "DIRECT/login.evil.example text/plain DEFAULT_CASE_12-Policy-Identity-NONE-NONE-NONE-DefaultGroup "
+                  "<IW_comp,6.9,-,\"-\",-,-,-,-> -\n")
+        self.one.state(requests=[], quarantined=[
+            held(101, 12, "ben"), held(102, 14, "cat"), held(103, 0, "dan", quarantine=""),
+            held(104, 17, "fay", sender="friend@good.example"), held(105, 0, "dan", quarantine="", subject="Other"),
+            held(106, 16, "eve", sender="x" + SENDER), held(12, 99, "ben")])
+        self.two.state(requests=[], quarantined=[held(101, 12, "hal")])
+
+    def nothing_without_confirmation(self) -> None:
+        question = self.node.muster("case", "contain", SEARCH, "--reason", "why", expect=EXIT_USAGE)
+        contains(question, "Messages: 7,", "Received it: 2", "Held for: 5", "Clicked, and reached the site: 1",
+                 "Add 2 entries to the block list of 2 gateways. Delete 3 held copies")
+        plan = self.contain(SEARCH, "--check")["plan"]
+        check_equal("the copies", sorted((one["appliance"], one["mid"], one["state"]) for one in plan["copies"]),
+                    [("mx1", 12, "found"), ("mx1", 14, "found"), ("mx1", 15, "guessed"), ("mx1", 16, "gone"),
+                     ("mx2", 12, "found")])
+        check_equal("the block list", [(one["value"], one["earlier"], one["suggested"]) for one in plan["blocks"]],
+                    [(SENDER, 0, True), ("evil.example", 1, False), (LINK, 0, True)])
+        for arguments, code in [(("--", "-sender:a@b.example"), EXIT_USAGE), (("sender:no@no.example",), EXIT_REFUSED),
+                                ((SEARCH, "--held", "burn"), EXIT_USAGE), ((SEARCH, "--block", "link,"), EXIT_USAGE)]:
+            self.node.muster("case", "contain", *ACT, *arguments, expect=code)
+        self.node.muster("case", "contain", SEARCH, "--yes", expect=EXIT_USAGE)
+        check_equal("changes and cases", (self.changes(), self.node.call("case.list").get("cases", [])), ([], []))
+
+    def one_step(self) -> None:
+        done = self.contain(SEARCH, *ACT, expect=EXIT_LEFT)
+        check_equal("deleted", [sorted(one.state()["deleted"]) for one in (self.one, self.two)], [[101, 102], [101]])
+        for gateway in (self.one, self.two):
+            terms = gateway.state()["dictionaries"]["machine"]
+            check(len(terms["muster_senders"]) == 1 and re.search(terms["muster_senders"][0], SENDER), str(terms))
+            check(len(terms["muster_urls"]) == 1 and re.search(terms["muster_urls"][0], LINK), str(terms))
+        check_equal("the outcomes", sorted(one["state"] for one in done["items"]), ["done"] * 5 + ["left"] * 3)
+        audit = self.node.call("audit.list", {"method": "remedy_ask"})["lines"]
+        check_equal("the audit log", [one["comment"] for one in audit], ["payroll phishing"] * 5)
+        self.node.muster("case", "note", "# Called *Ann*\n1. [see](http://evil.example)\n\n===\n<script>")
+        self.report = self.node.muster("case", "report")
+        contains(self.report, "7 messages arrived", "2 people received the mail", "quarantine for 5", "1 user clicked",
+                 "3 held copies were deleted", "2 entries were added", r"`CORP\ann@AD`", "`gus@corp.example`",
+                 "| mx2 | 12 |", r"`` Confirm \| <b>your</b> `pay` ``", "> &nbsp;===")
+        outside_code = re.sub(r"(`+)(?!`).*?(?<!`)\1(?!`)", "", self.report)
+        check(not re.search(r"<|evil\.|\*Ann|^> [#1=]", outside_code, re.M), f"text became markup: {outside_code}")
+
+    def only_what_was_confirmed(self) -> None:
+        """A message that comes after the plan stays out of the case, and a repeated request makes no second one."""
+        query = {"search": {"key": "query", "value": SEARCH}}
+        until_ms = self.node.call("case.plan", query, 60)["until_ms"]
+        self.feed("MX2", lines(20, "late", DELIVERED), until_ms // 1000 + 60)
+        query = {"search": {**query["search"], "until_ms": until_ms}, "request_id": os.urandom(16)}
+        first, second = (self.node.call("case.contain", query, 60)["case"]["id"] for _ in range(2))
+        check_equal("the case", (second, self.node.call("case.wave", {"case": first})["wave"]["message_count"]),
+                    (first, 7))
+        self.node.muster("case", "remove", first, "--yes")
+        self.node.muster("case", "report", first, expect=EXIT_REFUSED)
+
+    def guesses_and_faults(self) -> None:
+        done = self.contain(f"sender:{SENDER} to:dan@corp.example", "--held", "release", "--guessed", *ACT)
+        check_equal("a release blocks nothing", [one["what"] for one in done["items"] if one["state"] == "done"],
+                    ["release"])
+        check_equal("released", self.one.state()["released"], [103])
+        for fault, code in (("403", EXIT_FAILED), ("lost", EXIT_UNKNOWN)):
+            self.two.state(quarantined=[held(107, 12, "hal")], requests=[], rest_fault=fault, rest_fault_on="DELETE")
+            done = self.contain(SEARCH, "--block", "none", *ACT, expect=code)
+            check_equal(f"sent with {fault}", self.two.state()["requests"].count("DELETE quarantine/messages"), 1)
+            contains(self.node.muster("case", "report", done["case"]), "failed or")
+        self.two.state(rest_fault="html", rest_fault_on="GET")
+        copies = self.contain(SEARCH, "--check")["plan"]["copies"]
+        check_equal("a gateway that fails", [one["state"] for one in copies if one["appliance"] == "mx2"], ["unread"])
+        self.two.state(rest_fault="")
+        self.feed("MX3", lines(30, "ivy", HELD, "boss@corp.example"))
+        done = self.contain("sender:boss@corp.example", "--block", "sender,domain", *ACT, expect=EXIT_LEFT)
+        check_equal("an own sender at an unknown gateway",
+                    [(one["state"], "own domain" in one["detail"]) for one in done["items"]],
+                    [("left", True), ("left", True), ("left", False)])
+
+    def many_copies(self) -> None:
+        """A gateway shows only its newest 100."""
+        mids = range(1000, 1120)
+        self.feed("MX2", "".join(lines(mid, f"user{mid}", HELD, "bulk@many.example") for mid in mids))
+        self.two.state(deleted=[], quarantined=[held(mid + 5000, mid, f"user{mid}", sender="bulk@many.example")
+                                                for mid in mids])
+        done = self.contain("sender:bulk@many.example", "--block", "none", *ACT)
+        check_equal("deleted", sorted(self.two.state()["deleted"]), [mid + 5000 for mid in mids])
+        contains(self.node.muster("case", "report", done["case"]), "120 held copies were deleted", "user1119@")
+
+    def large_wave(self) -> None:
+        """It is counted whole, and says how much of it is kept."""
+        for first in (1, 401):
+            records = [{**record("BIG", mid), "sender": "all@big.example", "subject": "長" * 300, "recipient_count": 2,
+                        "recipients": [f"{side}{mid}@corp.example" for side in "ab"]}
+                       for mid in range(first, first + 400)]
+            self.node.call("records.submit", {"feed": "test", "records": records})
+        case = self.contain("sender:all@big.example", "--block", "none", *ACT)["case"]
+        contains(self.node.muster("case", "report", case), "800 messages arrived", "1600 people received",
+                 "The case keeps only the first")
+
+    def nothing_leaves(self) -> None:
+        self.cluster.add_credentials()
+        self.node.muster("export", "omit", "subjects,recipients")
+        done = self.contain(SEARCH, "--held", "keep", "--block", "none", *ACT)
+        check(done["plan"]["title"].startswith("Wave of mail"), f"the title: {done['plan']['title']}")
+        wait_for("it is saved", lambda: self.node.call("case.show", {"case": done["case"]})["cloud"] == "saved", 60)
+        sent = [json.dumps(one) for one in self.cluster.cloud.json("/casebooks") if "Wave of mail" in one["title"]]
+        check(len(sent) == 1 and not re.search("corp.example|Confirm|CORP", sent[0]), f"in the cloud: {sent}")
+
+    def after_retention(self) -> None:
+        for kind in ("mail", "web"):
+            self.node.muster("retention", "set", kind, "3", "--yes")
+        search = {"key": "query", "value": f"url:{LINK}", "until_ms": (START_S + 3600) * 1000}
+        wait_for("the records are deleted", lambda: self.node.call("report.count", search)["count"] == 0, 90)
+        who = self.report[self.report.index("## What happened"):self.report.index("## What was done")]
+        contains(self.node.muster("case", "report", "1"), who, self.report[self.report.index("## Messages"):])
+
+    def after_a_restore(self) -> None:
+        path, key = (os.path.join(self.world.directory, name) for name in ("snapshot", "key"))
+        self.feed("MX2", lines(40, "joe", HELD, "new@other.example"), int(time.time()) - 600)
+        self.node.muster("cluster", "recovery-key", key)
+        self.node.muster("snapshot", "save", path)
+        self.node.stop()
+        self.node = Node(self.world, "restored", self.cluster.cloud)
+        self.node.start()
+        self.cluster.wait_standalone(self.node)
+        self.node.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")
+        wait_for("it leads", lambda: self.node.status()["quorum"], 60, PASSING)
+        contains(self.node.muster("case", "report", "1"), "7 messages arrived", "held copies were deleted")
+        self.two.state(requests=[])
+        done = self.contain("sender:new@other.example", *ACT, expect=EXIT_REFUSED)
+        check("paused" in done["plan"]["no_actions"] and done["case"], f"while paused: {done}")
+        check_equal("calls while paused", self.two.state()["requests"], [])
+
+
+def main() -> None:
+    with World("contain") as world:
+        test = Test(world)
+        for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
+                     test.guesses_and_faults, test.many_copies, test.large_wave, test.nothing_leaves,
+                     test.after_retention, test.after_a_restore):
+            print(step.__name__, flush=True)
+            step()
+
+
+if __name__ == "__main__":
+    main()

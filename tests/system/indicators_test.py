@@ -1,0 +1,103 @@
+#!/usr/bin/env python3
+"""Lists of indicators, in the forms in which people save them, against records whose contents the test has chosen.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import pathlib
+
+from muster_cluster import PASSING, Cluster, Node, World
+from muster_ledger import START_MS, record
+from muster_wait import check, check_equal, wait_for
+
+EXIT_USAGE = 2
+HASH, MD5 = "ab" * 32, "cd" * 16
+LINK = "https://pay.evil.example/a?b=1,2"
+DAY_MS = 86_400_000
+
+# A list, the values that it has, and how many of its lines cannot be looked up.
+FORMS = [
+    ("a.example\r\nB[.]EXAMPLE.\rc(.)example\n\n# d.example\na.example  # e.example", "a b c", 0),
+    ("\ufeffa.example, b.example;c.example\t*.d.example\u00a0e.example\u3000f.example:8080", "a b c d e f", 0),
+    ('["a.example","b.example"]\n- c.example\n0.0.0.0 d.example\nDomain: e.example\ndomain:f.example',
+     "a b c d e f", 0),
+    ("Indicator\na.example\n1.5\nnot one", "a", 2),
+    ("Report of May\n\ntype,value,url\ndomain,a[.]example,https://reference.example/1\n"
+     f'md5,{MD5},\ndomain,"b.example","see\nc.example"\nonly one cell\n,,\n', "a b", 3),
+    ('sep=;\n"Comment";"Domain name"\n"x; c.example";"a.example"\n5" disk;b.example', "a b", 0),
+    ("# id,url,link\n# a comment\n1,a.example,https://reference.example/", "a", 0),
+    ("domain,a.example\ndomain,b.example\n", "a b", 0),
+    ("seen\tIOC\n2026-01-02\ta.example\nseen\tIOC\n2026-01-03\tb.example", "a b", 0),
+]
+VALUES = [
+    ("hxxps://pay[.]evil[.]example/a?b=1,2", [LINK, LINK[:-2]]),
+    (f'id,url\n1,"{LINK}"', [LINK]),
+    ("http://a.example/,b.example", ["http://a.example/", "http://a.example/,b.example", "b.example"]),
+    ("evil.example/a", ["http://evil.example/a", "https://evil.example/a"]),
+    ("192.0.2[.]7:443 [2001:DB8::1]:80 192.0.2.8/32 198.51.100.0/24",
+     ["192.0.2.7", "192.0.2.8", "198.51.100.0/24", "2001:db8::1"]),
+    (f"Eve[@]Evil.example <mailto:bob@evil.example> {HASH.upper()}", [HASH, "bob@evil.example", "eve@evil.example"]),
+]
+
+
+def look_up(node: Node, content: bytes, *options: str) -> dict:
+    path = pathlib.Path(node.world.directory, "list")
+    path.write_bytes(content)
+    return json.loads(node.muster("-o", "json", "report", "indicators", str(path), *options))
+
+
+def forms(node: Node) -> None:
+    for text, names, unread in FORMS:
+        for encoding in ("utf-8", "utf-16"):
+            found = look_up(node, text.encode(encoding))
+            check_equal(f"{text!r} in {encoding}", ([one["value"] for one in found["indicators"]], found["unread_count"]),
+                        ([f"{name}.example" for name in names.split()], unread))
+    for text, values in VALUES:
+        check_equal(text, sorted(one["value"] for one in look_up(node, text.encode())["indicators"]), sorted(values))
+    found = look_up(node, "bücher.example\na.example".encode("latin-1"))
+    check_equal("another encoding", ([one["value"] for one in found["indicators"]], found["unread_count"]),
+                (["a.example"], 1))
+    for text, words in (("", "no indicator"), (MD5, "no indicator"), ("PK\x03\x04", "workbook")):
+        said = node.muster("report", "indicators", "-", secret=text, expect=EXIT_USAGE)
+        check(words in said, said)
+
+
+def long_lists(node: Node) -> None:
+    """They take many calls, which end in the middle of a row or of a line."""
+    def mail(mid: int, day: int, **more: object) -> dict:
+        at_ms = START_MS + day * DAY_MS
+        return {**record("S", mid), "start_ms": at_ms, "last_ms": at_ms, **more}
+
+    node.call("records.submit", {"feed": "test", "records": [
+        mail(1, 0, sender="eve@evil.example"), mail(2, 2, sender="eve@evil.example"),
+        mail(3, 1, observables=[{"type": "domain", "value": "pay.evil.example"}, {"type": "sha256", "value": HASH}]),
+        mail(4, 3, observables=[{"type": "ip", "value": "198.51.100.77"}]),
+        mail(5, 4, sender="x@notevil.example")]})
+    hits = ["198.51.100.0/24", "eve@evil.example", HASH]
+    values = [f"harmless-{i}.example" for i in range(10_000 - len(hits))]
+    for at, value in zip((9_990, 5_000, 0), hits):
+        values.insert(at, value)
+    table = "note,ioc\r\n" + "".join(f'"line one\r\nof {i}, é.example",{value}\r\n' for i, value in enumerate(values))
+    for text in (table, ",".join(values)):
+        found = look_up(node, text.encode())
+        check_equal("all are answered", sorted(one["value"] for one in found["indicators"]), sorted(values))
+        check_equal("the hits, the latest first", [(one["value"], one["messages"]) for one in found["indicators"][:4]],
+                    [*zip(hits, (1, 2, 1)), ("harmless-0.example", 0)])
+        check_equal("the totals", (found["hits"], found["unread_count"]), (3, 0))
+    for period, expected in (({}, (3, START_MS + 2 * DAY_MS)), ({"until_ms": START_MS + DAY_MS}, (2, START_MS + DAY_MS)),
+                             ({"since_ms": START_MS + 3 * DAY_MS}, (0, 0))):
+        (row,) = node.call("report.indicators", {"text": "evil[.]example", **period})["rows"]
+        check_equal(f"a domain in {period}", (row["messages"], row.get("last_seen_ms", 0)), expected)
+
+
+def main() -> None:
+    with World("indicators") as world:
+        cluster = Cluster(world, 1)
+        cluster.form()
+        wait_for("it has all keys", lambda: cluster.leader().status()["level"] >= 4, 30, PASSING)
+        forms(cluster.leader())
+        long_lists(cluster.leader())
+
+
+if __name__ == "__main__":
+    main()
