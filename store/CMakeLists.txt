@@ -44,6 +44,8 @@ add_room(store
         search/search_time.c
         search/search_walk.c
         search/summary_cache.c
+        search/summary_file.c
+        search/value_column.c
         search/value_summary.c
         search/value_table.c
         apply/apply.c
@@ -92,6 +94,7 @@ add_room(store
         query_web_access.c
         query_entry.c
         query_audit.c
+        query_case_wave.c
         query_casebook.c
         query_cluster.c
         query_compress.c
@@ -107,6 +110,7 @@ add_room(store
         scrub.c
         selection.c
         selection_current.c
+        selection_save.c
         selection_time.c
         selection_top.c
         store.c

@@ -127,6 +127,10 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
                      "How often signed-in users are looked up again (default 60s)"},
     [CLI_FROM_HEADER] = {"from-header", NULL,
                          "The address is that of the From header, not the envelope sender"},
+    [CLI_HELD] = {"held", "WHAT", "delete (default), release or keep the held copies"},
+    [CLI_GUESSED] = {"guessed", NULL, "Also act on held copies that only look like the wave's"},
+    [CLI_BLOCK] = {"block", "KINDS",
+                   "For the gateways' block list: sender, from, domain, link; or none"},
     [CLI_HELD_SENDER] = {"sender", "TEXT", "Only mail whose sender contains TEXT"},
     [CLI_HELD_RECIPIENT] = {"recipient", "TEXT", "Only mail whose recipient contains TEXT"},
     [CLI_HELD_GENERATION] = {"generation", "N",
@@ -155,13 +159,14 @@ static const struct cli_command *const tables[] = {
     credentials_commands, cloud_commands,     appliance_commands,
     entry_commands,       records_commands,   story_commands,
     pivot_commands,       remedy_commands,    domain_commands,
-    casebook_commands,    affected_commands,  report_commands,
+    triage_commands,      casebook_commands,  contain_commands,
+    affected_commands,    indicator_commands, report_commands,
     follow_commands,      import_commands,    export_commands,
     retention_commands,   archive_commands,   snapshot_commands,
     operator_commands,    directory_commands, access_commands,
     node_commands,        saved_commands,     doctor_commands,
     notify_commands,      inspect_commands,   cloudserviceconfig_commands,
-    api_token_commands,   proxy_commands,     triage_commands,
+    api_token_commands,   proxy_commands,
 };
 
 const struct cli_command *cli_command_at(size_t index)

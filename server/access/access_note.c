@@ -11,14 +11,17 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/affected.h"
+#include "protocol/archiving.h"
 #include "protocol/cases.h"
 #include "protocol/csv.h"
+#include "protocol/indicators.h"
 #include "protocol/mail_report.h"
 #include "protocol/pivot.h"
 #include "protocol/relay.h"
 #include "protocol/remedy.h"
 #include "protocol/search_answers.h"
 #include "protocol/triage.h"
+#include "protocol/wave.h"
 
 #define CUT_MARK " ..."
 
@@ -130,6 +133,12 @@ static void describe_top(struct note *note, const void *params)
     note->entry.until_ms = query->until_ms < RECORD_TIME_MAX_MS ? query->until_ms : 0;
 }
 
+static void describe_fetch(struct note *note, const void *params)
+{
+    add(note, slice_of("archive"), slice_of("fetch"));
+    note->entry.since_ms = ((const struct rpc_archive_fetch *)params)->since_ms;
+}
+
 /* Without a search it tells of nobody's mail, and leaves no entry. */
 static void describe_flow(struct note *note, const void *params)
 {
@@ -184,6 +193,21 @@ static void describe_case(struct note *note, const void *params)
     add(note, slice_of("case"), id->casebook.size > 0 ? id->casebook : slice_of("current"));
 }
 
+static void describe_wave(struct note *note, const void *params)
+{
+    const struct rpc_wave_query *query = params;
+    add(note, slice_of("report"), slice_of("wave"));
+    describe_search(note, &query->search);
+}
+
+static void describe_indicators(struct note *note, const void *params)
+{
+    const struct rpc_indicator_query *query = params;
+    add_criterion(note, slice_of("indicators"), slice_cut(query->text, RPC_ACCESS_TARGET_SIZE_MAX));
+    note->entry.since_ms = query->since_ms;
+    note->entry.until_ms = query->until_ms;
+}
+
 static void describe_relay(struct note *note, const void *params)
 {
     const struct rpc_relay_question *question = params;
@@ -209,6 +233,7 @@ static const struct access_row rows[RPC_METHOD_COUNT] = {
     [RPC_RECORDS_EXPLAIN] = {"search", describe_search},
     [RPC_REPORT_COUNT] = {"search", describe_search},
     [RPC_QUARANTINE_SEARCH] = {"search", describe_quarantine},
+    [RPC_ARCHIVE_FETCH] = {"download", describe_fetch},
     [RPC_RECORDS_SHOW] = {"open", describe_message},
     [RPC_REPORT_AFFECTED] = {"report", describe_affected},
     [RPC_REPORT_TRIAGE] = {"report", describe_triage},
@@ -216,6 +241,11 @@ static const struct access_row rows[RPC_METHOD_COUNT] = {
     [RPC_REPORT_FLOW] = {"report", describe_flow},
     [RPC_REPORT_TOP] = {"report", describe_top},
     [RPC_CASE_SHOW] = {NULL, describe_case},
+    [RPC_CASE_PLAN] = {"report", describe_wave},
+    [RPC_CASE_CONTAIN] = {"report", describe_wave},
+    [RPC_CASE_WAVE] = {"report", describe_case},
+    [RPC_CASE_REPORT] = {"download", describe_case},
+    [RPC_REPORT_INDICATORS] = {"search", describe_indicators},
     [RPC_RELAY_ASK] = {"relay", describe_relay},
     [RPC_ACCESS_LIST] = {"review", describe_review},
 };
