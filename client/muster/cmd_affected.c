@@ -41,8 +41,10 @@ static int print_rows(struct cli *cli, const struct rpc_affected_list *list, boo
                       bool of_recipients)
 {
     const char *users = of_recipients ? "USER (A RECIPIENT)" : "USER (NO RECIPIENT OF THIS NAME)";
+    const bool is_reply = slice_equal(list->list, slice_of(affected_list_name(AFFECTED_REPLIED)));
+    const char *addresses = is_reply ? "SENDER" : "RECIPIENT";
     const struct column columns[] = {
-        {is_web ? users : "RECIPIENT", "person", COLUMN_TEXT},
+        {is_web ? users : addresses, "person", COLUMN_TEXT},
         {is_web ? "REQUESTS" : "MESSAGES", "count", COLUMN_COUNT},
         {"LAST", "last_ms", COLUMN_TIME},
         {is_web ? "URL" : "SUBJECT", "detail", COLUMN_TEXT},

@@ -11,6 +11,7 @@
 #include "client/mail_reader.h"
 #include "cmd.h"
 #include "cmd_affected.h"
+#include "cmd_contain.h"
 #include "cmd_records.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -18,6 +19,9 @@
 
 /* Of the wave's messages; its search lists all. */
 #define MEMBERS_SHOWN_MAX 20
+
+/* As cmd_contain() takes them. */
+#define OBSERVABLES_MAX 100
 
 struct wording {
     const char *code;
@@ -263,19 +267,117 @@ static int print_triage(struct cli *cli, struct rpc_triage_query *query,
     return exit_code;
 }
 
+/* ---- Containing ---- */
+
+/* Its type follows from its form. A subject has none of these. */
+static void add_observable(struct codec_list *list, struct slice value)
+{
+    static const struct {
+        enum record_key_kind form;
+        const char *type;
+    } rows[] = {{RECORD_KEY_URL, "url"},
+                {RECORD_KEY_SENDER, "email"},
+                {RECORD_KEY_SHA256, "sha256"},
+                {RECORD_KEY_IP, "ip"},
+                {RECORD_KEY_DOMAIN, "domain"}};
+    struct record_observable *items = list->items;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice unused;
+    size_t row = 0;
+    for (size_t i = 0; i < list->count; i++) {
+        if (slice_equal(items[i].value, value)) {
+            return;
+        }
+    }
+    while (row < COUNT(rows) && !record_key_normalise(rows[row].form, value, buffer, &unused)) {
+        row++;
+    }
+    if (row < COUNT(rows) && list->count < OBSERVABLES_MAX) {
+        const bool is_v6 =
+            rows[row].form == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
+        items[list->count++] = (struct record_observable){
+            .type = slice_of(is_v6 ? "ipv6" : rows[row].type), .value = value};
+    }
+}
+
+static int contain(struct cli *cli, const struct rpc_triage *triage)
+{
+    const struct rpc_triage_feature *features = triage->features.items;
+    const struct rpc_affected_link *links = triage->links.items;
+    struct record_observable items[OBSERVABLES_MAX];
+    struct codec_list observables = {.items = items};
+    if (triage->limited) {
+        return cli_explain_status(
+            cli, fail(STATUS_REFUSED,
+                      "the wave is not known in full, so nothing was done\n"
+                      "Use fewer features, or give its search to `muster case contain`."));
+    }
+    for (size_t i = 0; i < triage->features.count; i++) {
+        if (features[i].used && !slice_equal(features[i].kind, slice_of("subject")) &&
+            !slice_equal(features[i].kind, slice_of("sender_subject"))) {
+            add_observable(&observables, features[i].value);
+        }
+    }
+    for (size_t i = 0; i < triage->links.count; i++) {
+        add_observable(&observables, links[i].link);
+    }
+    (void)fputs(cli->json ? "" : "\n", stdout);
+    return cmd_contain(cli, &triage->search, triage->message.subject, observables);
+}
+
+/* ---- The command ---- */
+
+static int check_options(const struct cli *cli)
+{
+    if (cli_has(cli, CLI_CONTAIN)) {
+        return cli->csv ? cli_usage(cli, "--contain writes no CSV") : 0;
+    }
+    for (unsigned option = 0; option < CLI_OPTION_COUNT; option++) {
+        if ((CMD_CONTAIN_OPTIONS & CLI_TAKES(option)) != 0 &&
+            cli_has(cli, (enum cli_option)option)) {
+            return cli_usage(cli, "--%s needs --contain", cli_options[option].name);
+        }
+    }
+    return 0;
+}
+
+/* With --contain, the one object of JSON is that of the containment. */
+static int answer(struct cli *cli, struct rpc_triage_query *query)
+{
+    struct rpc_triage triage = {0};
+    int exit_code = cli_call(cli, RPC_REPORT_TRIAGE, query, &triage);
+    const bool contains = triage.found && cli_has(cli, CLI_CONTAIN);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    if (!cli->json) {
+        exit_code = print_triage(cli, query, &triage);
+    } else if (contains) {
+        print_guesses(&triage.guesses);
+    } else {
+        (void)output_json(cli, &rpc_triage_codec, &triage, &exit_code);
+    }
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    if (contains) {
+        return contain(cli, &triage);
+    }
+    return triage.found ? 0 : CLI_EXIT_ERROR;
+}
+
 static int run_triage(struct cli *cli)
 {
     struct slice use[TRIAGE_FEATURES_MAX];
     struct slice ignore[TRIAGE_FEATURES_MAX];
     struct rpc_triage_query query = {0};
     struct rpc_triage_query read = {0};
-    struct rpc_triage triage = {0};
     struct buffer file = {0};
     if (!split(cli->values[CLI_USE], use, &query.use) ||
         !split(cli->values[CLI_IGNORE], ignore, &query.ignore)) {
         return cli_usage(cli, "a mail has at most %d features", TRIAGE_FEATURES_MAX);
     }
-    if (!cli_time_ms(cli, CLI_SINCE, &query.since_ms)) {
+    if (check_options(cli) != 0 || !cli_time_ms(cli, CLI_SINCE, &query.since_ms)) {
         return CLI_EXIT_USAGE;
     }
     struct status status = read_file(cli->arguments[0], &file);
@@ -287,15 +389,13 @@ static int run_triage(struct cli *cli)
         return cli_explain_status(cli, status);
     }
     query.mails = read.mails;
-    int exit_code = cli_call(cli, RPC_REPORT_TRIAGE, &query, &triage);
-    if (exit_code == 0 && !output_json(cli, &rpc_triage_codec, &triage, &exit_code)) {
-        exit_code = print_triage(cli, &query, &triage);
-    }
-    return exit_code == 0 && !triage.found ? CLI_EXIT_ERROR : exit_code;
+    return answer(cli, &query);
 }
 
 const struct cli_command triage_commands[] = {
-    {"triage", "FILE", 1, 1, CLI_TAKES(CLI_USE) | CLI_TAKES(CLI_IGNORE) | CLI_TAKES(CLI_SINCE),
+    {"triage", "FILE", 1, 1,
+     CLI_TAKES(CLI_USE) | CLI_TAKES(CLI_IGNORE) | CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_CONTAIN) |
+         CMD_CONTAIN_OPTIONS,
      NULL, "Find a reported mail and its wave: who received it, who clicked and who replied",
      run_triage},
     {0},

@@ -126,6 +126,161 @@ static size_t decode_quoted(struct slice line, uint8_t *out)
     return size;
 }
 
+/* ---- Noise ---- */
+
+static bool begins(struct slice text, const char *word)
+{
+    return skip(&text, word);
+}
+
+/* In any case; the text's size if it is not there. */
+static size_t find(struct slice text, size_t from, const char *word)
+{
+    const char *bytes = text.data;
+    while (from < text.size && !begins((struct slice){bytes + from, text.size - from}, word)) {
+        from++;
+    }
+    return from < text.size ? from : text.size;
+}
+
+/* With the lines in which it continues. */
+static struct slice header_at(struct slice text, size_t at)
+{
+    const char *bytes = text.data;
+    size_t end = at;
+    do {
+        end = find(text, end, "\n") + 1;
+    } while (end < text.size && (bytes[end] == ' ' || bytes[end] == '\t'));
+    return (struct slice){bytes + at, (end < text.size ? end : text.size) - at};
+}
+
+/* A name that ends with a dash stands for all that begin so. */
+static bool is_relay_header(struct slice header)
+{
+    static const char *const names[] = {"Received:",
+                                        "Received-SPF:",
+                                        "X-Received:",
+                                        "Authentication-Results:",
+                                        "Authentication-Results-",
+                                        "ARC-",
+                                        "DKIM-Signature:",
+                                        "X-IronPort-",
+                                        "IronPort-",
+                                        "X-IPAS-",
+                                        "X-MS-",
+                                        "X-Microsoft-",
+                                        "X-Forefront-",
+                                        "X-Google-",
+                                        "X-Gm-",
+                                        "X-Spam-",
+                                        "X-Mailer:",
+                                        "User-Agent:",
+                                        "Message-ID:",
+                                        "In-Reply-To:",
+                                        "References:",
+                                        "Thread-Index:",
+                                        "Content-ID:"};
+    const size_t colon = find(header, 0, ":");
+    bool found = false;
+    for (size_t i = 0; i < sizeof names / sizeof names[0] && !found; i++) {
+        found = begins(header, names[i]);
+    }
+    return found && colon < header.size && memchr(header.data, ' ', colon) == NULL;
+}
+
+/* The Received header of the gateway, which stands below its other headers. Else the first that was added. */
+static size_t find_arrival(struct slice text)
+{
+    size_t arrival = text.size;
+    bool is_below_gateway = false;
+    for (size_t at = 0; at < text.size;) {
+        const struct slice header = header_at(text, at);
+        if (begins(header, "Received:")) {
+            arrival = at;
+        }
+        if (arrival == at && is_below_gateway) {
+            break;
+        }
+        is_below_gateway = is_below_gateway || begins(header, "X-IronPort-AV:");
+        at += header.size;
+    }
+    return arrival;
+}
+
+/* All but the values that name the sender. */
+static void blank_header(char *bytes, size_t size)
+{
+    static const char *const marks[] = {"smtp.mailfrom=", "client-ip=", "sender IP is "};
+    size_t keep_from = size;
+    for (size_t at = 0; at < size; at++) {
+        for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+            if (begins((struct slice){bytes + at, size - at}, marks[i])) {
+                keep_from = at + strlen(marks[i]);
+            }
+        }
+        if (at >= keep_from && strchr(" \t\r\n;)", bytes[at]) != NULL) {
+            keep_from = size;
+        }
+        if (at < keep_from && bytes[at] != '\n') {
+            bytes[at] = ' ';
+        }
+    }
+}
+
+/* Where the receiving side begins: "from HOST ([IP]) by GATEWAY". */
+static size_t find_receiver(struct slice header)
+{
+    const char *bytes = header.data;
+    size_t at = find(header, 1, "by ");
+    while (at < header.size && isspace((unsigned char)bytes[at - 1]) == 0) {
+        at = find(header, at + 1, "by ");
+    }
+    return at;
+}
+
+static void blank_between(char *text, size_t size, const char *open, const char *close)
+{
+    const struct slice all = {text, size};
+    for (size_t at = find(all, 0, open); at < size;) {
+        const size_t end = find(all, at + strlen(open), close);
+        if (end < size) {
+            memset(text + at, ' ', end - at);
+        }
+        at = find(all, end, open);
+    }
+}
+
+/* xmlns:o="urn:...", whatever its quotes are. */
+static void blank_namespaces(char *text, size_t size)
+{
+    const struct slice all = {text, size};
+    for (size_t at = find(all, 0, "xmlns"); at < size; at = find(all, at + 1, "xmlns")) {
+        const bool is_attribute = at > 0 && isspace((unsigned char)text[at - 1]) != 0 &&
+                                  at + 5 < size && (text[at + 5] == '=' || text[at + 5] == ':');
+        while (is_attribute && at < size && isspace((unsigned char)text[at]) == 0 &&
+               text[at] != '>') {
+            text[at++] = ' ';
+        }
+    }
+}
+
+static void blank_noise(char *text, size_t size)
+{
+    const struct slice all = {text, size};
+    const size_t arrival = find_arrival(all);
+    for (size_t at = 0; at < size;) {
+        const struct slice header = header_at(all, at);
+        if (is_relay_header(header)) {
+            const size_t kept = at == arrival ? find_receiver(header) : 0;
+            blank_header(text + at + kept, header.size - kept);
+        }
+        at += header.size;
+    }
+    blank_between(text, size, "<style", "</style");
+    blank_between(text, size, "<!DOCTYPE", ">");
+    blank_namespaces(text, size);
+}
+
 struct slice mail_parts_decode(struct arena *arena, struct slice text)
 {
     uint8_t *out = arena_alloc(arena, text.size + 1, 2); /* A line grows by one byte at most. */
@@ -155,5 +310,6 @@ struct slice mail_parts_decode(struct arena *arena, struct slice text)
         at += line.size;
     }
     typed_text_blank((char *)out, size);
+    blank_noise((char *)out, size);
     return (struct slice){out, size};
 }

@@ -17,6 +17,7 @@
 #include <strings.h>
 
 #include "mail_parts.h"
+#include "protocol/link.h"
 #include "protocol/observables.h"
 #include "protocol/pivot.h"
 
@@ -58,6 +59,14 @@ static bool add_ip(struct observables *list, struct slice text)
 static bool add_sha256(struct observables *list, struct slice text)
 {
     return observables_add(list, RECORD_KEY_SHA256, text);
+}
+
+/* The wrapper is somebody's security product, and no part of the threat. */
+static bool add_url(struct observables *list, struct slice text)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice target;
+    return observables_add_url(list, link_unwrap(text, buffer, &target) ? target : text);
 }
 
 static int compare_ending(const void *key, const void *row)
@@ -319,8 +328,23 @@ static void take_url(struct finder *finder, size_t from, size_t mark, size_t to)
     const struct word *word = &finder->word;
     bool opened = memchr(word->plain + from, '(', to - from) != NULL;
     trim(word, &from, &to, "", opened ? ".,;:!?'*_]}" : ".,;:!?'*_]})");
-    if (!take(finder, from, to, observables_add_url)) {
+    if (!take(finder, from, to, add_url)) {
         take_parts(finder, mark + 3, to); /* Of a scheme that is not known. */
+    }
+}
+
+/* A gateway may defang a link as "BLOCKEDevil[.]example/aBLOCKED". */
+static void drop_blocked_marks(struct word *word)
+{
+    static const char mark[] = "BLOCKED";
+    const size_t size = strlen(mark);
+    const char *end = word->size > size && memcmp(word->plain, mark, size) == 0
+                          ? memmem(word->plain + size, word->size - size, mark, size)
+                          : NULL;
+    if (end != NULL) {
+        word->size = (size_t)(end - word->plain) - size;
+        memmove(word->plain, word->plain + size, word->size);
+        memmove(word->from, word->from + size, (word->size + 1) * sizeof word->from[0]);
     }
 }
 
@@ -330,6 +354,7 @@ static void take_word(struct finder *finder)
     size_t at = 0;
     const char *found;
 
+    drop_blocked_marks(word);
     while ((found = memmem(word->plain + at, word->size - at, "://", 3)) != NULL) {
         const size_t mark = (size_t)(found - word->plain);
         const size_t from = begin_url(word, mark);

@@ -46,6 +46,12 @@ static uint64_t before(uint64_t at_ms, uint64_t span_ms)
     return at_ms > span_ms ? at_ms - span_ms : 0;
 }
 
+static uint64_t start_of_wave(const struct gathering *gathering)
+{
+    const uint64_t from_ms = gathering->plan->period.from_ms;
+    return from_ms != 0 ? from_ms : before(gathering->first_ms, AFFECTED_LEAD_MS);
+}
+
 static bool is_web(const struct message_record *record)
 {
     return record_form_of(record)->kind == RECORD_WEB;
@@ -68,7 +74,7 @@ static bool tells(struct gathering *gathering, struct affected_link *link,
         struct report *report = gathering->report;
         struct archive_reach *reach = report->reach;
         const struct period memory =
-            gathering->wave != NULL
+            gathering->wave != NULL && gathering->wave->link_memory.until_ms != 0
                 ? gathering->wave->link_memory
                 : affected_memory_before(before(link->first_ms, AFFECTED_LEAD_MS));
         /* A search of recent mail must not come to depend on the archive. */
@@ -244,7 +250,9 @@ static void add_member(struct gathering *gathering, const struct message_record 
     if (record->start_ms < gathering->first_ms) {
         gathering->first_ms = record->start_ms;
     }
-    gathering->wave->on_member(gathering->wave->context, record);
+    if (gathering->wave->on_member != NULL) {
+        gathering->wave->on_member(gathering->wave->context, record);
+    }
 }
 
 static enum affected_list list_of(enum message_disposition disposition)
@@ -407,7 +415,7 @@ static struct status visit_reply(void *context, const struct message_story *stor
                                           {RECORD_KEY_RECIPIENT, address->value}};
         address->familiarity =
             affected_probe_choices(gathering->report, choices, sizeof choices / sizeof choices[0],
-                                   affected_memory_before(gathering->plan->period.from_ms));
+                                   affected_memory_before(start_of_wave(gathering)));
     }
     if (address->familiarity != FAMILIARITY_KNOWN ||
         affected_tally_has_subject(&gathering->tally, sender, record->subject)) {
@@ -449,7 +457,7 @@ static void walk_link(struct gathering *gathering, struct affected_link *link,
                                                           : before(link->first_ms, CLOCK_SLACK_MS)};
     struct arena arena = {0};
     if (gathering->wave != NULL && !is_reply) {
-        plan.period.from_ms = before(gathering->plan->period.from_ms, CLOCK_SLACK_MS);
+        plan.period.from_ms = before(start_of_wave(gathering), CLOCK_SLACK_MS);
     }
     if (!failed(report->status)) {
         report->status = search_plan_branch(&plan, &arena);
@@ -483,12 +491,12 @@ static void walk_requests(struct gathering *gathering)
 
 static void walk_replies(struct gathering *gathering)
 {
-    if (gathering->first_ms != UINT64_MAX) {
-        add_address(gathering, gathering->wave->from, gathering->first_ms);
-        add_address(gathering, gathering->wave->reply_to, gathering->first_ms);
-    }
     for (size_t i = 0; i < gathering->addresses.count; i++) {
-        walk_link(gathering, &gathering->addresses.items[i], RECORD_KEY_RECIPIENT, visit_reply);
+        struct affected_link *address = &gathering->addresses.items[i];
+        if (address->first_ms == UINT64_MAX) {
+            address->first_ms = gathering->first_ms;
+        }
+        walk_link(gathering, address, RECORD_KEY_RECIPIENT, visit_reply);
     }
 }
 
@@ -555,8 +563,10 @@ static void gather(struct gathering *gathering, const struct rpc_affected_query 
     gathering->is_complete = true;
     gathering->first_ms = UINT64_MAX;
     walk(gathering, gathering->plan, report->end_at_ms - LINKS_MS, visit_found);
-    walk_requests(gathering);
-    walk_replies(gathering);
+    if (gathering->wave == NULL || gathering->first_ms != UINT64_MAX) {
+        walk_requests(gathering);
+        walk_replies(gathering);
+    }
     if (!failed(report->status)) {
         report->status = make_answer(gathering, asked, out);
     }
@@ -589,7 +599,35 @@ void affected_people_of_wave(struct report *report, const struct search_plan *pl
                              const struct rpc_affected_query *asked,
                              const struct affected_wave *wave, struct rpc_affected *out)
 {
-    struct gathering gathering = {
-        .report = report, .plan = plan, .wave = wave, .urls = wave->urls, .hosts = wave->hosts};
+    struct gathering gathering = {.report = report,
+                                  .plan = plan,
+                                  .wave = wave,
+                                  .urls = wave->urls,
+                                  .hosts = wave->hosts,
+                                  .addresses = wave->addresses};
     gather(&gathering, asked, out);
+}
+
+void affected_people_of_observables(struct report *report, const struct search_plan *plan,
+                                    const struct rpc_affected_query *asked,
+                                    struct codec_list observables, struct rpc_affected *out)
+{
+    const struct observable *items = observables.items;
+    struct affected_wave wave = {0};
+    for (size_t i = 0; i < observables.count; i++) {
+        const struct slice value = items[i].value;
+        enum record_key_kind kind;
+        struct affected_link *link = NULL;
+        if (slice_equal(items[i].type, slice_of("email"))) {
+            (void)affected_links_add(&wave.addresses, report, RECORD_KEY_RECIPIENT, value,
+                                     UINT64_MAX);
+        } else if (record_key_kind_parse(items[i].type, &kind) && kind != RECORD_KEY_SHA256) {
+            link = affected_links_add(kind == RECORD_KEY_URL ? &wave.urls : &wave.hosts, report,
+                                      kind, value, UINT64_MAX);
+        }
+        if (link != NULL) {
+            link->familiarity = FAMILIARITY_NEW;
+        }
+    }
+    affected_people_of_wave(report, plan, asked, &wave, out);
 }

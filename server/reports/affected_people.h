@@ -26,19 +26,24 @@ struct affected_wave {
     /* Those of the reported mail, which are judged already. The members' are added. */
     struct affected_links hosts;
     struct affected_links urls;
-    /* Addresses that perhaps only the file knows; they may be empty. */
-    struct slice from;
-    struct slice reply_to;
-    /* What was seen in this time is familiar. */
+    /* To which people may have replied, beside those that the log has; added at UINT64_MAX. */
+    struct affected_links addresses;
+    /* What was seen in this time is familiar. Zero: as for a search. */
     struct period link_memory;
 
     void *context;
-    /* For each message that the plan finds. */
+    /* For each message that the plan finds. It may be NULL. */
     void (*on_member)(void *context, const struct message_record *member);
 };
 
 void affected_people_of_wave(struct report *report, const struct search_plan *plan,
                              const struct rpc_affected_query *asked,
                              const struct affected_wave *wave, struct rpc_affected *out);
+
+/* The same for a wave that is told by a list of struct observable, so that a case has the people of its
+ * triage: also those who opened a link that no gateway has logged. */
+void affected_people_of_observables(struct report *report, const struct search_plan *plan,
+                                    const struct rpc_affected_query *asked,
+                                    struct codec_list observables, struct rpc_affected *out);
 
 #endif

@@ -155,16 +155,17 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     struct report *report = triage->report;
     struct triage_features *features = &triage->features;
     struct rpc_triage *out = triage->out;
-    struct affected_wave wave = {.from = features->mail->from,
-                                 .reply_to = features->mail->reply_to,
-                                 .link_memory = features->link_memory,
-                                 .context = triage,
-                                 .on_member = on_member};
+    struct affected_wave wave = {
+        .link_memory = features->link_memory, .context = triage, .on_member = on_member};
     const struct rpc_affected_query page = {.list = asked->list, .after = asked->after};
     struct rpc_affected people = {0};
     struct search_plan plan;
     out->search = triage_features_search(features);
     triage_features_links(features, &wave);
+    (void)affected_links_add(&wave.addresses, report, RECORD_KEY_RECIPIENT, features->mail->from,
+                             UINT64_MAX);
+    (void)affected_links_add(&wave.addresses, report, RECORD_KEY_RECIPIENT,
+                             features->mail->reply_to, UINT64_MAX);
     if (!failed(report->status)) {
         report->status = search_plan_of(&out->search, &report->arena, &plan);
     }

@@ -119,8 +119,9 @@ def description(admin: Script) -> None:
              "records.search": GRETA, "records.explain": {"key": "query", "value": "greta"}, "report.count": GRETA,
              "report.affected": {"search": GRETA}, "report.flow": {**period, "step": "day"},
              "report.top": {**period, "kind": "sender"}, "delivery.search": {"text": "greta"},
+             "report.triage": {"mails": [{"from": "greta@example.org", "subject": "請求書"}]},
              "pivot.find": {"text": "example.org"}, "case.show": {}}
-    methods = [path.removeprefix("/api/v1/call/") for path in document["paths"]]
+    methods = [path.removeprefix("/api/v1/call/") for path in document["paths"] if path != "/api/v1/triage"]
     check_equal("the methods", sorted(methods), sorted(admin.ask("GET", "/api/v1/session")[2]["methods"]))
     skipped = ("cluster.transfer", "node.check")  # They would move the leader, and call the cloud.
     for method in [*given, *(one for one in methods if one not in given and one not in skipped)]:
@@ -131,6 +132,9 @@ def description(admin: Script) -> None:
         check(status == 200 or method not in given, f"{method}: {answer}")
         part = operation["responses"]["200"] if status == 200 else document["components"]["responses"]["error"]
         check_equal(f"the answer of {method}", faults(part, answer), [])
+    status, _, answer = admin.ask("POST", "/api/v1/triage", "From: greta@example.org\nSubject: 請求書\n".encode())
+    check(status == 200 and answer["found"], f"a mail: {answer}")
+    check_equal("its answer", faults(document["paths"]["/api/v1/triage"]["post"]["responses"]["200"], answer), [])
     count = document["paths"]["/api/v1/call/report.count"]["post"]
     check(faults(count["requestBody"], {"sender": "x"}) and faults(count["responses"]["200"], {"count": True}),
           "the validator can fail")

@@ -39,6 +39,31 @@ static const struct row {
     {"SHA256=" DIGEST ";", "sha256 " DIGEST ";"},
     {"invoice.pdf setup.exe notes.txt but invoice.zip", "domain invoice.zip;"},
     {"「evil.example」、192.0.2.1。", "domain evil.example;ip 192.0.2.1;"},
+    {"https://secure-web.cisco.com/1token/https%3A%2F%2Fa.example%2Fx", LINK("a", "x")},
+    {"<a href=\"https://eur01.safelinks.protection.outlook.com/?url=https%3A%2F%2Fa.example%2Fx"
+     "&amp;data=05\">",
+     LINK("a", "x")},
+    {"see BLOCKEDlogin[.]pay[.]example/aBLOCKED. BLOCKED", "domain login.pay.example;"},
+    {"Received: from mx.own.example (192.0.2.11) by post.own.example\r\n"
+     " with Microsoft SMTP Server id 15.1.112.19; Fri, 30 Jan 2026 08:00:01 +0000\r\n"
+     "Authentication-Results: mx.own.example; spf=Pass smtp.mailfrom=b@bulk.example;\r\n"
+     "\tdmarc=fail header.from=bank.example header.i=none\r\n"
+     "X-IronPort-AV: E=Sophos;i=\"6.11,200\"; d=\"scan.png\";a=\"5\"\r\n"
+     "Received: from out.hobby.example ([203.0.113.5])\r\n  by mx.own.example with ESMTP\r\n"
+     "Received: from forged.example ([198.51.100.1]) by out.hobby.example\r\n"
+     "Message-ID: <1@host.internal>\r\nFrom: <it@bank.example>\r\n\r\nhttps://a.example/x",
+     "domain bulk.example;domain out.hobby.example;ip 203.0.113.5;domain bank.example;" LINK("a",
+                                                                                             "x")},
+    {"Received: from relay.example by mx.own.example\nReceived: from a.example by relay.example\n",
+     "domain a.example;"},
+    {"Received-SPF: Pass (mx.own.example) client-ip=203.0.113.5; helo=b.example",
+     "ip 203.0.113.5;"},
+    {"Arc-welder wanted: a.example", "domain a.example;"},
+    {"<!DOCTYPE html PUBLIC \"-//W3C//DTD XHTML 1.0//EN\"\n \"http://www.w3.org/TR/x.dtd\">"
+     "<html xmlns=\"http://www.w3.org/1999/xhtml\"\n xmlns:m='http://schemas.example/m'>"
+     "<STYLE>td.one, p.MsoNormal {}</style><a href=\"https://a.example/x\">",
+     LINK("a", "x")},
+    {"<style https://a.example/x?xmlns=1", LINK("a", "x?xmlns=1")},
     {"d41d8cd98f00b204e9800998ecf8427e", ""},
     {"type,value,comment\nurl,https://a.example/x,landing page\n", LINK("a", "x")},
     {"url;hxxps://a[.]example/x,y;192.0.2.1\r\n", LINK("a", "x,y") "ip 192.0.2.1;"},

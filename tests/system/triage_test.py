@@ -1,0 +1,325 @@
+"""`muster triage` and its HTTP route, on a small site whose every message and request is written below.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import base64
+import csv
+import email.utils
+import hashlib
+import io
+import json
+import os
+import time
+import urllib.parse
+
+from api_test import Script, new_script
+from muster_cluster import Cluster, Node, World
+from muster_wait import Failure, check, check_equal, wait_for
+from web_test import Browser, begin
+
+MINUTE, HOUR, DAY = 60, 3600, 86400
+NOON = (int(time.time()) // DAY - 1) * DAY + 12 * HOUR  # Yesterday, in UTC.
+FOOTER, BAIT = "https://www.carrier.example/terms", "https://sso.wage-desk.test/in?u=1"
+SHARED = "https://box.example/s/k2"
+SHEET = b"not a spreadsheet"
+
+
+def wrapped(link: str) -> str:
+    return "https://secure-web.cisco.com/1token/" + urllib.parse.quote(link, safe="")
+
+
+def at_home(names: str) -> list[str]:
+    return [f"{name}@home.example" for name in names.split()]
+
+
+class Logs:
+    def __init__(self) -> None:
+        self.records: list[dict] = []
+
+    def add(self, at: int, links: tuple[str, ...], **fields) -> int:
+        number = 1000 + len(self.records)
+        hosts = dict.fromkeys(urllib.parse.urlsplit(link).hostname for link in links)
+        observables = [{"type": "url", "value": link} for link in links if link.count("/") > 2]
+        observables += [{"type": "domain", "value": host} for host in hosts]
+        observables += [{"type": "sha256", "value": file["sha256"]} for file in fields.get("attachments", ())]
+        self.records.append({"serial": "ESA1", "mid": number, "revision": 1, "complete": True, "start_ms": 1000 * at,
+                             "last_ms": 1000 * at, "disposition": "delivered", "observables": observables, **fields})
+        return number
+
+    def mail(self, at: int, sender: str, to: list[str], subject: str, *links: str, **fields) -> int:
+        fields.setdefault("message_id", f"<{1000 + len(self.records)}@mail.test>")
+        direction = "outgoing" if sender.endswith("@home.example") else "incoming"
+        return self.add(at, links, sender=sender, recipients=to, recipient_count=len(to), subject=subject,
+                        direction=direction, **fields)
+
+    def visit(self, at: int, user: str, url: str, disposition: str = "delivered") -> None:
+        self.add(at, (url,), serial="WSA1", mid=0, icid=len(self.records) + 1, direction="web", disposition=disposition,
+                 request={"user": f"HOME\\{user}@AD", "method": "GET", "url": url, "result": "TCP_MISS", "status": 200})
+
+
+LOGS = Logs()
+for day in (3, 10):
+    QUOTED = LOGS.mail(NOON - day * DAY, "desk@carrier.example", at_home("ann"), "Shipment", FOOTER)
+    LOGS.visit(NOON - day * DAY, "zoe", FOOTER)
+    LOGS.visit(NOON - day * DAY, "zoe", "https://box.example/s/older")
+LOGS.mail(NOON - HOUR, "desk@carrier.example", at_home("zoe"), "Shipment", FOOTER)
+
+# One wave from two senders, which share a host. Only the first is reported.
+PHISH = LOGS.mail(NOON, "a@bulk.test", at_home("ann ben"), "給与の確認", BAIT, FOOTER, **{"from": "HR <hr@home.example>"})
+LOGS.mail(NOON + MINUTE, "a@bulk.test", at_home("cem"), "Last call", "https://second.test/x", FOOTER)
+LOGS.mail(NOON + 2 * MINUTE, "b@other.test", at_home("dan"), "Wages", wrapped(BAIT + "2"), disposition="quarantined")
+LOGS.mail(NOON + HOUR, "ann@home.example", ["abuse@desk.example"], "FW: 給与の確認", BAIT)
+LOGS.mail(NOON + HOUR, "ben@home.example", ["boss@free.test"], "Is this right?")
+LOGS.mail(NOON - HOUR, "zoe@home.example", ["boss@free.test"], "Before the wave")
+LOGS.visit(NOON + 5 * MINUTE, "Ann", wrapped(BAIT))
+LOGS.visit(NOON + 5 * MINUTE + 1, "Ann", BAIT, "dropped")
+LOGS.visit(NOON + 6 * MINUTE, "ben", wrapped(BAIT))
+LOGS.visit(NOON + 7 * MINUTE, "cem", "https://second.test/x")
+LOGS.visit(NOON + 8 * MINUTE, "guest", "https://sso.wage-desk.test/other")
+LOGS.visit(NOON + 9 * MINUTE, "zoe", FOOTER)
+WAVE = {"received": {"ann", "ben", "cem"}, "held": {"dan"}, "clicked": {"ben", "cem", "guest"}, "blocked": {"ann"}}
+
+# A partner's abused account. Its link is on a familiar host, and the gateway has not logged it.
+ABUSED = LOGS.mail(NOON, "desk@carrier.example", at_home("eva"), "See the file")
+LOGS.mail(NOON + MINUTE, "desk@carrier.example", at_home("fay"), "See the file")
+LOGS.mail(NOON + HOUR, "fay@home.example", ["desk@carrier.example"], "RE: See the file")
+LOGS.mail(NOON + HOUR, "eva@home.example", ["desk@carrier.example"], "RE: Shipment")
+LOGS.visit(NOON + HOUR, "eva", SHARED)
+LOGS.visit(NOON + HOUR, "zoe", "https://box.example/s/another")
+
+# One file under two names, to more people than the first answer lists. Its Message-ID is used twice.
+FILES = [[{"name": name, "sha256": hashlib.sha256(SHEET).hexdigest()}] for name in ("a.xlsm", "b.xlsm")]
+MANY = [at_home(" ".join(f"u{group}x{n}" for n in range(60))) for group in range(2)]
+FILED = LOGS.mail(NOON, "x@one.test", MANY[0], "Scan", attachments=FILES[0], message_id="<same@mail.test>")
+LOGS.mail(NOON + MINUTE, "y@two.test", MANY[1], "Copy", attachments=FILES[1])
+LOGS.mail(NOON + MINUTE, "z@three.test", at_home("zoe"), "Unrelated", message_id="<same@mail.test>")
+
+# A campaign that began days before the reported mail.
+LOGS.mail(NOON - 4 * DAY, "slow@drip.test", at_home("gil"), "One")
+SLOW = LOGS.mail(NOON, "slow@drip.test", at_home("hal"), "Two")
+
+
+def source(sender: str, to: str, subject: str, body: str = "", at: int = NOON, **headers: str) -> str:
+    encoded = f"=?iso-2022-jp?B?{base64.b64encode(subject.encode('iso-2022-jp')).decode()}?="
+    lines = {"From": sender, "To": to, "Subject": encoded, "Date": email.utils.formatdate(at), "MIME-Version": "1.0",
+             "Content-Type": "text/plain; charset=utf-8",
+             **{name.replace("_", "-"): value for name, value in headers.items()}}
+    return "".join(f"{name}: {value}\r\n" for name, value in lines.items()) + "\r\n" + body
+
+
+def with_part(sender: str, kind: str, content: bytes, **headers: str) -> str:
+    return source(sender, "help@home.example", "Scan", Content_Type="multipart/mixed; boundary=cut", **headers,
+                  body=f"--cut\r\n\r\nSee https://signature.test/\r\n--cut\r\nContent-Type: {kind}\r\n"
+                       f"Content-Transfer-Encoding: base64\r\n\r\n{base64.encodebytes(content).decode()}--cut--\r\n")
+
+
+def forwarded(block: str, zone: str, hours: int, kind: str = "text/plain") -> str:
+    local = time.strftime(block, time.gmtime(NOON + hours * HOUR))
+    date = time.strftime(f"%d %b %Y %H:%M:%S {zone}", time.gmtime(NOON + (hours + 1) * HOUR))
+    return source("ann@home.example", "help@home.example", "FW", f"Odd? https://signature.test/\n\n{local}\n\n{BAIT}\n",
+                  Date=date, Content_Type=f"{kind}; charset=utf-8")
+
+
+HTML = (f'<html xmlns="http://www.w3.org/1999/xhtml"><style>a {{background: url(https://style.test/)}}</style>'
+        f"<!-- https://comment.test/ --><img src='https://image.test/'><A title='>' HREF={FOOTER}>terms</A>"
+        f'<a href="{wrapped(BAIT).replace("s", "&#115;", 1)}">https://claimed.test/</a>')
+REPORTED = source("HR <hr@home.example>", "ann@home.example", "[EXT] 給与の確認", HTML, Message_ID=f"<{PHISH}@mail.test>",
+                  Reply_To="boss@free.test", Content_Type="text/html")
+OUTLOOK = bytes.fromhex("d0cf11e0a1b11ae1") + bytes(600)
+
+
+class Analyst:
+    def __init__(self, node: Node) -> None:
+        self.node, self.path = node, os.path.join(node.directory, "reported.eml")
+
+    def run(self, mail: str | bytes, *options: str, expect: int = 0) -> str:
+        with open(self.path, "wb") as file:
+            file.write(mail.encode() if isinstance(mail, str) else mail)
+        return self.node.muster("triage", self.path, *options, expect=expect)
+
+    def ask(self, mail: str | bytes, *options: str, expect: int = 0) -> dict:
+        return json.loads(self.run(mail, "-o", "json", *options, expect=expect))
+
+
+def people(answer: dict) -> dict[str, set[str]]:
+    return {one["list"]: {row["person"].lower().removeprefix("home\\").partition("@")[0] for row in one["rows"]}
+            for one in answer["lists"] if one["rows"]}
+
+
+def guesses(answer: dict) -> set[str]:
+    return {guess["code"] for guess in answer["guesses"]}
+
+
+def wave(analyst: Analyst) -> None:
+    answer = analyst.ask(REPORTED)
+    check_equal("the links", sorted(answer["mails"][0]["links"]), [BAIT, FOOTER])
+    check_equal("the people", people(answer), {**WAVE, "replied": {"ben"}})
+    check_equal("the features", {one["value"]: (one["why"], one["messages"], one["earlier_messages"])
+                                 for one in answer["features"] if one["kind"] in ("sender", "from", "host")},
+                {"a@bulk.test": ("new", 2, 0), "hr@home.example": ("own", 1, 0), "sso.wage-desk.test": ("new", 2, 0),
+                 "www.carrier.example": ("familiar", 3, 2)})
+    check_equal("why each belongs", [one["because"] for one in answer["members"]],
+                [["host"], ["sender"], ["sender", "host"]])
+    clicked = next(one for one in answer["lists"] if one["list"] == "clicked")
+    check_equal("recipients and wrappers", [(row["recipient"], row["wrapped"]) for row in clicked["rows"]],
+                [(True, True), (True, False), (False, False)])
+    check_equal("the guesses", (guesses(answer), answer["complete"]), ({"wrapped", "reply_to", "automatic"}, True))
+    search = {"key": "query", "value": answer["search"]["value"], "since_ms": 1000 * (NOON - DAY)}
+    check_equal("its search", analyst.node.call("report.count", search)["count"], 3)
+    text = analyst.run(REPORTED)
+    for words in ("Found by its Message-ID", "familiar: 2 earlier messages, 2 requests", "Replied: 1"):
+        check(words in text, f"{words} in {text}")
+    entry = analyst.node.call("access.list", {"text": "report:triage"})["entries"][0]
+    check(f"mid:{PHISH}" in entry["target"] and "sender:a@bulk.test" in entry["target"], f"the access log: {entry}")
+
+
+def choices(analyst: Analyst) -> None:
+    check_equal("without the host", people(analyst.ask(REPORTED, "--ignore", "sso.wage-desk.test")),
+                {"received": WAVE["received"], "clicked": {"cem"}, "replied": {"ben"}})
+    check_equal("without anything", people(analyst.ask(REPORTED, "--ignore", "host sender"))["received"],
+                {"ann", "ben"})
+    told = people(analyst.ask(REPORTED, "--use", "domain:www.carrier.example"))
+    check("zoe" in told["received"] and "zoe" in told["clicked"], f"with the footer: {told}")
+    check("no feature nonsense" in analyst.run(REPORTED, "--use", "nonsense", expect=2), "a feature that it lacks")
+    slow = source("slow@drip.test", "hal@home.example", "Two", Message_ID=f"<{SLOW}@mail.test>")
+    check_equal("a slow wave", people(analyst.ask(slow)), {"received": {"hal"}})
+    check_equal("from its start", people(analyst.ask(slow, "--since", "8d")), {"received": {"gil", "hal"}})
+    check("short_history" in guesses(analyst.ask(slow, "--since", "8d")), "few days of logs are a guess")
+
+
+def forms(analyst: Analyst) -> None:
+    headers = REPORTED.partition("\r\n\r\n")[0]
+    renamed = source("x@y.test", "list@home.example", "Changed", "Text.", Message_ID="<new@exchange.test>",
+                     Return_Path="<a@bulk.test>", X_IronPort_AV=f'E=Sophos;i="6.1";\r\n d="scan";a="{PHISH}:sNHT1"')
+    for name, mail, form, key in (
+            ("headers", "Internet headers\n\n" + headers, "headers", "message_id"),
+            ("saved by Notepad", headers.encode("utf-16"), "headers", "message_id"),
+            ("by MID", renamed, "whole", "mid"),
+            ("attached", with_part("ann@home.example", "application/octet-stream; name=m.eml", REPORTED.encode()),
+             "attached", "message_id"),
+            ("Outlook", forwarded("From: HR [mailto:hr@home.example]\nSent: %A, %B %d, %Y %I:%M %p\nTo: Ann Lee\n"
+                                  "Subject: [EXT] 給与の確認", "-0800", -8), "inline", "subject"),
+            ("German, in HTML", forwarded("<p><b>Von:</b> HR &lt;hr@home.example&gt;<br><b>Gesendet:</b> %d.%m.%Y "
+                                          "%H:%M<br><b>An:</b> Lee<br><b>Betreff:</b>&nbsp;給与の確認</p>", "+0100", 1,
+                                          "text/html"), "inline", "subject"),
+            ("Japanese", forwarded("> 差出人：人事\n> 送信日時: %Y年%m月%d日 午後%I:%M\n> 宛先: 李\n> 件名: 【外部】給与の確認",
+                                   "+0900", 9), "inline", "subject"),
+            ("Gmail", forwarded("----- Forwarded message -----\nFrom: HR <hr@home.example>\nDate: %a, %d %b %Y at "
+                                "%H:%M\nSubject: 給与の確認\nTo: <ann@home.example>", "+0000", 0), "inline", "subject")):
+        answer = analyst.ask(mail)
+        read = answer["mails"][answer["reported"]]
+        check_equal(name, (answer["message"]["mid"], read["form"], answer["identified_by"], read["sent_at"]),
+                    (PHISH, form, key, time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(NOON))))
+        check_equal(f"the people of {name}", {one: people(answer)[one] for one in WAVE}, WAVE)
+        check("signature.test" not in json.dumps(answer["features"]), f"{name} has the reporter's link")
+        check_equal(f"{name} is a guess", "by_subject" in guesses(answer), key == "subject")
+    check(json.loads(analyst.node.muster("triage", "-", "-o", "json", secret=REPORTED))["found"], "standard input")
+
+
+def look_alikes(analyst: Analyst) -> None:
+    thread = f"{SHARED}.\n\nFrom: desk@carrier.example\nTo: ann@home.example\nSubject: Shipment\n\nAs agreed."
+    answer = analyst.ask(source("desk@carrier.example", "eva@home.example", "See the file", thread,
+                                Message_ID=f"<{ABUSED}@mail.test>"))
+    check_equal("an abused account", people(answer),
+                {"received": {"eva", "fay"}, "clicked": {"eva"}, "replied": {"fay"}})
+    check({"holds_another", "same_subject"} <= guesses(answer), f"its guesses: {guesses(answer)}")
+    filed = with_part("x@one.test", "application/vnd.ms-excel; name=c.xlsm", SHEET, Message_ID="<same@mail.test>")
+    check_equal("a Message-ID that is used twice", analyst.ask(filed)["message"]["mid"], FILED)
+    rows = csv.DictReader(io.StringIO(analyst.run(filed, "-o", "csv"), newline=""))
+    check_equal("all who got the file", sorted(row["person"] for row in rows), sorted(MANY[0] + MANY[1]))
+    for name, mail in (
+            ("another's Message-ID", source("n@new.test", "ann@home.example", "Hi", Message_ID=f"<{PHISH}@mail.test>")),
+            ("another gateway's MID", source("n@new.test", "ann@home.example", "Hi", X_IronPort_MID=str(PHISH))),
+            ("the MID on another day", source("a@bulk.test", "ann@home.example", "Hi", at=NOON - DAY,
+                                              X_IronPort_MID=str(PHISH))),
+            ("a longer subject", f"From: desk@carrier.example\nTo: ann@home.example\nSubject: Shipment {QUOTED}\n"),
+            ("another recipient", "From: desk@carrier.example\nTo: kim@home.example\nSubject: Shipment\n")):
+        answer = analyst.ask(mail, expect=1)
+        check_equal(name, (answer["found"], answer["lists"], answer["search"]["value"]), (False, [], ""))
+
+
+def refusals(analyst: Analyst) -> None:
+    for name, mail, words in (
+            (".msg", OUTLOOK, "msgconvert"),
+            ("an attached .msg", with_part("ann@home.example", "application/x; name=a.msg", OUTLOOK), "msgconvert"),
+            ("nothing", b"", "not a mail"), ("a picture", b"\x89PNG\r\n\x1a\n" + bytes(range(256)), "not a mail"),
+            ("too much", REPORTED + " " * (50 << 20), "larger than 50 MiB")):
+        check(words in analyst.run(mail, expect=2), f"{name} is not refused with {words}")
+    check(analyst.ask(with_part("x@one.test", "application/msword; name=a.doc", OUTLOOK,
+                                Message_ID="<same@mail.test>"))["found"], "a .doc is no .msg")
+    nest = "".join(f"--{n}\r\nContent-Type: multipart/mixed; boundary={n + 1}\r\n\r\n" for n in range(200))
+    links = " ".join(f"https://h{n}.test/" for n in range(300))
+    for name, kind, body in (("deep parts", "multipart/mixed; boundary=0", nest), ("many links", "text/plain", links)):
+        answer = analyst.ask(source("a@bulk.test", "ann@home.example", "x", body, Content_Type=kind,
+                                    Message_ID=f"<{PHISH}@mail.test>"))
+        check("cut" in guesses(answer), f"{name}: {guesses(answer)}")
+        check_equal(f"the people despite {name}", people(answer)["received"], WAVE["received"])
+
+
+def affected(node: Node) -> None:
+    def ask(*words: str) -> dict:
+        return json.loads(node.muster("report", "affected", *words, "-o", "json"))
+    answer = ask("sender:a@bulk.test")
+    check_equal("a search", people(answer),
+                {"received": WAVE["received"], "clicked": {"ben", "cem"}, "blocked": {"ann"}, "familiar": {"zoe"}})
+    check_equal("its links", [(one["link"], one["familiar"], one["requests"]) for one in answer["links"]],
+                [(BAIT, False, 3), ("https://second.test/x", False, 1), (FOOTER, True, 1)])
+    told = people(ask(FOOTER, "--since", "3d"))
+    check(told["clicked"] >= {"zoe"} and "familiar" not in told, f"a familiar link that is asked for: {told}")
+    released = node.call("report.affected", {"search": {"key": "sender", "value": "a@bulk.test"}})
+    check_equal("the lists for a program of 0.3.0", len(released["lists"]), 8)
+
+
+def containment(analyst: Analyst) -> None:
+    check("needs --contain" in analyst.run(REPORTED, "--yes", expect=2), "--yes alone")
+    analyst.run(REPORTED, "--contain", "--held", "keep", "--block", "none", "--reason", "Phishing", "--yes")
+    casebook = json.loads(analyst.node.muster("case", "show", "-o", "json"))
+    check_equal("the case", (casebook["title"], sorted(one["value"] for one in casebook["observables"])),
+                ("給与の確認", ["a@bulk.test", "boss@free.test", "second.test", "sso.wage-desk.test"]))
+
+
+def over_http(world: World, node: Node) -> None:
+    address = begin(world, node).address
+    viewer, helpdesk = (new_script(node, address, role, role) for role in ("viewer", "helpdesk"))
+    large = REPORTED + " " * (3 << 20)
+
+    def send(client: Browser, mail: str | bytes) -> tuple[int, dict]:
+        body = mail.encode() if isinstance(mail, str) else mail
+        status, _, answer = client.ask("POST", "/api/v1/triage", body, {"Content-Type": "message/rfc822"})
+        return status, answer
+    for _ in range(6):  # More than may be sent at once: each gives its place back.
+        status, answer = wait_for("a place is free", lambda: [one for one in [send(viewer, large)] if one[0] != 429])[0]
+        check_equal("a large mail", (status, people(answer)), (200, {**WAVE, "replied": {"ben"}}))
+    status, again = viewer.call("report.triage", {"mails": answer["mails"], "ignore": ["host"]})
+    check_equal("a second call", (status, again["messages"]), (200, 2))
+    check_equal("its search", viewer.call("report.count", answer["search"])[1]["count"], 3)
+    for mail in (REPORTED, large):
+        check_equal("the help desk", send(helpdesk, mail)[0], 403)
+        check_equal("a stranger", send(Browser(address), mail)[0], 401)
+        check_equal("an unknown token", send(Script(address, "muster_api_" + "A" * 43), mail)[0], 401)
+    check_equal("the help desk's call", helpdesk.call("report.triage", {"mails": answer["mails"]})[0], 403)
+    check_equal("no mail", viewer.call("report.triage", {})[0], 400)
+    check_equal("too much", send(viewer, REPORTED + " " * (50 << 20))[0], 413)
+    check_equal("too much for a call", viewer.ask("POST", "/api/v1/call/report.count", large.encode())[0], 413)
+    status, answer = send(viewer, OUTLOOK)
+    check(status == 400 and "msgconvert" in answer["helps"], f"a .msg: {status} {answer}")
+
+
+def main() -> None:
+    with World("triage") as world:
+        cluster = Cluster(world, 2, web_user="nobody")
+        cluster.form()
+        leader, follower = cluster.nodes
+        wait_for("the cluster has its level", lambda: leader.muster("api", "token", "create", "first", "viewer"), 30,
+                 (Failure,))
+        leader.call("records.submit", {"feed": "test", "records": LOGS.records})
+        analyst = Analyst(follower)
+        wait_for("the wrappers are indexed", lambda: analyst.ask(REPORTED)["messages"] == 3, 30, (Failure, ValueError))
+        for part in (wave, choices, forms, look_alikes, refusals, containment):
+            part(analyst)
+        affected(follower)
+        over_http(world, follower)
+
+
+if __name__ == "__main__":
+    main()
