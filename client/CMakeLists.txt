@@ -138,7 +138,15 @@ add_program(muster
     USES client
     NEEDS PkgConfig::SMARTCOLS)
 
-add_subdirectory(mime)
+# A hostile mail meets GMime in this program alone. `muster` and `muster-web` start it.
+add_library(mime STATIC mime/mime_date.c mime/mime_html.c mime/mime_mail.c mime/mime_text.c)
+target_link_libraries(mime PUBLIC protocol PRIVATE room_flags PkgConfig::GMIME)
+set_property(TARGET mime PROPERTY ROOM_FOLDERS ${CMAKE_CURRENT_SOURCE_DIR}/mime)
+
+add_executable(muster-mime mime/mime_main.c)
+target_link_libraries(muster-mime PRIVATE mime client room_flags)
+target_link_options(muster-mime PRIVATE -pie)
+install(TARGETS muster-mime RUNTIME DESTINATION libexec/muster)
 add_dependencies(muster muster-mime)
 
 add_program(muster-feed

@@ -182,6 +182,11 @@ static void read_headers(struct mime_reading *reading, GMimeMessage *message,
 static void read_message(struct walk *walk, GMimeMessage *message, struct rpc_reported_mail *outer,
                          unsigned depth);
 
+static bool is_a(GMimeObject *part, GType type)
+{
+    return g_type_check_instance_is_a((GTypeInstance *)part, type) != 0;
+}
+
 static bool has_type(GMimeObject *part, const char *type, const char *subtype)
 {
     return g_mime_content_type_is_type(g_mime_object_get_content_type(part), type, subtype) != 0;
@@ -249,7 +254,7 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
     (void)g_mime_data_wrapper_write_to_stream(wrapper, stream);
     const GByteArray *bytes = g_mime_stream_mem_get_byte_array(GMIME_STREAM_MEM(stream));
     const struct slice content = {bytes->data, bytes->len};
-    const bool is_file = name != NULL || !GMIME_IS_TEXT_PART(object);
+    const bool is_file = name != NULL || !is_a(object, GMIME_TYPE_TEXT_PART);
     const bool is_mail = has_ending(name, ".eml") || has_type(object, "message", "rfc822") ||
                          has_type(object, "message", "global") ||
                          has_type(object, "text", "rfc822-headers");
@@ -268,7 +273,7 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
     if (message != NULL) {
         read_message(body->walk, message, body->mail, depth + 1);
         g_object_unref(message);
-    } else if (GMIME_IS_TEXT_PART(object)) {
+    } else if (is_a(object, GMIME_TYPE_TEXT_PART)) {
         read_text(body, object, is_file);
     }
 }
@@ -282,15 +287,15 @@ static void read_part(struct body *body, GMimeObject *part, unsigned depth)
     }
     if (depth > MIME_DEPTH_MAX || ++walk->part_count > MIME_PARTS_MAX) {
         body->mail->cut = true;
-    } else if (GMIME_IS_MULTIPART(part)) {
+    } else if (is_a(part, GMIME_TYPE_MULTIPART)) {
         for (int i = 0; i < g_mime_multipart_get_count(GMIME_MULTIPART(part)); i++) {
             read_part(body, g_mime_multipart_get_part(GMIME_MULTIPART(part), i), depth + 1);
         }
-    } else if (GMIME_IS_MESSAGE_PART(part)) {
+    } else if (is_a(part, GMIME_TYPE_MESSAGE_PART)) {
         body->has_content = true;
         read_message(walk, g_mime_message_part_get_message(GMIME_MESSAGE_PART(part)), body->mail,
                      depth + 1);
-    } else if (GMIME_IS_PART(part)) {
+    } else if (is_a(part, GMIME_TYPE_PART)) {
         read_leaf(body, part, depth);
     }
 }

@@ -265,17 +265,24 @@ static const char *after_label(const char *at, const char *label)
     return at + (*at == '*');
 }
 
+static const char *after_labels(const char *at, enum field field)
+{
+    const char *value = NULL;
+    for (const char *const *label = labels[field]; *label != NULL && value == NULL; label++) {
+        value = after_label(at, *label);
+    }
+    return value;
+}
+
 static struct line read_line(const char *at)
 {
     struct line line = {.first = at + strspn(at, "> \t\r"), .field = FIELD_COUNT};
     line.end = strchrnul(line.first, '\n');
     line.next = line.end + (*line.end == '\n');
-    for (size_t field = 0; field < FIELD_COUNT; field++) {
-        for (const char *const *label = labels[field]; *label != NULL; label++) {
-            const char *value = after_label(line.first, *label);
-            if (value != NULL) {
-                return (struct line){value, line.end, line.next, (enum field)field};
-            }
+    for (enum field field = 0; field < FIELD_COUNT; field++) {
+        const char *value = after_labels(line.first, field);
+        if (value != NULL) {
+            return (struct line){value, line.end, line.next, field};
         }
     }
     return line;

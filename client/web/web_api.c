@@ -25,6 +25,7 @@
 #define ASSETS "/assets/"
 #define API "/api/"
 #define CALL "/api/v1/call/"
+#define FILES "/api/v1/file/"
 
 enum http {
     HTTP_OK = 200,
@@ -368,32 +369,48 @@ static void handle_events(const struct web_api *api, const struct web_request *r
     }
 }
 
+static const struct {
+    const char *path;
+    const char *name;
+    const char *type;
+    enum rpc_method method;
+} downloads[] = {
+    [WEB_FILE_MESSAGES] = {FILES "messages/messages.csv", "messages.csv", CSV_TYPE,
+                           RPC_RECORDS_SEARCH},
+    [WEB_FILE_REPORT] = {FILES "report/top.csv", "report.csv", CSV_TYPE, RPC_REPORT_TOP},
+    [WEB_FILE_AFFECTED] = {FILES "report/affected.csv", "affected.csv", CSV_TYPE,
+                           RPC_REPORT_AFFECTED},
+    [WEB_FILE_CASE_CSV] = {FILES "case/case.csv", "case.csv", CSV_TYPE, RPC_CASE_SHOW},
+    [WEB_FILE_CASE_JSON] = {FILES "case/case.json", "case.json", JSON_TYPE, RPC_CASE_SHOW},
+};
+
+static bool find_download(const char *path, enum web_file *out)
+{
+    for (size_t i = 0; i < sizeof downloads / sizeof downloads[0]; i++) {
+        if (strcmp(path, downloads[i].path) == 0) {
+            *out = (enum web_file)i;
+            return true;
+        }
+    }
+    return false;
+}
+
 static void handle_download(const struct web_api *api, const struct web_request *request,
                             enum web_file file, struct web_answer *answer)
 {
-    static const struct {
-        const char *name;
-        const char *type;
-        enum rpc_method method;
-    } rows[] = {
-        [WEB_FILE_MESSAGES] = {"messages.csv", CSV_TYPE, RPC_RECORDS_SEARCH},
-        [WEB_FILE_REPORT] = {"report.csv", CSV_TYPE, RPC_REPORT_TOP},
-        [WEB_FILE_AFFECTED] = {"affected.csv", CSV_TYPE, RPC_REPORT_AFFECTED},
-        [WEB_FILE_CASE_CSV] = {"case.csv", CSV_TYPE, RPC_CASE_SHOW},
-        [WEB_FILE_CASE_JSON] = {"case.json", JSON_TYPE, RPC_CASE_SHOW},
-    };
     struct connection_error error = {0};
     if (request->session.size == 0) {
         say_sign_in(answer, request);
         return;
     }
-    struct status status = web_params_check(request, rpc_methods[rows[file].method].params, answer);
+    struct status status =
+        web_params_check(request, rpc_methods[downloads[file].method].params, answer);
     if (!failed(status)) {
         status = web_file_write(api->node, file, request, answer, &error);
     }
     answer->status = HTTP_OK;
-    answer->type = rows[file].type;
-    answer->file_name = rows[file].name;
+    answer->type = downloads[file].type;
+    answer->file_name = downloads[file].name;
     if (failed(status)) {
         buffer_clear(&answer->body);
         answer->file_name = NULL;
@@ -509,6 +526,7 @@ static void route(struct web_api *api, const struct web_request *request, struct
     const char *path = request->path;
     bool reads = strcmp(request->verb, "GET") == 0 || strcmp(request->verb, "HEAD") == 0;
     const char *word = NULL;
+    enum web_file file;
     if (strcmp(path, "/api/v1/session") == 0) {
         handle_session(api, request, answer);
     } else if (strncmp(path, CALL, strlen(CALL)) == 0) {
@@ -522,16 +540,8 @@ static void route(struct web_api *api, const struct web_request *request, struct
         say_json(answer, web_openapi_make(&web_options_codec));
     } else if (strcmp(path, "/api/v1/events") == 0) {
         handle_events(api, request, answer);
-    } else if (strcmp(path, "/api/v1/file/messages/messages.csv") == 0) {
-        handle_download(api, request, WEB_FILE_MESSAGES, answer);
-    } else if (strcmp(path, "/api/v1/file/report/top.csv") == 0) {
-        handle_download(api, request, WEB_FILE_REPORT, answer);
-    } else if (strcmp(path, "/api/v1/file/report/affected.csv") == 0) {
-        handle_download(api, request, WEB_FILE_AFFECTED, answer);
-    } else if (strcmp(path, "/api/v1/file/case/case.csv") == 0) {
-        handle_download(api, request, WEB_FILE_CASE_CSV, answer);
-    } else if (strcmp(path, "/api/v1/file/case/case.json") == 0) {
-        handle_download(api, request, WEB_FILE_CASE_JSON, answer);
+    } else if (find_download(path, &file)) {
+        handle_download(api, request, file, answer);
     } else if (strcmp(path, "/livez") == 0) {
         say_word(answer, true, "alive");
     } else if (strcmp(path, "/readyz") == 0) {

@@ -207,16 +207,26 @@ static size_t find_arrival(struct slice text)
     return arrival;
 }
 
-/* All but the values that name the sender. */
-static void blank_header(char *bytes, size_t size)
+/* The size of the mark before a value that names the sender; 0 if the text begins with none. */
+static size_t sender_mark_size(struct slice text)
 {
     static const char *const marks[] = {"smtp.mailfrom=", "client-ip=", "sender IP is "};
+    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+        if (begins(text, marks[i])) {
+            return strlen(marks[i]);
+        }
+    }
+    return 0;
+}
+
+/* All but such values. */
+static void blank_header(char *bytes, size_t size)
+{
     size_t keep_from = size;
     for (size_t at = 0; at < size; at++) {
-        for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
-            if (begins((struct slice){bytes + at, size - at}, marks[i])) {
-                keep_from = at + strlen(marks[i]);
-            }
+        const size_t mark_size = sender_mark_size((struct slice){bytes + at, size - at});
+        if (mark_size > 0) {
+            keep_from = at + mark_size;
         }
         if (at >= keep_from && strchr(" \t\r\n;)", bytes[at]) != NULL) {
             keep_from = size;

@@ -37,7 +37,12 @@ static void on_done(struct read_job *read)
     if (!call->answered && failed(read->status)) {
         call_fail(call, read->status);
     } else if (!call->answered) {
+        uint64_t level = 0;
         job->view.freshness = reads_freshness(read);
+        /* Until the upgrade has ended, no record is found by the target of a wrapped link. */
+        if (failed(store_level(call->daemon->store, &level)) || level < RECORD_LINKS_LEVEL) {
+            job->view.freshness.reindexing = true;
+        }
         call_reply(call, &job->view);
     }
     arena_release(&job->report.arena);

@@ -101,9 +101,10 @@ static bool has_telling_url(struct gathering *gathering, struct slice host)
 }
 
 /* Whoever searches for a link or its domain means its visitors, however familiar it is. */
-static bool is_asked_for(const struct search_terms *terms, const struct message_record *request)
+static bool is_asked_for(const struct gathering *gathering, const struct message_record *request)
 {
-    bool found = false;
+    const struct search_terms *terms = &gathering->plan->terms;
+    bool found = gathering->takes_requests && search_terms_match(terms, request);
     for (size_t i = 0; i < terms->count && !found; i++) {
         const struct search_term *term = &terms->items[i];
         for (size_t k = 0; k < term->count && !term->excludes && !found; k++) {
@@ -171,8 +172,8 @@ static bool has_url(const struct message_record *record)
 static struct status visit_click(void *context, const struct message_story *story)
 {
     struct gathering *gathering = context;
-    const bool is_click = url_tells(gathering, gathering->link) ||
-                          is_asked_for(&gathering->plan->terms, &story->whole);
+    const bool is_click =
+        url_tells(gathering, gathering->link) || is_asked_for(gathering, &story->whole);
     gathering->link->requests++;
     return add_request(gathering, story, is_click ? AFFECTED_CLICKED : AFFECTED_FAMILIAR);
 }
@@ -184,7 +185,7 @@ static struct status visit_connection(void *context, const struct message_story 
         return OK;
     }
     const bool may_be_click = has_telling_url(gathering, gathering->link->value) ||
-                              is_asked_for(&gathering->plan->terms, &story->whole);
+                              is_asked_for(gathering, &story->whole);
     return add_request(gathering, story, may_be_click ? AFFECTED_SAME_HOST : AFFECTED_FAMILIAR);
 }
 

@@ -48,14 +48,14 @@ static const struct kind_row {
     bool is_content;
     bool is_weak;
 } kinds[] = {
-    [FEATURE_SENDER] = {"sender", "sender", SEARCH_KEY_ADDRESS},
-    [FEATURE_SENDER_DOMAIN] = {"sender_domain", "sender_domain", "domain"},
-    [FEATURE_FROM] = {"from", "header_from", SEARCH_KEY_ADDRESS},
-    [FEATURE_REPLY_TO] = {"reply_to", "reply_to", SEARCH_KEY_ADDRESS},
+    [FEATURE_SENDER] = {"sender", "sender", .earlier_key = SEARCH_KEY_ADDRESS},
+    [FEATURE_SENDER_DOMAIN] = {"sender_domain", "sender_domain", .earlier_key = "domain"},
+    [FEATURE_FROM] = {"from", "header_from", .earlier_key = SEARCH_KEY_ADDRESS},
+    [FEATURE_REPLY_TO] = {"reply_to", "reply_to", .earlier_key = SEARCH_KEY_ADDRESS},
     [FEATURE_FILE] = {"file", "sha256", .is_content = true},
     [FEATURE_HOST] = {"host", "domain", .is_content = true},
     [FEATURE_LINK] = {"link", "url", .is_content = true},
-    [FEATURE_SENDER_SUBJECT] = {"sender_subject", "subject"},
+    [FEATURE_SENDER_SUBJECT] = {"sender_subject", .key = "subject"},
     [FEATURE_SUBJECT] = {"subject", "subject", .is_weak = true},
     [FEATURE_IP] = {"ip", "ip", .is_weak = true},
 };
@@ -376,12 +376,10 @@ static void add_files(struct triage_features *features, const struct codec_list 
 static bool is_covered(const struct triage_features *features, struct slice host)
 {
     for (; host.size > 0; host = after(host, '.')) {
-        for (size_t i = 0; i < features->count; i++) {
-            const struct rpc_triage_feature *feature = &features->items[i];
-            if (is_kind(feature, FEATURE_HOST) && feature->used &&
-                slice_equal(feature->value, host)) {
-                return true;
-            }
+        const struct rpc_triage_feature *feature =
+            find_feature(features, criterion(features->report, kinds[FEATURE_HOST].key, host));
+        if (feature != NULL && feature->used) {
+            return true;
         }
     }
     return false;
@@ -393,7 +391,9 @@ static void add_link(struct triage_features *features, enum feature_kind kind, s
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     const struct slice url = one_form(report, RECORD_KEY_URL, affected_link_target(link, buffer));
     const struct slice name = record_url_host(url);
-    if (name.size == 0 || is_covered(features, name)) {
+    const struct rpc_triage_feature *address =
+        find_feature(features, criterion(report, "ip", name));
+    if (name.size == 0 || is_covered(features, name) || (address != NULL && address->used)) {
         return;
     }
     struct candidate candidate = candidate_of(report, kind, kind == FEATURE_HOST ? name : url);
