@@ -18,6 +18,10 @@
 /* A time without a zone can be so far from its moment. */
 #define ZONE_SLACK_MS (26 * REPORT_HOUR_MS)
 
+/* Zones differ by half hours, and a mail is seldom under way for longer than this. */
+#define ZONE_STEP_MS UINT64_C(1800000)
+#define TRANSIT_MS UINT64_C(300000)
+
 /* For one key of one mail. */
 #define WALK_MS 1000
 
@@ -158,6 +162,15 @@ static bool is_at_time(const struct rpc_reported_mail *mail, const struct messag
            distance(mail->sent_at_ms, record->start_ms) <= CLOCK_SLACK_MS;
 }
 
+/* Without a sender to compare, it must have reached somebody, at the mail's minute in some zone. */
+static bool may_be_quoted(const struct rpc_reported_mail *mail, const struct message_record *record)
+{
+    const uint64_t off_ms = distance(mail->sent_at_ms, record->start_ms) % ZONE_STEP_MS;
+    return record_answers(record, RECORD_KEY_DISPOSITION,
+                          slice_of(message_disposition_name(MESSAGE_DELIVERED))) &&
+           (mail->sent_at_ms == 0 || off_ms <= TRANSIT_MS || ZONE_STEP_MS - off_ms <= TRANSIT_MS);
+}
+
 static bool fits_by_subject(const struct rpc_reported_mail *mail,
                             const struct message_record *record, unsigned sum)
 {
@@ -175,7 +188,7 @@ static bool fits_by_subject(const struct rpc_reported_mail *mail,
         return (sum & AGREES_WHOLE_SUBJECT) != 0 && has_sender && has_recipient;
     }
     return has_sender ? has_recipient || mail->recipients.count == 0
-                      : has_recipient && lacks_sender;
+                      : has_recipient && lacks_sender && may_be_quoted(mail, record);
 }
 
 static bool fits(const struct search *search, const struct message_record *record, unsigned sum)

@@ -233,6 +233,9 @@ def look_alikes(analyst: Analyst) -> None:
             ("the MID on another day", source("a@bulk.test", "ann@home.example", "Hi", at=NOON - DAY,
                                               X_IronPort_MID=str(PHISH))),
             ("a longer subject", f"From: desk@carrier.example\nTo: ann@home.example\nSubject: Shipment {QUOTED}\n"),
+            ("held, and no sender", "From: Wages Office\nTo: dan@home.example\nSubject: Wages\n"),
+            ("no sender, another minute", "From: Office\nTo: cem@home.example\nSubject: Last call\n"
+             f"Sent: {email.utils.formatdate(NOON + 15 * MINUTE)}\n"),
             ("another recipient", "From: desk@carrier.example\nTo: kim@home.example\nSubject: Shipment\n")):
         answer = analyst.ask(mail, expect=1)
         check_equal(name, (answer["found"], answer["lists"], answer["search"]["value"]), (False, [], ""))
