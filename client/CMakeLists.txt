@@ -4,6 +4,7 @@ add_room(client
         connection/json_params.c
         connection/json_view.c
         connection/known_nodes.c
+        connection/mail_reader.c
         connection/reply.c
         connection/rpc_request.c
         connection/transport.c
@@ -65,7 +66,7 @@ add_room(client
         feed/feed_batch.c
         feed/feed_link.c
         feed/feed_old.c
-    DOOR connection.h json_params.h json_view.h
+    DOOR connection.h json_params.h json_view.h mail_reader.h
     USES base protocol
     NEEDS OpenSSL::SSL PkgConfig::ARCHIVE PkgConfig::JANSSON PkgConfig::ZLIB)
 
@@ -99,6 +100,8 @@ add_program(muster
         muster/cmd_domain.c
         muster/cmd_entry.c
         muster/cmd_remedy.c
+        muster/cmd_contain.c
+        muster/cmd_indicators.c
         muster/cmd_export.c
         muster/cmd_follow.c
         muster/cmd_inspect.c
@@ -118,6 +121,7 @@ add_program(muster
         muster/cmd_snapshot.c
         muster/cmd_status.c
         muster/cmd_story.c
+        muster/cmd_triage.c
         muster/cmd_try.c
         muster/doctor_cluster.c
         muster/doctor_outside.c
@@ -135,6 +139,17 @@ add_program(muster
         muster/way.c
     USES client
     NEEDS PkgConfig::SMARTCOLS ${CMAKE_DL_LIBS})
+
+# A hostile mail meets GMime in this program alone. `muster` and `muster-web` start it.
+add_library(mime STATIC mime/mime_date.c mime/mime_html.c mime/mime_mail.c mime/mime_text.c)
+target_link_libraries(mime PUBLIC protocol PRIVATE room_flags PkgConfig::GMIME)
+set_property(TARGET mime PROPERTY ROOM_FOLDERS ${CMAKE_CURRENT_SOURCE_DIR}/mime)
+
+add_executable(muster-mime mime/mime_main.c)
+target_link_libraries(muster-mime PRIVATE mime client room_flags)
+target_link_options(muster-mime PRIVATE -pie)
+install(TARGETS muster-mime RUNTIME DESTINATION libexec/muster)
+add_dependencies(muster muster-mime)
 
 add_program(muster-feed
     SOURCES
@@ -188,7 +203,9 @@ add_program(muster-web
         web/web_proxy.c
         web/web_relay.c
         web/web_server.c
+        web/web_triage.c
         ${page_files}
     USES client
     NEEDS PkgConfig::MICROHTTPD PkgConfig::JANSSON OpenSSL::Crypto Threads::Threads)
+add_dependencies(muster-web muster-mime)
 target_include_directories(muster-web PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/web)

@@ -37,6 +37,8 @@ add_room(protocol
         rpc/protocol_entries.c
         rpc/protocol_own_domains.c
         rpc/protocol_remedy.c
+        rpc/protocol_wave.c
+        rpc/protocol_indicators.c
         rpc/protocol_pivot.c
         rpc/protocol_probe.c
         rpc/protocol_records.c
@@ -44,6 +46,7 @@ add_room(protocol
         rpc/protocol_relay.c
         rpc/protocol_report.c
         rpc/protocol_search.c
+        rpc/protocol_triage.c
         rpc/protocol_resume.c
         rpc/protocol_retention.c
         rpc/protocol_service.c
@@ -56,6 +59,7 @@ add_room(protocol
         ctim/ctim_report.c
         ctim/json_write.c
         ctim/markdown.c
+        extract/indicator_list.c
         ctim/sighting.c
         ctim/sighting_text.c
         ctim/withheld.c
@@ -92,6 +96,8 @@ add_room(protocol
         web_messages.h
         own_domains.h
         remedy.h
+        wave.h
+        indicators.h
         period.h
         pivot.h
         protocol.h
@@ -109,6 +115,7 @@ add_room(protocol
         search_terms.h
         sighting.h
         snapshot.h
+        triage.h
         withheld.h
     USES base
     NEEDS OpenSSL::Crypto PkgConfig::IDN2 PkgConfig::UTF8PROC)

@@ -82,6 +82,7 @@ add_room(server
         appliance/survey.c
         appliance/term.c
         appliance/filters.c
+        appliance/held_copies.c
         appliance/listing.c
         appliance/origin.c
         appliance/readiness.c
@@ -165,9 +166,12 @@ add_room(server
         search/rekeyer.c
         search/search_archive.c
         search/search_plan.c
+        reports/affected_links.c
         reports/affected_people.c
         reports/affected_tally.c
         reports/case_trend.c
+        reports/wave_blocks.c
+        reports/wave_reading.c
         reports/held_mail.c
         reports/report.c
         reports/report_archive.c
@@ -175,6 +179,9 @@ add_room(server
         reports/reporter.c
         reports/summary_maker.c
         reports/tiles.c
+        reports/triage_features.c
+        reports/triage_identify.c
+        reports/triage_wave.c
         reports/search_count.c
         reports/search_offers.c
         reports/search_select.c
@@ -238,6 +245,10 @@ add_room(server
         handlers/action_request.c
         handlers/handle_dictionary.c
         handlers/handle_held_mail.c
+        handlers/case_markdown.c
+        handlers/handle_case_report.c
+        handlers/handle_contain.c
+        handlers/handle_indicators.c
         handlers/handle_export.c
         handlers/handle_key.c
         handlers/handle_node.c
@@ -251,6 +262,7 @@ add_room(server
         handlers/handle_relay.c
         handlers/handle_relay_show.c
         handlers/handle_report.c
+        handlers/handle_triage.c
         handlers/handle_resume.c
         handlers/handle_retention.c
         handlers/handle_saved.c

@@ -25,6 +25,7 @@
 #define ASSETS "/assets/"
 #define API "/api/"
 #define CALL "/api/v1/call/"
+#define FILES "/api/v1/file/"
 
 enum http {
     HTTP_OK = 200,
@@ -368,37 +369,86 @@ static void handle_events(const struct web_api *api, const struct web_request *r
     }
 }
 
+static const struct {
+    const char *path;
+    const char *name;
+    const char *type;
+    enum rpc_method method;
+} downloads[] = {
+    [WEB_FILE_MESSAGES] = {FILES "messages/messages.csv", "messages.csv", CSV_TYPE,
+                           RPC_RECORDS_SEARCH},
+    [WEB_FILE_REPORT] = {FILES "report/top.csv", "report.csv", CSV_TYPE, RPC_REPORT_TOP},
+    [WEB_FILE_AFFECTED] = {FILES "report/affected.csv", "affected.csv", CSV_TYPE,
+                           RPC_REPORT_AFFECTED},
+    [WEB_FILE_CASE_CSV] = {FILES "case/case.csv", "case.csv", CSV_TYPE, RPC_CASE_SHOW},
+    [WEB_FILE_CASE_JSON] = {FILES "case/case.json", "case.json", JSON_TYPE, RPC_CASE_SHOW},
+};
+
+static bool find_download(const char *path, enum web_file *out)
+{
+    for (size_t i = 0; i < sizeof downloads / sizeof downloads[0]; i++) {
+        if (strcmp(path, downloads[i].path) == 0) {
+            *out = (enum web_file)i;
+            return true;
+        }
+    }
+    return false;
+}
+
 static void handle_download(const struct web_api *api, const struct web_request *request,
                             enum web_file file, struct web_answer *answer)
 {
-    static const struct {
-        const char *name;
-        const char *type;
-        enum rpc_method method;
-    } rows[] = {
-        [WEB_FILE_MESSAGES] = {"messages.csv", CSV_TYPE, RPC_RECORDS_SEARCH},
-        [WEB_FILE_REPORT] = {"report.csv", CSV_TYPE, RPC_REPORT_TOP},
-        [WEB_FILE_AFFECTED] = {"affected.csv", CSV_TYPE, RPC_REPORT_AFFECTED},
-        [WEB_FILE_CASE_CSV] = {"case.csv", CSV_TYPE, RPC_CASE_SHOW},
-        [WEB_FILE_CASE_JSON] = {"case.json", JSON_TYPE, RPC_CASE_SHOW},
-    };
     struct connection_error error = {0};
     if (request->session.size == 0) {
         say_sign_in(answer, request);
         return;
     }
-    struct status status = web_params_check(request, rpc_methods[rows[file].method].params, answer);
+    struct status status =
+        web_params_check(request, rpc_methods[downloads[file].method].params, answer);
     if (!failed(status)) {
         status = web_file_write(api->node, file, request, answer, &error);
     }
     answer->status = HTTP_OK;
-    answer->type = rows[file].type;
-    answer->file_name = rows[file].name;
+    answer->type = downloads[file].type;
+    answer->file_name = downloads[file].name;
     if (failed(status)) {
         buffer_clear(&answer->body);
         answer->file_name = NULL;
         say_failure(answer, status, &error);
     }
+}
+
+/* The role is checked first, so that only those who may ask can have a mail read. */
+static void handle_triage(struct web_api *api, const struct web_request *request,
+                          struct web_answer *answer)
+{
+    if (strcmp(request->verb, "POST") != 0) {
+        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "a mail must be sent with POST");
+        return;
+    }
+    const enum rpc_role role = show_session(api, request, answer);
+    if (role == RPC_ROLE_ANYONE) {
+        return;
+    }
+    buffer_clear(&answer->body);
+    if (!rpc_role_allows(role, RPC_REPORT_TRIAGE)) {
+        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED, "triage needs the role viewer");
+        return;
+    }
+    if (request->asks_to_upload) {
+        return;
+    }
+    struct arena arena = {0};
+    struct rpc_triage triage = {0};
+    struct connection_error error = {0};
+    const struct status status =
+        web_triage_call(&api->triage, api->node, request, &arena, &triage, &error);
+    if (failed(status)) {
+        say_failure(answer, status, &error);
+    } else {
+        say_result(answer, &rpc_triage_codec, &triage);
+    }
+    arena_release(&arena);
 }
 
 /* ---- Files, and what monitoring asks ---- */
@@ -476,10 +526,13 @@ static void route(struct web_api *api, const struct web_request *request, struct
     const char *path = request->path;
     bool reads = strcmp(request->verb, "GET") == 0 || strcmp(request->verb, "HEAD") == 0;
     const char *word = NULL;
+    enum web_file file;
     if (strcmp(path, "/api/v1/session") == 0) {
         handle_session(api, request, answer);
     } else if (strncmp(path, CALL, strlen(CALL)) == 0) {
         handle_call(api, request, answer);
+    } else if (strcmp(path, WEB_UPLOAD_PATH) == 0) {
+        handle_triage(api, request, answer);
     } else if (!reads) {
         say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "only GET and HEAD are allowed here");
     } else if (strcmp(path, "/api/v1/openapi.json") == 0) {
@@ -487,16 +540,8 @@ static void route(struct web_api *api, const struct web_request *request, struct
         say_json(answer, web_openapi_make(&web_options_codec));
     } else if (strcmp(path, "/api/v1/events") == 0) {
         handle_events(api, request, answer);
-    } else if (strcmp(path, "/api/v1/file/messages/messages.csv") == 0) {
-        handle_download(api, request, WEB_FILE_MESSAGES, answer);
-    } else if (strcmp(path, "/api/v1/file/report/top.csv") == 0) {
-        handle_download(api, request, WEB_FILE_REPORT, answer);
-    } else if (strcmp(path, "/api/v1/file/report/affected.csv") == 0) {
-        handle_download(api, request, WEB_FILE_AFFECTED, answer);
-    } else if (strcmp(path, "/api/v1/file/case/case.csv") == 0) {
-        handle_download(api, request, WEB_FILE_CASE_CSV, answer);
-    } else if (strcmp(path, "/api/v1/file/case/case.json") == 0) {
-        handle_download(api, request, WEB_FILE_CASE_JSON, answer);
+    } else if (find_download(path, &file)) {
+        handle_download(api, request, file, answer);
     } else if (strcmp(path, "/livez") == 0) {
         say_word(answer, true, "alive");
     } else if (strcmp(path, "/readyz") == 0) {

@@ -15,11 +15,14 @@
 #include "protocol/archiving.h"
 #include "protocol/cases.h"
 #include "protocol/csv.h"
+#include "protocol/indicators.h"
 #include "protocol/mail_report.h"
 #include "protocol/pivot.h"
 #include "protocol/relay.h"
 #include "protocol/remedy.h"
 #include "protocol/search_answers.h"
+#include "protocol/triage.h"
+#include "protocol/wave.h"
 
 #define CUT_MARK " ..."
 
@@ -98,6 +101,26 @@ static void describe_affected(struct note *note, const void *params)
     add(note, slice_of("list"), query->list);
     add(note, slice_of("case"), query->case_id);
     describe_search(note, &query->search);
+}
+
+/* The entry has the searches that were made, and nothing else of the mail. */
+static void describe_triage(struct note *note, const void *params)
+{
+    struct rpc_triage triage = {0};
+    (void)params;
+    add(note, slice_of("report"), slice_of("triage"));
+    if (failed(codec_decode(&rpc_triage_codec, CODEC_NAMES, note->result, &note->arena, &triage))) {
+        note->is_incomplete = true;
+        return;
+    }
+    const struct rpc_triage_feature *features = triage.features.items;
+    add_number(note, "mid", triage.message.mid);
+    add(note, slice_of("serial"), triage.message.serial);
+    add(note, slice_of("to"), triage.message.recipient);
+    describe_search(note, &triage.search);
+    for (size_t i = 0; i < triage.features.count && !triage.found; i++) {
+        add(note, (struct slice){0}, features[i].query);
+    }
 }
 
 static void describe_top(struct note *note, const void *params)
@@ -182,6 +205,21 @@ static void describe_alert(struct note *note, const void *params)
     add_number(note, "alert", ((const struct rpc_alert_number *)params)->number);
 }
 
+static void describe_wave(struct note *note, const void *params)
+{
+    const struct rpc_wave_query *query = params;
+    add(note, slice_of("report"), slice_of("wave"));
+    describe_search(note, &query->search);
+}
+
+static void describe_indicators(struct note *note, const void *params)
+{
+    const struct rpc_indicator_query *query = params;
+    add_criterion(note, slice_of("indicators"), slice_cut(query->text, RPC_ACCESS_TARGET_SIZE_MAX));
+    note->entry.since_ms = query->since_ms;
+    note->entry.until_ms = query->until_ms;
+}
+
 static void describe_relay(struct note *note, const void *params)
 {
     const struct rpc_relay_question *question = params;
@@ -210,12 +248,18 @@ static const struct access_row rows[RPC_METHOD_COUNT] = {
     [RPC_ARCHIVE_FETCH] = {"download", describe_fetch},
     [RPC_RECORDS_SHOW] = {"open", describe_message},
     [RPC_REPORT_AFFECTED] = {"report", describe_affected},
+    [RPC_REPORT_TRIAGE] = {"report", describe_triage},
     [RPC_REPORT_HELD] = {"report", describe_held},
     [RPC_REPORT_FLOW] = {"report", describe_flow},
     [RPC_REPORT_TOP] = {"report", describe_top},
     [RPC_CASE_SHOW] = {NULL, describe_case},
     [RPC_ALERT_LIST] = {"report", describe_alerts},
     [RPC_ALERT_SHOW] = {"report", describe_alert},
+    [RPC_CASE_PLAN] = {"report", describe_wave},
+    [RPC_CASE_CONTAIN] = {"report", describe_wave},
+    [RPC_CASE_WAVE] = {"report", describe_case},
+    [RPC_CASE_REPORT] = {"download", describe_case},
+    [RPC_REPORT_INDICATORS] = {"search", describe_indicators},
     [RPC_RELAY_ASK] = {"relay", describe_relay},
     [RPC_ACCESS_LIST] = {"review", describe_review},
 };
