@@ -37,7 +37,8 @@ ROWS = 7
 GROUPS = {
     **{key: values_of(key) for key in MAIL_TOPS},
     **{key: f"SELECT DISTINCT record, fold(value), '' FROM facts WHERE kind = '{key}'"
-       for key in ("policy", "filter", "quarantine")},
+       for key in ("policy", "filter", "quarantine", "tls_in", "tls_out", "reason")},
+    "recipient_domain": "SELECT DISTINCT record, substr(address, instr(address, '@') + 1), '' FROM recipients",
     "serial": "SELECT id, serial, '' FROM records",
     "class": "SELECT id, class, '' FROM records",
     "disposition": "SELECT id, result, '' FROM records UNION SELECT record, result, '' FROM recipients",

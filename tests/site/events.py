@@ -134,6 +134,7 @@ class Message:
     is_received: bool = True  # The gateway has seen headers and body.
     is_scanned: bool = True  # Under this MID.
     original: Message | None = None
+    bcc_of: int = 0  # The MID of the message that a filter copied for the archive.
 
     def did(self, *actions: Action) -> list[Step]:
         return [step for step in self.steps if step.action in actions]

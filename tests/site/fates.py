@@ -80,6 +80,16 @@ def split(handling: Handling) -> None:
     handling.step(Action.DROP, reason="CASE")
 
 
+def copied_by_bcc(handling: Handling) -> None:
+    original = handling.message
+    handling.step(Action.DELIVER)
+    handling.now = original.at
+    handling.message = dataclasses.replace(original, mid=next(handling.numbers.mids), icid=0, steps=[],
+                                           recipients=[f"journal@{DOMAINS[0]}"], bcc_of=original.mid)
+    handling.messages.append(handling.message)
+    handling.step(Action.DELIVER)
+
+
 def to_alias(handling: Handling) -> None:
     handling.message.alias = handling.chance.choice(list(ALIASES))
     handling.message.recipients = ALIASES[handling.message.alias]
@@ -180,6 +190,7 @@ FATES = {
     "rewritten-held": Fate(4, "firm", rewritten("External_Banner", just(Action.HOLD, quarantine="File Analysis")), (),
                            "file"),
     "split": Fate(15, "firm", split, (), "recipients"),
+    "bcc": Fate(6, "firm", copied_by_bcc),
     "alias": Fate(12, "firm", to_alias),
     "released": Fate(8, "firm", released, (), "file"),
     "expired": Fate(5, "firm", expired, (), "file"),

@@ -207,11 +207,15 @@ def last_step(message: Message) -> Step | None:
 
 def message_lines(message: Message) -> Iterator[Line]:
     first = []
-    if message.original is None:
+    if message.bcc_of:
+        first += [f"Start MID {message.mid} ICID 0",
+                  f"MID {message.mid} was generated based on MID {message.bcc_of} by bcc filter 'Journal'",
+                  *envelope(message)]
+    elif message.original is None:
         first += arrival(message)
     elif message.original.did(Action.SPLIT):
         first += envelope(message)
-    if message.is_scanned:
+    if message.is_scanned and not message.bcc_of:
         first += content(message)
     if message.is_scanned or not message.is_received:
         first += verdicts(message)

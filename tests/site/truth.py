@@ -14,6 +14,7 @@ import unicodedata
 import access_log
 from cef_log import is_in_cef
 from events import Action, Answer, Appliance, Conviction, Event, Found, Message, Refusal, Request, host_of
+from fates import FATES, NO_MAILBOX
 
 SCHEMA = """
 CREATE TABLE records (
@@ -22,7 +23,7 @@ CREATE TABLE records (
     fate TEXT, serial TEXT, at_ms INTEGER,
     number INTEGER DEFAULT 0,  -- MID or ICID
     origin INTEGER,  -- the MID that a copy was made from
-    counts INTEGER DEFAULT 1,  -- in reports; 0 if its copies count in its place, and for a conviction
+    counts INTEGER DEFAULT 1,  -- in reports; 0 if its copies count in its place, for a bcc copy, and for a conviction
     direction TEXT, class TEXT, result TEXT, size INTEGER DEFAULT 0,
     ip TEXT DEFAULT '',  -- of the sending host, or of the proxy's client
     sender TEXT DEFAULT '', from_name TEXT DEFAULT '', from_address TEXT DEFAULT '',
@@ -34,7 +35,8 @@ CREATE TABLE recipients (record INTEGER, address TEXT, result TEXT);  -- an alia
 CREATE TABLE files (record INTEGER, name TEXT, sha256 TEXT);
 
 -- kind is one of: url, link_host, sender_domain, from_domain, sending_host, server_ip, verdict, threat, policy,
--- filter, quarantine, category, account (a plain user name), and remark (words that its history must have).
+-- filter, quarantine, category, tls_in, tls_out, reason, account (a plain user name), and remark (words that its
+-- history must have).
 CREATE TABLE facts (record INTEGER, kind TEXT, value TEXT);
 CREATE TABLE convictions (sha256 TEXT, threat TEXT);
 """
@@ -62,6 +64,8 @@ VERDICTS = {Found.SPAM: "spam", Found.SUSPECT: "suspect", Found.MARKETING: "mark
             Found.PHISHING_LINK: "phishing", Found.LISTED_LINK: "malware", Found.UNTRUSTED_SENDER: "sender",
             Found.SPF_FAILED: "spf", Found.DKIM_FAILED: "dkim", Found.DMARC_FAILED: "dmarc", Found.DATA_LOSS: "dlp",
             Found.BAD_LINK: "link", Found.FORGED_FROM: "forged", Found.TOO_BIG_TO_SCAN: "unscanned"}
+REASONS = {NO_MAILBOX: "recipient", "Message size exceeds limit": "size",
+           "Message rejected by Sender Domain Reputation engine": "sender"}
 REMARKS = {Found.FORGED_FROM: "Forged Email", Found.TOO_BIG_TO_SCAN: "too big"}
 RESULTS = {Action.DELIVER: "delivered", Action.DELAY: "pending", Action.BOUNCE: "bounced", Action.DROP: "dropped",
            Action.HOLD: "quarantined", Action.HOLD_CENTRALLY: "quarantined", Action.HOLD_AS_SPAM: "quarantined",
@@ -117,7 +121,8 @@ def handling_facts(message: Message) -> Facts:
     """A copy shares in what made it."""
     made_by = [step for step in message.original.steps if step.copy == message.mid] if message.original else []
     has_mail_log = "mail_logs" in message.gateway.logs
-    facts = {("policy", message.policy), ("account", message.mail.account)}
+    facts = {("policy", message.policy), ("account", message.mail.account),
+             ("filter", "Journal" if message.bcc_of else "")}
     for step in message.steps + made_by:
         facts |= {("quarantine", step.quarantine), ("filter", step.filter if has_mail_log else "")}
     if message.did(Action.HOLD_AS_SPAM):
@@ -141,6 +146,16 @@ def content_facts(message: Message) -> Facts:
     return facts
 
 
+def route_facts(message: Message) -> Facts:
+    """Mail logs show that all mail arrives with TLS 1.2, and leaves without. The CEF logs have no such fields."""
+    has_mail_log = "mail_logs" in message.gateway.logs
+    has_arrived = FATES[message.mail.fate].source != "gateway"
+    facts = {("tls_out", "none" if has_mail_log and message.did(Action.DELIVER) else ""),
+             ("tls_in", ("1.2" if has_mail_log else "none") if has_arrived else ""),
+             ("reason", "recipient" if message.unknown_recipient or message.malformed_recipient else "")}
+    return facts | {("reason", REASONS.get(step.reason, "other")) for step in message.did(Action.BOUNCE, Action.REFUSE)}
+
+
 class Truth:
     def __init__(self, path: pathlib.Path) -> None:
         self.database = sqlite3.connect(path)
@@ -159,14 +174,16 @@ class Truth:
         mail, results = message.mail, results_of(message)
         distinct = set(results.values())
         row = {"kind": "message", "fate": mail.fate, "serial": message.gateway.serial, "number": message.mid,
-               "at_ms": time_ms(message.gateway, message.at), "origin": message.original and message.original.mid,
-               "counts": distinct != {"split"}, "direction": message.direction, "ip": mail.host.address,
+               "at_ms": time_ms(message.gateway, message.at),
+               "origin": message.original.mid if message.original else message.bcc_of or None,
+               "counts": distinct != {"split"} and not message.bcc_of, "direction": message.direction,
+               "ip": mail.host.address,
                "sender": mail.sender, "user": mail.account,
                "result": distinct.pop() if len(distinct) == 1 else "partial"}
         if message.is_received:
             row |= {"subject": mail.subject, "subject_words": words(mail.subject), "message_id": mail.message_id,
                     "size": mail.size}
-        facts = handling_facts(message) | content_facts(message)
+        facts = handling_facts(message) | content_facts(message) | route_facts(message)
         if is_in_cef(message) or message.did(Action.DELIVER):
             row |= {"from_name": mail.from_name, "from_address": mail.from_address, "name_words": words(mail.from_name)}
             facts.add(("from_domain", mail.from_address.partition("@")[2]))
@@ -181,7 +198,8 @@ class Truth:
         self.insert({"kind": "connection", "fate": "tls-failed" if refusal.tls_error else "refused-connection",
                      "serial": refusal.gateway.serial, "number": refusal.icid, "direction": "incoming",
                      "at_ms": time_ms(refusal.gateway, refusal.at), "result": "rejected", "ip": refusal.host.address},
-                    {("sending_host", refusal.host.name), ("remark", refusal.tls_error)})
+                    {("sending_host", refusal.host.name), ("remark", refusal.tls_error),
+                     ("reason", "tls" if refusal.tls_error else "sender_group")})
 
     def add_request(self, request: Request) -> None:
         result, verdict = ANSWERS[request.answer]
