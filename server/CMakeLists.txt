@@ -177,6 +177,7 @@ add_room(server
         reports/tiles.c
         reports/search_count.c
         reports/search_offers.c
+        reports/search_similar.c
         reports/search_select.c
         health/appliance_list.c
         health/arrivals.c

@@ -183,7 +183,8 @@ static bool has_outcome(const struct mail_draft *draft, struct slice address)
     return false;
 }
 
-/* The log does not number the addresses. The first takes the alias's place, the others free ones. */
+/* The log does not number the addresses. The first takes the alias's place, the others free ones. The
+ * alias stays a recipient without an outcome, which tells a merge that it was replaced. */
 static bool take_alias(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct slice rest = fact->text;
@@ -192,6 +193,9 @@ static bool take_alias(struct mail_draft *draft, const struct mail_fact *fact)
                                    .at_ms = fact->at_ms};
     uint64_t rid = 0;
     (void)scan_number(&number, RECORD_NUMBER_MAX, &rid);
+    if (draft->named_count == 0 && fact->fourth.size > 0 && !has_address(draft, fact->fourth)) {
+        add_recipient(draft, fact->fourth);
+    }
     for (bool is_first = true; next_address(&rest, &next.recipient); is_first = false) {
         next.recipient = slice_cut(next.recipient, MESSAGE_ADDRESS_SIZE_MAX);
         if (is_first || !has_outcome(draft, next.recipient)) {
@@ -489,6 +493,7 @@ static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_ABORTED] = take_not_received,
     [MAIL_QUARANTINED] = mail_outcome_quarantine,
     [MAIL_RELEASED] = mail_outcome_quarantine,
+    [MAIL_RELEASED_TO] = mail_outcome_release_to,
     [MAIL_DELETED] = mail_outcome_quarantine,
     [MAIL_FINISHED] = take_end,
 };
@@ -643,6 +648,7 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
     draft->quarantines = 0;
     draft->lists_events = false;
     draft->has_returned = false;
+    draft->before_rewrite = (struct message_outcome){0};
     draft->repeated_count = 0;
     draft->named_count = facts->recipient_count;
     draft->is_in_transfer = false;

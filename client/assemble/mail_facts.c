@@ -41,7 +41,7 @@ static bool ends_a_message(enum mail_event_kind kind)
     return kind == MAIL_FINISHED || kind == MAIL_DROPPED || kind == MAIL_ABORTED ||
            kind == MAIL_REFUSED || kind == MAIL_QUARANTINED || kind == MAIL_DELIVERED ||
            kind == MAIL_BOUNCED || kind == MAIL_RELEASED || kind == MAIL_DELETED ||
-           kind == MAIL_SPLIT || kind == MAIL_REWRITTEN;
+           kind == MAIL_SPLIT || kind == MAIL_REWRITTEN || kind == MAIL_RELEASED_TO;
 }
 
 /* Which text of a fact is a verdict; TEXTS if none is. */
@@ -116,7 +116,7 @@ static size_t text_size_max(enum mail_event_kind kind)
     if (kind == MAIL_MESSAGE_ID) {
         return MESSAGE_ID_SIZE_MAX;
     }
-    if (kind == MAIL_FROM || kind == MAIL_TO || kind == MAIL_READY) {
+    if (kind == MAIL_FROM || kind == MAIL_TO || kind == MAIL_READY || kind == MAIL_RELEASED_TO) {
         return MESSAGE_ADDRESS_SIZE_MAX;
     }
     return kind == MAIL_URL || kind == MAIL_ALIAS ? RECORD_KEY_SIZE_MAX : MESSAGE_TEXT_SIZE_MAX;

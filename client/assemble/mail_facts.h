@@ -103,6 +103,8 @@ struct mail_draft {
     /* The next deliveries go to a quarantine on another appliance: all, or those of one DCID. */
     bool is_in_transfer;
     uint64_t transfer_dcid;
+    /* `record.overall` before the last rewrite. */
+    struct message_outcome before_rewrite;
     bool has_returned;         /* From a central quarantine. */
     bool subject_is_printable; /* It may be quoted-printable. */
 };

@@ -18,6 +18,12 @@
 #include "parse/text_scan.h"
 #include "protocol/record_outcome.h"
 
+/* The lines with which a message begins may stand in any order, with no longer pause. */
+#define BEGINNING_MAX_MS 600000U
+
+/* A host's first line without a year is taken to follow the line before it, if it then lies so near. */
+#define SAME_LOG_MAX_MS UINT64_C(604800000)
+
 /* The last "Receiving Failed" of a connection whose earlier lines were not read. */
 struct stray_failure {
     const struct appliance_memory *owner; /* NULL: there is none. */
@@ -188,6 +194,11 @@ static bool may_be_copy(const struct mail_memory *memory, const struct message *
            (!other->is_copy && !other->is_bound && other->last_ms == memory->now_ms);
 }
 
+static bool is_spam_release(const struct mail_event *event)
+{
+    return event->kind == MAIL_REWRITTEN && scan_is(event->text, MAIL_SPAM_RELEASE);
+}
+
 /* One message was made out of another: each is told, and the new one has what is known of the old
  * one, but for letters about it. */
 static struct status relate(struct mail_logs *logs, struct mail_event *event,
@@ -215,22 +226,60 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
     status = fill_copy(memory, event, message, other);
     event->flag = true;
     other->is_copy = true;
+    other->released_from = is_spam_release(event) && !other->is_finished ? event->mid : 0;
     bool is_over = !failed(status) && other->is_finished && !memory->options.once;
     return is_over ? mail_memory_close(memory, other, NULL) : status;
 }
 
-/* An appliance that was reset gives its numbers out anew: what starts now is another message. */
+/* Whether the line cannot be about the message that is known under the MID that it makes or names. */
+static bool is_of_another(const struct message *known, const struct mail_event *event,
+                          uint64_t now_ms)
+{
+    const enum mail_event_kind kind = event->kind;
+    if (kind == MAIL_START && known->started_ms != 0) {
+        return known->started_ms != now_ms;
+    }
+    if (kind == MAIL_START || kind == MAIL_SPLIT || kind == MAIL_REWRITTEN ||
+        kind == MAIL_GENERATED) {
+        return known->last_ms + BEGINNING_MAX_MS < now_ms;
+    }
+    return (kind == MAIL_DELIVERED || kind == MAIL_RESPONSE || kind == MAIL_BOUNCED ||
+            kind == MAIL_FINISHED) &&
+           known->is_finished && !known->is_held && known->last_ms + MESSAGE_ENDING_MAX_MS < now_ms;
+}
+
+/* An appliance that was reset gives its numbers out anew. A copy has no "Start" line, and a file may
+ * begin with the end of a message. */
 static struct status begin_anew(struct mail_logs *logs, const struct mail_event *event)
 {
-    if (event->kind != MAIL_START) {
+    const bool makes_copy = event->kind == MAIL_SPLIT || event->kind == MAIL_REWRITTEN;
+    if (event->kind == MAIL_START) {
+        note_start(logs, event);
+    }
+    struct message *known =
+        mail_memory_find(&logs->memory, makes_copy ? event->other_mid : event->mid);
+    return known != NULL && is_of_another(known, event, logs->memory.now_ms)
+               ? mail_memory_forget(&logs->memory, known)
+               : OK;
+}
+
+/* Users release spam each for themselves, and only the envelope of the copy says who did. So the
+ * original stays open until that has ended. */
+static struct status follow_release(struct mail_memory *memory, struct message *copy,
+                                    const struct mail_event *event)
+{
+    struct message *original =
+        copy->released_from == 0 ? NULL : mail_memory_find(memory, copy->released_from);
+    if (original == NULL || !message_is_open(original) || event->kind == MAIL_START ||
+        event->kind == MAIL_FROM) {
         return OK;
     }
-    note_start(logs, event);
-    struct message *known = mail_memory_find(&logs->memory, event->mid);
-    if (known == NULL || known->started_ms == 0 || known->started_ms == logs->memory.now_ms) {
-        return OK;
+    if (event->kind == MAIL_TO) {
+        return mail_memory_learn(
+            memory, original, &(struct mail_event){.kind = MAIL_RELEASED_TO, .text = event->text});
     }
-    return mail_memory_forget(&logs->memory, known);
+    copy->released_from = 0;
+    return memory->options.once ? OK : mail_memory_close(memory, original, NULL);
 }
 
 /* That it was alive is no news of a message that was given out, or never seen. */
@@ -256,8 +305,13 @@ static bool names_foreign_original(struct mail_logs *logs, const struct mail_eve
 }
 
 /* A release as a new message comes after "Message finished". */
-static bool is_last_line(const struct mail_event *event)
+static bool is_last_line(struct mail_memory *memory, const struct mail_event *event)
 {
+    const struct message *copy =
+        is_spam_release(event) ? mail_memory_find(memory, event->other_mid) : NULL;
+    if (copy != NULL && copy->released_from != 0) {
+        return false;
+    }
     return event->kind == MAIL_FINISHED ||
            (event->kind == MAIL_REWRITTEN && mail_rewrite_is_release(event->text));
 }
@@ -303,10 +357,13 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
         status = relate(logs, event, message);
     }
     status = failed(status) ? status : learn(logs, message, event);
+    if (!failed(status)) {
+        status = follow_release(&logs->memory, message, event);
+    }
     if (failed(status)) {
         return status;
     }
-    bool is_over = is_last_line(event) && !logs->memory.options.once;
+    bool is_over = is_last_line(&logs->memory, event) && !logs->memory.options.once;
     return is_over ? mail_memory_close(&logs->memory, message, NULL) : OK;
 }
 
@@ -367,6 +424,9 @@ static struct status on_refusal(struct mail_logs *logs, const struct mail_event 
     assert(message != NULL);
     message->revision_min =
         revision_min > message->revision_min ? revision_min : message->revision_min;
+    if (event->icid == 0 && revision_min / 1000 == message->start_ms / 1000) {
+        message->time_min_ms = revision_min;
+    }
     if (sender_hash != 0) {
         message->sender_hash = sender_hash;
     }
@@ -582,6 +642,19 @@ static struct status on_event(struct mail_logs *logs, struct mail_event *event)
 
 /* ----------------------------------------------------------------------------------------- lines */
 
+/* In a log that several hosts share, New Year may have passed before a host's first line. */
+static void adopt_year(const struct mail_memory *memory, const struct mail_time *time,
+                       struct mail_logs_context *context)
+{
+    struct mail_logs_context tried = *context;
+    uint64_t at_ms = 0;
+    if (!memory->options.in_turns && memory->now_ms > 0 &&
+        mail_time_resolve(time, &tried, &memory->now_ms, &at_ms) &&
+        at_ms < memory->now_ms + SAME_LOG_MAX_MS && memory->now_ms < at_ms + SAME_LOG_MAX_MS) {
+        context->year = tried.year;
+    }
+}
+
 /* The line's time, or that of the line before it; false if there is neither. */
 static bool line_time(struct mail_logs *logs, const struct mail_time *time, uint64_t *out_ms)
 {
@@ -591,6 +664,9 @@ static bool line_time(struct mail_logs *logs, const struct mail_time *time, uint
     const uint64_t *last_ms = appliance->has_time ? &appliance->now_ms : NULL;
     if (last_ms == NULL && logs->memory.options.now_ms > 0 && time->kind == MAIL_TIME_NO_YEAR) {
         last_ms = &logs->memory.options.now_ms;
+    }
+    if (last_ms == NULL && time->kind == MAIL_TIME_NO_YEAR) {
+        adopt_year(&logs->memory, time, &appliance->context);
     }
     if (!mail_time_resolve(time, &appliance->context, last_ms, out_ms)) {
         return false;

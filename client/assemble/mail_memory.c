@@ -65,8 +65,9 @@ static struct status give_out(struct mail_memory *memory, struct message *messag
     }
     record->serial = slice_of(memory->appliances.items[message->appliance].context.serial);
     record->mid = message->mid;
-    record->start_ms = message->start_ms;
-    record->last_ms = message->last_ms;
+    record->start_ms =
+        message->start_ms > message->time_min_ms ? message->start_ms : message->time_min_ms;
+    record->last_ms = message->last_ms > record->start_ms ? message->last_ms : record->start_ms;
     record->revision = revision_of(message, record);
     if (message->mid == 0) {
         record->icid = message->icid;

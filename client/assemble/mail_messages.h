@@ -31,12 +31,16 @@ struct message {
     uint64_t heard_ms;     /* The same by mail_clock.line_ms. */
     uint64_t revision_min; /* Above that of its last record. */
     uint64_t started_ms;   /* Of its "Start" line; 0: not seen. */
-    bool has_news;         /* That no record has told yet. */
-    bool is_bound;         /* The facts of its connection are among its own. */
-    bool is_waiting;       /* It has named a connection that had not begun. */
-    bool is_received;      /* The gateway has all of it. */
-    bool is_marked;        /* With MAIL_IMPLAUSIBLE_DATE. */
-    bool is_copy;          /* It was split or rewritten from another. */
+    /* Of one of several connections without an ICID in one second: only its time tells it apart. */
+    uint64_t time_min_ms;
+    /* Of a release from the spam quarantine, until its envelope has ended: the original's MID. */
+    uint64_t released_from;
+    bool has_news;    /* That no record has told yet. */
+    bool is_bound;    /* The facts of its connection are among its own. */
+    bool is_waiting;  /* It has named a connection that had not begun. */
+    bool is_received; /* The gateway has all of it. */
+    bool is_marked;   /* With MAIL_IMPLAUSIBLE_DATE. */
+    bool is_copy;     /* It was split or rewritten from another. */
     bool is_finished;
     bool is_held; /* By a quarantine: it will go on, perhaps in weeks. */
     struct mail_facts facts;

@@ -6,6 +6,7 @@
 #include "mail_outcomes.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
@@ -168,30 +169,14 @@ static void add_quarantine_event(struct mail_draft *draft, const struct mail_fac
     draft->lists_events = draft->lists_events || fact->kind != MAIL_QUARANTINED || list->count > 1;
 }
 
-/* Empty if the text names none. */
-static struct slice quarantine_name(struct slice text)
-{
-    struct slice name = {0};
-    return scan_until(&text, "\"", &name) && scan_until(&text, "\"", &name) ? name
-                                                                            : (struct slice){0};
-}
-
 /* The message has left one of several quarantines: its outcome names the last that still holds it. */
 static void name_remaining_quarantine(struct mail_draft *draft)
 {
-    const struct quarantine_event *events = draft->quarantine_events;
-    const size_t count = draft->record.quarantine_events.count;
-    for (size_t i = count; i > 0 && is(&draft->record.overall, MESSAGE_QUARANTINED); i--) {
-        bool holds = scan_is(events[i - 1].action, "quarantined");
-        for (size_t later = i; holds && later < count; later++) {
-            holds = !slice_equal(quarantine_name(events[later].text),
-                                 quarantine_name(events[i - 1].text));
-        }
-        if (holds) {
-            draft->record.overall.response = events[i - 1].text;
-            draft->record.overall.at_ms = events[count - 1].at_ms;
-            return;
-        }
+    const struct quarantine_event *hold = message_last_hold(&draft->record);
+    if (hold != NULL && is(&draft->record.overall, MESSAGE_QUARANTINED)) {
+        draft->record.overall.response = hold->text;
+        draft->record.overall.at_ms =
+            draft->quarantine_events[draft->record.quarantine_events.count - 1].at_ms;
     }
 }
 
@@ -220,11 +205,35 @@ bool mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *f
 
 void mail_outcome_rewrite(struct mail_draft *draft, const struct mail_fact *fact)
 {
+    draft->before_rewrite = draft->record.overall;
     draft->record.overall = (struct message_outcome){
         .disposition = mail_outcome_word(MESSAGE_SPLIT), .at_ms = fact->at_ms};
     if (mail_rewrite_is_release(fact->text)) {
         add_quarantine_event(draft, fact);
     }
+}
+
+/* The release has turned out to be for some recipients only. If the message's own are known and this is
+ * none of them, it stays a release of all. */
+bool mail_outcome_release_to(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct codec_list *list = &draft->record.outcomes;
+    struct message_outcome *outcome = draft->outcomes;
+    while (outcome < draft->outcomes + list->count &&
+           (outcome->recipient.size != fact->text.size || fact->text.size == 0 ||
+            strncasecmp(outcome->recipient.data, fact->text.data, fact->text.size) != 0)) {
+        outcome++;
+    }
+    if (outcome == draft->outcomes + list->count) {
+        if (draft->record.recipients.count > 0 || list->count == MESSAGE_OUTCOMES_MAX) {
+            return true;
+        }
+        *outcome = (struct message_outcome){.recipient = fact->text};
+        list->count++;
+    }
+    leave(draft, outcome->recipient, fact->at_ms);
+    draft->record.overall = draft->before_rewrite;
+    return true;
 }
 
 /* Take a text's size from `*room`, or leave the text out. */

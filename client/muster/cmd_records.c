@@ -13,6 +13,7 @@
 #include "cli_terms.h"
 #include "cmd.h"
 #include "protocol/csv.h"
+#include "protocol/record_outcome.h"
 #include "protocol/search_terms.h"
 
 #define SEARCH_ROWS_DEFAULT 100
@@ -106,6 +107,17 @@ static const struct column found_columns[] = {
     {"TRUNCATED", "cut", COLUMN_YES_NO},
 };
 #define SCREEN_COLUMNS 9
+
+/* For people. What is piped has the columns above, which scripts may count on. */
+static const struct column terminal_columns[] = {
+    {"TIME", "start_ms", COLUMN_TIME},
+    {"SERIAL", "serial", COLUMN_TEXT},
+    {"MID", "mid", COLUMN_TEXT},
+    {"SENDER", "sender", COLUMN_TEXT},
+    {"TO", "recipient", COLUMN_TEXT},
+    {"SUBJECT", "subject", COLUMN_TEXT},
+    {"OUTCOME", "disposition", COLUMN_TEXT},
+};
 
 /* The first recipient, or who was rejected, and how many there are beside. */
 static struct slice recipients_of(struct cli *cli, const struct message_record *record)
@@ -224,6 +236,39 @@ static int list_requests(struct cli *cli, const struct codec_list *found, bool c
                      : output_list(cli, &codec, &list, request_columns, count, "");
 }
 
+/* Whether the row's message was rewritten, and another row shows what became of it. */
+static bool is_folded(const struct codec_list *found, const struct message_record *original)
+{
+    const struct message_relation *relations = original->relations.items;
+    const struct rpc_record *rows = found->items;
+    bool has_copy = false;
+    if (!message_was_rewritten(original) || !record_is_replaced(original)) {
+        return false;
+    }
+    for (size_t i = 0; i < original->relations.count; i++) {
+        const bool is_to_copy = slice_equal(relations[i].relation, slice_of("rewritten_as"));
+        for (size_t row = 0; is_to_copy && !has_copy && row < found->count; row++) {
+            const struct message_record *copy = &rows[row].record;
+            has_copy = copy->mid == relations[i].mid &&
+                       slice_equal(copy->serial, original->serial) &&
+                       copy->last_ms >= original->start_ms;
+        }
+    }
+    return has_copy;
+}
+
+static int list_for_people(struct cli *cli, const struct codec_list *found, struct found *rows)
+{
+    struct codec_list list = {.items = rows};
+    for (size_t i = 0; i < found->count; i++) {
+        if (!is_folded(found, &((const struct rpc_record *)found->items)[i].record)) {
+            rows[list.count++] = rows[i];
+        }
+    }
+    return output_list(cli, &found_codec, &list, terminal_columns, COUNT(terminal_columns),
+                       "No matching records.");
+}
+
 static int list_messages(struct cli *cli, const struct codec_list *found, bool continues)
 {
     struct found *rows = arena_alloc(&cli->arena, found->count, sizeof(*rows));
@@ -237,6 +282,9 @@ static int list_messages(struct cli *cli, const struct codec_list *found, bool c
     }
     if (!done) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
+    }
+    if (cli->terminal && !cli->wide && !cli->csv) {
+        return list_for_people(cli, found, rows);
     }
     const struct codec_list list = {.items = rows, .count = found->count};
     const size_t count = cli->csv ? COUNT(found_columns) : SCREEN_COLUMNS;
@@ -360,6 +408,26 @@ static void print_found(uint64_t messages, uint64_t requests)
     }
 }
 
+static void print_offer(struct cli *cli, const struct rpc_offer *offer)
+{
+    const char *value = output_safe(&cli->arena, offer->value);
+    char count[OUTPUT_TEXT_SIZE];
+    (void)fputs("  ", stderr);
+    if (slice_equal(offer->change, slice_of("near_miss"))) {
+        (void)fprintf(stderr, "Did you mean %s? ", value);
+    }
+    (void)fputs(offer->at_least ? "at least " : "", stderr);
+    if (slice_equal(offer->change, slice_of("connections"))) {
+        (void)fprintf(stderr, "%s rejected connection%s from %s,",
+                      output_count(offer->count, count), offer->count == 1 ? "" : "s", value);
+    } else {
+        print_found(offer->count - offer->requests, offer->requests);
+    }
+    (void)fprintf(
+        stderr, " found by: %s%s\n", output_safe(&cli->arena, offer->query),
+        slice_equal(offer->change, slice_of("any_time")) ? " (without --since and --until)" : "");
+}
+
 /* For people only. The rows are printed already, so a failure here is not reported. */
 static void print_offers(struct cli *cli, const struct rpc_search *search, bool is_empty)
 {
@@ -374,13 +442,7 @@ static void print_offers(struct cli *cli, const struct rpc_search *search, bool 
         print_terms(cli, &explanation.terms);
     }
     for (size_t i = 0; i < explanation.offers.count; i++) {
-        const struct rpc_offer *offer = (const struct rpc_offer *)explanation.offers.items + i;
-        (void)fputs(offer->at_least ? "  at least " : "  ", stderr);
-        print_found(offer->count - offer->requests, offer->requests);
-        (void)fprintf(stderr, " found by: %s%s\n", output_safe(&cli->arena, offer->query),
-                      slice_equal(offer->change, slice_of("any_time"))
-                          ? " (without --since and --until)"
-                          : "");
+        print_offer(cli, (const struct rpc_offer *)explanation.offers.items + i);
     }
 }
 

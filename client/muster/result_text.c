@@ -25,6 +25,7 @@ struct slice result_cause_text(struct cli *cli, struct slice cause, struct slice
         {"released", "it was released from a quarantine"},
         {"deleted", "it was deleted from a quarantine"},
         {"expired", "it was held in a quarantine, and expired there"},
+        {"removed", "it was then removed from the mailbox"},
         {"category", "the site's category is not allowed"},
         {"reputation", "the site has a bad reputation"},
         {"application", "the application is not allowed"},
@@ -87,6 +88,14 @@ static struct slice what_text(struct cli *cli, const struct message_record *reco
     }
     const struct slice whom =
         recipients_text(cli, rows[disposition].before_recipients, &result->recipients);
+    if (slice_equal(result->cause, slice_of("removed"))) {
+        return record_text(cli, "Delivered%.*s, then removed from the mailbox", SLICE_ARG(whom));
+    }
+    if (slice_equal(result->cause, slice_of("expired"))) {
+        return record_text(cli, "Held%.*s in %s%.*s, then expired", SLICE_ARG(whom),
+                           result->quarantine.size > 0 ? "the quarantine " : "a quarantine",
+                           SLICE_ARG(result->quarantine));
+    }
     const bool is_in = disposition == MESSAGE_QUARANTINED && result->quarantine.size > 0;
     return record_text(cli, "%s%.*s%s%.*s", rows[disposition].mail, SLICE_ARG(whom),
                        is_in ? " in the quarantine " : "",
@@ -98,9 +107,12 @@ struct slice result_text(struct cli *cli, const struct message_record *record,
 {
     const bool is_web = record_form_of(record)->kind == RECORD_WEB;
     const bool has_left = slice_equal(result->cause, slice_of("released")) ||
-                          slice_equal(result->cause, slice_of("deleted")) ||
-                          slice_equal(result->cause, slice_of("expired"));
+                          slice_equal(result->cause, slice_of("deleted"));
     const struct slice what = what_text(cli, record, result);
+    if (slice_equal(result->cause, slice_of("removed")) ||
+        slice_equal(result->cause, slice_of("expired"))) {
+        return record_text(cli, "%.*s.", SLICE_ARG(what));
+    }
     struct slice why =
         result_cause_text(cli, result->cause, has_left ? result->quarantine : result->name);
     if (why.size == 0 && result->response.size > 0 && !is_web) {

@@ -61,6 +61,7 @@ static const char *const kind_names[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_POSSIBLE] = "possible",
     [MAIL_QUARANTINED] = "quarantined",
     [MAIL_RELEASED] = "released",
+    [MAIL_RELEASED_TO] = "released_to",
     [MAIL_DELETED] = "deleted",
     [MAIL_DROPPED] = "dropped",
     [MAIL_ABORTED] = "aborted",
@@ -434,6 +435,10 @@ static bool parse_alias(struct slice rest, struct mail_event *out)
         return false;
     }
     bool is_mapped = mail_scan_rids(&rest, out) && scan_until(&rest, " mapped to ", &before);
+    if (is_mapped) {
+        scan_blanks(&before);
+        out->fourth = scan_literal(&before, "recipient ") ? scan_trim(before) : (struct slice){0};
+    }
     out->kind = is_mapped ? MAIL_ALIAS : MAIL_NOTE;
     out->text = rest;
     return true;

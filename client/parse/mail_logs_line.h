@@ -95,7 +95,8 @@ enum mail_event_kind {
     MAIL_FROM,        /* icid; text: sender; fourth: recipient, of the appliance's own mail. */
     MAIL_TO,          /* icid; text: recipient; number: its number. */
     MAIL_TO_REJECTED, /* text: recipient; more: why. */
-    MAIL_ALIAS,       /* text: list of the addresses that replace a recipient; more: its number. */
+    /* text: list of the addresses that replace a recipient; more: its number; fourth: its address. */
+    MAIL_ALIAS,
     MAIL_MESSAGE_ID,  /* text, unquoted. */
     MAIL_SUBJECT,     /* text, unquoted; flag: it may be quoted-printable. */
     MAIL_READY,       /* number: bytes; text: sender. */
@@ -126,6 +127,7 @@ enum mail_event_kind {
     MAIL_DROPPED,        /* As MAIL_BOUNCED. */
     MAIL_QUARANTINED,    /* text: which quarantine; flag: one of several that it may be in. */
     MAIL_RELEASED,       /* text: from which; flag: from that one, others may hold it. */
+    MAIL_RELEASED_TO,    /* text: the recipient who released spam. Made by mail_logs.c. */
     MAIL_DELETED,        /* text: from which; flag: as MAIL_RELEASED. */
     MAIL_ABORTED,        /* text: why. */
     MAIL_REFUSED,        /* text: why the gateway did not accept it. */

@@ -16,6 +16,9 @@
 
 #define ZONES "/usr/share/zoneinfo/"
 #define NAME_SIZE_MAX 64
+/* A line may stand after one that was written so much later. */
+#define OVERTAKEN_MAX_S 120
+
 #define DAY_S 86400                /* More than any offset, and less than any lasts. */
 #define FIRST_S INT64_C(852076800) /* 1997: no log is older. */
 #define LAST_S INT64_C(3155760000) /* 2070 */
@@ -137,12 +140,6 @@ struct status time_zone_load(const char *name, struct time_zone **out)
     return OK;
 }
 
-static uint64_t distance(int64_t moment_s, uint64_t last_ms)
-{
-    int64_t apart = moment_s - (int64_t)(last_ms / 1000);
-    return (uint64_t)(apart < 0 ? -apart : apart);
-}
-
 int64_t time_zone_offset(const struct time_zone *zone, int64_t local_ms, const uint64_t *last_ms,
                          int64_t usual_s)
 {
@@ -156,9 +153,9 @@ int64_t time_zone_offset(const struct time_zone *zone, int64_t local_ms, const u
     if (offset_at(zone, local_s - before_s) != before_s) {
         return after_s;
     }
-    const bool is_first = last_ms != NULL ? distance(local_s - before_s, *last_ms) <=
-                                                distance(local_s - after_s, *last_ms)
-                                          : before_s == usual_s;
+    const bool is_first = last_ms != NULL
+                              ? local_s - before_s + OVERTAKEN_MAX_S >= (int64_t)(*last_ms / 1000)
+                              : before_s == usual_s;
     return is_first ? before_s : after_s;
 }
 

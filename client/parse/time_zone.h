@@ -25,7 +25,7 @@ MUST_USE struct status time_zone_load(const char *name, struct time_zone **out);
 
 /*
  * Seconds that local time is ahead of UTC when the clock on the wall shows `local_ms`. An hour that
- * comes twice, in autumn, is the one nearer to `last_ms`, or, if that is NULL, the one with
+ * comes twice, in autumn, is the first that is not minutes before `last_ms`, or, if that is NULL, the one with
  * `usual_s`. A `zone` of NULL is the process's.
  */
 int64_t time_zone_offset(const struct time_zone *zone, int64_t local_ms, const uint64_t *last_ms,

@@ -12,7 +12,7 @@
  * "-" and a key are plain words wherever they cannot be anything else. They paste
  * what a colleague has forwarded, so "FW:" before such words is left out, and so is the name in
  * "Ann Lee <ann@example.com>". They paste lists, so values on lines of their own have an "or"
- * between them.
+ * between them, and so have addresses, domains and the like with a comma or semicolon between them.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -30,6 +30,8 @@ struct token {
     bool excludes;
     /* It has no key, excludes nothing, and has its line to itself. */
     bool is_listed;
+    /* A comma or semicolon of a list follows it. That is no part of `typed`. */
+    bool has_comma;
 };
 
 struct reader {
@@ -37,6 +39,10 @@ struct reader {
     const char *end;
     /* After "key:(" and before ")". */
     bool is_in_group;
+    /* The value follows a comma of a list. */
+    bool is_in_list;
+    /* The list has a key, so any word is a value. */
+    bool takes_words;
     struct arena *arena;
     struct status status;
 };
@@ -162,6 +168,55 @@ static struct slice read_quoted(struct reader *reader)
     return (struct slice){.data = out, .size = size};
 }
 
+static const char *find_comma(const char *at, const char *end)
+{
+    while (at < end && *at != ',' && *at != ';') {
+        at++;
+    }
+    return at;
+}
+
+/* The key that the value's looks suggest. */
+static const char *guess_key(struct slice value, struct arena *arena)
+{
+    const char *keys[SEARCH_READINGS_MAX];
+    (void)search_readings(search_value_refang(value, arena), keys);
+    return keys[0];
+}
+
+/* Words and numbers with commas are a subject, unless a key says otherwise. */
+static bool is_list_value(const struct reader *reader, struct slice value)
+{
+    const char *key = guess_key(value, reader->arena);
+    return value.size > 0 &&
+           (reader->takes_words || (strcmp(key, "subject") != 0 && strcmp(key, "mid") != 0));
+}
+
+/* Where the first value of a list ends, in the word up to `end`; `end` if there is no list. A link
+ * may have commas, and ends with its word. */
+static const char *end_of_list_value(const struct reader *reader, const char *end)
+{
+    const char *comma = find_comma(reader->at, end);
+    if (comma < end && strcmp(guess_key(between(reader->at, comma), reader->arena), "url") == 0) {
+        comma = find_comma(end - 1, end);
+    }
+    if (comma == end || !is_list_value(reader, between(reader->at, comma))) {
+        return end;
+    }
+    const char *next = after_blanks(comma + 1, reader->end);
+    const struct slice second = between(next, find_comma(next, end_of_word(next, reader->end)));
+    const bool is_link = strcmp(guess_key(between(reader->at, comma), reader->arena), "url") == 0;
+    return (next == reader->end && !is_link) || is_list_value(reader, second) ? comma : end;
+}
+
+/* Names, subjects and files may have commas; so has "To: Lee, Ann <ann@example.com>". */
+static bool takes_words(const struct reader *reader, const char *key)
+{
+    return key != NULL && memchr(reader->at, '<', (size_t)(reader->end - reader->at)) == NULL &&
+           strcmp(key, "subject") != 0 && strcmp(key, "file") != 0 &&
+           strcmp(key, "header_from") != 0 && key != since_key && key != until_key;
+}
+
 static void read_value(struct reader *reader, struct token *token)
 {
     token->is_quoted = mark_at(reader->at, reader->end, quotes) > 0;
@@ -170,8 +225,11 @@ static void read_value(struct reader *reader, struct token *token)
     } else {
         const char *end = end_of_word(reader->at, reader->end);
         end -= reader->is_in_group && end > reader->at && end[-1] == ')';
-        token->value = between(reader->at, end);
-        reader->at = end;
+        const bool is_subject = token->key != NULL && strcmp(token->key, "subject") == 0;
+        const char *comma = is_subject ? end : end_of_list_value(reader, end);
+        token->value = between(reader->at, comma);
+        token->has_comma = comma < end;
+        reader->at = comma;
     }
     const char *next = after_blanks(reader->at, reader->end);
     if (reader->is_in_group && next < reader->end && *next == ')') {
@@ -186,8 +244,13 @@ static struct token read_token(struct reader *reader)
     struct token token = {.excludes = *first == '-' && end_of_word(first, reader->end) > first + 1};
     reader->at += token.excludes;
     token.key = reader->is_in_group ? NULL : read_key(reader);
+    if (token.key != NULL || !reader->is_in_list) {
+        reader->takes_words = takes_words(reader, token.key);
+    }
     read_value(reader, &token);
     token.typed = between(first, reader->at);
+    reader->at += token.has_comma;
+    reader->is_in_list = token.has_comma;
     return token;
 }
 
@@ -429,7 +492,10 @@ struct token_list {
 
 static void add_token(struct token_list *list, struct token token)
 {
-    if (token.is_listed && list->count > 0 && list->items[list->count - 1].is_listed) {
+    const struct token *before = list->count > 0 ? &list->items[list->count - 1] : NULL;
+    list->is_changed = list->is_changed || token.has_comma;
+    if (before != NULL && token.key == NULL && !token.excludes && !is_word(&token, "or") &&
+        (before->has_comma || (token.is_listed && before->is_listed))) {
         list->items[list->count++] =
             (struct token){.typed = slice_of("or"), .value = slice_of("or")};
         list->is_changed = true;
@@ -479,7 +545,7 @@ static struct slice join_tokens(const struct token_list *list, struct arena *are
 static struct status list_tokens(struct slice text, struct arena *arena, struct search_terms *terms,
                                  struct token_list *list)
 {
-    /* No token is empty, and an "or" that is added stands for the end of a line. */
+    /* No token is empty, and an "or" that is added stands for a comma or a line's end. */
     *list = (struct token_list){.items = arena_alloc(arena, text.size, sizeof *list->items)};
     terms->plain = text;
     if (text.data == NULL || list->items == NULL) {

@@ -61,8 +61,7 @@ const char *search_key_find(struct slice name)
     return find_key(name).name;
 }
 
-/* Whether they are equal but for one letter too many, one missing, one wrong, or two swapped. */
-static bool is_slip(struct slice typed, struct slice name)
+bool search_is_slip(struct slice typed, struct slice name)
 {
     const char *one = typed.data;
     const char *other = name.data;
@@ -85,7 +84,7 @@ struct status search_key_refuse(struct slice name, const char *names, const char
     char guess[64] = "";
     for (const char *at = names; at != NULL && guess[0] == '\0'; at = strchr(at + 1, ' ')) {
         const struct slice key = {at + 1, strcspn(at + 1, " ")};
-        if (is_slip(name, key)) {
+        if (search_is_slip(name, key)) {
             (void)snprintf(guess, sizeof guess, "Did you mean %.*s? ", SLICE_ARG(key));
         }
     }

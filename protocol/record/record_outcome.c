@@ -63,6 +63,10 @@ static int compare_claims(const struct message_outcome *left, const struct messa
     if (ranks[l].is_final != ranks[r].is_final) {
         return ranks[l].is_final ? 1 : -1;
     }
+    /* A CEF line may end a second later, and say less. */
+    if (l == r && ranks[l].is_final && (left->response.size == 0) != (right->response.size == 0)) {
+        return left->response.size == 0 ? -1 : 1;
+    }
     int first = ranks[l].is_final ? by_weight : by_time;
     int second = ranks[l].is_final ? by_time : by_weight;
     if (first != 0 || second != 0) {
@@ -166,6 +170,7 @@ void message_record_settle(struct message_record *record)
     const struct message_outcome *worst = &record->overall;
     enum message_disposition disposition = without_recipients(record);
     bool is_delivered = false;
+    bool went_on = false;
     if (record->outcomes.count > 1) {
         qsort(outcomes, record->outcomes.count, sizeof(*outcomes), compare_places);
     }
@@ -173,6 +178,7 @@ void message_record_settle(struct message_record *record)
         share(record, &outcomes[i]);
         enum message_disposition own = disposition_of(&outcomes[i]);
         is_delivered = is_delivered || own == MESSAGE_DELIVERED;
+        went_on = went_on || own == MESSAGE_SPLIT;
         if (i == 0 || ranks[own].attention >= ranks[disposition].attention) {
             disposition = own;
             worst = &outcomes[i];
@@ -184,8 +190,37 @@ void message_record_settle(struct message_record *record)
     record->response = is_rejected ? record->overall.response : worst->response;
     if (is_delivered && disposition != MESSAGE_DELIVERED) {
         disposition = MESSAGE_PARTIAL;
+    } else if (went_on && disposition == MESSAGE_REJECTED) {
+        disposition = MESSAGE_SPLIT; /* It was accepted for the others. */
     }
     record->disposition = slice_of(message_disposition_name(disposition));
+}
+
+/* ----------------------------------------------------------------------------------- quarantines */
+
+struct slice message_quarantine_name(struct slice text)
+{
+    const char *open = text.size == 0 ? NULL : memchr(text.data, '"', text.size);
+    const char *end = open == NULL ? NULL : (const char *)text.data + text.size;
+    const char *close = open == NULL ? NULL : memchr(open + 1, '"', (size_t)(end - open - 1));
+    return close == NULL ? (struct slice){0} : (struct slice){open + 1, (size_t)(close - open - 1)};
+}
+
+const struct quarantine_event *message_last_hold(const struct message_record *record)
+{
+    const struct quarantine_event *events = record->quarantine_events.items;
+    const size_t count = record->quarantine_events.count;
+    for (size_t i = count; i > 0; i--) {
+        bool holds = message_disposition_is(events[i - 1].action, MESSAGE_QUARANTINED);
+        for (size_t later = i; holds && later < count; later++) {
+            holds = !slice_equal(message_quarantine_name(events[later].text),
+                                 message_quarantine_name(events[i - 1].text));
+        }
+        if (holds) {
+            return &events[i - 1];
+        }
+    }
+    return NULL;
 }
 
 /* --------------------------------------------------------------------------------------- cutting */
@@ -301,13 +336,33 @@ static void pair_up(const struct codec_list *list, size_t second, enum match mat
     }
 }
 
-/* `part` lists a recipient as waiting, and `whole` does not list them. True if `whole` only left them out for lack
- * of room: the fold must not restore their outdated outcome. */
+/* Whether the record has replaced this recipient by the members of an alias. */
+static bool is_alias_in(const struct message_record *record, struct slice address)
+{
+    const struct slice *recipients = record->recipients.items;
+    const struct message_outcome *outcomes = record->outcomes.items;
+    bool is_alias = false;
+    for (size_t i = 0; !record->cut && !is_alias && i < record->recipients.count; i++) {
+        is_alias = slice_equal(recipients[i], address);
+    }
+    for (size_t i = 0; is_alias && i < record->outcomes.count; i++) {
+        is_alias = !slice_equal(outcomes[i].recipient, address);
+    }
+    /* The members are listed, and have the outcomes. */
+    return is_alias && record->outcomes.count > 0 && record->recipients.count > 1 &&
+           outcomes[0].recipient.size > 0;
+}
+
+/* `part` lists a recipient as waiting, and `whole` does not list them. True if `whole` replaced them, or only left them
+ * out for lack of room: the fold must not restore their outdated outcome. */
 static bool is_outdated(const struct message_outcome *outcome, const struct message_record *part,
                         const struct message_record *whole)
 {
     const struct message_outcome *first = whole->outcomes.items;
     enum message_disposition disposition = disposition_of(outcome);
+    if (!ranks[disposition].is_final && is_alias_in(whole, outcome->recipient)) {
+        return true;
+    }
     if (!whole->cut || whole->outcomes.count < MESSAGE_OUTCOMES_MAX ||
         ranks[disposition].is_final || outcome->rid >= highest_rid(whole)) {
         return false;

@@ -163,14 +163,52 @@ static void explain_deletion(const struct message_record *record, struct record_
         first_name(&(struct message_record){.response = text}, RECORD_NAME_QUARANTINE);
 }
 
-static void explain_delivery(const struct message_record *record, struct record_result *result)
+static bool skip_past(struct slice *text, const char *words)
+{
+    const char *at = text->size == 0 ? NULL : memmem(text->data, text->size, words, strlen(words));
+    const size_t size = at == NULL ? 0 : (size_t)(at - (const char *)text->data) + strlen(words);
+    *text = (struct slice){(const char *)text->data + size, text->size - size};
+    return at != NULL;
+}
+
+/* Mailbox remediation: 'Delete' remedial action for recipient 'a@x' in batch 'b'. Remediation status: Remediated. */
+static bool says_removed(struct slice verdict, struct slice recipient)
+{
+    const struct slice done = slice_of("status: Remediated.");
+    struct slice action = verdict;
+    if (!begins(verdict, "Mailbox remediation: '") ||
+        !skip_past(&verdict, "' remedial action for recipient '")) {
+        return false;
+    }
+    const char *rest = verdict.data;
+    action.size -= verdict.size;
+    return skip_past(&action, "Delete") && recipient.size > 0 &&
+           verdict.size > recipient.size + done.size && rest[recipient.size] == '\'' &&
+           strncasecmp(rest, recipient.data, recipient.size) == 0 &&
+           memcmp(rest + verdict.size - done.size, done.data, done.size) == 0;
+}
+
+static bool was_removed(const struct message_record *record, struct slice recipient)
+{
+    const struct slice *verdicts = record->verdicts.items;
+    bool found = false;
+    for (size_t i = 0; !found && i < record->verdicts.count; i++) {
+        found = says_removed(verdicts[i], recipient);
+    }
+    return found;
+}
+
+static void explain_delivery(const struct message_record *record, struct slice recipient,
+                             struct record_result *result)
 {
     const struct quarantine_event *events = record->quarantine_events.items;
     const size_t count = record->quarantine_events.count;
     /* The other side's "Ok" tells nothing, and differs for each recipient. */
     result->response = (struct slice){0};
-    if (count > 0 && is(events[count - 1].action, "released") &&
-        events[count - 1].at_ms <= result->at_ms) {
+    if (was_removed(record, recipient)) {
+        result->cause = slice_of("removed");
+    } else if (count > 0 && is(events[count - 1].action, "released") &&
+               events[count - 1].at_ms <= result->at_ms) {
         const struct message_record alone = {.response = events[count - 1].text};
         result->cause = slice_of("released");
         result->quarantine = first_name(&alone, RECORD_NAME_QUARANTINE);
@@ -210,7 +248,7 @@ static struct record_result result_of(const struct message_record *record,
                                    .at_ms = outcome->at_ms,
                                    .response = outcome->response};
     if (is(result.disposition, "delivered")) {
-        explain_delivery(record, &result);
+        explain_delivery(record, outcome->recipient, &result);
     } else if (begins(result.response, "deleted from all quarantines")) {
         explain_deletion(record, &result);
     } else if (!is(result.disposition, "pending") && !is(result.disposition, "finished")) {

@@ -271,6 +271,7 @@ static struct status narrow_plan(struct search_plan *plan, struct period period,
     }
     plan->period = period_both(plan->period, period);
     plan->counted = direction.size > 0 ? direction : slice_of(RECORD_CLASS_MAIL);
+    search_plan_show_requests(plan); /* The direction decides. */
     return OK;
 }
 

@@ -43,12 +43,25 @@ bool message_may_change(const struct message_record *record)
            disposition == MESSAGE_PENDING;
 }
 
+/* A log that came both as a file and by syslog has times that are a little apart. */
+static bool is_stamped_twice(const struct message_record *earlier,
+                             const struct message_record *later)
+{
+    return later->start_ms <= earlier->last_ms + MESSAGE_SKEW_MAX_MS && earlier->icid != 0 &&
+           earlier->icid == later->icid && earlier->sender_ip.size > 0 &&
+           slice_equal(earlier->sender_ip, later->sender_ip) &&
+           slice_equal(earlier->sender, later->sender) &&
+           record_form_of(earlier)->kind == RECORD_MESSAGE;
+}
+
 bool message_continues(const struct message_record *earlier, const struct message_record *later)
 {
-    if (later->start_ms <= earlier->last_ms) {
+    if (later->start_ms <= earlier->last_ms || is_stamped_twice(earlier, later)) {
         return true;
     }
-    if (later->supplement && was_finished(earlier) &&
+    const bool ends_again = (later->finished || later->deliveries.count > 0) &&
+                            later->start_ms - earlier->last_ms > MESSAGE_ENDING_MAX_MS;
+    if ((later->supplement || ends_again) && was_finished(earlier) &&
         !may_be_held(disposition_of_name(earlier->disposition))) {
         return false;
     }
@@ -504,6 +517,23 @@ static struct status merge_outcomes(const struct message_record *one,
     return failed(status) ? status : message_outcomes_merge(&parts[0], &parts[1], arena, out);
 }
 
+/* A part that saw the message leave one quarantine cannot know that another still holds it. */
+static void keep_held(struct message_record *record)
+{
+    const struct quarantine_event *events = record->quarantine_events.items;
+    const size_t count = record->quarantine_events.count;
+    if (count < 2 || message_quarantine_name(record->overall.response).size == 0 ||
+        !slice_equal(events[count - 1].text, record->overall.response) ||
+        disposition_of_name(record->overall.disposition) == MESSAGE_QUARANTINED) {
+        return;
+    }
+    const struct quarantine_event *hold = message_last_hold(record);
+    if (hold != NULL && message_quarantine_name(hold->text).size > 0) {
+        record->overall.disposition = hold->action;
+        record->overall.response = hold->text;
+    }
+}
+
 struct status message_merge(const struct message_record *one, const struct message_record *other,
                             struct arena *arena, struct message_record *out)
 {
@@ -542,6 +572,7 @@ struct status message_merge(const struct message_record *one, const struct messa
         return status;
     }
     out->recipient_count = larger(out->recipient_count, out->recipients.count);
+    keep_held(out);
     message_record_settle(out);
     if (message_outcomes_cut(out)) {
         message_record_settle(out); /* Its response is that of an outcome that is still listed. */

@@ -11,10 +11,10 @@
 #ifndef SERVER_SECOND_COPY_H
 #define SERVER_SECOND_COPY_H
 
+#include "message_merge.h"
 #include "record_lookup.h"
 
-/* No appliance uses a MID or an ICID again so soon. */
-#define SECOND_COPY_SKEW_MAX_MS 30000U
+#define SECOND_COPY_SKEW_MAX_MS MESSAGE_SKEW_MAX_MS
 
 /* Changes `records` (struct message_record), with lists from `arena`. `in_flight` is the oldest batch
  * in flight, or NULL. On the thread that applies. */

@@ -5,10 +5,16 @@
  */
 #include "search_offers.h"
 
+#include "base/clock.h"
 #include "search_count.h"
+#include "search_similar.h"
 
 /* For each offer that the index cannot count. "At least" serves as well as the total here. */
 #define OFFER_READING_MS 150
+
+/* Addresses for one name, and near misses of one value. */
+#define SIMILAR_OFFERS_MAX ((size_t)5)
+#define GUESSING_MS 1000
 
 struct offering {
     struct report *report;
@@ -137,6 +143,135 @@ static void try_less(struct offering *offering, const struct rpc_term *terms)
     }
 }
 
+/* ---- Why did it not arrive? ---- */
+
+static bool is_one_of(struct slice key, const char *const *keys)
+{
+    while (*keys != NULL && !slice_equal(key, slice_of(*keys))) {
+        keys++;
+    }
+    return *keys != NULL;
+}
+
+/* The search as asked, with this text. */
+static struct rpc_search with_text(struct offering *offering, struct buffer *text, bool done)
+{
+    struct rpc_search search = *offering->asked;
+    done = done && add_time(text, "since", offering->terms.since) &&
+           add_time(text, "until", offering->terms.until);
+    search.value = arena_copy(&offering->report->arena, buffer_slice(text));
+    buffer_release(text);
+    if (!done || search.value.data == NULL) {
+        offering->report->status = fail(STATUS_NO_MEMORY, "explain a search");
+    }
+    return search;
+}
+
+/* Offer each value under the key, in place of a term. */
+static void try_similar(struct offering *offering, size_t index, const char *change,
+                        struct slice key, const struct similar_values *similar)
+{
+    const size_t end = offering->offers->count + SIMILAR_OFFERS_MAX;
+    for (size_t i = 0;
+         i < similar->count && i < 2 * SIMILAR_OFFERS_MAX && offering->offers->count < end; i++) {
+        const struct rpc_search_key about = {key, similar->items[i].value};
+        struct rpc_search search = *offering->asked;
+        search.value = rewrite(offering, index, index + 1, about);
+        try_offer(offering, change, about, search);
+    }
+}
+
+static void try_person(struct offering *offering, size_t index)
+{
+    struct similar_values similar = {0};
+    search_similar_to_name(offering->report, offering->asked,
+                           offering->terms.items[index].values[0].value, &similar);
+    try_similar(offering, index, "person", slice_of(SEARCH_KEY_ADDRESS), &similar);
+}
+
+static void try_browsing(struct offering *offering)
+{
+    const struct search_term *term = &offering->terms.items[0];
+    struct buffer text = {0};
+    const bool done =
+        buffer_print(&text, "%.*s class:" RECORD_DIRECTION_WEB, SLICE_ARG(term->typed));
+    try_offer(offering, "browsing", (struct rpc_search_key){.value = term->values[0].value},
+              with_text(offering, &text, done));
+}
+
+/* What follows the "@", or all of it. */
+static struct slice domain_of(struct slice value)
+{
+    const char *at = value.size == 0 ? NULL : memrchr(value.data, '@', value.size);
+    const size_t skipped = at == NULL ? 0 : (size_t)(at + 1 - (const char *)value.data);
+    return (struct slice){(const char *)value.data + skipped, value.size - skipped};
+}
+
+/* A connection that ends before MAIL FROM is known only by the name of its host. */
+static void try_connections(struct offering *offering, struct slice sender)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct buffer text = {0};
+    struct slice domain;
+    if (!record_key_normalise(RECORD_KEY_DOMAIN, domain_of(sender), buffer, &domain)) {
+        return;
+    }
+    const bool done =
+        buffer_print(&text, "domain:%.*s -to:%.*s reason:sender_group or tls or login or limit",
+                     SLICE_ARG(domain), SLICE_ARG(domain));
+    try_offer(offering, "connections",
+              (struct rpc_search_key){slice_of("domain"), domain_of(sender)},
+              with_text(offering, &text, done));
+}
+
+/* The messages that are compared are those of the other terms. An address narrows them by each half. */
+static void try_near_misses(struct offering *offering, size_t index)
+{
+    const struct rpc_search_key *typed = &offering->terms.items[index].values[0];
+    const struct slice domain = domain_of(typed->value);
+    const struct slice mailbox = {typed->value.data, typed->value.size - domain.size};
+    const struct rpc_search_key wider[] = {{slice_of("class"), slice_of(RECORD_CLASS_MAIL)},
+                                           {slice_of("mailbox"), mailbox},
+                                           {slice_of("domain"), domain}};
+    const bool is_address = mailbox.size > 1;
+    struct similar_values similar = {0};
+    struct rpc_search search = *offering->asked;
+    for (size_t i = is_address ? 1 : 0; i < (is_address ? 3 : 1); i++) {
+        search.value = rewrite(offering, index, index + 1, wider[i]);
+        search_similar_to_value(offering->report, &search, typed->value, &similar);
+    }
+    try_similar(offering, index, "near_miss", typed->key, &similar);
+}
+
+static void try_for_term(struct offering *offering, size_t index)
+{
+    static const char *const senders[] = {"from",        "sender",           "sender_domain",
+                                          "header_from", SEARCH_KEY_ADDRESS, NULL};
+    static const char *const others[] = {"to", "recipient_domain", "domain", NULL};
+    const struct search_term *term = &offering->terms.items[index];
+    const struct slice key = term->values[0].key;
+    if (term->is_guess && slice_equal(key, slice_of("subject"))) {
+        try_person(offering, index);
+    }
+    if (offering->is_empty && is_one_of(key, senders)) {
+        try_connections(offering, term->values[0].value);
+    }
+    if (offering->is_empty && (is_one_of(key, senders) || is_one_of(key, others))) {
+        try_near_misses(offering, index);
+    }
+}
+
+/* ---- All offers ---- */
+
+static bool hides_requests(const struct rpc_search *search)
+{
+    struct arena arena = {0};
+    struct search_plan plan;
+    const bool hides = !failed(search_plan_of(search, &arena, &plan)) && plan.hides_requests;
+    arena_release(&arena);
+    return hides;
+}
+
 static void make_offers(struct offering *offering, const struct rpc_term *terms)
 {
     const size_t term_count = offering->terms.count;
@@ -148,11 +283,22 @@ static void make_offers(struct offering *offering, const struct rpc_term *terms)
         try_reading(offering, 0, term_count,
                     (struct rpc_search_key){slice_of("subject"), offering->terms.plain});
     }
+    /* Guessing is given up before it costs the offers that are sure. */
+    const uint64_t end_at_ms = clock_monotonic_ms() + GUESSING_MS;
+    for (size_t i = 0; i < term_count && clock_monotonic_ms() < end_at_ms; i++) {
+        const struct search_term *term = &offering->terms.items[i];
+        if (!term->excludes && term->value_count == 1) {
+            try_for_term(offering, i);
+        }
+    }
     for (size_t i = 0; i < term_count; i++) {
         const struct search_term *term = &offering->terms.items[i];
         if (!term->excludes && term->value_count == 1 && (term->is_guess || is_empty)) {
             try_readings(offering, i);
         }
+    }
+    if (hides_requests(offering->asked)) {
+        try_browsing(offering);
     }
     if (is_empty) {
         try_less(offering, terms);

@@ -3,6 +3,7 @@
  *
  * A value whose key was guessed is always tried under its other keys. If the search finds nothing,
  * so are values with a key, and the search is tried without each term, and without its period.
+ * A name is offered its addresses; a sender or recipient that finds nothing, its near misses.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

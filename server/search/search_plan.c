@@ -118,6 +118,31 @@ struct search_plan search_plan_all(struct period period, const char *counted)
                                 .branch_count = 1};
 }
 
+/* A request has the words of its user's name, so a caller's name would show her browsing. */
+static struct status hide_requests(struct search_plan *plan, struct arena *arena)
+{
+    struct search_terms *terms = &plan->terms;
+    if (terms->count != 1 || !terms->items[0].is_guess ||
+        terms->items[0].choices[0].kind != RECORD_KEY_WORD) {
+        return OK;
+    }
+    const struct search_choice requests = {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)};
+    const struct status status = search_terms_add(terms, requests, arena);
+    if (!failed(status)) {
+        terms->items[1].excludes = true;
+        plan->hides_requests = true;
+    }
+    return status;
+}
+
+void search_plan_show_requests(struct search_plan *plan)
+{
+    if (plan->hides_requests) {
+        plan->terms.count--;
+        plan->hides_requests = false;
+    }
+}
+
 struct status search_plan_of(const struct rpc_search *search, struct arena *arena,
                              struct search_plan *out)
 {
@@ -126,6 +151,9 @@ struct status search_plan_of(const struct rpc_search *search, struct arena *aren
     struct status status = out->serial.data != NULL ? search_terms_of(search, arena, &out->terms)
                                                     : fail(STATUS_NO_MEMORY, "plan a search");
     out->period = period_both(out->period, search_terms_period(&out->terms, clock_now_ms()));
+    if (!failed(status)) {
+        status = hide_requests(out, arena);
+    }
     return failed(status) ? status : search_plan_branch(out, arena);
 }
 

@@ -43,6 +43,8 @@ struct search_plan {
     /* Of a report: the key of kind class that its messages have, such as "mail" or "incoming". A
      * message whose copies count instead has none. Empty in a search; a walk ignores it. */
     struct slice counted;
+    /* The search is only words without a key, so a term was added that excludes web requests. */
+    bool hides_requests;
 
     const struct search_branch *branches;
     /* At least 1. */
@@ -55,6 +57,9 @@ struct search_plan search_plan_all(struct period period, const char *counted);
 /* The plan of a request. Everything lies in `arena`. STATUS_INVALID, STATUS_NO_MEMORY. */
 MUST_USE struct status search_plan_of(const struct rpc_search *search, struct arena *arena,
                                       struct search_plan *out);
+
+/* Take the term of `hides_requests` off again. The branches stay as they are. */
+void search_plan_show_requests(struct search_plan *plan);
 
 /* Make the branches after `terms` were set or changed. STATUS_NO_MEMORY. */
 MUST_USE struct status search_plan_branch(struct search_plan *plan, struct arena *arena);

@@ -13,6 +13,10 @@ set_tests_properties(site.compare site.compare_can_fail site.daily site.agreemen
     ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")
 set_tests_properties(site.compare PROPERTIES COST 45)
 
+add_test(NAME site.situations COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/situations_test.py)
+set_tests_properties(site.situations PROPERTIES
+    TIMEOUT 600 LABELS released ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=560")
+
 add_library(shifted_clock MODULE shifted_clock.c)
 target_compile_definitions(shifted_clock PRIVATE _GNU_SOURCE)
 add_test(NAME site.outages COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/outages.py)

@@ -261,7 +261,7 @@ def quarantines(node: Node) -> None:
         steps = csv.reader(node.muster("records", "show", str(mid), "-o", "csv").splitlines())
         check_equal(what, [(step[0][:10], step[4]) for step in steps if step[3] == what], [("2026-02-16", why)])
     shown = node.muster("records", "show", "6002")
-    check("it was held in a quarantine, and expired there (Policy)." in shown, shown)
+    check(" in the quarantine Policy, then expired." in shown, shown)
 
 
 def help_texts(node: Node) -> None:

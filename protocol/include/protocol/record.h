@@ -340,6 +340,10 @@ bool record_add_caption(struct message_record *record, struct arena *arena);
 /* Take off what members of a cluster of this level cannot read. */
 void message_record_reduce(struct message_record *record, uint64_t level);
 
+/* A delivery or an end that comes so long after a message has ended is that of another one. It is more
+ * than two logs in different time zones are apart. */
+#define MESSAGE_ENDING_MAX_MS (UINT64_C(2) * 86400000)
+
 #define MESSAGE_SILENCE_MAX_MS (UINT64_C(90) * 86400000) /* Beyond any retry, or quarantine. */
 
 /*

@@ -34,6 +34,12 @@ bool message_rewrite_redirects(struct slice reason);
 /* Work out disposition and response of a record from its outcomes, which are put in order. */
 void message_record_settle(struct message_record *record);
 
+/* What stands in quotes in a line about a quarantine; empty if it names none. */
+struct slice message_quarantine_name(struct slice text);
+
+/* The last event by which the message entered a quarantine that it has not left; NULL if none. */
+const struct quarantine_event *message_last_hold(const struct message_record *record);
+
 /* Cut the outcomes to MESSAGE_OUTCOMES_MAX; false if they fit. Rejections go first, then deliveries, each from the
  * end. One of each disposition stays, so they add up to the same; so does the highest number, which tells a later
  * merge how far the list went. */

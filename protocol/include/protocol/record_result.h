@@ -35,7 +35,7 @@ extern const struct codec record_result_codec;
 #define RECORD_CAUSES                                                                              \
     "filter, spam, virus, malware, outbreak, dlp, analysis, sender_group, sender, recipient, "     \
     "released, deleted, expired, category, reputation, application, warning, rule, login, "        \
-    "unopened, unreachable"
+    "unopened, unreachable, removed"
 
 /* A list of struct record_result, never empty, at most MESSAGE_OUTCOMES_MAX. Texts borrow from the
  * record. False when memory runs out. */

@@ -33,7 +33,15 @@ extern const struct codec rpc_term_codec;
 
 /* A similar search that finds something. */
 struct rpc_offer {
-    /* "reading": the value under another key. "without": a term is left out. "any_time": no period. */
+    /*
+     *     reading       `value` under the other `key`
+     *     without       the term `value` is left out
+     *     any_time      no period
+     *     person        `value` is an address that the typed name may stand for
+     *     browsing      the web requests that have the words `value`, which words alone do not show
+     *     near_miss     `value`, an address or a domain, in place of what was typed for `key`
+     *     connections   the rejected connections from the domain `value`, which have no sender
+     */
     struct slice change;
     struct slice key;
     struct slice value;

@@ -53,7 +53,7 @@ struct search_terms {
     /* The values of since: and until:, as typed; empty if there is none. */
     struct slice since;
     struct slice until;
-    /* The last text without those, and with "or" between values on lines of their own. Every release
+    /* The last text without those, and with "or" between the values of a list. Every release
      * that takes a text reads this one alike. */
     struct slice plain;
 };
@@ -85,6 +85,9 @@ bool search_terms_match(const struct search_terms *terms, const struct message_r
 
 /* The keys of a text under which a value may be meant, the likeliest first. At least one. */
 size_t search_readings(struct slice value, const char *out[SEARCH_READINGS_MAX]);
+
+/* Whether they are equal but for one letter too many, one missing, one wrong, or two swapped. */
+bool search_is_slip(struct slice typed, struct slice name);
 
 /* STATUS_INVALID for a key that is none of `names`, with the one that was probably meant. */
 MUST_USE struct status search_key_refuse(struct slice name, const char *names, const char *advice);

@@ -295,13 +295,14 @@ static void test_serial(void **state)
     harness_destroy(harness);
 }
 
-/* In a log that goes on, a release is told at once, and half a line is not told. */
+/* In a log that goes on, a release is told once its envelope has ended, and half a line is not told. */
 static void test_growing_log(void **state)
 {
     (void)state;
     static const char text[] =
         HEADER AT "ISQ: Quarantined MID 5\n" AT "Message finished MID 5 done\n" AT
-                  "ISQ: Reinjected MID 5 as MID 6\n" AT "Message finished MID 47";
+                  "ISQ: Reinjected MID 5 as MID 6\n" AT "MID 6 queued for delivery\n" AT
+                  "Message finished MID 47";
     struct harness *harness = harness_create();
     struct mail_logs *logs = NULL;
     CHECK_OK(mail_logs_create(&defaults, 0, harness, harness_on_record, &logs));

@@ -1075,6 +1075,7 @@ export const sentences = {
   cause_recipient: ['the appliance accepts no mail for this address', 'このアドレス宛てのメールは受け付けない設定'],
   cause_released: ['it was released from a quarantine', '隔離から解放'],
   cause_deleted: ['it was deleted from a quarantine', '隔離から削除'],
+  cause_removed: ['it was then removed from the mailbox', 'その後メールボックスから削除されました'],
   cause_expired: ['it was held in a quarantine, and expired there', '隔離されたまま保持期限切れ'],
   cause_category: ['the site’s category is not allowed', 'サイトのカテゴリが許可されていない'],
   cause_reputation: ['the site has a bad reputation', 'サイトのレピュテーションが低い'],

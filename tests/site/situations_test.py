@@ -1,0 +1,330 @@
+"""Rare situations, each on a gateway of its own: muster tells what happened there, however the logs are cut.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import contextlib
+import datetime
+import fcntl
+import os
+import pathlib
+import pty
+import struct
+import subprocess
+import termios
+import urllib.parse
+from collections.abc import Callable
+from typing import Any
+
+from installation import Installation, World, check, wait_for
+
+JUNE = datetime.datetime(2025, 6, 3, 10, tzinfo=datetime.timezone.utc).timestamp()
+DAY = 86400
+ANN, BOB, CARLA = (f"{name}@corp.example" for name in ("ann", "bob", "carla"))
+Row = dict[str, Any]
+
+
+def at(seconds: float, *lines: str) -> list[str]:
+    stamp = datetime.datetime.fromtimestamp(JUNE + seconds, datetime.timezone.utc).ctime()
+    return [f"{stamp} Info: {line}" for line in lines]
+
+
+def connects(icid: int, address: str = "203.0.113.40", name: str = "unknown") -> str:
+    return (f"New SMTP ICID {icid} interface Data 1 (192.0.2.10) address {address} reverse dns host {name} "
+            f"verified {'no' if name == 'unknown' else 'yes'}")
+
+
+def envelope(mid: int, icid: int, sender: str, *recipients: str) -> list[str]:
+    return [f"MID {mid} ICID {icid} From: <{sender}>",
+            *(f"MID {mid} ICID {icid} RID {rid} To: <{one}>" for rid, one in enumerate(recipients))]
+
+
+def arrives(mid: int, subject: str, *recipients: str, sender: str = "mia@partner.test") -> list[str]:
+    icid = 100 + mid
+    return [connects(icid), f"Start MID {mid} ICID {icid}", *envelope(mid, icid, sender, *recipients),
+            f"MID {mid} Subject '{subject}'", f"MID {mid} ready 5120 bytes from <{sender}>", f"ICID {icid} close"]
+
+
+def finishes(mid: int) -> str:
+    return f"Message finished MID {mid} done"
+
+
+def leaves(mid: int, count: int = 1) -> list[str]:
+    rids = list(range(count))
+    return [f"New SMTP DCID {mid} interface 192.0.2.10 address 192.0.2.25 port 25",
+            f"Message done DCID {mid} MID {mid} to RID {rids}", f"MID {mid} RID {rids} Response 'ok'", finishes(mid)]
+
+
+def rewritten(mid: int, copy: int) -> list[str]:
+    return [f"MID {mid} rewritten to MID {copy} by add-heading filter 'External'", finishes(mid)]
+
+
+def held_as_spam(mid: int) -> list[str]:
+    return [f"MID {mid} using engine: CASE spam positive", f"ISQ: Quarantined MID {mid}", finishes(mid)]
+
+
+def released_by(mid: int, copy: int, recipient: str) -> list[str]:
+    return [f"Start MID {copy} ICID 0 (ISQ Released Message)", f"ISQ: Reinjected MID {mid} as MID {copy}",
+            *envelope(copy, 0, "mia@partner.test", recipient), *leaves(copy)]
+
+
+class Gateway:
+    def __init__(self, site: Installation, serial: str) -> None:
+        self.site, self.serial = site, serial
+
+    def feed(self, lines: list[str], *options: str) -> None:
+        """By a feed that knows nothing of the earlier files."""
+        log = pathlib.Path(self.site.world.directory, "situation.log")
+        log.write_text("".join(f"{line}\n" for line in lines))
+        self.site.run("muster-feed", *(options or ("--serial", self.serial)), log, zone="UTC")
+
+    def call(self, method: str, text: str) -> Row:
+        return self.site.node.call(method, {"key": "query", "value": text, "serial": self.serial})
+
+    def rows(self, text: str = "") -> list[Row]:
+        """Oldest first. The count agrees."""
+        text = text or f"serial:{self.serial}"
+        rows = self.call("records.search", text).get("records", [])
+        wait_for(f"{text} is counted as {len(rows)}", lambda: self.call("report.count", text)["count"] == len(rows), 20)
+        return sorted(rows, key=lambda row: (row["record"]["start_ms"], row["record"]["mid"]))
+
+    def same(self, what: str, told: object, expected: object) -> None:
+        check(told == expected, f"{self.serial}, {what}:\n  muster: {told}\n  truth:  {expected}")
+
+    def has(self, text: str, *expected: tuple[int, str, dict[str, str]]) -> None:
+        """Each message as its MID, its subject, and what became of it for whom."""
+        records = [row["record"] for row in self.rows(text)]
+        self.same(text, [(one["mid"], one.get("subject", ""),
+                          {to.get("recipient"): to["disposition"] for to in one.get("outcomes", [])})
+                         for one in records], list(expected))
+
+    def finds(self, text: str, *mids: int) -> None:
+        self.same(text, [row["record"]["mid"] for row in self.rows(text)], list(mids))
+
+    def top(self, key: str, text: str = "") -> dict[str, int]:
+        search = {"search": {"key": "query", "value": text}} if text else {}
+        top = self.site.node.call("report.top", {"kind": key, "from_ms": 1, "until_ms": round(JUNE + 99 * DAY) * 1000,
+                                                 "serial": self.serial, **search})
+        return {row["value"]: row["messages"] for row in top.get("values", [])}
+
+    def offers(self, text: str, change: str) -> dict[str, int]:
+        """Each offer's text finds as many as it says."""
+        offers = [one for one in self.call("records.explain", text).get("offers", []) if one["change"] == change]
+        for offer in offers:
+            self.same(offer["query"], len(self.rows(offer["query"])), offer["count"])
+        return {offer["value"]: offer["count"] for offer in offers}
+
+    def on_terminal(self, *words: str) -> str:
+        """What people see of `muster`, with its notes."""
+        screen, terminal = pty.openpty()
+        fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("HHHH", 50, 250, 0, 0))
+        world, seen = self.site.world, b""
+        with subprocess.Popen([world.program("muster"), "--socket", self.site.node.socket, *words, "--serial",
+                               self.serial], env=world.environment(), stdout=terminal, stderr=terminal):
+            os.close(terminal)
+            with contextlib.suppress(OSError):
+                while more := os.read(screen, 4096):
+                    seen += more
+        os.close(screen)
+        return seen.decode()
+
+
+# ---- A message is counted once, and whole ----
+
+def reset_then_copy(one: Gateway) -> None:
+    one.feed(at(0, *arrives(2, "Pills", ANN), *held_as_spam(2)) +
+             at(17 * DAY, *arrives(1, "Order", BOB), *rewritten(1, 2), *leaves(2)))
+    one.has("mid:2", (2, "Pills", {ANN: "quarantined"}), (2, "Order", {BOB: "delivered"}))
+
+
+def copy_then_reset(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Contract", ANN), *rewritten(1, 2), 'MID 2 quarantined to "Legal" (DLP violation)') +
+             at(17 * DAY, *arrives(2, "Order", BOB), *leaves(2)))
+    one.has("mid:2", (2, "Contract", {ANN: "quarantined"}), (2, "Order", {BOB: "delivered"}))
+
+
+def reset_and_end_first(one: Gateway) -> None:
+    old = at(0, *arrives(1, "Order", ANN), *leaves(1))
+    new = at(17 * DAY, *arrives(1, "Invoice", BOB), *leaves(1))
+    for gateway, files in ((one, [old, new[-2:], new[:-2]]), (Gateway(one.site, "joined"), [old + new[-2:], new[:-2]])):
+        for lines in files:
+            gateway.feed(lines)
+        gateway.has("mid:1", (1, "Order", {ANN: "delivered"}), (1, "Invoice", {BOB: "delivered"}))
+
+
+def spam_released_by_some(one: Gateway) -> None:
+    files = [at(0, *arrives(1, "Offer", ANN, BOB, CARLA), *held_as_spam(1)), at(3600, *released_by(1, 2, BOB)),
+             at(7200, *released_by(1, 3, ANN))]
+    one.feed(sum(files, []))
+    restarted = Gateway(one.site, "restarted")
+    for lines in files:
+        restarted.feed(lines)
+    for gateway in (one, restarted):
+        gateway.has("", (1, "Offer", {ANN: "split", BOB: "split", CARLA: "quarantined"}),
+                    (2, "Offer", {BOB: "delivered"}), (3, "Offer", {ANN: "delivered"}))
+        gateway.finds("result:quarantined", 1)
+        gateway.feed(at(9000, *released_by(1, 4, CARLA)))
+        gateway.finds("result:quarantined")
+        gateway.finds("class:spam", 2, 3, 4)
+
+
+def two_quarantines(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Contract", ANN), 'MID 1 quarantined to "Policy" (content filter:Macros)',
+                'MID 1 quarantined to "Legal" (content filter:Legal)'))
+    one.feed(at(DAY, 'MID 1 released from quarantine "Legal" (manual) t=86400'))
+    one.same("where it is", [(result["disposition"], result.get("quarantine")) for result in one.rows()[0]["results"]],
+             [("quarantined", "Policy")])
+    one.feed(at(2 * DAY, 'MID 1 released from quarantine "Policy" (manual) t=172800',
+                "MID 1 released from all quarantines"))
+    one.has("", (1, "Contract", {ANN: "pending"}))
+
+
+def cef_says_less(one: Gateway) -> None:
+    one.feed(["CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID=1 ESAICID=101 "
+              f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 duser={ANN} act=DROPPED"])
+    one.feed(at(0, *arrives(1, "Setup", ANN), "Message aborted MID 1 Dropped by content filter 'Exe' in the inbound "
+                "table") + at(1, finishes(1)))
+    one.finds("filter:Exe", 1)
+    one.same("why", [result.get("name") for result in one.rows()[0]["results"]], ["Exe"])
+
+
+def host_after_new_year(one: Gateway) -> None:
+    lines = [*arrives(1, "Order", ANN), *leaves(1)]
+    one.feed([f"{stamp} mail_logs: Info: {line}" for stamp in ("Dec 31 23:59:58 esa1", "Jan  1 00:00:01 esa2")
+              for line in lines], "--year", "2025", "--serial", "esa1=first", "--serial", f"esa2={one.serial}")
+    one.finds("since:2026-01-01 until:2026-01-01 mid:1", 1)
+
+
+def pause_in_repeated_hour(one: Gateway) -> None:
+    one.feed([f"Sun Oct 26 {time}:00 2025 Info: {line}" for mid, time in enumerate(("01:50", "02:55", "02:05", "02:50"), 1)
+              for line in (*arrives(mid, "Order", ANN), *leaves(mid))],
+             "--serial", one.serial, "--timezone", "Europe/Berlin")
+    one.same("the minutes in UTC", [row["record"]["start_ms"] // 60000 % 1440 for row in one.rows()],
+             [1430, 55, 65, 110])
+
+
+def refused_in_one_second(one: Gateway) -> None:
+    for _ in range(2):
+        one.feed(at(0, *(line for address in ("203.0.113.7", "203.0.113.8", "203.0.113.7") for line in (
+            connects(0, address), "ICID 0 TCPREFUSE SG BLOCKED_LIST match sbrs[-10.0:-3.0] SBRS -9.9"))))
+        one.finds("203.0.113.0/24", 0, 0, 0)
+        one.same("the hosts", one.top("ip"), {"203.0.113.7": 2, "203.0.113.8": 1})
+
+
+def file_and_syslog(one: Gateway) -> None:
+    lines = [*arrives(1, "Order", ANN), *leaves(1)]
+    one.feed(at(0, *lines))
+    one.feed([f"Jun  3 10:00:01 esa1 mail_logs: Info: {line}" for line in lines], "--year", "2025", "--serial",
+             one.serial)
+    one.finds("", 1)
+
+
+def rewritten_with_unknown_recipient(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Order", ANN), "MID 1 ICID 101 To: <gone@corp.example> Rejected by LDAPACCEPT",
+                *rewritten(1, 2), *leaves(2)))
+    one.same("the rows", [(row["record"]["disposition"], row["class"]) for row in one.rows()],
+             [("split", "clean"), ("delivered", "clean")])
+    one.finds("to:gone result:rejected", 1)
+    table = one.on_terminal("records", "search", "from:mia").splitlines()
+    one.same("the table", (table[0].split(), [line.split()[-1] for line in table[1:]]),
+             (["TIME", "SERIAL", "MID", "SENDER", "TO", "SUBJECT", "OUTCOME"], ["delivered"]))
+    piped = one.site.run("muster", "records", "search", "from:mia", "--serial", one.serial).splitlines()
+    one.same("what scripts read", (piped[0].split()[0], len(piped)), ("SEQUENCE", 3))
+
+
+def alias_after_rotation(one: Gateway) -> None:
+    files = [at(0, *arrives(1, "Help", "support@corp.example")[:4]),
+             at(1, f"Alias match: MID 1 RID 0 recipient support@corp.example mapped to {[ANN, BOB]}",
+                "MID 1 Subject 'Help'", *leaves(1, 2))]
+    for gateway, order in ((one, files), (Gateway(one.site, "backwards"), files[::-1])):
+        for lines in order:
+            gateway.feed(lines)
+        gateway.has("to:support result:delivered -result:partial", (1, "Help", {ANN: "delivered", BOB: "delivered"}))
+
+
+# ---- Keys ----
+
+def the_way_of_mail(one: Gateway) -> None:
+    secure = arrives(1, "Offer", "kim@safe.test")
+    secure[1:1] = ["ICID 101 TLS success protocol TLSv1.3 cipher TLS_AES_256_GCM_SHA384"]
+    start, *rest = leaves(1)
+    one.feed(at(0, *secure, start, "DCID 1 TLS success protocol TLSv1.2 cipher AES128-SHA", *rest,
+                *arrives(2, "Offer", "lee@plain.test"), "MID 2 SDR: Domains for which SDR is requested: "
+                "header-from: partner.test, reply-to: mail.free.test", *leaves(2),
+                *arrives(3, "Offer", "max@plain.test"),
+                "Bounced: DCID 9 MID 3 to RID 0 - 5.1.0 - Unknown address error ('552', ['5.2.2 Full'])", finishes(3)))
+    one.same("on arrival", one.top("tls_in"), {"none": 2, "1.3": 1})
+    one.same("on delivery", one.top("tls_out"), {"none": 1, "1.2": 1})
+    one.same("without TLS", one.top("recipient_domain", "tls_out:none"), {"plain.test": 1})
+    one.same("the reasons", one.top("reason"), {"full": 1})
+    one.finds("reply_to:free.test", 2)
+    one.finds("recipient_domain:plain.test -reason:full", 2)
+    one.finds("kim@safe.test, max@plain.test", 1, 3)
+
+
+def wrapped_links(one: Gateway) -> None:
+    link = "https://login.pay.test/sso?a=1"
+    cisco = f"https://secure-web.cisco.com/1aBc/{urllib.parse.quote(link, '')}"
+    both = f"https://eur01.safelinks.protection.outlook.com/?url={urllib.parse.quote(cisco, '')}&data=05"
+    one.feed(at(0, *arrives(1, "Pay", ANN), f"MID 1 URL {cisco} has reputation 0.0 matched Condition: URL Reputation "
+                "Rule", *leaves(1)))
+    one.feed([request(60, "ann", both)])
+    for text in (link, "pay.test", "exact_domain:login.pay.test"):
+        one.finds(text, 1, 0)
+
+
+def request(seconds: int, user: str, url: str) -> str:
+    return (f'{JUNE + seconds:.3f} 9 192.0.2.7 TCP_MISS/200 512 GET {url} "CORP\\{user}@AD" DIRECT/news.test text/html '
+            "DEFAULT_CASE_12-Staff-Office-NONE-NONE-NONE-DefaultGroup <IW_news,5.0> -")
+
+
+# ---- Why did it not arrive? ----
+
+def a_name(one: Gateway) -> None:
+    one.feed(at(0, *(line for mid, to in enumerate(("lena.fischer", "lena.fischer", "lfischer", "lena.fischerova"), 1)
+                     for line in (*arrives(mid, "Order", f"{to}@corp.example"), *leaves(mid)))))
+    one.feed([request(60, "lena.fischer", "http://news.test/")])
+    one.finds("Lena Fischer")
+    one.same("the addresses", one.offers("Lena Fischer", "person"),
+             {"lena.fischer@corp.example": 2, "lfischer@corp.example": 1})
+    one.same("the browsing", one.offers("Lena Fischer", "browsing"), {"Lena Fischer": 1})
+    one.finds("user:lena.fischer", 0)
+
+
+def no_dead_end(one: Gateway) -> None:
+    one.feed(at(0, connects(7, name="mx.pearlbay.test"), "ICID 7 TLS failed: (336109761, 'no shared cipher')",
+                "ICID 7 close", *arrives(1, "Bill", ANN, sender="billing@quillpark-legal.test"), *leaves(1)))
+    one.same("the connections", one.offers("from:sales@pearlbay.test to:ann", "connections"), {"pearlbay.test": 1})
+    for text, meant in (("from:quillpark to:ann", "quillpark-legal.test"), ("to:ann@corp", ANN),
+                        ("to:anm@corp.example", ANN), ("from:quillpark-legla.test", "quillpark-legal.test")):
+        one.same(text, one.offers(text, "near_miss"), {meant: 1})
+    one.same("nothing near", one.offers("from:quillpark to:bob", "near_miss"), {})
+    for text, words in (("from:pearlbay.test to:ann", "1 rejected connection from pearlbay.test"),
+                        ("from:quillpark", "Did you mean quillpark-legal.test?")):
+        seen = one.on_terminal("records", "search", text)
+        check(words in seen, seen)
+
+
+def delivered_then_removed(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Pay", ANN, BOB, CARLA), *leaves(1, 3)) + at(600, *(
+        f"Message 1 was processed with 'Delete' remedial action for recipient '{recipient}' in batch 'june'. "
+        f"Remediation status: {status}." for recipient, status in ((ANN, "Remediated"), (BOB, "Failed")))))
+    seen = one.site.run("muster", "records", "show", "1", "--serial", one.serial)
+    check(f"Delivered to {ANN}, then removed from the mailbox." in seen and f"Delivered to {BOB}, {CARLA}." in seen, seen)
+
+
+SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
+    reset_then_copy, copy_then_reset, reset_and_end_first, spam_released_by_some, two_quarantines, cef_says_less,
+    host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
+    rewritten_with_unknown_recipient, alias_after_rotation, the_way_of_mail, wrapped_links, a_name, no_dead_end,
+    delivered_then_removed)
+
+
+def main() -> None:
+    with World("situations") as world:
+        site = Installation(world)
+        for situation in SITUATIONS:
+            situation(Gateway(site, situation.__name__))
+
+
+if __name__ == "__main__":
+    main()
