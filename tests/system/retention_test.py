@@ -9,6 +9,7 @@ import subprocess
 import time
 
 from muster_cluster import Cluster, Node, World
+from muster_rpc import RpcError
 from muster_wait import check, check_equal, wait_for
 
 DAY_S = 86400
@@ -117,6 +118,49 @@ def by_number(cluster: Cluster) -> None:
     check("the limit of 1000 records is reached" in node.muster("status"), "it undercuts the retention")
 
 
+def lowered_limit(cluster: Cluster) -> None:
+    """A confirmation is of the count that was shown."""
+    node = cluster.nodes[0]
+    submit_mail(cluster, 1, 1000, 30)
+    submit_mail(cluster, 1001, 1000, 20)
+    wait_kept(cluster, mail=2000, blocked=0, web=0)
+    node.stop()
+    node.settings["records_max"] = 1000
+    node.start()
+    plan = wait_for("a plan waits", lambda: cluster.call("retention.status").get("plans"))[0]
+    check_equal("its count", plan["records"], 1000)
+    try:
+        answer = node.call("retention.confirm", {"id": plan["id"].removesuffix("1000") + "600"})
+    except RpcError as problem:
+        answer = problem.message
+    check("out of date" in answer, f"600 were shown, and the answer is {answer}")
+    check_equal("nothing went", kept(node)["mail"], 2000)
+    node.muster("retention", "confirm", "--yes")
+    wait_kept(cluster, mail=1000, blocked=0, web=0)
+    check(re.search(r" root\b", node.muster("retention", "log")), "the log names who confirmed")
+
+
+def saved_summaries(cluster: Cluster) -> None:
+    """What a node has derived from records goes with them, also from between others that stay."""
+    node = cluster.nodes[0]
+    submit_mail(cluster, 1, 10, 1)
+    feed_requests(cluster, 12000, 20)
+
+    def files() -> set[str]:
+        return {path.name for path in pathlib.Path(node.data).glob("*/store/summaries/*")}
+    wait_for("two segments are saved", lambda: files() == {"1", "16385"}, 90)
+    node.stop()
+    node.start()
+    now_ms = int(time.time() * 1000)
+    top = cluster.call("report.top", {"kind": "domain", "direction": "web", "from_ms": now_ms - 30 * DAY_S * 1000,
+                                      "until_ms": now_ms})
+    check_equal("the list after a start", ([(row["value"], row["blocked"]) for row in top["values"]], top["exact"]),
+                ([("site.example", 12000)], True))
+    node.muster("retention", "set", "web", "3", "--yes")
+    wait_kept(cluster, mail=10, blocked=12000, web=0)
+    wait_for("their files are gone", lambda: not files(), 60)
+
+
 def old_logs(cluster: Cluster) -> None:
     """Logs that are too old already wait; once confirmed they go, but not the message that has their MID now."""
     node = cluster.nodes[0]
@@ -155,10 +199,11 @@ def main() -> None:
         cluster = Cluster(world, 1, records_max=1000)
         cluster.form()
         by_number(cluster)
-    with World("retention-old") as world:
-        cluster = Cluster(world, 1)
-        cluster.form()
-        old_logs(cluster)
+    for test in lowered_limit, saved_summaries, old_logs:
+        with World("retention-alone") as world:
+            cluster = Cluster(world, 1)
+            cluster.form()
+            test(cluster)
 
 
 if __name__ == "__main__":
