@@ -47,6 +47,7 @@ add_room(client
         assemble/mail_messages.c
         assemble/mail_origin.c
         assemble/mail_outcomes.c
+        assemble/mail_roster.c
         assemble/mail_samples.c
         assemble/number_map.c
         assemble/scanner.c

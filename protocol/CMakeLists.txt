@@ -16,6 +16,7 @@ add_room(protocol
         record/record_reason.c
         record/record_result.c
         record/record_verdict.c
+        record/roster.c
         record/unicode_fold.c
         record/unicode_repertoire.c
         record/web_category.c
@@ -101,6 +102,7 @@ add_room(protocol
         relay.h
         resume_messages.h
         retention_messages.h
+        roster.h
         rpc_frame.h
         rpc_level.h
         search_answers.h

@@ -366,9 +366,9 @@ static void add_outcome(struct cef *cef, size_t recipients)
     };
     struct slice act = cef_value(&cef->line, "act", NULL);
     struct slice why = plain(cef, cef_value(&cef->line, "ESAFinalActionDetails", NULL));
-    char rids[MESSAGE_RECIPIENTS_MAX * 5];
+    char rids[ROSTER_COUNT_MAX * 6];
     size_t size = 0;
-    for (size_t i = 0; i < recipients && i < MESSAGE_RECIPIENTS_MAX; i++) {
+    for (size_t i = 0; i < recipients && i < ROSTER_COUNT_MAX; i++) {
         size += (size_t)snprintf(rids + size, sizeof(rids) - size, "%s%zu", i > 0 ? ", " : "", i);
     }
     if (scan_is_caseless(act, "DELIVERED")) {
@@ -495,6 +495,9 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     }
     buffer_clear(&cef->facts.bytes);
     cef->facts.recipient_count = 0;
+    cef->facts.rid_end = 0;
+    cef->facts.extra_size = 0;
+    cef->facts.is_large = false;
     cef->facts.cut = false;
     cef->no_memory = false;
     cef->at_ms = start_ms;

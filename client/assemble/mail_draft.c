@@ -14,6 +14,7 @@
 #include "mail_facts.h"
 #include "mail_origin.h"
 #include "mail_outcomes.h"
+#include "mail_roster.h"
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
 #include "protocol/observables.h"
@@ -84,6 +85,13 @@ static void add_protocol(struct mail_draft *draft, struct slice protocol)
     }
 }
 
+/* Whether a delivery goes to a quarantine on another appliance. */
+static bool is_to_quarantine(const struct mail_draft *draft, const struct mail_fact *fact)
+{
+    return fact->flag || draft->is_in_transfer ||
+           (draft->transfer_dcid != 0 && draft->transfer_dcid == fact->id);
+}
+
 static bool take_delivery(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct mail_fact delivery = *fact;
@@ -91,8 +99,7 @@ static bool take_delivery(struct mail_draft *draft, const struct mail_fact *fact
     delivery.text = (struct slice){0}; /* It is the header's sender, not an answer. */
     delivery.fourth = (struct slice){0};
     add_delivery(draft, fact, delivery.text);
-    bool is_transfer = fact->flag || draft->is_in_transfer ||
-                       (draft->transfer_dcid != 0 && draft->transfer_dcid == fact->id);
+    const bool is_transfer = is_to_quarantine(draft, fact);
     if (draft->is_in_transfer) {
         delivery.text = draft->record.overall.response;
     } else if (fact->flag) {
@@ -447,6 +454,29 @@ static bool take_not_received(struct mail_draft *draft, const struct mail_fact *
     return true;
 }
 
+/* It goes to the roster alone. */
+static bool take_extra(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    enum message_disposition disposition =
+        fact->kind == MAIL_BOUNCED ? MESSAGE_BOUNCED : MESSAGE_DROPPED;
+    struct slice rids = fact->more;
+    uint64_t rid = 0;
+    if (fact->kind == MAIL_DELIVERY_START) {
+        return take_delivery_start(draft, fact);
+    }
+    if (fact->kind == MAIL_TO && (!fact->is_inherited || draft->named_count == 0)) {
+        mail_roster_note(draft, fact->number, &(struct message_outcome){.recipient = fact->text});
+    } else if (fact->kind == MAIL_DELIVERED) {
+        disposition = is_to_quarantine(draft, fact) ? MESSAGE_QUARANTINED : MESSAGE_DELIVERED;
+    }
+    for (scan_blanks(&rids); scan_number(&rids, RECORD_NUMBER_MAX, &rid); scan_blanks(&rids)) {
+        mail_roster_note(draft, rid,
+                         &(struct message_outcome){.disposition = mail_outcome_word(disposition)});
+        scan_literal(&rids, ",");
+    }
+    return true;
+}
+
 /* False when memory runs out. */
 typedef bool (*take_fn)(struct mail_draft *draft, const struct mail_fact *fact);
 
@@ -636,15 +666,43 @@ static bool decode_all(struct mail_draft *draft)
     return done;
 }
 
+/* After the last fact. */
+static bool finish(struct mail_draft *draft, const struct mail_facts *facts)
+{
+    struct message_record *record = &draft->record;
+    uint64_t recipient_count = facts->recipient_count > 0
+                                   ? facts->recipient_count - draft->repeated_count
+                                   : facts->inherited_count;
+    if (facts->is_large && facts->recipient_count > 0 && recipient_count > facts->rid_end) {
+        recipient_count =
+            facts->rid_end; /* Repeated lines are noticed only of listed recipients. */
+    }
+    record->recipient_count =
+        recipient_count > record->recipients.count ? recipient_count : record->recipients.count;
+    record->complete = record->started && record->finished;
+    record->quarantine_events.count = draft->lists_events ? record->quarantine_events.count : 0;
+    message_record_settle(record);
+    if (!mail_roster_finish(draft)) {
+        return false;
+    }
+    mail_deliveries_join(draft);
+    mail_outcomes_limit(draft);
+    return decode_all(draft) && collect_observables(draft, buffer_slice(&facts->bytes));
+}
+
 void mail_draft_release(struct mail_draft *draft)
 {
     arena_release(&draft->arena);
     text_decoder_release(&draft->decoder);
+    buffer_release(&draft->noted);
 }
 
 bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
 {
     arena_release(&draft->arena);
+    buffer_clear(&draft->noted);
+    draft->is_large = facts->is_large;
+    draft->lacks_memory = false;
     draft->quarantines = 0;
     draft->lists_events = false;
     draft->has_returned = false;
@@ -672,22 +730,17 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
     struct slice rest = buffer_slice(&facts->bytes);
     struct mail_fact fact;
     while (mail_facts_next(&rest, &fact)) {
-        if (takers[fact.kind] != NULL && !takers[fact.kind](draft, &fact)) {
+        const take_fn take = fact.is_extra ? take_extra : takers[fact.kind];
+        if (take != NULL && !take(draft, &fact)) {
             return false;
         }
+        if (draft->is_large && !fact.is_inherited) { /* The caller sets the times again. */
+            draft->record.start_ms =
+                draft->record.start_ms == 0 ? fact.at_ms : draft->record.start_ms;
+            draft->record.last_ms = fact.at_ms;
+        }
     }
-    struct message_record *record = &draft->record;
-    uint64_t recipient_count = facts->recipient_count > 0
-                                   ? facts->recipient_count - draft->repeated_count
-                                   : facts->inherited_count;
-    record->recipient_count =
-        recipient_count > record->recipients.count ? recipient_count : record->recipients.count;
-    record->complete = record->started && record->finished;
-    record->quarantine_events.count = draft->lists_events ? record->quarantine_events.count : 0;
-    message_record_settle(record);
-    mail_deliveries_join(draft);
-    mail_outcomes_limit(draft);
-    return decode_all(draft) && collect_observables(draft, buffer_slice(&facts->bytes));
+    return finish(draft, facts);
 }
 
 bool mail_draft_file_verdict(struct mail_draft *draft, const struct mail_event *event,

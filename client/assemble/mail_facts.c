@@ -24,6 +24,9 @@
 #define OTHERS_SIZE_MAX ((size_t)24 << 10)
 #define ENDS_SIZE_MAX ((size_t)28 << 10)
 
+/* Of the extra facts: an address and a delivery of its own for each recipient that a roster holds. */
+#define EXTRA_SIZE_MAX ((size_t)1 << 20)
+
 struct fact_header {
     uint64_t mid_or_id; /* Other MID, ICID or DCID, whichever the kind has. */
     uint64_t number;
@@ -32,6 +35,7 @@ struct fact_header {
     uint8_t kind;
     bool flag;
     bool is_inherited;
+    bool is_extra;
 };
 
 _Static_assert(RECORD_KEY_SIZE_MAX <= UINT16_MAX, "a text's size fits");
@@ -82,7 +86,7 @@ static bool is_first_of_sort(const struct mail_facts *facts, const struct fact_h
     struct slice rest = buffer_slice(&facts->bytes);
     struct mail_fact fact;
     while (mail_facts_next(&rest, &fact)) {
-        if (fact.kind == header->kind && fact.flag == header->flag &&
+        if (fact.kind == header->kind && !fact.is_extra && fact.flag == header->flag &&
             fact.is_inherited == header->is_inherited &&
             (finding == NULL ||
              slice_equal(slice_of(mail_fact_finding(&fact)), slice_of(finding)))) {
@@ -96,7 +100,10 @@ static bool is_first_of_sort(const struct mail_facts *facts, const struct fact_h
 static bool has_room(const struct mail_facts *facts, const struct fact_header *header,
                      const struct slice texts[TEXTS], size_t fact_size)
 {
-    size_t size = facts->bytes.size + fact_size;
+    size_t size = facts->bytes.size - facts->extra_size + fact_size;
+    if (header->is_extra) {
+        return facts->extra_size + fact_size <= EXTRA_SIZE_MAX;
+    }
     if (size <= REJECTIONS_SIZE_MAX) { /* No limit is lower. */
         return true;
     }
@@ -144,6 +151,7 @@ static bool pack(struct mail_facts *facts, struct fact_header *header,
     if (!buffer_reserve(&facts->bytes, total)) {
         return false;
     }
+    facts->extra_size += header->is_extra ? total : 0;
     bool packed = buffer_append(&facts->bytes, header, sizeof(*header));
     for (size_t i = 0; packed && i < TEXTS; i++) {
         packed = texts[i].size == 0 || buffer_append(&facts->bytes, texts[i].data, texts[i].size);
@@ -197,6 +205,41 @@ static void cut_texts(enum mail_event_kind kind, struct slice texts[TEXTS],
     }
 }
 
+/* Whether the event names a recipient whose number has three digits. */
+static bool is_of_large_mailing(const struct mail_event *event)
+{
+    _Static_assert(MESSAGE_RECIPIENTS_MAX == 100, "the first number with three digits");
+    const char *bytes = event->more.data;
+    size_t digits = 0;
+    for (size_t i = 0; has_rids(event->kind) && digits < 3 && i < event->more.size; i++) {
+        digits = bytes[i] >= '0' && bytes[i] <= '9' ? digits + 1 : 0;
+    }
+    return digits == 3 || (event->kind == MAIL_TO && event->number >= MESSAGE_RECIPIENTS_MAX);
+}
+
+/* Keep what the event says of recipients as an extra fact, if that is anything. Its other fact may
+ * be cut or have no room, and saying it twice does no harm. False when memory runs out. */
+static bool add_extra(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
+{
+    const enum mail_event_kind kind = event->kind;
+    const bool is_result =
+        (kind == MAIL_DELIVERED || kind == MAIL_BOUNCED || kind == MAIL_DROPPED) &&
+        event->more.size > 0 && event->more.size <= UINT16_MAX;
+    struct fact_header header = {.mid_or_id = event->dcid,
+                                 .number = event->number,
+                                 .at_ms = at_ms,
+                                 .kind = (uint8_t)kind,
+                                 .flag = event->flag,
+                                 .is_extra = true};
+    struct slice texts[TEXTS] = {{0}, event->more};
+    if (kind == MAIL_TO) {
+        texts[0] = slice_cut(event->text, MESSAGE_ADDRESS_SIZE_MAX);
+    }
+    const bool matters =
+        is_result || kind == MAIL_TO || (kind == MAIL_DELIVERY_START && event->flag);
+    return !matters || pack(facts, &header, texts);
+}
+
 bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
 {
     if (event->kind == MAIL_NOTE || event->kind == MAIL_UNKNOWN) {
@@ -204,6 +247,13 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
     }
     facts->has_scan = facts->has_scan || event->by_scanner;
     facts->has_other = facts->has_other || !event->by_scanner;
+    facts->is_large = facts->is_large || is_of_large_mailing(event);
+    if (event->kind == MAIL_TO && event->number >= facts->rid_end) {
+        facts->rid_end = event->number + 1;
+    }
+    if (facts->is_large && !add_extra(facts, event, at_ms)) {
+        return false;
+    }
     if (event->kind == MAIL_TO && ++facts->recipient_count > MESSAGE_RECIPIENTS_MAX) {
         facts->cut = true;
         return true;
@@ -259,6 +309,7 @@ bool mail_facts_next(struct slice *rest, struct mail_fact *out)
         .at_ms = header.at_ms,
         .flag = header.flag,
         .is_inherited = header.is_inherited,
+        .is_extra = header.is_extra,
     };
     out->text = take(rest, header.sizes[0]);
     out->more = take(rest, header.sizes[1]);
@@ -311,14 +362,18 @@ bool mail_facts_inherit_recipients(struct mail_facts *facts, const struct messag
     const struct message_outcome *outcomes = original->outcomes.items;
     bool added = true;
     /* Those that the original had no room for cannot have been seen to leave it. */
-    facts->inherited_count = original->recipient_count - original->recipients.count;
+    facts->inherited_count = original->recipient_count - message_listed_count(original);
     for (size_t i = 0; added && i < original->outcomes.count; i++) {
         struct slice state = outcomes[i].disposition;
         if (outcomes[i].recipient.size > 0 && (message_disposition_is(state, MESSAGE_PENDING) ||
                                                message_disposition_is(state, MESSAGE_QUARANTINED) ||
                                                message_disposition_is(state, MESSAGE_FINISHED))) {
-            struct fact_header header = {
-                .number = outcomes[i].rid, .at_ms = at_ms, .kind = MAIL_TO, .is_inherited = true};
+            struct fact_header header = {.number = outcomes[i].rid,
+                                         .at_ms = at_ms,
+                                         .kind = MAIL_TO,
+                                         .is_inherited = true,
+                                         .is_extra = i >= MESSAGE_RECIPIENTS_MAX};
+            facts->is_large = facts->is_large || outcomes[i].rid >= MESSAGE_RECIPIENTS_MAX;
             added = pack(facts, &header, (struct slice[TEXTS]){outcomes[i].recipient});
             facts->inherited_count++;
         }

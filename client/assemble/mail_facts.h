@@ -25,6 +25,9 @@ struct mail_facts {
     struct buffer bytes;
     uint64_t recipient_count; /* Also of those that are not kept. */
     uint64_t inherited_count; /* Recipients of the message that this one was rewritten from. */
+    uint64_t rid_end;         /* Above the highest number of a recipient. */
+    size_t extra_size;        /* Bytes of the extra facts. */
+    bool is_large;            /* A recipient has a number that no outcome may be listed for. */
     bool cut;                 /* A fact, or a part of one, did not fit. */
     bool has_scan;            /* A scanner said something. */
     bool has_other;           /* Something else did. */
@@ -38,7 +41,7 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
  * in it. It gets every class of finding. Its own lines count more. False when memory runs out. */
 bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin);
 
-/* Add the recipients that `original` still had when it was rewritten. They count only if the new
+/* Add the recipients that `original`, which is expanded (protocol/roster.h), still had when it was rewritten. They count only if the new
  * message names none itself. False when memory runs out. */
 bool mail_facts_inherit_recipients(struct mail_facts *facts, const struct message_record *original,
                                    uint64_t at_ms);
@@ -61,6 +64,8 @@ struct mail_fact {
     uint64_t at_ms;
     bool flag;
     bool is_inherited;
+    /* Of a large mailing, beyond the limits: it says only what became of which recipients. */
+    bool is_extra;
     struct slice text;
     struct slice more;
     struct slice third;
@@ -96,6 +101,10 @@ struct mail_draft {
     char sender_host[256];
     struct arena arena; /* TLS, digests, decoded texts, normalised observables. */
     struct text_decoder decoder;
+    /* Of struct message_outcome, see mail_roster.h. */
+    struct buffer noted;
+    bool is_large;
+    bool lacks_memory;
     unsigned quarantines;    /* That hold the message. */
     bool lists_events;       /* It has left one of them, or been in several. */
     uint64_t repeated_count; /* Recipients that were told twice. */

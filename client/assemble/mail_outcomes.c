@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "mail_roster.h"
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
 #include "protocol/record_outcome.h"
@@ -48,6 +49,7 @@ static struct message_outcome *get_outcome(struct mail_draft *draft, uint64_t ri
 void mail_outcome_set(struct mail_draft *draft, uint64_t rid, const struct message_outcome *next)
 {
     struct message_outcome *known = get_outcome(draft, rid);
+    mail_roster_note(draft, rid, next);
     struct slice recipient = next->recipient.size > 0 ? next->recipient : known->recipient;
     if (message_outcome_is_followed(known, next) && !message_outcome_is_schedule(next, known)) {
         *known = *next;

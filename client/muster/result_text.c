@@ -49,17 +49,20 @@ struct slice result_cause_text(struct cli *cli, struct slice cause, struct slice
 
 /* With `word` before them; empty if there are none. */
 static struct slice recipients_text(struct cli *cli, const char *word,
-                                    const struct codec_list *list)
+                                    const struct record_result *result)
 {
+    const struct codec_list *list = &result->recipients;
+    const size_t shown = list->count < RECIPIENTS_SHOWN ? list->count : RECIPIENTS_SHOWN;
+    const uint64_t more = list->count - shown + result->unlisted;
     const struct slice *recipients = list->items;
     struct slice text = slice_of("");
-    for (size_t i = 0; i < list->count && i < RECIPIENTS_SHOWN; i++) {
+    for (size_t i = 0; i < shown; i++) {
         text = record_text(cli, "%.*s%s %.*s", SLICE_ARG(text), i == 0 ? word : ",",
                            SLICE_ARG(recipients[i]));
     }
-    return list->count <= RECIPIENTS_SHOWN ? text
-                                           : record_text(cli, "%.*s and %zu more", SLICE_ARG(text),
-                                                         list->count - RECIPIENTS_SHOWN);
+    return more == 0
+               ? text
+               : record_text(cli, "%.*s and %llu more", SLICE_ARG(text), (unsigned long long)more);
 }
 
 static struct slice what_text(struct cli *cli, const struct message_record *record,
@@ -86,8 +89,7 @@ static struct slice what_text(struct cli *cli, const struct message_record *reco
     if (record_form_of(record)->kind == RECORD_WEB) {
         return slice_of(rows[disposition].web);
     }
-    const struct slice whom =
-        recipients_text(cli, rows[disposition].before_recipients, &result->recipients);
+    const struct slice whom = recipients_text(cli, rows[disposition].before_recipients, result);
     if (slice_equal(result->cause, slice_of("removed"))) {
         return record_text(cli, "Delivered%.*s, then removed from the mailbox", SLICE_ARG(whom));
     }

@@ -5,9 +5,11 @@
  */
 #include "protocol/record.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "protocol/link.h"
+#include "protocol/roster.h"
 #include "record_derived.h"
 
 static const struct codec_field observable_fields[] = {
@@ -129,6 +131,7 @@ static const struct codec request_codec =
 
 static const struct codec_field message_fields[] = {
     MESSAGE_FIELDS,
+    RECORD_OPTIONAL(45, roster, CODEC_TEXT, ROSTER_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
@@ -182,6 +185,7 @@ void message_record_reduce(struct message_record *record, uint64_t level)
     if (level < MESSAGE_ROUTE_LEVEL) {
         record->reply_to = (struct slice){0};
         record->tls_out = (struct codec_list){0};
+        record->roster = (struct slice){0};
     }
     if (level >= MESSAGE_RECORD_LEVEL) {
         return;
@@ -322,6 +326,9 @@ struct status message_record_check(const struct message_record *record)
     if (record->relay_ip.size > 0 && !is_normalised(RECORD_KEY_IP, record->relay_ip)) {
         return fail(STATUS_INVALID, "relay_ip is not a canonical address");
     }
+    if (!roster_is_valid(record->roster)) {
+        return fail(STATUS_INVALID, "roster is not well-formed, or too large");
+    }
     struct status status = check_outcomes(record);
     return failed(status) ? status : check_lists(record);
 }
@@ -343,6 +350,8 @@ struct key_adder {
     struct record_key_list *list;
     struct arena *arena;
     uint64_t level;
+    /* A key may be added again. */
+    bool repeats;
 };
 
 /* A text that is not of its kind, such as an address without a domain, is no key. False when memory runs out. */
@@ -353,7 +362,7 @@ static bool add_key(const struct key_adder *adder, enum record_key_kind kind, st
     bool is_key = adder->level >= RECORD_KEYS_LEVEL
                       ? record_key_normalise(kind, text, room, &normal)
                       : record_key_as_logged(kind, text, room, &normal);
-    if (!is_key || has_key(adder->list, kind, normal)) {
+    if (!is_key || (!adder->repeats && has_key(adder->list, kind, normal))) {
         return true;
     }
     struct slice kept = arena_copy(adder->arena, normal);
@@ -364,11 +373,64 @@ static bool add_key(const struct key_adder *adder, enum record_key_kind kind, st
     return true;
 }
 
-static bool add_keys(const struct key_adder *adder, const struct message_record *record)
+static bool add_recipient(const struct key_adder *adder, struct slice address)
 {
-    const struct record_observable *observables = record->observables.items;
+    return add_key(adder, RECORD_KEY_RECIPIENT, address) &&
+           (adder->level < MESSAGE_ROUTE_LEVEL ||
+            add_key(adder, RECORD_KEY_RECIPIENT_DOMAIN, record_domain_of(address)));
+}
+
+/* Who was rejected is no recipient of the message, but is asked for. Most outcomes repeat the list. */
+static bool add_recipients(const struct key_adder *adder, const struct message_record *record)
+{
     const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
+    const size_t count_max = adder->level >= MESSAGE_ROUTE_LEVEL
+                                 ? SIZE_MAX
+                                 : RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX;
+    bool added = true;
+    for (size_t i = 0; added && i < record->recipients.count; i++) {
+        added = add_recipient(adder, recipients[i]);
+    }
+    for (size_t i = 0; added && i < record->outcomes.count && adder->list->count < count_max; i++) {
+        added =
+            (i < record->recipients.count && slice_equal(outcomes[i].recipient, recipients[i])) ||
+            add_recipient(adder, outcomes[i].recipient);
+    }
+    return added;
+}
+
+static int compare_keys(const void *left, const void *right)
+{
+    const struct record_key *l = left;
+    const struct record_key *r = right;
+    return l->kind != r->kind ? (int)l->kind - (int)r->kind : slice_compare(l->value, r->value);
+}
+
+/* Thousands are too many to compare each with each. */
+static bool add_roster(struct key_adder adder, const struct message_record *record)
+{
+    struct record_key_list *list = adder.list;
+    const size_t first = list->count;
+    size_t count = first;
+    adder.repeats = true;
+    if (!add_recipients(&adder, record)) {
+        return false;
+    }
+    qsort(list->items + first, list->count - first, sizeof *list->items, compare_keys);
+    for (size_t i = first; i < list->count; i++) {
+        if (count == first || compare_keys(&list->items[count - 1], &list->items[i]) != 0) {
+            list->items[count++] = list->items[i];
+        }
+    }
+    list->count = count;
+    return true;
+}
+
+static bool add_keys(const struct key_adder *adder, const struct message_record *record,
+                     bool has_roster)
+{
+    const struct record_observable *observables = record->observables.items;
     char mid[RECORD_ID_SIZE]; /* "icid N" is no MID, and gives no key. */
     bool added = true;
     for (size_t i = 0; added && i < record->observables.count; i++) {
@@ -376,30 +438,20 @@ static bool add_keys(const struct key_adder *adder, const struct message_record 
         added =
             !observable_kind(&observables[i], &kind) || add_key(adder, kind, observables[i].value);
     }
-    added = added && add_key(adder, RECORD_KEY_SENDER, record->sender);
-    for (size_t i = 0; added && i < record->recipients.count; i++) {
-        added = add_key(adder, RECORD_KEY_RECIPIENT, recipients[i]);
-    }
-    /* Who was rejected is no recipient of the message, but is asked for. */
-    for (size_t i = 0; added && i < record->outcomes.count; i++) {
-        added = adder->list->count >= RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX ||
-                add_key(adder, RECORD_KEY_RECIPIENT, outcomes[i].recipient);
-    }
-    return added && add_key(adder, RECORD_KEY_MID, slice_of(message_record_id(record, mid))) &&
+    return added && add_key(adder, RECORD_KEY_SENDER, record->sender) &&
+           (has_roster || add_recipients(adder, record)) &&
+           add_key(adder, RECORD_KEY_MID, slice_of(message_record_id(record, mid))) &&
            add_key(adder, RECORD_KEY_MESSAGE_ID, record->message_id);
 }
 
-/* The hosts of all targets come first: beside the most recipients, not all links have space. */
 static bool add_target_keys(const struct key_adder *adder, const struct codec_list *targets)
 {
     const struct slice *urls = targets->items;
     bool added = true;
-    for (size_t i = 0; added && i < targets->count && adder->list->count < RECORD_KEYS_MAX; i++) {
+    for (size_t i = 0; added && i < targets->count; i++) {
         const struct slice host = record_url_host(urls[i]);
-        added = add_key(adder, RECORD_KEY_DOMAIN, host) && add_key(adder, RECORD_KEY_IP, host);
-    }
-    for (size_t i = 0; added && i < targets->count && adder->list->count < RECORD_KEYS_MAX; i++) {
-        added = add_key(adder, RECORD_KEY_URL, urls[i]);
+        added = add_key(adder, RECORD_KEY_URL, urls[i]) &&
+                add_key(adder, RECORD_KEY_DOMAIN, host) && add_key(adder, RECORD_KEY_IP, host);
     }
     return added;
 }
@@ -432,15 +484,18 @@ struct status record_keys_at_level(const struct message_record *record, uint64_t
 {
     const size_t single = 3; /* Sender, MID and Message-ID. */
     const struct key_adder adder = {.list = out, .arena = arena, .level = level};
+    const bool has_roster = level >= MESSAGE_ROUTE_LEVEL && record->roster.size > 0;
+    struct message_record whole = *record;
     struct codec_list targets = {0};
-    const bool has_targets =
-        level < RECORD_LINKS_LEVEL || record_link_targets(record, arena, &targets);
-    size_t count_max = record->observables.count + 2 * targets.count + record->recipients.count +
-                       record->outcomes.count + single + RECORD_DERIVED_KEYS_MAX;
+    const bool is_read =
+        (!has_roster || roster_expand(&whole, arena)) &&
+        (level < RECORD_LINKS_LEVEL || record_link_targets(record, arena, &targets));
+    const size_t count_max = whole.observables.count + single + RECORD_DERIVED_KEYS_MAX +
+                             2 * (targets.count + whole.recipients.count + whole.outcomes.count);
     *out = (struct record_key_list){.items = arena_alloc(arena, count_max, sizeof(*out->items))};
-    if (!has_targets || out->items == NULL || !add_keys(&adder, record) ||
-        !record_derived_keys(record, &targets, level, arena, out) ||
-        !add_target_keys(&adder, &targets)) {
+    if (!is_read || out->items == NULL || !add_keys(&adder, &whole, has_roster) ||
+        !record_derived_keys(&whole, &targets, level, arena, out) ||
+        !add_target_keys(&adder, &targets) || (has_roster && !add_roster(adder, &whole))) {
         return fail(STATUS_NO_MEMORY, "list the keys of a record");
     }
     return OK;

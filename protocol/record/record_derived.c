@@ -171,8 +171,7 @@ struct slice record_mailbox_of(struct slice address)
     return at == NULL ? address : part(address, 0, (size_t)(at - (const char *)address.data));
 }
 
-/* Empty if it has none. */
-static struct slice domain_of(struct slice address)
+struct slice record_domain_of(struct slice address)
 {
     const size_t size = record_mailbox_of(address).size;
     return size < address.size ? part(address, size + 1, address.size) : (struct slice){0};
@@ -182,7 +181,7 @@ static void collect_domain_of(struct collector *to, enum record_key_kind kind, s
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice domain;
-    (void)record_key_normalise(RECORD_KEY_DOMAIN, domain_of(address), buffer, &domain);
+    (void)record_key_normalise(RECORD_KEY_DOMAIN, record_domain_of(address), buffer, &domain);
     collect(to, kind, domain);
 }
 
@@ -313,7 +312,7 @@ static void collect_reply_to(struct collector *to, struct slice reply_to)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice address = address_in(reply_to);
-    struct slice domain = domain_of(address);
+    struct slice domain = record_domain_of(address);
     collect_parents(to, RECORD_KEY_REPLY_TO, domain.size > 0 ? domain : address);
     (void)record_key_normalise(RECORD_KEY_SENDER, address, buffer, &address);
     collect(to, RECORD_KEY_REPLY_TO, address);
@@ -513,24 +512,18 @@ static void collect_route(struct collector *to, const struct message_record *rec
 }
 
 /* Who was rejected is no recipient, but is asked for. Most outcomes repeat the list of recipients. */
-static void collect_each_recipient(struct collector *to, const struct message_record *record,
-                                   void (*collect_one)(struct collector *to, struct slice address))
+static void collect_recipients(struct collector *to, const struct message_record *record)
 {
     const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
     for (size_t i = 0; i < record->recipients.count; i++) {
-        collect_one(to, recipients[i]);
+        collect_recipient(to, recipients[i]);
     }
     for (size_t i = 0; i < record->outcomes.count; i++) {
         if (i >= record->recipients.count || !slice_equal(outcomes[i].recipient, recipients[i])) {
-            collect_one(to, outcomes[i].recipient);
+            collect_recipient(to, outcomes[i].recipient);
         }
     }
-}
-
-static void collect_recipient_domain(struct collector *to, struct slice address)
-{
-    collect_domain_of(to, RECORD_KEY_RECIPIENT_DOMAIN, address);
 }
 
 /* A record is found by what a list shows of it. What comes last is the first to overflow. */
@@ -555,7 +548,6 @@ static void derive(struct collector *to, const struct message_record *stored,
     }
     if (to->level >= MESSAGE_ROUTE_LEVEL && record_form_of(stored)->kind == RECORD_MESSAGE) {
         collect_route(to, stored);
-        collect_each_recipient(to, stored, collect_recipient_domain);
     }
     collect_origins(to, record);
     for (size_t i = 0; i < record->observables.count; i++) {
@@ -571,7 +563,7 @@ static void derive(struct collector *to, const struct message_record *stored,
     collect_words(to, RECORD_KEY_WORD, record_display_name(record->from));
     collect_words(to, RECORD_KEY_WORD, record->request.user);
     collect_words(to, RECORD_KEY_WORD, record->subject);
-    collect_each_recipient(to, record, collect_recipient);
+    collect_recipients(to, record);
     for (size_t i = 0; !to->is_released && i < record->attachments.count; i++) {
         collect_name(to, RECORD_KEY_FILE, attachments[i].name);
     }
@@ -634,7 +626,7 @@ bool record_has_keys(const struct message_record *record, struct arena *arena,
 
 bool record_key_may_be_missing(enum record_key_kind kind)
 {
-    return key_row_get(kind)->level > 1;
+    return key_row_get(kind)->level > 1 && !key_row_get(kind)->always_fits;
 }
 
 /* ------------------------------------------------------------------------------------- questions */

@@ -29,6 +29,9 @@ struct slice record_key_older(const struct record_key *key, struct slice text,
 /* What stands before the "@", or all of it. */
 struct slice record_mailbox_of(struct slice address);
 
+/* What follows the "@"; empty if there is none. */
+struct slice record_domain_of(struct slice address);
+
 /* "Ann Lee" of "Ann Lee <ann@example.com>", or of "\"Lee, Ann\" <...>". */
 struct slice record_display_name(struct slice from);
 

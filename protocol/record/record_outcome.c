@@ -225,6 +225,17 @@ const struct quarantine_event *message_last_hold(const struct message_record *re
 
 /* --------------------------------------------------------------------------------------- cutting */
 
+uint64_t message_listed_count(const struct message_record *record)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    uint64_t count = 0;
+    for (size_t i = 0; record->roster.size > 0 && i < record->outcomes.count; i++) {
+        count += outcomes[i].recipient.size > 0 && disposition_of(&outcomes[i]) != MESSAGE_REJECTED;
+    }
+    count = count > record->recipients.count ? count : record->recipients.count;
+    return count < record->recipient_count ? count : record->recipient_count;
+}
+
 static uint64_t highest_rid(const struct message_record *record)
 {
     const struct message_outcome *outcomes = record->outcomes.items;
@@ -244,14 +255,14 @@ static void remove_outcome(struct message_record *record, size_t at)
 }
 
 /* `dispositions` has a bit for each that may go. */
-static void remove_surplus(struct message_record *record, unsigned dispositions,
+static void remove_surplus(struct message_record *record, size_t kept, unsigned dispositions,
                            size_t counts[MESSAGE_DISPOSITION_COUNT])
 {
     const struct codec_list *list = &record->outcomes;
     const struct message_outcome *outcomes = list->items;
     uint64_t highest = highest_rid(record);
     bool has_highest = false;
-    for (size_t i = list->count; i > 0 && list->count > MESSAGE_OUTCOMES_MAX; i--) {
+    for (size_t i = list->count; i > kept && list->count > MESSAGE_OUTCOMES_MAX; i--) {
         enum message_disposition own = disposition_of(&outcomes[i - 1]);
         if (!has_highest && own != MESSAGE_REJECTED && outcomes[i - 1].rid == highest) {
             has_highest = true;
@@ -262,7 +273,7 @@ static void remove_surplus(struct message_record *record, unsigned dispositions,
     }
 }
 
-bool message_outcomes_cut(struct message_record *record)
+bool message_outcomes_cut_after(struct message_record *record, size_t kept)
 {
     const struct message_outcome *outcomes = record->outcomes.items;
     if (record->outcomes.count <= MESSAGE_OUTCOMES_MAX) {
@@ -272,9 +283,9 @@ bool message_outcomes_cut(struct message_record *record)
     for (size_t i = 0; i < record->outcomes.count; i++) {
         counts[disposition_of(&outcomes[i])]++;
     }
-    remove_surplus(record, 1U << MESSAGE_REJECTED, counts);
-    remove_surplus(record, 1U << MESSAGE_DELIVERED, counts);
-    remove_surplus(record, ~0U, counts);
+    remove_surplus(record, kept, 1U << MESSAGE_REJECTED, counts);
+    remove_surplus(record, kept, 1U << MESSAGE_DELIVERED, counts);
+    remove_surplus(record, kept, ~0U, counts);
     return true;
 }
 

@@ -23,6 +23,7 @@ static const struct codec_field result_fields[] = {
     CODEC_OPTIONAL(struct record_result, 6, name, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
     CODEC_OPTIONAL(struct record_result, 7, response, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
     CODEC_OPTIONAL(struct record_result, 8, category, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
+    CODEC_OPTIONAL(struct record_result, 9, unlisted, CODEC_U64, RECORD_NUMBER_MAX),
 };
 const struct codec record_result_codec = CODEC(struct record_result, "result", result_fields);
 

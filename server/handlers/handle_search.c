@@ -144,6 +144,7 @@ void handle_records_search(struct call *call)
     if (search == NULL) {
         return;
     }
+    search->page.terms = &search->plan.terms;
     search->start = (struct message_finder){
         .store = search->page.store,
         .reach = &search->page.job.reach,

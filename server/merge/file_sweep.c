@@ -11,6 +11,7 @@
 #include "message_inherit.h"
 #include "message_merge.h"
 #include "protocol/record_names.h"
+#include "protocol/record_outcome.h"
 #include "record_revision.h"
 
 #define PAGE_COUNT 32U
@@ -95,7 +96,7 @@ static bool add_recipients(struct file_sweep *sweep, const struct message_record
             reached_any = true;
         }
     }
-    if (reached_any && message->recipient_count > message->recipients.count) {
+    if (reached_any && message->recipient_count > message_listed_count(message)) {
         sweep->has_more_recipients = true;
     }
     return reached_any;
@@ -219,7 +220,7 @@ struct status file_sweep_recall(struct file_sweep *sweep, struct file_step *step
     struct buffer body = {0};
     if (failed(message_record_check(whole)) ||
         failed(codec_encode(&message_record_codec, CODEC_SHORT, whole, &body)) ||
-        body.size > STORE_RECORD_SIZE_MAX) {
+        body.size > RECORD_BODY_SIZE_MAX + whole->roster.size) {
         *whole = part;
     }
     buffer_release(&body);

@@ -7,6 +7,7 @@
 
 #include "message_merge.h"
 #include "protocol/record_outcome.h"
+#include "protocol/roster.h"
 
 static bool is_to_rewritten_original(const struct message_relation *relation)
 {
@@ -69,9 +70,13 @@ static struct slice or_else(struct slice own, struct slice inherited)
 }
 
 /* The recipients that the original still had, under their numbers. False when memory runs out. */
-static bool inherit_recipients(const struct message_record *original, struct arena *arena,
+static bool inherit_recipients(struct message_record expanded, struct arena *arena,
                                struct message_record *out)
 {
+    const struct message_record *original = &expanded;
+    if (!roster_expand(&expanded, arena)) {
+        return false;
+    }
     const struct message_outcome *before = original->outcomes.items;
     struct message_outcome *outcomes =
         arena_alloc(arena, original->outcomes.count, sizeof *outcomes);
@@ -92,11 +97,13 @@ static bool inherit_recipients(const struct message_record *original, struct are
                                                          .at_ms = out->start_ms};
         }
     }
-    out->recipients = (struct codec_list){.items = recipients, .count = count};
+    out->recipients = (struct codec_list){
+        .items = recipients,
+        .count = count < MESSAGE_RECIPIENTS_MAX ? count : MESSAGE_RECIPIENTS_MAX};
     out->outcomes = (struct codec_list){.items = outcomes, .count = count};
     /* Those that the original does not list were not seen to leave it. */
-    out->recipient_count = count + original->recipient_count - original->recipients.count;
-    return true;
+    out->recipient_count = count + original->recipient_count - message_listed_count(original);
+    return original->roster.size == 0 || roster_fold(out, (struct slice){0}, NULL, arena);
 }
 
 struct status message_inherit(const struct message_record *copy,
@@ -128,7 +135,7 @@ struct status message_inherit(const struct message_record *copy,
     content.names_raw = original->names_raw;
     content.observables = original->observables;
     if (copy->recipient_count == 0 && find_related(copy, keeps_recipients) != 0 &&
-        !inherit_recipients(original, arena, &content)) {
+        !inherit_recipients(*original, arena, &content)) {
         return fail(STATUS_NO_MEMORY, "merge a message");
     }
     return message_merge(&content, copy, arena, out);

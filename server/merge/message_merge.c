@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "protocol/record_outcome.h"
+#include "protocol/roster.h"
 
 static bool was_started(const struct message_record *record)
 {
@@ -573,6 +574,12 @@ struct status message_merge(const struct message_record *one, const struct messa
     }
     out->recipient_count = larger(out->recipient_count, out->recipients.count);
     keep_held(out);
+    if (one->roster.size > 0 || other->roster.size > 0) {
+        out->roster = one->roster;
+        return roster_fold(out, other->roster, NULL, arena)
+                   ? OK
+                   : fail(STATUS_NO_MEMORY, "merge a message");
+    }
     message_record_settle(out);
     if (message_outcomes_cut(out)) {
         message_record_settle(out); /* Its response is that of an outcome that is still listed. */

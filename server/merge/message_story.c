@@ -6,6 +6,7 @@
 #include "message_story.h"
 
 #include "message_merge.h"
+#include "protocol/roster.h"
 
 static bool still_holds(const struct message_record *record, const struct message_outcome *outcome)
 {
@@ -82,6 +83,11 @@ struct status message_stories_group(const struct codec_list *revisions, struct a
     struct status status = out->items != NULL ? OK : fail(STATUS_NO_MEMORY, "merge messages");
     for (size_t i = 0; i < revisions->count && !failed(status); i++) {
         status = add_revision(&views[i], arena, out);
+    }
+    for (size_t i = 0; i < out->count && !failed(status); i++) {
+        if (!roster_expand(&((struct message_story *)out->items)[i].whole, arena)) {
+            status = fail(STATUS_NO_MEMORY, "merge messages");
+        }
     }
     return status;
 }

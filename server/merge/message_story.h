@@ -13,6 +13,7 @@
 #define STORY_REVISIONS_MAX 100
 
 struct message_story {
+    /* Expanded (protocol/roster.h): it may have more outcomes than can be encoded. */
     struct message_record whole;
     struct codec_list history; /* Of struct message_outcome: those that later ones replaced, at most
                                   MESSAGE_OUTCOMES_MAX. */

@@ -15,7 +15,11 @@
 #define KEY_OVERHEAD_SIZE 8U
 
 _Static_assert(RECORD_KEY_PARENT_DOMAIN == STORE_KEY_KIND_BARE_MAX + 1, "the first derived kind");
-_Static_assert(RECORD_KEYS_MAX < STORE_RECORD_KEYS_MAX, "there is room for STORE_KEY_LATE");
+_Static_assert(RECORD_KEYS_MAX < STORE_RECORD_KEYS_MAX &&
+                   RECORD_RELEASED_KEYS_MAX < STORE_SPELLED_KEYS_MAX,
+               "there is room for STORE_KEY_LATE");
+_Static_assert(RECORD_BODY_SIZE_MAX + ROSTER_SIZE_MAX <= STORE_RECORD_SIZE_MAX,
+               "a roster has room");
 
 static struct status index_record(const struct message_record *record, uint64_t level, bool is_late,
                                   struct arena *arena, struct codec_list *out)
@@ -47,9 +51,13 @@ static struct status pack_keys(const struct message_record *record, uint64_t lev
     struct buffer packed = {0};
     struct codec_list keys = {0};
     struct status status = index_record(record, level, is_late, &scratch, &keys);
+    const struct index_key *items = keys.items;
     bool done = true;
     for (size_t i = 0; done && i < keys.count; i++) {
-        done = record_put_pack_key(put, (const struct index_key *)keys.items + i, &packed);
+        /* Only a roster of international names can grow so much, and its keys come last. */
+        const bool fits = packed.size + (size_t)2 * STORE_KEY_SIZE_MAX < STORE_KEYS_SIZE_MAX;
+        done = !(fits || items[i].kind == STORE_KEY_LATE.kind) ||
+               record_put_pack_key(put, &items[i], &packed);
     }
     put->packed_keys = arena_copy(arena, buffer_slice(&packed));
     buffer_release(&packed);
@@ -64,17 +72,18 @@ static struct status write_body(const struct record_puts_options *options,
     struct buffer *bodies = options->bodies;
     size_t start = bodies->size;
     message_record_reduce(&body, options->level);
+    const size_t size_max = RECORD_BODY_SIZE_MAX + body.roster.size;
     if (options->level >= MESSAGE_RECORD_LEVEL) {
         struct status status = codec_encode(&message_record_codec, CODEC_SHORT, &body, bodies);
-        if (bodies->size - start <= STORE_RECORD_SIZE_MAX - CODEC_SHORT_GAIN_MAX) {
+        if (bodies->size - start <= size_max - CODEC_SHORT_GAIN_MAX) {
             return status;
         }
         /* The limit is on the size without references. */
         bodies->size = start;
     }
     struct status status = codec_encode(&message_record_codec, CODEC_TAGS, &body, bodies);
-    if (!failed(status) && bodies->size - start > STORE_RECORD_SIZE_MAX) {
-        return fail(STATUS_INVALID, "the record has more than %d bytes", STORE_RECORD_SIZE_MAX);
+    if (!failed(status) && bodies->size - start > size_max) {
+        return fail(STATUS_INVALID, "the record has more than %zu bytes", size_max);
     }
     return status;
 }

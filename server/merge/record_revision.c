@@ -59,6 +59,7 @@ static bool differ_in_substance(const struct message_record *before,
            (before->sender.size == 0) != (after->sender.size == 0) ||
            (before->subject.size == 0) != (after->subject.size == 0) ||
            (before->recipient_count == 0) != (after->recipient_count == 0) ||
+           (before->roster.size > 0 && !slice_equal(before->roster, after->roster)) ||
            strcmp(record_class(before), record_class(after)) != 0 || has_new_finding(before, after);
 }
 

@@ -6,6 +6,7 @@
 #include "scanned_threats.h"
 
 #include "message_story.h"
+#include "protocol/roster.h"
 
 /* `body` stays empty unless the record is such a threat. */
 static struct status merge_body(struct store *store, struct arena *arena,
@@ -23,7 +24,10 @@ static struct status merge_body(struct store *store, struct arena *arena,
     const struct message_story *stories = list.items;
     for (size_t i = 0; !failed(status) && i < list.count; i++) {
         if (stories[i].newest.revision >= view->revision && record_is_threat(&stories[i].whole)) {
-            return codec_encode(&message_record_codec, CODEC_SHORT, &stories[i].whole, body);
+            record = stories[i].whole;
+            return record.roster.size == 0 || roster_fold(&record, (struct slice){0}, NULL, arena)
+                       ? codec_encode(&message_record_codec, CODEC_SHORT, &record, body)
+                       : fail(STATUS_NO_MEMORY, "merge a message");
         }
     }
     return status;

@@ -6,16 +6,101 @@
 #include "record_page.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/alloc.h"
 #include "base/skim.h"
 #include "node/daemon.h"
+#include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "protocol/sighting.h"
 
 /* What stands in an answer beside the rows. */
 #define PAGE_SIZE_MAX RPC_FORWARD_SIZE_MAX
 #define PAGE_VALUES_MAX (RPC_VALUES_MAX - 100)
+
+/* Recipients of a large mailing that a row shows because the search names them. */
+#define ASKED_MAX 20U
+
+/* ---- Large mailings ---- */
+
+static bool is_asked_for(const struct search_terms *terms, const struct message_outcome *outcome)
+{
+    struct slice address = outcome->recipient;
+    const struct message_record alone = {.recipients = {.items = &address, .count = 1}};
+    bool found = false;
+    for (size_t i = 0; terms != NULL && i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        for (size_t k = 0; !found && !term->excludes && k < term->count; k++) {
+            const enum record_key_kind kind = term->choices[k].kind;
+            found = (kind == RECORD_KEY_RECIPIENT || kind == RECORD_KEY_MAILBOX ||
+                     kind == RECORD_KEY_RECIPIENT_DOMAIN) &&
+                    record_answers(&alone, kind, term->choices[k].text);
+        }
+    }
+    return found;
+}
+
+/* Copy the outcomes, those that the search asks for first. Returns how many those are. */
+static size_t put_asked_first(const struct search_terms *terms, const struct codec_list *list,
+                              struct message_outcome *out)
+{
+    const struct message_outcome *outcomes = list->items;
+    size_t asked = 0;
+    for (size_t i = 0; i < list->count; i++) {
+        out[i] = outcomes[i];
+        if (asked < ASKED_MAX && is_asked_for(terms, &outcomes[i])) {
+            memmove(&out[asked + 1], &out[asked], (i - asked) * sizeof *out);
+            out[asked++] = outcomes[i];
+        }
+    }
+    return asked;
+}
+
+/* Together they list no more recipients than a record does, and each at least one. */
+static void cut_results(struct codec_list *list)
+{
+    struct record_result *results = list->items;
+    list->count = list->count < MESSAGE_OUTCOMES_MAX ? list->count : MESSAGE_OUTCOMES_MAX;
+    size_t left = MESSAGE_RECIPIENTS_MAX;
+    for (size_t i = 0; i < list->count; i++) {
+        const size_t share = left / (list->count - i);
+        if (results[i].recipients.count > share) {
+            results[i].unlisted = results[i].recipients.count - share;
+            results[i].recipients.count = share;
+        }
+        left -= results[i].recipients.count;
+    }
+}
+
+/* A row has no roster. Its results count all recipients, and its lists begin with those that were
+ * asked for. False when memory runs out. */
+static bool shorten(const struct search_terms *terms, struct rpc_record *row, struct arena *arena)
+{
+    struct message_record *record = &row->record;
+    struct message_outcome *outcomes = arena_alloc(arena, record->outcomes.count, sizeof *outcomes);
+    struct slice *recipients = arena_alloc(arena, MESSAGE_RECIPIENTS_MAX, sizeof *recipients);
+    if (outcomes == NULL || recipients == NULL) {
+        return false;
+    }
+    const size_t asked = put_asked_first(terms, &record->outcomes, outcomes);
+    record->outcomes.items = outcomes;
+    record->roster = (struct slice){0};
+    if (!record_results(record, arena, &row->results)) {
+        return false;
+    }
+    cut_results(&row->results);
+    (void)message_outcomes_cut_after(record, asked);
+    record->recipients = (struct codec_list){.items = recipients};
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        if (outcomes[i].recipient.size > 0 && record->recipients.count < record->recipient_count &&
+            (!message_disposition_is(outcomes[i].disposition, MESSAGE_REJECTED) ||
+             message_disposition_is(record->disposition, MESSAGE_REJECTED))) {
+            recipients[record->recipients.count++] = outcomes[i].recipient;
+        }
+    }
+    return true;
+}
 
 /* ---- Rows ---- */
 
@@ -49,6 +134,23 @@ static bool has_room(struct record_page *page)
     return true;
 }
 
+/* Complete the row, and write it to `page->scratch`. */
+static struct status encode_row(struct record_page *page, struct rpc_record *row)
+{
+    struct arena arena = {0};
+    const bool done =
+        (row->record.roster.size > 0 ? shorten(page->terms, row, &arena)
+                                     : record_results(&row->record, &arena, &row->results)) &&
+        record_findings(&row->record, &arena, &row->findings) &&
+        record_add_caption(&row->record, &arena);
+    buffer_clear(&page->scratch);
+    const struct status status =
+        done ? codec_encode(&rpc_record_codec, CODEC_NAMES, row, &page->scratch)
+             : fail(STATUS_NO_MEMORY, "list records");
+    arena_release(&arena);
+    return status;
+}
+
 struct status record_page_add(struct record_page *page, const struct message_story *story)
 {
     char external_id[SIGHTING_ID_SIZE];
@@ -72,13 +174,7 @@ struct status record_page_add(struct record_page *page, const struct message_sto
         .class = slice_of(record_class(&story->whole)),
         .history = page->tells_history ? story->history : (struct codec_list){0},
     };
-    if (!record_results(&story->whole, &page->arena, &row.results) ||
-        !record_findings(&story->whole, &page->arena, &row.findings) ||
-        !record_add_caption(&row.record, &page->arena)) {
-        return fail(STATUS_NO_MEMORY, "list records");
-    }
-    buffer_clear(&page->scratch);
-    struct status status = codec_encode(&rpc_record_codec, CODEC_NAMES, &row, &page->scratch);
+    struct status status = encode_row(page, &row);
     if (failed(status)) {
         return status;
     }

@@ -9,6 +9,7 @@
 
 #include "merge/message_story.h"
 #include "node/call.h"
+#include "protocol/search_terms.h"
 #include "reads.h"
 
 struct record_page;
@@ -24,6 +25,8 @@ struct record_page {
     struct rpc_records view;
     size_t limit; /* Messages. */
     bool tells_history;
+    /* Of its search; may be NULL. The row of a large mailing shows the recipients that they name. */
+    const struct search_terms *terms;
 
     /* Its own. */
     record_page_read read;

@@ -28,8 +28,9 @@ _Static_assert(RECORD_KEYS_LEVEL == STORE_LEVEL_REKEY &&
 /* ---- The keys of one record ---- */
 
 struct key_set {
-    struct index_key items[STORE_RECORD_KEYS_MAX];
+    struct index_key *items;
     size_t count;
+    size_t count_max;
 };
 
 static bool has_key(const struct key_set *set, uint64_t kind, struct slice value)
@@ -73,7 +74,7 @@ static void add_new_keys(struct key_set *set, const struct outdated_record *reco
                          const struct record_key_list *keys)
 {
     bool is_uncounted = was_left_uncounted(record);
-    for (size_t i = 0; i < keys->count && set->count < STORE_RECORD_KEYS_MAX; i++) {
+    for (size_t i = 0; i < keys->count && set->count < set->count_max; i++) {
         enum record_key_kind kind = keys->items[i].kind;
         if (!stays(record, kind) && !(is_uncounted && kind == RECORD_KEY_CLASS)) {
             set->items[set->count++] =
@@ -89,7 +90,7 @@ static bool carry_over(struct key_set *set, const struct index_key *old, struct 
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice value;
     if (old->kind == RECORD_KEY_CLASS || old->kind == RECORD_KEY_VERDICT ||
-        set->count == STORE_RECORD_KEYS_MAX || has_key(set, old->kind, old->value) ||
+        set->count == set->count_max || has_key(set, old->kind, old->value) ||
         slice_equal(old->value, slice_of(RECORD_KEY_OVERFLOW)) ||
         !record_key_normalise((enum record_key_kind)old->kind, old->value, buffer, &value) ||
         has_key(set, old->kind, value)) {
@@ -106,7 +107,7 @@ static bool choose_keys(struct key_set *set, const struct outdated_record *recor
 {
     const struct index_key *old = record->keys.items;
     bool done = true;
-    for (size_t i = 0; i < record->keys.count && set->count < STORE_RECORD_KEYS_MAX; i++) {
+    for (size_t i = 0; i < record->keys.count && set->count < set->count_max; i++) {
         if (stays(record, old[i].kind)) {
             set->items[set->count++] = old[i];
         }
@@ -203,17 +204,22 @@ static struct status pack_keys(struct reader *reader, const struct outdated_reco
     const struct record_put put = {
         .serial = record->view.serial, .id = record->view.id, .body = record->view.body};
     struct record_key_list keys;
-    struct key_set set;
     struct status status = read_keys(reader, record, &keys);
     if (failed(status)) {
         return wrap(status, "record %llu", (unsigned long long)record->view.sequence);
     }
-    set.count = 0;
-    bool done = choose_keys(&set, record, &keys, reader->arena);
+    /* Members of earlier levels take fewer. */
+    const size_t count_max =
+        reader->level > STORE_LEVEL_REKEY ? STORE_RECORD_KEYS_MAX : STORE_SPELLED_KEYS_MAX;
+    const size_t count = keys.count + record->keys.count;
+    struct key_set set = {.items = arena_alloc(reader->arena, count, sizeof *set.items),
+                          .count_max = count < count_max ? count : count_max};
+    bool done = set.items != NULL && choose_keys(&set, record, &keys, reader->arena);
     if (reader->level > STORE_LEVEL_REKEY && is_unchanged(&set, record)) {
         set.count = 0;
     }
-    for (size_t i = 0; done && i < set.count; i++) {
+    for (size_t i = 0;
+         done && i < set.count && out->size + STORE_KEY_SIZE_MAX + 3 <= STORE_KEYS_SIZE_MAX; i++) {
         done = record_put_pack_key(&put, &set.items[i], out);
     }
     return done ? OK : fail(STATUS_NO_MEMORY, "index older records");

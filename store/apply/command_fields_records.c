@@ -13,7 +13,7 @@ static const struct codec_field index_key_fields[] = {
 };
 static const struct codec index_key_codec = CODEC(struct index_key, "index_key", index_key_fields);
 
-#define PACKED_KEYS_SIZE_MAX ((size_t)STORE_RECORD_KEYS_MAX * (STORE_KEY_SIZE_MAX + 3))
+#define PACKED_KEYS_SIZE_MAX STORE_KEYS_SIZE_MAX
 
 static const struct codec_field record_put_fields[] = {
     CODEC_FIELD(struct record_put, 1, kind, CODEC_U64, STORE_KEY_KIND_MAX),
@@ -22,7 +22,7 @@ static const struct codec_field record_put_fields[] = {
     CODEC_OPTIONAL(struct record_put, 4, revision, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct record_put, 5, observed_at_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct record_put, 6, body, CODEC_BYTES, STORE_RECORD_SIZE_MAX),
-    CODEC_NESTED_OPTIONAL(struct record_put, 7, keys, CODEC_LIST, STORE_RECORD_KEYS_MAX,
+    CODEC_NESTED_OPTIONAL(struct record_put, 7, keys, CODEC_LIST, STORE_SPELLED_KEYS_MAX,
                           &index_key_codec),
     CODEC_OPTIONAL(struct record_put, 8, packed_keys, CODEC_BYTES, PACKED_KEYS_SIZE_MAX),
 };

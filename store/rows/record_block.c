@@ -19,8 +19,7 @@
 #define COMPRESSION_LEVEL 3
 
 _Static_assert(HEADER_SIZE + BLOCK_RECORDS_MAX * PLACE_SIZE + BLOCK_SIZE_FULL +
-                       (size_t)2 * STORE_RECORD_SIZE_MAX +
-                       (size_t)STORE_RECORD_KEYS_MAX * (STORE_KEY_SIZE_MAX + 3) <=
+                       (size_t)2 * STORE_RECORD_SIZE_MAX + STORE_KEYS_SIZE_MAX <=
                    BLOCK_SIZE_MAX,
                "any record fits into a block that is not full");
 

@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import collections
 import contextlib
 import datetime
 import fcntl
@@ -15,6 +16,7 @@ import urllib.parse
 from collections.abc import Callable
 from typing import Any
 
+from answers import csv_cells
 from installation import Installation, World, check, wait_for
 
 JUNE = datetime.datetime(2025, 6, 3, 10, tzinfo=datetime.timezone.utc).timestamp()
@@ -241,6 +243,53 @@ def alias_after_rotation(one: Gateway) -> None:
         gateway.has("to:support result:delivered -result:partial", (1, "Help", {ANN: "delivered", BOB: "delivered"}))
 
 
+def check_mailing(one: Gateway, mid: int, truth: dict[str, str]) -> None:
+    """All people are named, and each finds the message with their own outcome."""
+    last, bounced = list(truth)[-1], next(to for to, result in truth.items() if result == "bounced")
+    for to in (last, bounced, list(truth)[100]):
+        (row,) = one.rows(f"to:{to} class:mail")
+        one.same(to, (row["record"]["mid"], row["record"]["recipient_count"], row["record"]["disposition"],
+                      row["record"]["recipients"][0], row["results"][0]["recipients"][0],
+                      row["results"][0]["disposition"]), (mid, len(truth), "partial", to, to, truth[to]))
+        counts = collections.Counter()
+        for result in row["results"]:
+            counts[result["disposition"]] += len(result["recipients"]) + result.get("unlisted", 0)
+        one.same("the results", counts, collections.Counter(truth.values()))
+    one.finds(f"to:{last.partition('@')[0]}@ class:mail", mid)
+    one.same("the domains", one.top("recipient_domain"), {"corp.example": 1, "far.test": 1})
+    file = one.site.run("muster", "report", "affected", "from:mia", "--serial", one.serial, "-o", "csv")
+    lists = {"delivered": "received", "bounced": "stopped", "pending": "waiting"}
+    told = {row["person"]: row["list"] for row in csv_cells(file)}
+    one.same("who is affected, wrongly", set(told.items()) ^ {(to, lists[result]) for to, result in truth.items()}, set())
+
+
+def mailing(mid: int, truth: dict[str, str]) -> list[str]:
+    """The deliveries: to 50 at once, and one that has to wait."""
+    rids = [rid for rid, result in enumerate(truth.values()) if result == "delivered"]
+    lines = [line for at_ in range(0, len(rids), 50) for line in (
+        f"Message done DCID {at_ + 1} MID {mid} to RID {rids[at_:at_ + 50]}",
+        f"MID {mid} RID {rids[at_:at_ + 50]} Response '2.0.0 Ok: queued as {at_:08X}'")]
+    return lines + [f"Bounced: DCID 9 MID {mid} to RID {rid} - 5.1.0 - Unknown address error ('550', ['5.1.1 No'])"
+                    for rid, result in enumerate(truth.values()) if result == "bounced"]
+
+
+def large_mailing(one: Gateway) -> None:
+    for count in (300, 5000):
+        truth = {f"person.number{rid}@{'far.test' if rid == count - 1 else 'corp.example'}":
+                 "pending" if rid == count - 9 else "bounced" if rid % 250 == 200 else "delivered" for rid in range(count)}
+        head, copy = arrives(1, "News", *truth), rewritten(1, 2)
+        tail = mailing(1, truth)
+        ways = {"whole": (1, [at(0, *head, *tail)]),
+                "cut": (1, [at(9, *tail[4:]), at(0, *head[:150]), at(0, *head[150:], *tail[:4])]),
+                "rewritten": (2, [at(0, *head, *copy, *mailing(2, truth))]),
+                "rewritten-later": (2, [at(0, *head), at(1, *copy, *mailing(2, truth))])}
+        for name, (mid, files) in ways.items():
+            gateway = Gateway(one.site, f"{name}-{count}")
+            for lines in files * 2:
+                gateway.feed(lines)
+            check_mailing(gateway, mid, truth)
+
+
 # ---- Keys ----
 
 def the_way_of_mail(one: Gateway) -> None:
@@ -315,8 +364,8 @@ def delivered_then_removed(one: Gateway) -> None:
 SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     reset_then_copy, copy_then_reset, reset_and_end_first, spam_released_by_some, two_quarantines, cef_says_less,
     host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
-    rewritten_with_unknown_recipient, alias_after_rotation, the_way_of_mail, wrapped_links, a_name, no_dead_end,
-    delivered_then_removed)
+    rewritten_with_unknown_recipient, alias_after_rotation, large_mailing, the_way_of_mail, wrapped_links, a_name,
+    no_dead_end, delivered_then_removed)
 
 
 def main() -> None:

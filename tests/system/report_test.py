@@ -214,8 +214,8 @@ def copies(node: Node) -> None:
         "later": (rewrite, [virus], "clean threat"),
         "closed": ([virus, *reinject[1:], rewrite[0]], [], "threat"),
         "crowded": ([*links, f"MID {{0}} URL http://b.example/{0:080} has category Phishing", *rewrite], [], "threat"),
-        "released": (held + reinject, [], "spam"),
-        "forgotten": (held, reinject, "spam"),
+        "released": (held + reinject, [], "spam spam"),  # It is still held for the second recipient.
+        "forgotten": (held, reinject, "spam spam"),
         "unlinked": ([virus], [*reinject[1:], rewrite[0]], "threat"),
         "returned": (central, [*returns, "MID {1} ICID 9 From: <{sender}>", *delivery("{1}")], "threat"),
         "chain": (held, [reinject[0], "MID {1} rewritten to MID {2} by filter", "Message finished MID {1} done",

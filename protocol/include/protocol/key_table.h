@@ -64,7 +64,7 @@ enum key_form {
     ROW(SENDER_DOMAIN, 26, "sender_domain", "sender_domain", FORM_DOMAIN, 3,                       \
         "example.com", .is_mail = true)                                                            \
     ROW(RECIPIENT_DOMAIN, 29, "recipient_domain", "recipient_domain", FORM_DOMAIN, 4,              \
-        "example.com", .is_mail = true)                                                            \
+        "example.com", .is_mail = true, .always_fits = true)                                       \
     ROW(URL, 3, "url", "url", FORM_URL, 1, "https://example.com/a", .text_alias = "link")          \
     ROW(IP, 1, "ip", "ip", FORM_IP, 1, "192.0.2.7", .pair_alias = "ipv6")                          \
     ROW(NETWORK, 11, "network", "network", FORM_PARTS, 2,                                          \
@@ -132,6 +132,8 @@ struct key_row {
     bool is_mail;
     /* Many messages share each value, so a search looks up other keys first. */
     bool is_broad;
+    /* A record has all its values, whatever the level. */
+    bool always_fits;
     /* Its `example` lists all values, as "a, b or c". Any other is refused. */
     bool lists_terms;
     /* A later part of a message can take a value away, so an earlier record's key proves nothing. */

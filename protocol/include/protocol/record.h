@@ -37,7 +37,8 @@ enum record_kind {
 #define RECORD_NUMBER_MAX ((UINT64_C(1) << 53) - 1) /* Exact in every JSON reader. */
 #define RECORD_WORD_SIZE_MAX 16 /* Bytes of short words: "quarantined", "generated_from". */
 #define RECORD_TIME_MAX_MS UINT64_C(253402300799999) /* The end of the year 9999. */
-#define RECORD_BODY_SIZE_MAX ((size_t)64 << 10)      /* Bytes of one record, either dialect. */
+#define RECORD_BODY_SIZE_MAX                                                                       \
+    ((size_t)64 << 10) /* Bytes of one record without its roster, either dialect. */
 
 /* ------------------------------------------------------------------------- observables and keys */
 
@@ -124,8 +125,13 @@ struct record_key_list {
  * because release 0.1.0 stored it. */
 bool record_key_may_be_missing(enum record_key_kind kind);
 
-/* Observables, recipients, sender, MID and Message-ID; and the derived ones. */
+/* With the targets of links, and the address and domain of every recipient. */
 #define RECORD_KEYS_MAX                                                                            \
+    (RECORD_RELEASED_KEYS_MAX + 2 * (RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX +             \
+                                     MESSAGE_OUTCOMES_MAX + ROSTER_COUNT_MAX))
+
+/* Below level 4: observables, recipients, sender, MID and Message-ID; and the derived ones. */
+#define RECORD_RELEASED_KEYS_MAX                                                                   \
     (RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX + 3 + RECORD_DERIVED_KEYS_MAX)
 
 /*
@@ -167,6 +173,11 @@ struct message_outcome {
     struct slice host;        /* Address that it was given to. */
 };
 #define MESSAGE_OUTCOMES_MAX MESSAGE_RECIPIENTS_MAX
+
+/* Of a roster (roster.h): its recipients, its bytes, and the bytes of its addresses with their domains. */
+#define ROSTER_COUNT_MAX 8000
+#define ROSTER_SIZE_MAX ((size_t)127 << 10)
+#define ROSTER_SPELLED_SIZE_MAX ((size_t)200 << 10)
 
 struct message_delivery {
     uint64_t dcid;         /* 0 if the line did not name one. */
@@ -261,6 +272,8 @@ struct message_record {
     /* Since level 4. Texts: the protocols of its deliveries, each once: "TLSv1.2", or
      * MESSAGE_WITHOUT_TLS. A delivery whose connection was not seen to begin adds none. */
     struct codec_list tls_out;
+    /* Since level 4. All recipients, if `outcomes` cannot list them: see roster.h. */
+    struct slice roster;
 
     /* RECORD_WEB only. Of the fields above it uses serial, revision, times, disposition, direction, icid (its
      * number), sender_ip (the client), size, policy, verdicts, attachments and observables.

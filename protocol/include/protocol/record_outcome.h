@@ -40,10 +40,18 @@ struct slice message_quarantine_name(struct slice text);
 /* The last event by which the message entered a quarantine that it has not left; NULL if none. */
 const struct quarantine_event *message_last_hold(const struct message_record *record);
 
+/* How many of `recipient_count` the record names, as recipients or in its outcomes. */
+uint64_t message_listed_count(const struct message_record *record);
+
 /* Cut the outcomes to MESSAGE_OUTCOMES_MAX; false if they fit. Rejections go first, then deliveries, each from the
  * end. One of each disposition stays, so they add up to the same; so does the highest number, which tells a later
- * merge how far the list went. */
-bool message_outcomes_cut(struct message_record *record);
+ * merge how far the list went; and so do the first `kept`, which are a few. */
+bool message_outcomes_cut_after(struct message_record *record, size_t kept);
+
+static inline bool message_outcomes_cut(struct message_record *record)
+{
+    return message_outcomes_cut_after(record, 0);
+}
 
 /* Set `outcomes` and `overall` of `out` to those of both records, neither settled nor cut. Fails with
  * STATUS_NO_MEMORY only. */

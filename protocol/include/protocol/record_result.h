@@ -29,6 +29,8 @@ struct record_result {
     struct slice response;
     /* Of a web request: the site's category, in words where muster knows them. */
     struct slice category;
+    /* Of a large mailing in an answer: the recipients who share it, but are not listed. */
+    uint64_t unlisted;
 };
 extern const struct codec record_result_codec;
 
@@ -37,7 +39,7 @@ extern const struct codec record_result_codec;
     "released, deleted, expired, category, reputation, application, warning, rule, login, "        \
     "unopened, unreachable, removed"
 
-/* A list of struct record_result, never empty, at most MESSAGE_OUTCOMES_MAX. Texts borrow from the
+/* A list of struct record_result, never empty, and at most one for each outcome. Texts borrow from the
  * record. False when memory runs out. */
 bool record_results(const struct message_record *record, struct arena *arena,
                     struct codec_list *out);

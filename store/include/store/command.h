@@ -46,16 +46,20 @@
 #define STORE_WRAPPED_SIZE_MAX 256  /* A cluster key wrapped to a member's key. */
 #define STORE_DIGEST_SIZE 16        /* Of the state: store_digest(). */
 #define STORE_RECORD_ID_SIZE_MAX 128
-#define STORE_RECORD_SIZE_MAX 65536 /* The body of one record. */
-#define STORE_KEY_SIZE_MAX 2048     /* The value of one search key. */
-#define STORE_KEY_KIND_MAX 255      /* Kinds of records and of search keys. */
-#define STORE_RECORD_KEYS_MAX 256   /* Search keys of one record. */
-#define STORE_RECORDS_MAX 1000      /* Records in one command. */
-#define STORE_REJECTS_MAX 2000      /* Refused entities in one export_advance. */
-#define STORE_AUDIT_TRIM_MAX 2000   /* Lines that one audit_trim lets go. */
-#define STORE_TRIM_MAX 10000        /* Sequences that one records_trim passes. */
-#define STORE_CONVERT_MAX 64        /* Steps of one index_convert. */
-#define STORE_REKEY_MAX 1000        /* Records in one index_rekey. */
+/* The body of one record; below level 4, 64 KiB. */
+#define STORE_RECORD_SIZE_MAX 196608
+#define STORE_KEY_SIZE_MAX 2048 /* The value of one search key. */
+#define STORE_KEY_KIND_MAX 255  /* Kinds of records and of search keys. */
+/* Search keys of one record, and their bytes. Below level 4, and unless they are packed, 256 keys. */
+#define STORE_RECORD_KEYS_MAX 20000
+#define STORE_SPELLED_KEYS_MAX 256
+#define STORE_KEYS_SIZE_MAX ((size_t)STORE_SPELLED_KEYS_MAX * (STORE_KEY_SIZE_MAX + 3))
+#define STORE_RECORDS_MAX 1000    /* Records in one command. */
+#define STORE_REJECTS_MAX 2000    /* Refused entities in one export_advance. */
+#define STORE_AUDIT_TRIM_MAX 2000 /* Lines that one audit_trim lets go. */
+#define STORE_TRIM_MAX 10000      /* Sequences that one records_trim passes. */
+#define STORE_CONVERT_MAX 64      /* Steps of one index_convert. */
+#define STORE_REKEY_MAX 1000      /* Records in one index_rekey. */
 #define STORE_MEMBERS_MAX 50
 #define STORE_CREDENTIALS_MAX 16
 #define STORE_TOKENS_MAX 64 /* Join tokens that exist at once. */

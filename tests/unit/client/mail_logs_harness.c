@@ -35,7 +35,7 @@ struct status harness_on_record(void *context, const struct message_record *reco
     kept->position = position;
     CHECK_OK(message_record_check(record));
     CHECK_OK(codec_encode(&message_record_codec, CODEC_TAGS, record, &kept->body));
-    CHECK(kept->body.size <= RECORD_BODY_SIZE_MAX);
+    CHECK(kept->body.size <= RECORD_BODY_SIZE_MAX + record->roster.size);
     CHECK_OK(codec_decode(&message_record_codec, CODEC_TAGS, buffer_slice(&kept->body),
                           &kept->arena, &kept->record));
     CHECK_OK(record_keys(&kept->record, &kept->arena, &keys));

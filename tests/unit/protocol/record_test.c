@@ -158,6 +158,7 @@ static void test_keys(void **state)
         {RECORD_KEY_SHA256, DIGEST},
         {RECORD_KEY_SENDER, "bob@example.test"},
         {RECORD_KEY_RECIPIENT, "ann@example.com"},
+        {RECORD_KEY_RECIPIENT_DOMAIN, "example.com"},
         {RECORD_KEY_MID, "42"},
         {RECORD_KEY_MESSAGE_ID, "X1@example.test"},
         {RECORD_KEY_DISPOSITION, "delivered"},
@@ -169,7 +170,6 @@ static void test_keys(void **state)
         {RECORD_KEY_SERIAL, "0A1B2C-3D4E5F"},
         {RECORD_KEY_SENDER_DOMAIN, "example.test"},
         {RECORD_KEY_TLS_IN, "none"},
-        {RECORD_KEY_RECIPIENT_DOMAIN, "example.com"},
         {RECORD_KEY_NETWORK, "10.0.0.0/24"},
         {RECORD_KEY_NETWORK, "10.0.0.0/16"},
         {RECORD_KEY_NETWORK, "2001:db8::/64"},
@@ -348,7 +348,7 @@ static void test_derived_keys_are_limited(void **state)
     record.subject = (struct slice){.data = subject, .size = MESSAGE_SUBJECT_SIZE_MAX};
     CHECK_OK(record_keys(&record, &arena, &keys));
     for (size_t i = 0; i < keys.count; i++) {
-        bool is_derived = keys.items[i].kind >= RECORD_KEY_PARENT_DOMAIN;
+        bool is_derived = record_key_may_be_missing(keys.items[i].kind);
         derived += is_derived;
         size += is_derived ? keys.items[i].value.size + 4 : 0;
     }

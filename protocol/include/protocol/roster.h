@@ -1,0 +1,37 @@
+/*
+ * The roster: all recipients of a large mailing, and in one letter what became of each.
+ *
+ * A record lists at most MESSAGE_OUTCOMES_MAX outcomes, as every release expects. One that has more
+ * also carries this text, so a message stays one record for retention, export and archive:
+ *
+ *     dann@corp.example    number 0, delivered
+ *     bbob@                number 1, bounced; the domain is that of the last address
+ *     250?                 number 250: no end and no address are known
+ *
+ * Whoever reads a message expands it: `outcomes` then has every recipient. Before it is encoded, it
+ * is folded again. Answers and times are known only of the listed outcomes.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_ROSTER_H
+#define PROTOCOL_ROSTER_H
+
+#include "protocol/record.h"
+
+/* Whether the text is a roster within its limits. An empty one is. */
+bool roster_is_valid(struct slice text);
+
+/* Give the record an outcome for each recipient, settled. It does nothing without a roster, and
+ * nothing more a second time. New lists lie in `arena`. False when memory runs out. */
+bool roster_expand(struct message_record *record, struct arena *arena);
+
+/*
+ * Make the record's roster anew, of its old one, of its outcomes, of `other`, which is a roster, and
+ * of `more`, a list of struct message_outcome or NULL. The order does not matter. Then settle the
+ * record, and cut its outcomes. The highest numbers are left out of a roster that is too large.
+ * False when memory runs out.
+ */
+bool roster_fold(struct message_record *record, struct slice other, const struct codec_list *more,
+                 struct arena *arena);
+
+#endif

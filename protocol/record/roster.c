@@ -1,0 +1,356 @@
+/*
+ * Reading, joining and writing rosters.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/roster.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocol/record_outcome.h"
+#include "record_derived.h"
+
+/* Of two accounts of a recipient, the later row holds. A CEF line says "delivered" of all alike, so a
+ * bounce outweighs that. The letters are stored. */
+static const struct {
+    char letter;
+    enum message_disposition disposition;
+} states[] = {
+    {'?', MESSAGE_PENDING}, {'q', MESSAGE_QUARANTINED}, {'s', MESSAGE_SPLIT},
+    {'a', MESSAGE_ABORTED}, {'x', MESSAGE_DROPPED},     {'d', MESSAGE_DELIVERED},
+    {'b', MESSAGE_BOUNCED},
+};
+#define STATE_COUNT (sizeof states / sizeof states[0])
+#define STATE_FIRST_FINAL 2U
+
+struct entry {
+    uint64_t rid;
+    struct slice address;
+    size_t state;
+    /* An outcome of the record stands for it. */
+    bool is_listed;
+};
+
+struct entries {
+    struct entry *items;
+    size_t count;
+};
+
+static size_t state_of(struct slice disposition)
+{
+    size_t state = STATE_COUNT - 1;
+    while (state > 0 && !message_disposition_is(disposition, states[state].disposition)) {
+        state--;
+    }
+    return state;
+}
+
+/* With its "@"; empty if the address has none. */
+static struct slice domain_of(struct slice address)
+{
+    const size_t size = record_mailbox_of(address).size;
+    return size == address.size
+               ? (struct slice){0}
+               : (struct slice){(const char *)address.data + size, address.size - size};
+}
+
+/* ---- Reading ---- */
+
+struct reader {
+    struct slice rest;
+    uint64_t next_rid;
+    struct slice domain;
+};
+
+/* `*domain` gets what is left out of the address, without its "@". False at the end, and at a line
+ * that is none. */
+static bool read_line(struct reader *reader, struct entry *out, struct slice *domain)
+{
+    const char *at = reader->rest.data;
+    const char *end = reader->rest.size == 0 ? NULL : memchr(at, '\n', reader->rest.size);
+    if (end == NULL) {
+        return false;
+    }
+    *out = (struct entry){.rid = *at >= '0' && *at <= '9' ? 0 : reader->next_rid};
+    for (; *at >= '0' && *at <= '9' && out->rid <= RECORD_NUMBER_MAX; at++) {
+        out->rid = out->rid * 10 + (uint64_t)(*at - '0');
+    }
+    while (out->state < STATE_COUNT && states[out->state].letter != *at) {
+        out->state++;
+    }
+    if (out->state == STATE_COUNT || out->rid > RECORD_NUMBER_MAX ||
+        out->rid + 1 < reader->next_rid) {
+        return false;
+    }
+    out->address = (struct slice){.data = at + 1, .size = (size_t)(end - at - 1)};
+    const struct slice own = domain_of(out->address);
+    reader->domain =
+        own.size > 1 ? (struct slice){(const char *)own.data + 1, own.size - 1} : reader->domain;
+    *domain = own.size == 1 ? reader->domain : (struct slice){0};
+    reader->next_rid = out->rid + 1;
+    reader->rest = (struct slice){end + 1, reader->rest.size -
+                                               (size_t)(end + 1 - (const char *)reader->rest.data)};
+    return out->address.size + domain->size <= MESSAGE_ADDRESS_SIZE_MAX;
+}
+
+/* Of the lines within the limits. `*size` gets the bytes that they take. */
+static size_t count_lines(struct slice text, size_t *size)
+{
+    struct reader reader = {.rest = text};
+    struct entry entry;
+    struct slice domain;
+    size_t count = 0;
+    size_t spelled = 0;
+    *size = 0;
+    while (count < ROSTER_COUNT_MAX && read_line(&reader, &entry, &domain)) {
+        spelled += entry.address.size + domain.size;
+        if (spelled > ROSTER_SPELLED_SIZE_MAX || text.size - reader.rest.size > ROSTER_SIZE_MAX) {
+            break;
+        }
+        *size = text.size - reader.rest.size;
+        count++;
+    }
+    return count;
+}
+
+bool roster_is_valid(struct slice text)
+{
+    size_t size;
+    (void)count_lines(text, &size);
+    return size == text.size;
+}
+
+/* Append `count` lines, of count_lines(). False when memory runs out. */
+static bool read_lines(struct slice text, size_t count, struct arena *arena, struct entries *out)
+{
+    struct reader reader = {.rest = text};
+    struct entry entry;
+    struct slice domain;
+    for (size_t i = 0; i < count && read_line(&reader, &entry, &domain); i++) {
+        if (domain.size > 0) {
+            char *whole = arena_alloc(arena, entry.address.size + domain.size, 1);
+            if (whole == NULL) {
+                return false;
+            }
+            memcpy(mempcpy(whole, entry.address.data, entry.address.size), domain.data,
+                   domain.size);
+            entry.address = (struct slice){.data = whole, .size = entry.address.size + domain.size};
+        }
+        out->items[out->count++] = entry;
+    }
+    return true;
+}
+
+/* ---- Joining and writing ---- */
+
+static int compare_by_rid(const void *left, const void *right)
+{
+    const struct entry *l = left;
+    const struct entry *r = right;
+    return l->rid != r->rid ? (l->rid > r->rid) - (l->rid < r->rid)
+                            : slice_compare(l->address, r->address);
+}
+
+static int compare_by_address(const void *left, const void *right)
+{
+    const struct entry *l = left;
+    const struct entry *r = right;
+    const int order = slice_compare(l->address, r->address);
+    return order != 0 ? order : (l->state < r->state) - (l->state > r->state);
+}
+
+/* What is said of a number alone is said of the first address under it. A CEF log has numbers of its
+ * own, so an address may have two, and then has one state under both. Returns the number of
+ * different addresses. */
+static size_t join(struct entries *all)
+{
+    struct entry *items = all->items;
+    size_t count = 0;
+    qsort(items, all->count, sizeof *items, compare_by_rid);
+    for (size_t i = 0; i < all->count; i++) {
+        struct entry *last = count > 0 ? &items[count - 1] : NULL;
+        if (last != NULL && last->rid == items[i].rid &&
+            (last->address.size == 0 || slice_equal(last->address, items[i].address))) {
+            last->address = items[i].address;
+            last->state = items[i].state > last->state ? items[i].state : last->state;
+        } else {
+            items[count++] = items[i];
+        }
+    }
+    all->count = count;
+    qsort(items, count, sizeof *items, compare_by_address);
+    size_t different = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (i > 0 && items[i].address.size > 0 &&
+            slice_equal(items[i].address, items[i - 1].address)) {
+            items[i].state = items[i - 1].state;
+        } else {
+            different += items[i].address.size > 0;
+        }
+    }
+    qsort(items, count, sizeof *items, compare_by_rid);
+    return different;
+}
+
+/* One that a line cannot hold is no address, and is left out. */
+static void add_outcomes(const struct codec_list *list, struct entries *out)
+{
+    const struct message_outcome *outcomes = list->items;
+    for (size_t i = 0; i < list->count; i++) {
+        const struct slice address = outcomes[i].recipient;
+        const bool fits = address.size > 0 && address.size <= MESSAGE_ADDRESS_SIZE_MAX &&
+                          domain_of(address).size != 1 &&
+                          memchr(address.data, '\n', address.size) == NULL;
+        if (!message_disposition_is(outcomes[i].disposition, MESSAGE_REJECTED)) {
+            out->items[out->count++] = (struct entry){.rid = outcomes[i].rid,
+                                                      .address = fits ? address : (struct slice){0},
+                                                      .state = state_of(outcomes[i].disposition)};
+        }
+    }
+}
+
+/* No data when memory runs out. */
+static struct slice write_lines(const struct entries *all, struct arena *arena)
+{
+    struct buffer text = {0};
+    struct slice last_domain = {0};
+    uint64_t next_rid = 0;
+    bool done = true;
+    for (size_t i = 0; done && i < all->count && text.size < ROSTER_SIZE_MAX; i++) {
+        const struct entry *entry = &all->items[i];
+        const struct slice domain = domain_of(entry->address);
+        const size_t left_out =
+            domain.size > 0 && slice_equal(domain, last_domain) ? domain.size - 1 : 0;
+        done = (entry->rid == next_rid ||
+                buffer_print(&text, "%llu", (unsigned long long)entry->rid)) &&
+               buffer_print(
+                   &text, "%c%.*s\n", states[entry->state].letter,
+                   SLICE_ARG(((struct slice){entry->address.size > 0 ? entry->address.data : "",
+                                             entry->address.size - left_out})));
+        last_domain = domain.size > 0 ? domain : last_domain;
+        next_rid = entry->rid + 1;
+    }
+    struct slice kept = buffer_slice(&text);
+    (void)count_lines(buffer_slice(&text), &kept.size);
+    kept = done ? arena_copy(arena, kept) : (struct slice){0};
+    buffer_release(&text);
+    return kept;
+}
+
+/* ---- Outcomes ---- */
+
+/* NULL if the roster has none for this outcome. */
+static struct entry *find_entry(const struct entries *all, const struct message_outcome *outcome)
+{
+    size_t low = 0;
+    for (size_t high = all->count; low < high;) {
+        const size_t middle = low + (high - low) / 2;
+        if (all->items[middle].rid < outcome->rid) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    for (; low < all->count && all->items[low].rid == outcome->rid; low++) {
+        const struct slice address = all->items[low].address;
+        if (outcome->recipient.size == 0 || address.size == 0 ||
+            slice_equal(address, outcome->recipient)) {
+            return &all->items[low];
+        }
+    }
+    return NULL;
+}
+
+static struct message_outcome outcome_of(const struct message_record *record,
+                                         const struct entry *entry)
+{
+    return (struct message_outcome){
+        .rid = entry->rid,
+        .recipient = entry->address,
+        .disposition = slice_of(message_disposition_name(states[entry->state].disposition)),
+        .at_ms = entry->state >= STATE_FIRST_FINAL ? record->last_ms : record->start_ms};
+}
+
+/* False if another outcome stands for its recipient already. A recipient that was rejected by itself
+ * has no number, so it needs the address to be taken for one of the roster. */
+static bool update_outcome(const struct message_record *record, const struct entries *all,
+                           struct message_outcome *outcome)
+{
+    struct entry *entry = find_entry(all, outcome);
+    const bool is_rejected = message_disposition_is(outcome->disposition, MESSAGE_REJECTED);
+    if (entry == NULL || (is_rejected && !slice_equal(entry->address, outcome->recipient))) {
+        return true;
+    }
+    if (entry->is_listed) {
+        return false;
+    }
+    entry->is_listed = true;
+    if (outcome->recipient.size == 0) {
+        outcome->recipient = entry->address;
+    }
+    if (!is_rejected && entry->state >= STATE_FIRST_FINAL &&
+        entry->state > state_of(outcome->disposition)) {
+        entry->address = outcome->recipient;
+        *outcome = outcome_of(record, entry);
+    }
+    return true;
+}
+
+bool roster_expand(struct message_record *record, struct arena *arena)
+{
+    if (record->roster.size == 0) {
+        return true;
+    }
+    size_t size;
+    const size_t line_count = count_lines(record->roster, &size);
+    const struct message_outcome *listed = record->outcomes.items;
+    struct entries all = {.items = arena_alloc(arena, line_count, sizeof *all.items)};
+    struct message_outcome *outcomes =
+        arena_alloc(arena, record->outcomes.count + line_count, sizeof *outcomes);
+    size_t count = 0;
+    if (all.items == NULL || outcomes == NULL ||
+        !read_lines(record->roster, line_count, arena, &all)) {
+        return false;
+    }
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        outcomes[count] = listed[i];
+        count += update_outcome(record, &all, &outcomes[count]);
+    }
+    for (size_t i = 0; i < all.count; i++) {
+        if (!all.items[i].is_listed) {
+            outcomes[count++] = outcome_of(record, &all.items[i]);
+        }
+    }
+    record->outcomes = (struct codec_list){.items = outcomes, .count = count};
+    message_record_settle(record);
+    return true;
+}
+
+bool roster_fold(struct message_record *record, struct slice other, const struct codec_list *more,
+                 struct arena *arena)
+{
+    const struct codec_list none = {0};
+    size_t size;
+    const size_t counts[] = {count_lines(record->roster, &size), count_lines(other, &size)};
+    more = more != NULL ? more : &none;
+    struct entries all = {
+        .items = arena_alloc(arena, counts[0] + counts[1] + record->outcomes.count + more->count,
+                             sizeof *all.items)};
+    if (all.items == NULL || !read_lines(record->roster, counts[0], arena, &all) ||
+        !read_lines(other, counts[1], arena, &all)) {
+        return false;
+    }
+    add_outcomes(&record->outcomes, &all);
+    add_outcomes(more, &all);
+    const size_t named = join(&all);
+    record->recipient_count = named > record->recipient_count ? named : record->recipient_count;
+    record->roster = write_lines(&all, arena);
+    if (record->roster.data == NULL || !roster_expand(record, arena)) {
+        return false;
+    }
+    /* Its response is that of an outcome that is still listed. */
+    (void)message_outcomes_cut(record);
+    message_record_settle(record);
+    return true;
+}
