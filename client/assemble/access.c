@@ -1,11 +1,9 @@
 /*
- * Reading access logs of web proxies: one line tells of one request.
- *
- * A request becomes a record of the kind RECORD_WEB. Its number is made of the line's text.
+ * From access lines to records.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "line_log.h"
+#include "access.h"
 
 #include <string.h>
 

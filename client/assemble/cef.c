@@ -1,13 +1,9 @@
 /*
- * Reading consolidated event logs (CEF): one line tells all of a message.
- *
- * A line says in one what mail_logs say in many, so it is taken apart into the same events, and the
- * record is made of them in the same way. Names of fields changed between releases; both are known.
- * Lines may be cut anywhere on their way: what is there counts.
+ * From CEF lines to records.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "line_log.h"
+#include "cef.h"
 
 #include <stdio.h>
 #include <stdlib.h>

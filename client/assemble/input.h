@@ -17,16 +17,15 @@
 #include "mail_logs.h"
 #include "parse/log_kind.h"
 
-/* clang-format off */
 enum input_format {
-#define INPUT_CONSTANT(kind, format, ...) format,
-    LOG_FORMAT_TABLE(INPUT_CONSTANT)
-#undef INPUT_CONSTANT
+    INPUT_MAIL_LOGS, /* Many lines a message. */
+    INPUT_CEF,       /* Consolidated event logs: one line a message. */
+    INPUT_ACCESS,    /* Access logs of web proxies: one line a request. */
+    INPUT_SCANNER,   /* AMP and anti-virus logs: one line a verdict. */
     INPUT_FORMAT_COUNT,
 };
-/* clang-format on */
 
-/* As in log_format_table.h. Never NULL. */
+/* "mail_logs", "cef", "access", "scanner". Never NULL. */
 const char *input_format_name(enum input_format format);
 
 /* The reverse; false for any other text. */
