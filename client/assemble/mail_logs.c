@@ -335,6 +335,17 @@ static struct status learn(struct mail_logs *logs, struct message *message,
     return mail_memory_learn(&logs->memory, message, &mark);
 }
 
+/* Close the messages of which the line has said the last. */
+static struct status close_ended(struct mail_memory *memory, struct message *message,
+                                 const struct mail_event *event)
+{
+    const struct status status = follow_release(memory, message, event);
+    if (failed(status) || memory->options.once || !is_last_line(memory, event)) {
+        return status;
+    }
+    return mail_memory_close(memory, message, NULL);
+}
+
 static struct status on_message_event(struct mail_logs *logs, struct mail_event *event)
 {
     struct message *message = NULL;
@@ -357,14 +368,7 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
         status = relate(logs, event, message);
     }
     status = failed(status) ? status : learn(logs, message, event);
-    if (!failed(status)) {
-        status = follow_release(&logs->memory, message, event);
-    }
-    if (failed(status)) {
-        return status;
-    }
-    bool is_over = is_last_line(&logs->memory, event) && !logs->memory.options.once;
-    return is_over ? mail_memory_close(&logs->memory, message, NULL) : OK;
+    return failed(status) ? status : close_ended(&logs->memory, message, event);
 }
 
 static bool is_refusal(const struct mail_event *event)
@@ -403,6 +407,17 @@ static struct status change_sender(struct mail_memory *memory, uint64_t id, uint
     return status;
 }
 
+/* Keep a connection's record apart from that of the one before it with the same ICID. */
+static void place_after(struct message *message, uint64_t revision_min)
+{
+    if (revision_min > message->revision_min) {
+        message->revision_min = revision_min;
+    }
+    if (message->key == MAIL_CONNECTION_KEY && revision_min / 1000 == message->start_ms / 1000) {
+        message->time_min_ms = revision_min;
+    }
+}
+
 /* Who was refused has no message, and is asked for all the same. */
 static struct status on_refusal(struct mail_logs *logs, const struct mail_event *event)
 {
@@ -422,11 +437,7 @@ static struct status on_refusal(struct mail_logs *logs, const struct mail_event 
         return status;
     }
     assert(message != NULL);
-    message->revision_min =
-        revision_min > message->revision_min ? revision_min : message->revision_min;
-    if (event->icid == 0 && revision_min / 1000 == message->start_ms / 1000) {
-        message->time_min_ms = revision_min;
-    }
+    place_after(message, revision_min);
     if (sender_hash != 0) {
         message->sender_hash = sender_hash;
     }

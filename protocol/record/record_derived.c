@@ -656,13 +656,15 @@ static void collect_beginning(struct collector *to, struct slice address)
     collect(to, RECORD_KEY_MAILBOX, value);
 }
 
-/* An address or a domain, with or without a name before it; false for any other text. */
-static bool collect_from_whole(struct collector *to, struct slice text)
+/* An address or a domain, with or without a name before it; or words. */
+static void collect_from_asked(struct collector *to, struct slice text)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice domain = record_domain_asked(text, room);
     collect(to, RECORD_KEY_FROM, domain);
-    return domain.size > 0 || collect_from_address(to, address_in(text));
+    if (domain.size == 0 && !collect_from_address(to, address_in(text))) {
+        collect_words(to, RECORD_KEY_FROM, text);
+    }
 }
 
 /* An address, or a domain with or without its "@". */
@@ -746,9 +748,7 @@ static void collect_question(struct collector *to, enum record_key_kind kind, st
     } else if (kind == RECORD_KEY_WORD) {
         collect_words(to, RECORD_KEY_WORD, text);
     } else if (kind == RECORD_KEY_FROM) {
-        if (!collect_from_whole(to, text)) {
-            collect_words(to, kind, text);
-        }
+        collect_from_asked(to, text);
     } else if (kind == RECORD_KEY_REPLY_TO) {
         collect_reply_to_asked(to, text);
     } else if (kind == RECORD_KEY_USER && text.size > 0 &&

@@ -64,13 +64,14 @@ static int compare_claims(const struct message_outcome *left, const struct messa
         return ranks[l].is_final ? 1 : -1;
     }
     /* A CEF line may end a second later, and say less. */
-    if (l == r && ranks[l].is_final && (left->response.size == 0) != (right->response.size == 0)) {
-        return left->response.size == 0 ? -1 : 1;
-    }
-    int first = ranks[l].is_final ? by_weight : by_time;
-    int second = ranks[l].is_final ? by_time : by_weight;
-    if (first != 0 || second != 0) {
-        return first != 0 ? first : second;
+    const int by_detail = compare_numbers(left->response.size > 0, right->response.size > 0);
+    const int of_final[] = {by_weight, by_detail, by_time};
+    const int of_open[] = {by_time, by_weight, 0};
+    const int *orders = ranks[l].is_final ? of_final : of_open;
+    for (size_t i = 0; i < sizeof of_final / sizeof of_final[0]; i++) {
+        if (orders[i] != 0) {
+            return orders[i];
+        }
     }
     if (message_outcome_is_schedule(left, right) || message_outcome_is_schedule(right, left)) {
         return names_next_attempt(left) ? -1 : 1;

@@ -121,6 +121,16 @@ bool roster_is_valid(struct slice text)
     return size == text.size;
 }
 
+/* No data when memory runs out. */
+static struct slice complete(struct slice mailbox, struct slice domain, struct arena *arena)
+{
+    char *whole = arena_alloc(arena, mailbox.size + domain.size, 1);
+    if (whole != NULL) {
+        memcpy(mempcpy(whole, mailbox.data, mailbox.size), domain.data, domain.size);
+    }
+    return (struct slice){.data = whole, .size = mailbox.size + domain.size};
+}
+
 /* Append `count` lines, of count_lines(). False when memory runs out. */
 static bool read_lines(struct slice text, size_t count, struct arena *arena, struct entries *out)
 {
@@ -129,13 +139,10 @@ static bool read_lines(struct slice text, size_t count, struct arena *arena, str
     struct slice domain;
     for (size_t i = 0; i < count && read_line(&reader, &entry, &domain); i++) {
         if (domain.size > 0) {
-            char *whole = arena_alloc(arena, entry.address.size + domain.size, 1);
-            if (whole == NULL) {
-                return false;
-            }
-            memcpy(mempcpy(whole, entry.address.data, entry.address.size), domain.data,
-                   domain.size);
-            entry.address = (struct slice){.data = whole, .size = entry.address.size + domain.size};
+            entry.address = complete(entry.address, domain, arena);
+        }
+        if (entry.address.data == NULL) {
+            return false;
         }
         out->items[out->count++] = entry;
     }
@@ -160,10 +167,8 @@ static int compare_by_address(const void *left, const void *right)
     return order != 0 ? order : (l->state < r->state) - (l->state > r->state);
 }
 
-/* What is said of a number alone is said of the first address under it. A CEF log has numbers of its
- * own, so an address may have two, and then has one state under both. Returns the number of
- * different addresses. */
-static size_t join(struct entries *all)
+/* What is said of a number alone is said of the first address under it. */
+static void join_numbers(struct entries *all)
 {
     struct entry *items = all->items;
     size_t count = 0;
@@ -179,6 +184,14 @@ static size_t join(struct entries *all)
         }
     }
     all->count = count;
+}
+
+/* A CEF log has numbers of its own, so an address may have two, and then has one state under both.
+ * Returns the number of different addresses. */
+static size_t join_addresses(struct entries *all)
+{
+    struct entry *items = all->items;
+    const size_t count = all->count;
     qsort(items, count, sizeof *items, compare_by_address);
     size_t different = 0;
     for (size_t i = 0; i < count; i++) {
@@ -343,7 +356,8 @@ bool roster_fold(struct message_record *record, struct slice other, const struct
     }
     add_outcomes(&record->outcomes, &all);
     add_outcomes(more, &all);
-    const size_t named = join(&all);
+    join_numbers(&all);
+    const size_t named = join_addresses(&all);
     record->recipient_count = named > record->recipient_count ? named : record->recipient_count;
     record->roster = write_lines(&all, arena);
     if (record->roster.data == NULL || !roster_expand(record, arena)) {

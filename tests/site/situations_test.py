@@ -197,7 +197,8 @@ def host_after_new_year(one: Gateway) -> None:
 
 
 def pause_in_repeated_hour(one: Gateway) -> None:
-    one.feed([f"Sun Oct 26 {time}:00 2025 Info: {line}" for mid, time in enumerate(("01:50", "02:55", "02:05", "02:50"), 1)
+    times = ("01:50", "02:55", "02:05", "02:50")
+    one.feed([f"Sun Oct 26 {time}:00 2025 Info: {line}" for mid, time in enumerate(times, 1)
               for line in (*arrives(mid, "Order", ANN), *leaves(mid))],
              "--serial", one.serial, "--timezone", "Europe/Berlin")
     one.same("the minutes in UTC", [row["record"]["start_ms"] // 60000 % 1440 for row in one.rows()],
@@ -260,7 +261,7 @@ def check_mailing(one: Gateway, mid: int, truth: dict[str, str]) -> None:
     file = one.site.run("muster", "report", "affected", "from:mia", "--serial", one.serial, "-o", "csv")
     lists = {"delivered": "received", "bounced": "stopped", "pending": "waiting"}
     told = {row["person"]: row["list"] for row in csv_cells(file)}
-    one.same("who is affected, wrongly", set(told.items()) ^ {(to, lists[result]) for to, result in truth.items()}, set())
+    one.same("wrongly affected", set(told.items()) ^ {(to, lists[result]) for to, result in truth.items()}, set())
 
 
 def mailing(mid: int, truth: dict[str, str]) -> list[str]:
@@ -276,7 +277,8 @@ def mailing(mid: int, truth: dict[str, str]) -> list[str]:
 def large_mailing(one: Gateway) -> None:
     for count in (300, 5000):
         truth = {f"person.number{rid}@{'far.test' if rid == count - 1 else 'corp.example'}":
-                 "pending" if rid == count - 9 else "bounced" if rid % 250 == 200 else "delivered" for rid in range(count)}
+                 "pending" if rid == count - 9 else "bounced" if rid % 250 == 200 else "delivered"
+                 for rid in range(count)}
         head, copy = arrives(1, "News", *truth), rewritten(1, 2)
         tail = mailing(1, truth)
         ways = {"whole": (1, [at(0, *head, *tail)]),
@@ -358,7 +360,8 @@ def delivered_then_removed(one: Gateway) -> None:
         f"Message 1 was processed with 'Delete' remedial action for recipient '{recipient}' in batch 'june'. "
         f"Remediation status: {status}." for recipient, status in ((ANN, "Remediated"), (BOB, "Failed")))))
     seen = one.site.run("muster", "records", "show", "1", "--serial", one.serial)
-    check(f"Delivered to {ANN}, then removed from the mailbox." in seen and f"Delivered to {BOB}, {CARLA}." in seen, seen)
+    for sentence in (f"Delivered to {ANN}, then removed from the mailbox.", f"Delivered to {BOB}, {CARLA}."):
+        check(sentence in seen, seen)
 
 
 SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
