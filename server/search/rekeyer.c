@@ -47,12 +47,13 @@ static bool has_key(const struct key_set *set, uint64_t kind, struct slice value
  * Whether the record keeps exactly its old keys of a kind. A count subtracts the keys of a replaced
  * record where its successor stands. The old runs still answer for the successor when the new ones
  * have reached the record, so a key that reports count by must be the same in both. Once a
- * record has been through a pass, retention goes by these keys, too.
+ * web request has been through a pass, retention goes by these keys, too.
  */
 static bool stays(const struct outdated_record *record, uint64_t kind)
 {
+    const bool is_retained_by_keys = record->level > 0 && record->view.kind == RECORD_WEB;
     bool is_result = kind == RECORD_KEY_DISPOSITION || kind == RECORD_KEY_VERDICT;
-    return kind >= RECORD_KEY_KIND_END || ((record->is_replaced || record->level > 0) &&
+    return kind >= RECORD_KEY_KIND_END || ((record->is_replaced || is_retained_by_keys) &&
                                            (kind == RECORD_KEY_CLASS || kind == RECORD_KEY_SERIAL ||
                                             (is_result && !record->is_bare)));
 }
