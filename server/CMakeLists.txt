@@ -184,6 +184,7 @@ add_room(server
         reports/triage_wave.c
         reports/search_count.c
         reports/search_offers.c
+        reports/search_similar.c
         reports/search_select.c
         alerts/account_habit.c
         alerts/alert_look.c

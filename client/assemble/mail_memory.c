@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "protocol/roster.h"
 
 #define DAY_MS UINT64_C(86400000)
 
@@ -65,8 +66,9 @@ static struct status give_out(struct mail_memory *memory, struct message *messag
     }
     record->serial = slice_of(memory->appliances.items[message->appliance].context.serial);
     record->mid = message->mid;
-    record->start_ms = message->start_ms;
-    record->last_ms = message->last_ms;
+    record->start_ms =
+        message->start_ms > message->time_min_ms ? message->start_ms : message->time_min_ms;
+    record->last_ms = message->last_ms > record->start_ms ? message->last_ms : record->start_ms;
     record->revision = revision_of(message, record);
     if (message->mid == 0) {
         record->icid = message->icid;
@@ -379,6 +381,7 @@ struct status mail_memory_inherit_recipients(struct mail_memory *memory, struct 
     size_t size = message->facts.bytes.size;
     bool added =
         mail_draft_build(&memory->draft, &original->facts) &&
+        roster_expand(&memory->draft.record, &memory->draft.arena) &&
         mail_facts_inherit_recipients(&message->facts, &memory->draft.record, memory->now_ms);
     message->list->size += message->facts.bytes.size - size;
     return added ? OK : fail(STATUS_NO_MEMORY, "keep the recipients of a message");

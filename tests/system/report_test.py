@@ -214,8 +214,8 @@ def copies(node: Node) -> None:
         "later": (rewrite, [virus], "clean threat"),
         "closed": ([virus, *reinject[1:], rewrite[0]], [], "threat"),
         "crowded": ([*links, f"MID {{0}} URL http://b.example/{0:080} has category Phishing", *rewrite], [], "threat"),
-        "released": (held + reinject, [], "spam"),
-        "forgotten": (held, reinject, "spam"),
+        "released": (held + reinject, [], "spam spam"),  # It is still held for the second recipient.
+        "forgotten": (held, reinject, "spam spam"),
         "unlinked": ([virus], [*reinject[1:], rewrite[0]], "threat"),
         "returned": (central, [*returns, "MID {1} ICID 9 From: <{sender}>", *delivery("{1}")], "threat"),
         "chain": (held, [reinject[0], "MID {1} rewritten to MID {2} by filter", "Message finished MID {1} done",
@@ -261,7 +261,7 @@ def quarantines(node: Node) -> None:
         steps = csv.reader(node.muster("records", "show", str(mid), "-o", "csv").splitlines())
         check_equal(what, [(step[0][:10], step[4]) for step in steps if step[3] == what], [("2026-02-16", why)])
     shown = node.muster("records", "show", "6002")
-    check("it was held in a quarantine, and expired there (Policy)." in shown, shown)
+    check(" in the quarantine Policy, then expired." in shown, shown)
 
 
 def help_texts(node: Node) -> None:

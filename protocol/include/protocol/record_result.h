@@ -29,15 +29,17 @@ struct record_result {
     struct slice response;
     /* Of a web request: the site's category, in words where muster knows them. */
     struct slice category;
+    /* Of a large mailing in an answer: the recipients who share it, but are not listed. */
+    uint64_t unlisted;
 };
 extern const struct codec record_result_codec;
 
 #define RECORD_CAUSES                                                                              \
     "filter, spam, virus, malware, outbreak, dlp, analysis, sender_group, sender, recipient, "     \
     "released, deleted, expired, category, reputation, application, warning, rule, login, "        \
-    "unopened, unreachable"
+    "unopened, unreachable, removed"
 
-/* A list of struct record_result, never empty, at most MESSAGE_OUTCOMES_MAX. Texts borrow from the
+/* A list of struct record_result, never empty, and at most one for each outcome. Texts borrow from the
  * record. False when memory runs out. */
 bool record_results(const struct message_record *record, struct arena *arena,
                     struct codec_list *out);
