@@ -1,9 +1,9 @@
 /*
  * Reading a list of indicators.
  *
- * A list is a table if a line names a column of indicators, such as "value" or "ioc". From then on only
- * such columns count: a column of references or comments has links that are no indicators. Otherwise every
- * word of a line counts that is an indicator as a whole, up to a "#" that begins a word.
+ * A list is a table from a line on that names a column of indicators. If that is one for all kinds, such as
+ * "ioc", it alone counts. Otherwise all count but references and comments, whose links are no indicators.
+ * Outside a table, every word of a line counts that is an indicator as a whole, up to a "#" that begins a word.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -32,6 +32,10 @@ static const char column_names[] =
 static const char general_names[] =
     " indicator indicators ioc iocs iocvalue indicatorvalue value observable observablevalue"
     " artifact ";
+
+static const char remark_names[] =
+    " reference references ref link urlhauslink source reporter comment comments note notes"
+    " description context tags file filename name ";
 
 struct reading {
     struct arena *arena;
@@ -304,26 +308,29 @@ static bool is_name(struct slice cell, const char *names)
     return size > 1 && strstr(names, name) != NULL;
 }
 
-/* 0 if the line has no titles with this separator. A line with a value in it, "domain,evil.example", has none. */
-static uint64_t layout_with(struct slice line, char separator)
+/* 0 if the line has no titles with this separator. */
+static uint64_t layout_with(struct slice line, char separator, const char *names)
 {
     uint64_t general = 0;
-    uint64_t special = 0;
+    uint64_t others = 0;
+    bool has_title = false;
     unsigned count = 0;
     for (; line.size > 0 && count < COLUMNS_MAX; count++) {
         const struct slice cell = take_cell(&line, separator);
+        has_title = has_title || is_name(cell, names);
         general |= (uint64_t)is_name(cell, general_names) << count;
-        special |= (uint64_t)is_name(cell, column_names) << count;
+        others |= (uint64_t)!is_name(cell, remark_names) << count;
     }
-    const uint64_t columns = general != 0 ? general : special;
-    return count > 1 && columns != 0 ? columns << SEPARATOR_BITS | (uint64_t)separator : 0;
+    const uint64_t columns = general != 0 ? general : others;
+    return count > 1 && has_title ? columns << SEPARATOR_BITS | (uint64_t)separator : 0;
 }
 
-static uint64_t layout_of(struct slice line)
+/* Within a table, "domain" is more likely the type of a row than a new title. */
+static uint64_t layout_of(struct slice line, uint64_t present)
 {
     uint64_t layout = 0;
     for (const char *separator = "\t;,|"; *separator != '\0' && layout == 0; separator++) {
-        layout = layout_with(line, *separator);
+        layout = layout_with(line, *separator, present != 0 ? general_names : column_names);
     }
     return layout;
 }
@@ -343,17 +350,16 @@ static void add_row(struct reading *reading, struct slice row, uint64_t layout)
             add_words(reading, cell);
         }
     }
-    /* A row that has slipped, or an empty cell, must not pass in silence. */
-    if (reading->found.size == 0 && reading->unread.size == 0 &&
-        trim(row, " \t\r\n,;|\"", "").size > 0) {
-        reading->unread = trim(row, " \t\r\n", " \t\r\n");
-    }
+    /* Some cells are dates or numbers. But a whole row without an indicator must not pass in silence. */
+    const bool is_empty = trim(row, " \t\r\n,;|\"", "").size == 0;
+    reading->unread =
+        reading->found.size > 0 || is_empty ? (struct slice){0} : trim(row, " \t\r\n", " \t\r\n");
 }
 
-/* Titles may stand in a comment, and again where two files were joined. */
+/* Titles may stand in a comment, and again where two files were joined. "domain,evil.example" has none. */
 static void read_entry(struct reading *reading, struct slice entry, uint64_t *layout)
 {
-    const uint64_t titles = layout_of(entry);
+    const uint64_t titles = layout_of(entry, *layout);
     const struct slice start = trim(after(entry, blank_size(entry)), " \t", "");
     if (titles != 0) {
         add_words(reading, trim(start, "#", ""));
