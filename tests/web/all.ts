@@ -12,6 +12,7 @@ describe('the page', () => {
   require('./flows_test');
   require('./composition_test');
   require('./daily_test');
+  require('./calm_test');
   require('./retention_test');
   require('./backup_test');
   require('./helpdesk_test');

@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { until } from './browser';
 import { atRest, hands, stage } from './harness';
 import { wave } from './mock/mail';
+import { STILL_AT } from './still';
 
 for (const { name: by, press, write } of hands) {
   test(`an administrator registers the cluster, by ${by}`, async () => {
@@ -198,7 +199,7 @@ test('a casebook that is too large is listed, and cannot be chosen', async () =>
   await stage.visit({ who: 'analyst', state: 'an old case' }, async page => {
     const menu = page.getByRole('button', { name: `Pivot menu for ${wave.domain}` });
     await menu.first().click();
-    await page.getByRole('button', { name: 'Add to another case' }).click();
+    await page.getByRole('button', { name: 'Other case' }).click();
     await page.getByRole('dialog', { name: 'Add to another case' }).getByRole('searchbox').fill('e');
     await page.getByRole('button', { name: 'Search all cases in your organisation' }).click();
     assert.ok(await page.getByRole('radio', { name: /Everything of last year.*too large/ }).isDisabled());
@@ -224,13 +225,13 @@ test('an observable is dragged onto the closed casebook', async () => {
   });
 });
 
-test('a refused connection shows its address, and the subject keeps its room beside it', async () => {
+test('a refused connection shows its address, also beside its details', async () => {
   await stage.visit({ who: 'analyst', at: 'messages?class=refused', width: 1300 }, async page => {
     const row = page.getByRole('row').filter({ has: page.getByRole('cell', { name: /^(\d+\.){3}\d+$/ }) });
     await row.first().getByRole('link').click();
     await page.locator('.split > .one').waitFor();
-    const subject = await page.getByRole('columnheader', { name: 'Subject' }).boundingBox();
-    assert.ok(subject && subject.width > 180, `${subject?.width} px`);
+    const headers = await page.getByRole('columnheader').allInnerTexts();
+    assert.deepEqual(headers, ['Time (Berlin)', 'From', 'To', 'Outcome'], 'the subjects are all the same');
   });
 });
 
@@ -278,17 +279,23 @@ test('a ranking that is not proven says so', async () => {
   });
 });
 
-test('an address has its times in it, and shows the same tomorrow', async () => {
+test('a bookmark of the last hours moves on, and one with two times stays', async () => {
   await stage.visit({ who: 'analyst', at: 'reports' }, async page => {
-    await page.getByText(/^[\d,]+ messages$/).waitFor();
-    const { search } = new URL(page.url().replace('#', ''));
-    const [from, until] = ['from', 'until'].map(name => Date.parse(new URLSearchParams(search).get(name) ?? ''));
-    assert.equal(Number(until) - Number(from), 24 * 3_600_000);
-    await page.getByRole('button', { name: 'Time Last 24 hours' }).waitFor();
-    await page.goto('about:blank');
-    await page.goBack();
-    await page.getByRole('button', { name: 'Time Last 24 hours' }).waitFor();
+    await page.getByRole('button', { name: 'Time Last 24 hours' }).click();
+    await page.getByRole('menuitemradio', { name: 'Last 7 days' }).click();
+    assert.match(page.url(), /#\/reports\?last=168$/);
   });
+  await stage.visit({ who: 'analyst', at: 'reports?last=1' }, async () => {
+    const { from, until } = stage.calls('report.flow')[0] as { from: string; until: string };
+    assert.equal(Date.parse(until) - Date.parse(from), 3_600_000);
+    assert.ok(Date.parse(from) <= STILL_AT && STILL_AT < Date.parse(until));
+  });
+  await stage.visit(
+    { who: 'analyst', at: 'reports?last=1&from=2026-01-01T00:00Z&until=2026-01-02T00:00Z' },
+    async () => {
+      assert.equal(stage.calls('report.flow')[0]?.from, '2026-01-01T00:00Z');
+    },
+  );
 });
 
 test('a case names the scopes that it waits for, and its observables can be copied', async () => {

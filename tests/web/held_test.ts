@@ -175,7 +175,7 @@ test('the menus of a sender and a recipient lead to their held messages', async 
       await page.getByRole('button', { name: `Pivot menu for ${value}` }).click();
       const item = page.getByRole('button', { name: 'Show 7 held messages' });
       await item.waitFor();
-      assert.equal(await page.getByRole('button', { name: 'Unlist this sender' }).count(), key === 'address' ? 1 : 0);
+      assert.equal(await page.getByRole('heading', { name: 'Gateways' }).count(), key === 'address' ? 1 : 0);
       await item.click();
       await page.getByText('7 found').waitFor();
       assert.ok(page.url().endsWith(`${key}=${encodeURIComponent(value)}&disposition=quarantined`), page.url());

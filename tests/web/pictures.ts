@@ -54,6 +54,25 @@ const pictures: Record<string, Picture> = {
     who: 'analyst',
     act: page => page.locator('a.row-link').first().click(),
   },
+  'messages-casebook': {
+    at: 'messages?domain=invoice-portal.example',
+    who: 'analyst',
+    width: 1366,
+    height: 768,
+    act: async page => {
+      await page.locator('a.row-link').first().click();
+      await page.click('.launch');
+      await openPivot(page);
+    },
+  },
+  'reports-printed': {
+    at: 'reports',
+    theme: 'dark',
+    width: 720,
+    height: 1300,
+    act: page => page.emulateMedia({ media: 'print' }),
+  },
+  'case-1366': { at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031', who: 'analyst', width: 1366 },
   'messages-hostile': {
     at: 'messages',
     who: 'analyst',

@@ -128,7 +128,7 @@ async function takePictures(into: string): Promise<void> {
   const steps = {
     month: open(`reports?${month}`),
     pivot: click('button.pivot'),
-    casebook: click('text=Add to new case'),
+    casebook: click('[data-key=A]'),
     ...Object.fromEntries(
       ['senders', 'recipients', 'threats', 'urls', 'files', 'web'].map(tab => [tab, open(`reports/${tab}?${month}`)]),
     ),

@@ -20,6 +20,7 @@ import {
   type StoredRecord,
   type Verdict,
 } from '../../../client/web/page/src/wire/types';
+import { apiTokenMethods } from './api_tokens';
 import { affected, explained, heldPlaces } from './daily';
 import { deliveries } from './helpdesk';
 import { clock } from './mail';
@@ -804,6 +805,7 @@ export function makeMethods(world: World): Handlers {
     ...clusterMethods(world, confirmed),
     ...cloudMethods(world, confirmed),
     ...peopleMethods(world, confirmed),
+    ...apiTokenMethods(),
     ...mailMethods(world),
     ...caseMethods(world),
     ...pivotMethods(world),

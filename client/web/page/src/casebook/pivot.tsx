@@ -16,12 +16,12 @@ import { address, go, type Query } from '../show/route';
 import { ago, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
 import { exists, mayCall } from '../wire/session';
-import type { Observable, PivotAction, PivotLink } from '../wire/types';
+import type { Answer, Observable, PivotAction, PivotLink } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { mailAndWeb } from '../words/counts';
 import { errorWords } from '../words/trouble';
 import { number, t, word } from '../words/words';
-import { add, choosingCase, current, newCase } from './current';
+import { add, choosingCase, current } from './current';
 import { ActOnRecord, type RecordAct } from './held_act';
 import { Item } from './menu_item';
 import { MessageMenu } from './message_menu';
@@ -210,12 +210,24 @@ function Modules({ of, reply, act, more }: ModulesProps) {
   );
 }
 
+/* `actions` has the newest first. A listing that failed at one gateway may have reached another. */
+const mayBeListed = (actions: Answer[]) =>
+  actions.some(
+    (one, at) =>
+      one.action === 'list' &&
+      !actions
+        .slice(0, at)
+        .some(later => later.action === 'unlist' && later.type === one.type && later.state === 'done'),
+  );
+
 function OnGateways({ of, list }: { of: Observable; list: (listing: Listing) => void }) {
+  const actions = useReply('pivot.history', { value: of.value }, ['actions']).value?.actions ?? [];
+  const listings: Listing[] = mayBeListed(actions) ? ['list', 'unlist'] : ['list'];
   return useGateways().length === 0 ? null : (
     <>
       <hr />
       <h3>{t('gateways')}</h3>
-      {(['list', 'unlist'] as const).map(listing => (
+      {listings.map(listing => (
         <Item icon={listing === 'list' ? 'stop' : 'none'} act={() => list(listing)}>
           {listingTitle(listing, of.type)} …
         </Item>
@@ -295,23 +307,19 @@ function Open({ of, anchor, next }: { of: Observable; anchor: Element; next: (ne
         <Done of={of} />
       </div>
       {change && (
-        <>
+        <div class="two">
           <Item icon="book" short="A" act={() => add([of])}>
             {current.value ? t('add_to_current') : t('add_to_new')}
           </Item>
-          {current.value && (
-            <Item icon="plus" short="N" act={() => newCase([of])}>
-              {t('add_to_new')}
-            </Item>
-          )}
           <Item
+            short="N"
             act={() => {
               choosingCase.value = [of];
             }}
           >
             {t('add_to_other')}
           </Item>
-        </>
+        </div>
       )}
       <Item icon="mail" short="M" act={() => go(messagesOf(of))}>
         {typeof count === 'number' ? t('show_counted', { count: mailAndWeb(count, requests) }) : t('show_messages')}

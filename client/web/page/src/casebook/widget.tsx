@@ -11,7 +11,7 @@ import { Button, Dialog, Field, Menu } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { attempt, tell } from '../show/notice';
-import { address, go } from '../show/route';
+import { address, go, route } from '../show/route';
 import { Moment } from '../show/time';
 import { CallError, call } from '../wire/call';
 import { exists, mayCall } from '../wire/session';
@@ -24,6 +24,7 @@ import { DRAGGED, PivotButton, VerdictMark } from './observable';
 import { safeLink } from './pivot';
 
 const SHOWN_MAX = 6;
+const NEW_CASE = 'new';
 
 /* Keeps the current case up to date for all who show it. */
 export function useCurrentCase(): void {
@@ -164,6 +165,7 @@ function useStrayPaste(field: RefObject<HTMLTextAreaElement | null>, take: (text
   }, []);
 }
 
+/* Reports leave room for it. Other pages make room. */
 function Widget() {
   const [text, setText] = useState('');
   const field = useRef<HTMLTextAreaElement>(null);
@@ -173,7 +175,7 @@ function Widget() {
   const all = one?.observables ?? [];
   return (
     <aside
-      class={`casebook ${over ? 'over' : ''}`}
+      class={`casebook ${over ? 'over' : ''} ${route.value.page === 'reports' ? '' : 'docked'}`}
       aria-label={t('casebook')}
       onDragOver={event => setOver(allowDrop(event))}
       onDragLeave={() => setOver(false)}
@@ -244,10 +246,15 @@ function Widget() {
 /* Ours first, then, when asked for, the organisation's. */
 function ChooseCase({ observables }: { observables: Observable[] }) {
   const [text, setText] = useState('');
-  const [chosen, setChosen] = useState('');
+  const [picked, setChosen] = useState('');
+  const chosen = picked || (text ? '' : NEW_CASE);
   const [theirs, setTheirs] = useState<CloudCase[]>();
   const ours: CaseBrief[] = useReply('case.list', { text, limit: 20 }, ['cases']).value?.cases ?? [];
   const put = async () => {
+    if (chosen === NEW_CASE) {
+      await newCase(observables);
+      return;
+    }
     const mirrored = theirs?.find(one => one.cloud_id === chosen);
     const to = mirrored
       ? (await call('case.mirror', { cloud_id: mirrored.cloud_id })).case
@@ -279,6 +286,10 @@ function ChooseCase({ observables }: { observables: Observable[] }) {
     >
       <Field name={t('case_name')} value={text} onValue={setText} type="search" autofocus />
       <div class="found">
+        <label class="tick">
+          <input type="radio" name="case" checked={chosen === NEW_CASE} onChange={() => setChosen(NEW_CASE)} />
+          {t('new_case')}
+        </label>
         {ours.map(one => row(one.id, one.title, one.count, <Moment at={one.changed} briefly />))}
         {ours.length === 0 && <p class="none">{t('no_case_found')}</p>}
         {theirs?.map(one =>

@@ -14,7 +14,7 @@ import type { Access, AccessGap, Params } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { parts, sentenceFor, t, word } from '../words/words';
 import { Failed } from './freshness';
-import { TimeMenu, useRange } from './time_menu';
+import { TimeMenu } from './time_menu';
 
 const PAGE = 200;
 const actions = ['sign-in', 'refused', 'search', 'open', 'report', 'download', 'relay', 'review'];
@@ -77,7 +77,7 @@ function Filter({ name, label }: { name: 'who' | 'text'; label: string }) {
 }
 
 export function Accesses() {
-  const range = useRange(7 * 24);
+  const range = rangeOf(7 * 24);
   const { who: actor = '', text = '', action = '', before = '' } = route.value.query;
   const query: Params<'access.list'> = {
     ...(range ? { since: range.from, until: range.until } : {}),

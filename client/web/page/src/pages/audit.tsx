@@ -7,7 +7,7 @@
 import type { Topic } from '../live/events';
 import { type Reply, read, useAnswer } from '../live/reply';
 import { Foreign } from '../show/foreign';
-import { rangeOf } from '../show/range';
+import { periodOf, rangeOf } from '../show/range';
 import { address, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { exists } from '../wire/session';
@@ -16,7 +16,7 @@ import { actorName, auditSentence, infinitive, isRefusal } from '../words/audit_
 import { parts, sentenceFor, t } from '../words/words';
 import { Accesses } from './accesses';
 import { Failed, Freshness } from './freshness';
-import { TimeMenu, useRange } from './time_menu';
+import { TimeMenu } from './time_menu';
 
 const PAGE = 1000;
 const PAGES_MAX = 10;
@@ -125,7 +125,7 @@ export function Deeds({ lines, briefly }: { lines: AuditLine[]; briefly?: boolea
 
 function Head({ children }: { children?: preact.ComponentChildren }) {
   const { id, query } = route.value;
-  const kept = { from: query.from, until: query.until, who: query.who };
+  const kept = { ...periodOf(query), who: query.who };
   return (
     <>
       <div class="head">
@@ -146,7 +146,7 @@ function Head({ children }: { children?: preact.ComponentChildren }) {
 }
 
 function Changes() {
-  const range = useRange(7 * 24);
+  const range = rangeOf(7 * 24);
   const actor = route.value.query.who ?? '';
   const filter: Filter = { ...(range ? { since: range.from, until: range.until } : {}), ...(actor ? { actor } : {}) };
   const reply = useAnswer(`audit ${JSON.stringify(filter)}`, () => newestFirst(filter), ['cluster', 'cases']);

@@ -121,7 +121,7 @@ export function FlowChart({ steps, daily, label, open }: FlowProps) {
   };
   const every = Math.max(1, Math.ceil(60 / Math.max(each, 1)));
   return (
-    <svg ref={box} class="chart" height={222} role="img" aria-label={label}>
+    <svg ref={box} class="chart" height={222} viewBox={`0 0 ${width || 1} 222`} role="img" aria-label={label}>
       {width > 0 && (
         <>
           <Scale band={FLOW} marks={[0, tops.flow / 2, tops.flow]} width={width} />

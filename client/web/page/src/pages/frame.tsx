@@ -76,6 +76,7 @@ effect(() => {
   }
 });
 
+/* Only administrators are told that all is well. */
 function Health() {
   const status = cluster.value;
   if (!status) {
@@ -83,6 +84,9 @@ function Health() {
   }
   const voters = status.members.filter(member => ['voter', 'leader'].includes(member.role));
   const up = voters.filter(member => member.connected || member.self).length;
+  if (status.quorum && up === voters.length && !atLeast('admin')) {
+    return null;
+  }
   const sum = { up, of: Math.max(voters.length, 1) };
   return (
     <a class="row hide health" href={address('overview')}>

@@ -14,13 +14,13 @@ import { applianceName } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
 import { Button, Menu, moveByKeys } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
-import { lastHours, type Range, rangeOf } from '../show/range';
+import { periodOf, type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
-import { Moment } from '../show/time';
+import { Moment, zone } from '../show/time';
 import { call } from '../wire/call';
 import { messagesFile } from '../wire/files';
-import { exists, mayCall } from '../wire/session';
-import type { MessageRecord, Observable, Records, Search, StoredRecord, Term } from '../wire/types';
+import { exists } from '../wire/session';
+import type { MessageRecord, Records, Search, StoredRecord, Term } from '../wire/types';
 import { number, t, word } from '../words/words';
 import { Affected } from './affected';
 import { Failed, Freshness, feedCommand } from './freshness';
@@ -28,13 +28,13 @@ import { Findings, Results } from './result_text';
 import { Reach } from './retention';
 import { Offers, SearchForm, TermChip } from './search_box';
 import { addressKey, criteriaOf, groupKeys, type Key, searchKeys as keys, searchOf } from './search_key';
-import { TimeMenu, useRange } from './time_menu';
+import { TimeMenu } from './time_menu';
 
 const STEP = 100;
 const SHOWN_MAX = 1000;
 const PAGES_MAX = 20;
 /* A report has a period, so that of a search without one is the longest of the time menu. */
-const GROUPED_HOURS = 720;
+const GROUPED_HOURS = '720';
 
 /* The node answers with a short page, even an empty one, when it has looked at much. */
 async function readOn(search: Search): Promise<Records> {
@@ -173,15 +173,8 @@ function Party({ of, ...party }: { of: MessageRecord } & Parameters<typeof MailA
 
 type Row = [string, preact.ComponentChildren];
 
-function Message({
-  of,
-  foreign,
-  onClose,
-}: {
-  of: StoredRecord;
-  foreign: (all: Observable[]) => Observable[];
-  onClose: () => void;
-}) {
+function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
+  const own = useOwnDomains();
   const { record } = of;
   useNoteOpened(record);
   const more = to(record);
@@ -238,7 +231,11 @@ function Message({
             <div class="row">
               <h2>{t('observables')}</h2>
               <span class="sp" />
-              <Button kind="link" does="case.add" onPress={() => tryAdd(foreign(record.observables ?? []))}>
+              <Button
+                kind="link"
+                does="case.add"
+                onPress={() => tryAdd(record.observables?.filter(one => !own.find(one)) ?? [])}
+              >
                 {t('add_all')}
               </Button>
             </div>
@@ -335,11 +332,6 @@ function Filters({ query, terms, range, count }: FiltersProps) {
   );
 }
 
-function observablesOf(records: StoredRecord[]): Observable[] {
-  const all = records.flatMap(one => one.record.observables ?? []).filter(one => !one.internal);
-  return [...new Map(all.map(one => [`${one.type} ${one.value}`, one])).values()];
-}
-
 /* Serial numbers differ at their end, and host names at their start. */
 function ApplianceCell({ serial }: { serial: string }) {
   const name = applianceName(serial);
@@ -351,14 +343,29 @@ function ApplianceCell({ serial }: { serial: string }) {
   );
 }
 
+/* Beside an open message, the columns that tell the rows apart least give up their room first. Recipients that
+ * differ always stay. */
+function spareColumns(records: StoredRecord[]): string {
+  const kinds = (text: (record: MessageRecord) => string | undefined) =>
+    new Set(records.map(one => text(one.record))).size;
+  const columns = Object.entries({
+    subject: kinds(one => one.subject),
+    from: kinds(senderOf),
+    to: kinds(one => recipientsOf(one)?.[0]) > 1 ? Number.POSITIVE_INFINITY : 1,
+  }).sort((a, b) => a[1] - b[1]);
+  return `first-${columns[0]?.[0]} second-${columns[1]?.[0]}`;
+}
+
 function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord | undefined }) {
   const link = (one: StoredRecord) => address('messages', '', { ...route.value.query, open: String(one.sequence) });
-  const show = (one: StoredRecord) => go(link(one), { replace: Boolean(open), state: route.value.state });
+  const show = (one: StoredRecord) => go(link(one), { replace: Boolean(open) });
   return (
-    <table class="fixed slim">
+    <table class={`fixed slim ${spareColumns(records)}`}>
       <thead>
         <tr>
-          <th class="w-l">{t('time')}</th>
+          <th class="w-l zone" title={t('zone', { zone })}>
+            {t('time_in', { zone: zone.replace(/.*\//, '').replaceAll('_', ' ') })}
+          </th>
           <th class="w-20">{t('from')}</th>
           <th class="w-20">{t('to')}</th>
           <th>{t('subject')}</th>
@@ -460,18 +467,16 @@ export function GroupMenu({ chosen, choose }: { chosen?: Key; choose: (key: Key)
   );
 }
 
-function showGroups(query: Query, range: Range | undefined, key: Key): void {
-  const { from, until, last } = range ?? lastHours(GROUPED_HOURS);
+function showGroups(query: Query, key: Key): void {
+  const period = periodOf({ last: GROUPED_HOURS, ...query });
   const direction = query.direction === 'mail' ? undefined : query.direction;
-  go(address('reports', 'groups', { ...criteriaOf(query), serial: query.serial, direction, from, until, key }), {
-    state: { last },
-  });
+  go(address('reports', 'groups', { ...criteriaOf(query), serial: query.serial, direction, ...period, key }));
 }
 
 export function MessagesPage() {
   const { query } = route.value;
-  const range = useRange();
-  const search = searchOf(query, rangeOf());
+  const range = rangeOf();
+  const search = searchOf(query, range);
   const [limit, setLimit] = useState(STEP);
   const reply = useSearch({ ...search, limit });
   const key = JSON.stringify(search);
@@ -482,9 +487,6 @@ export function MessagesPage() {
   const { terms, offers } = (query.q && explained) || {};
   const records = reply.value?.records ?? [];
   const open = records.find(one => String(one.sequence) === query.open);
-  const own = useOwnDomains();
-  const foreign = (all: Observable[]) => all.filter(one => !own.find(one));
-  const observables = own.waiting ? [] : foreign(observablesOf(records));
   const people = query.view === 'affected';
   const hasWeb = useHasWeb();
   return (
@@ -510,7 +512,7 @@ export function MessagesPage() {
         )}
         {narrowed && records.length > 0 && !people && exists('report.top') && (
           <span class="wide">
-            <GroupMenu choose={by => showGroups(query, range, by)} />
+            <GroupMenu choose={by => showGroups(query, by)} />
           </span>
         )}
         {records.length > 0 && !people && (
@@ -524,17 +526,8 @@ export function MessagesPage() {
         terms={terms}
         range={range}
         count={
-          <>
-            {narrowed && !query.disposition && (
-              <OutcomeCounts query={query} hasWeb={count === null ? hasWeb : Boolean(count?.web)} />
-            )}
-            <span class="sp" />
-            {narrowed && observables.length > 0 && mayCall('case.add') && (
-              <Button does="case.add" icon="book" onPress={() => tryAdd(observables)}>
-                {t('add_n_to_case', { n: observables.length })}
-              </Button>
-            )}
-          </>
+          narrowed &&
+          !query.disposition && <OutcomeCounts query={query} hasWeb={count === null ? hasWeb : Boolean(count?.web)} />
         }
       />
       <Failed reply={reply} />
@@ -557,7 +550,7 @@ export function MessagesPage() {
       {records.length > 0 && people && <Affected key={key} query={{ search }} hasWeb={hasWeb} />}
       {records.length > 0 && !people && (
         <div class={`split ${open ? '' : 'only'}`}>
-          <div>
+          <div class="list">
             <div class="panel">
               <Rows records={records} open={open} />
             </div>
@@ -571,7 +564,7 @@ export function MessagesPage() {
               </p>
             )}
           </div>
-          {open && <Message of={open} foreign={foreign} onClose={() => refine({ open: undefined })} />}
+          {open && <Message of={open} onClose={() => refine({ open: undefined })} />}
         </div>
       )}
       {reply.value && <Reach />}

@@ -13,6 +13,7 @@ import { call } from '../wire/call';
 import { session } from '../wire/session';
 import type { Operator } from '../wire/types';
 import { t, word } from '../words/words';
+import { ApiTokens } from './api_tokens';
 import { Directory } from './directory';
 import { Failed, Freshness } from './freshness';
 
@@ -213,6 +214,7 @@ export function PeoplePage() {
       <Directory />
       <div class="gap">
         <Sessions />
+        <ApiTokens />
       </div>
       {asked?.what === 'add' && <Add onDone={again} onClose={close} />}
       {asked?.what === 'password' && <NewPassword name={asked.name} onClose={close} />}

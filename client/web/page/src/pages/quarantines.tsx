@@ -17,7 +17,7 @@ import { Failed } from './freshness';
 import { HeldNow } from './held_now';
 import { whyOf } from './result_text';
 import { searchOf } from './search_key';
-import { TimeMenu, useRange } from './time_menu';
+import { TimeMenu } from './time_menu';
 
 const NEWEST = 25;
 const HELD = 'result:quarantined or pending';
@@ -159,7 +159,7 @@ function Newest({ records }: { records: StoredRecord[] }) {
 
 export function QuarantinesPage() {
   const { query } = route.value;
-  const range = useRange();
+  const range = rangeOf();
   const reply = useReply('report.held', searchOf({}, rangeOf()));
   const newest = useReply('records.search', { ...searchOf({ q: HELD }, rangeOf()), limit: NEWEST });
   const places = reply.value?.places ?? [];

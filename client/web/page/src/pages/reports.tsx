@@ -10,9 +10,9 @@ import { applianceName, appliances, byName, cluster, has } from '../live/cluster
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
 import { Button, Menu } from '../show/controls';
 import { Foreign } from '../show/foreign';
-import type { Range } from '../show/range';
+import { type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
-import { clock, Moment, moment, stepName } from '../show/time';
+import { clock, Moment, moment, period, stepName, zone } from '../show/time';
 import { CallError } from '../wire/call';
 import { reportFile } from '../wire/files';
 import { exists } from '../wire/session';
@@ -32,7 +32,7 @@ import { Failed, Freshness, feedCommand } from './freshness';
 import { Chip, GroupMenu, useHasWeb } from './messages';
 import { SearchForm } from './search_box';
 import { addressKey, criteriaOf, groupKeys, type Key, narrowed, searchOf } from './search_key';
-import { TimeMenu, useRange } from './time_menu';
+import { TimeMenu } from './time_menu';
 
 const HOUR_MS = 3_600_000;
 const DAILY_FROM_MS = 3 * 24 * HOUR_MS;
@@ -83,6 +83,17 @@ function Count({ count, to }: { count: number; to: string }) {
   return count > 0 ? <a href={to}>{number(count)}</a> : <span class="dim">{number(count)}</span>;
 }
 
+/* Threats that were delivered are the only number in colour. */
+function Delivered({ count, view }: { count: number; view: View }) {
+  return count > 0 ? (
+    <a class="tag bad" href={messages(view, { class: 'threat', disposition: 'delivered' })}>
+      {number(count)}
+    </a>
+  ) : (
+    <span class="dim">0</span>
+  );
+}
+
 /* muster's own words are translated, and an appliance has a name. */
 function textOf(kind: Key, { value, label }: TopValue, view: View): string {
   if (kind === 'disposition') {
@@ -93,8 +104,8 @@ function textOf(kind: Key, { value, label }: TopValue, view: View): string {
 
 function TopRow({ kind, one, view, verdicts }: { kind: Key; one: TopValue; view: View; verdicts: boolean }) {
   const observable = observableOf(kind, one.value);
-  const to = (more: Query) =>
-    messages({ ...view, criteria: narrowed(view.criteria, { [addressKey(kind)]: one.value }) }, more);
+  const own = { ...view, criteria: narrowed(view.criteria, { [addressKey(kind)]: one.value }) };
+  const to = (more: Query) => messages(own, more);
   return (
     <tr>
       <td>
@@ -122,13 +133,7 @@ function TopRow({ kind, one, view, verdicts }: { kind: Key; one: TopValue; view:
             <Count count={one.threats} to={to({ class: 'threat' })} />
           </td>
           <td class="num">
-            {one.delivered > 0 ? (
-              <a class="tag bad" href={to({ class: 'threat', disposition: 'delivered' })}>
-                {number(one.delivered)}
-              </a>
-            ) : (
-              <span class="dim">0</span>
-            )}
+            <Delivered count={one.delivered} view={own} />
           </td>
         </>
       )}
@@ -171,7 +176,9 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
           </span>
         )}
         {all ? (
-          <a href={all.to}>{all.name}</a>
+          <a class="screen" href={all.to}>
+            {all.name}
+          </a>
         ) : (
           values.length > 0 && (
             <a class="wide" href={reportFile({ ...params, limit: TOP_MAX })} download="report.csv">
@@ -230,6 +237,7 @@ function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; dail
             {classes.map(name => (
               <th class="num">{word('class', name)}</th>
             ))}
+            <th class="num">{t('threats_delivered')}</th>
           </tr>
         </thead>
         <tbody>
@@ -241,6 +249,9 @@ function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; dail
                   <Count count={step[name]} to={messages(stepView(view, steps, i), { class: name })} />
                 </td>
               ))}
+              <td class="num">
+                <Delivered count={step.threat_delivered} view={stepView(view, steps, i)} />
+              </td>
             </tr>
           ))}
         </tbody>
@@ -276,6 +287,15 @@ function Sums({ flow, view }: { flow: Flow; view: View }) {
               <td class="num dim">{share(sums[name])}</td>
             </tr>
           ))}
+          <tr>
+            <td>
+              <b>{t('threats_delivered')}</b>
+            </td>
+            <td class="num">
+              <Delivered count={flow.steps.reduce((sum, step) => sum + step.threat_delivered, 0)} view={view} />
+            </td>
+            <td />
+          </tr>
           {!view.serial &&
             shares.length > 1 &&
             byName(shares).map(one => (
@@ -294,7 +314,7 @@ function Sums({ flow, view }: { flow: Flow; view: View }) {
               <td class="num dim">{share(flow.other_appliances ?? 0)}</td>
             </tr>
           )}
-          <tr>
+          <tr class="screen">
             <td colSpan={3} class="dim">
               {t('number_opens')}
             </td>
@@ -489,9 +509,9 @@ function Tab({ name, view, flow }: { name: string; view: View; flow: Reply<Flow>
 }
 
 function Choices({ range, view, flow }: { range: Range; view: View; flow: Flow | undefined }) {
-  const { serial, direction = 'both', ...period } = view;
+  const { serial, direction = 'both', ...rest } = view;
   /* The flow of one appliance does not list the others. */
-  const ofAll = useFlow(serial ? { ...period, ...(direction === 'web' ? { direction } : {}) } : null).value;
+  const ofAll = useFlow(serial ? { ...rest, ...(direction === 'web' ? { direction } : {}) } : null).value;
   const all = [...byName(cluster.value?.members), ...((serial ? ofAll : flow)?.appliances ?? [])];
   const serials = [...new Set(all.map(one => one.serial))];
   return (
@@ -528,7 +548,7 @@ function Choices({ range, view, flow }: { range: Range; view: View; flow: Flow |
 
 export function ReportsPage() {
   const { id, query } = route.value;
-  const range = useRange(24) as Range;
+  const range = rangeOf(24) as Range;
   const direction = id === 'web' ? 'web' : (query.direction ?? 'both');
   const view: View = {
     ...range,
@@ -548,6 +568,9 @@ export function ReportsPage() {
         <span class="sp" />
         <Choices range={range} view={view} flow={flow.value} />
       </div>
+      <p class="paper under">
+        {period(range.from, range.until)} ({zone})
+      </p>
       <nav class="tabs" aria-label={t('page_reports')}>
         {tabs
           .filter(tab => tab !== 'web' || hasWeb)

@@ -217,8 +217,7 @@ export function Reach() {
   const reaches = kinds.map(one => t('reach_of', { kind: t(`retained_${one.kind}`), time: moment(reachOf(one)) }));
   return (
     <p class="dim gap reach">
-      {t('cluster_reaches', { kinds: reaches.join(' · ') })} {archiveOf(retention) + outlookOf(retention)}{' '}
-      <a href={retentionAddress}>{t('retention')}</a>
+      {t('cluster_reaches', { kinds: reaches.join(' · ') })} {archiveOf(retention)}
     </p>
   );
 }

@@ -5,10 +5,12 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useEffect, useState } from 'preact/hooks';
+import { read, useReply } from '../live/reply';
 import { Button, Dialog, Field, Select } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { Icon } from '../show/icon';
-import { address, go, refine, route } from '../show/route';
+import { periodOf } from '../show/range';
+import { address, go, type Query, refine, route } from '../show/route';
 import { call } from '../wire/call';
 import { exists } from '../wire/session';
 import type { Offer, Term } from '../wire/types';
@@ -16,13 +18,20 @@ import { mailAndWeb } from '../words/counts';
 import { parts, t, word } from '../words/words';
 import { addressKeyOfText, anyOfLines, criterion, queryOfText, textKeys } from './search_key';
 
+/* A new search keeps the period of the one before it, unless its text names another. */
+function queryOf(text: string) {
+  const { page, query } = route.value;
+  const typed = queryOfText(text, Date.now());
+  return { ...(page === 'messages' && !typed.from ? periodOf(query) : {}), ...typed } as Query;
+}
+
 export function SearchBox() {
   const shown = route.value.query.q ?? '';
   const [text, setText] = useState(shown);
   useEffect(() => setText(shown), [shown]);
   const q = text.trim();
   const showPeople = () => {
-    go(address('messages', '', { ...queryOfText(q, Date.now()), view: 'affected' }));
+    go(address('messages', '', { ...queryOf(q), view: 'affected' }));
     document.getElementById('main')?.focus(); /* The button is about to go. */
   };
   return (
@@ -32,7 +41,7 @@ export function SearchBox() {
           onSubmit={event => {
             event.preventDefault();
             if (q) {
-              const query = queryOfText(q, Date.now());
+              const query = queryOf(q);
               setText(query.q ?? '');
               go(address('messages', '', query));
             }
@@ -53,6 +62,12 @@ export function SearchBox() {
                 event.preventDefault();
                 input.setRangeText(list, input.selectionStart ?? 0, input.selectionEnd ?? 0, 'end');
                 setText(input.value);
+              }
+            }}
+            onKeyDown={event => {
+              if (event.key === 'ArrowDown') {
+                event.preventDefault();
+                document.querySelector<HTMLElement>('main :is(a.row-link, .none a)')?.focus();
               }
             }}
             onFocus={event => event.currentTarget.select()}
@@ -98,7 +113,7 @@ export function TermChip({ term: { values, excludes, without } }: { term: Term }
 }
 
 function OfferLink({ offer }: { offer: Offer }) {
-  const period = offer.change === 'any_time' ? { from: undefined, until: undefined } : {};
+  const period = offer.change === 'any_time' ? periodOf({}) : {};
   const link = address('messages', '', { ...route.value.query, ...period, q: offer.query, open: undefined });
   const value = <Foreign text={offer.value} max={60} short />;
   const count = mailAndWeb(offer.count, offer.requests);
@@ -128,17 +143,42 @@ export function Offers({ offers = [], instead }: { offers: Offer[] | undefined; 
 const fields = ['from', 'to', 'subject', 'file', 'domain', 'url'];
 const others = [...textKeys.filter(key => !fields.includes(key)), ...fields];
 
-/* It adds to the text of the search box, so whoever uses it learns the keys. */
+const textSearch = (q: string) => ({ key: 'query', value: q });
+
+/* The criterion that a field shows: one value of its key. */
+const termOf = (key: string, terms: Term[] = []) =>
+  terms.find(({ values, excludes }) => !excludes && values.length === 1 && values[0]?.key === key);
+
+/* Only the node can take a criterion out of a text. */
+async function textWithout(q: string, keys: string[]): Promise<string> {
+  let rest = q;
+  for (const key of keys) {
+    rest = rest && (termOf(key, (await read('records.explain', textSearch(rest))).terms)?.without ?? rest);
+  }
+  return rest;
+}
+
+/* A field's name in the address. There, `from` is the start of the period. */
+const inAddress = (key: string) => (key === 'from' ? '' : addressKeyOfText(key));
+
+/* It changes the text of the search box, so whoever uses it learns the keys. */
 export function SearchForm({ onClose }: { onClose: () => void }) {
+  const { query } = route.value;
+  const terms = useReply('records.explain', query.q ? textSearch(query.q) : null).value?.terms;
+  const active = (key: string) => query[inAddress(key)] ?? termOf(key, terms)?.values[0]?.value ?? '';
   const [values, setValues] = useState<Record<string, string>>({});
   const [other, setOther] = useState({ key: 'ip', value: '', excludes: false });
   const search = async () => {
-    const named = fields.flatMap(key => (values[key]?.trim() ? [criterion(key, values[key].trim())] : []));
+    const changed = fields.filter(key => key in values);
+    const named = changed.flatMap(key => (values[key]?.trim() ? [criterion(key, values[key].trim())] : []));
     const last = other.value.trim() && `${other.excludes ? '-' : ''}${criterion(other.key, other.value.trim())}`;
-    const q = [route.value.query.q, ...named, last].filter(Boolean).join(' ');
+    const replaced = changed.filter(key => !query[inAddress(key)] && active(key));
+    const q = [await textWithout(query.q ?? '', replaced), ...named, last].filter(Boolean).join(' ');
     /* What the node refuses is said in the form, where it can be corrected. */
-    await call('records.search', { key: 'query', value: q, limit: 1 }, { reads: true, stale: true });
-    refine({ q, open: undefined });
+    if (q) {
+      await call('records.search', { ...textSearch(q), limit: 1 }, { reads: true, stale: true });
+    }
+    refine({ ...Object.fromEntries(changed.map(key => [inAddress(key), undefined])), q, open: undefined });
   };
   return (
     <Dialog title={t('filter')} about={t('search_syntax')} ok={t('show')} onOk={search} onClose={onClose}>
@@ -146,7 +186,7 @@ export function SearchForm({ onClose }: { onClose: () => void }) {
         {fields.map(key => (
           <Field
             name={nameOf(key)}
-            value={values[key] ?? ''}
+            value={values[key] ?? active(key)}
             onValue={value => setValues(before => ({ ...before, [key]: value }))}
             autofocus={key === 'from'}
             spellcheck={false}

@@ -3,22 +3,14 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { Dialog, Field, Menu } from '../show/controls';
-import { calendarSpans, chooseLast, chooseSpan, type Range, rangeOf, writeRange } from '../show/range';
-import { period } from '../show/time';
+import { calendarSpans, chooseLast, chooseSpan, lasts, type Range } from '../show/range';
+import { period, zone } from '../show/time';
 import { CallError } from '../wire/call';
 import { code } from '../wire/types';
 import { t } from '../words/words';
 
-/* The page's time, which the address follows. */
-export function useRange(otherwise?: number): Range | undefined {
-  const range = rangeOf(otherwise);
-  useEffect(() => writeRange(range), [range?.from, range?.until]);
-  return range;
-}
-
-const lasts = [1, 24, 168, 720] as const;
 const names = { 1: 'last_1', 24: 'last_24', 168: 'last_168', 720: 'last_720' } as const;
 
 const calendarName = (range: Range | undefined) =>
@@ -49,7 +41,7 @@ function Span({ range, onClose }: { range: Range | undefined; onClose: () => voi
   return (
     <Dialog
       title={t('other_times')}
-      about={t('zone', { zone: Intl.DateTimeFormat().resolvedOptions().timeZone })}
+      about={t('zone', { zone })}
       ok={t('show')}
       onOk={async () => {
         if (!(new Date(from) < new Date(until))) {

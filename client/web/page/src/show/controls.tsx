@@ -100,7 +100,10 @@ function place(popup: HTMLElement, anchor: PopupProps['anchor']): void {
   const below = spot.bottom + 4;
   const top = below + height > innerHeight - EDGE ? Math.max(EDGE, innerHeight - EDGE - height) : below;
   const covers = top < spot.bottom && anchor instanceof Element;
-  const left = covers ? spot.right + 4 : spot.left;
+  /* A panel at the side stays readable, if there is room beside it. */
+  const panel = anchor instanceof Element ? anchor.closest('.one, .casebook') : null;
+  const beside = (panel?.getBoundingClientRect().left ?? 0) - width - 4;
+  const left = beside >= EDGE && popup.role === 'dialog' ? beside : covers ? spot.right + 4 : spot.left;
   /* What comes later is scrolled to; it does not move what stands there. */
   popup.style.maxHeight = `${innerHeight - EDGE - top}px`;
   popup.style.top = `${top}px`;
@@ -332,7 +335,9 @@ interface FieldProps {
   onValue: (value: string) => void;
   help?: ComponentChildren;
   more?: ComponentChildren;
-  type?: 'text' | 'password' | 'search' | 'datetime-local';
+  type?: 'text' | 'password' | 'search' | 'number' | 'datetime-local';
+  min?: number;
+  max?: number;
   class?: string;
   required?: boolean;
   maxLength?: number;

@@ -1,14 +1,16 @@
 /*
- * The span of time that a view shows, in whole hours, as counters and search have it. The address always has the two
- * times themselves, so a copied link shows the same tomorrow; "last 24 hours" is kept with the tab's history and moves on.
+ * The span of time that a view shows, in whole hours, as counters and search have it. The address has either
+ * two times, and shows the same tomorrow, or `last` with a number of hours, and moves on.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 import { computed } from '@preact/signals';
 import { now } from '../live/now';
-import { refine, route } from './route';
+import { type Query, refine, route } from './route';
 
 const HOUR_MS = 3_600_000;
+
+export const lasts = [1, 24, 168, 720] as const;
 
 export interface Range {
   from: string;
@@ -25,17 +27,19 @@ const endOfHour = computed(() => {
 /* Whole minutes are enough in an address. */
 const text = (at: number) => new Date(at).toISOString().replace(/:00\.000Z$/, 'Z');
 
-export function lastHours(hours: number): Range {
+function lastHours(hours: number): Range {
   return { from: text(endOfHour.value - hours * HOUR_MS), until: text(endOfHour.value), last: hours };
 }
 
+/* The part of an address that names its span. */
+export const periodOf = ({ from, until, last }: Query) => ({ from, until, last });
+
 export function chooseLast(hours: number | undefined): void {
-  const range = hours ? lastHours(hours) : undefined;
-  refine({ from: range?.from, until: range?.until }, { state: { last: hours } });
+  refine({ ...periodOf({}), last: hours?.toString() });
 }
 
 export function chooseSpan(from: Date, until: Date): void {
-  refine({ from: text(from.getTime()), until: text(until.getTime()) }, { state: {} });
+  refine(periodOf({ from: text(from.getTime()), until: text(until.getTime()) }));
 }
 
 /* Whole days and months of the browser's calendar. */
@@ -52,21 +56,10 @@ const isTime = (value: string | undefined): value is string => !Number.isNaN(Dat
 
 /* What the address says; without times in it the last hours given, or all time. */
 export function rangeOf(otherwise?: number): Range | undefined {
-  const { query, state } = route.value;
-  const last = typeof state.last === 'number' ? state.last : undefined;
-  if (last) {
-    return lastHours(last);
-  }
+  const { query } = route.value;
   if (isTime(query.from) && isTime(query.until)) {
     return { from: query.from, until: query.until, last: undefined };
   }
-  return otherwise ? lastHours(otherwise) : undefined;
-}
-
-/* The address follows what is shown. */
-export function writeRange(range: Range | undefined): void {
-  const { query } = route.value;
-  if (range?.last && (query.from !== range.from || query.until !== range.until)) {
-    refine({ from: range.from, until: range.until }, { replace: true, state: { last: range.last } });
-  }
+  const last = lasts.find(hours => String(hours) === query.last) ?? otherwise;
+  return last ? lastHours(last) : undefined;
 }

@@ -24,7 +24,6 @@ export interface Route {
   page: Page | '';
   id: string;
   query: Query;
-  state: Record<string, unknown>;
 }
 
 function decoded(text: string): string {
@@ -42,7 +41,6 @@ function here(): Route {
     page: pages.find(one => one === page) ?? '',
     id,
     query: Object.fromEntries(new URLSearchParams(query)),
-    state: (history.state as Record<string, unknown>) ?? {},
   };
 }
 
@@ -54,15 +52,15 @@ export function address(page: Page, id = '', query: Record<string, string | unde
   return `#/${page}${id ? `/${encodeURIComponent(id)}` : ''}${tail}`;
 }
 
-export function go(to: string, how: { replace?: boolean; state?: Record<string, unknown> } = {}): void {
-  history[how.replace ? 'replaceState' : 'pushState'](how.state ?? null, '', to);
+export function go(to: string, how: { replace?: boolean } = {}): void {
+  history[how.replace ? 'replaceState' : 'pushState'](null, '', to);
   route.value = here();
 }
 
 /* The same page with other filters; undefined takes one away. */
 export function refine(change: Record<string, string | undefined>, how: Parameters<typeof go>[1] = {}): void {
-  const { page, id, query, state } = route.value;
-  go(address(page || 'overview', id, { ...query, ...change }), { state, ...how });
+  const { page, id, query } = route.value;
+  go(address(page || 'overview', id, { ...query, ...change }), how);
 }
 
 addEventListener('popstate', () => {

@@ -14,6 +14,8 @@ type Style = Intl.DateTimeFormatOptions;
 /* A view that reads this instead of the time is redrawn once a day, not each second. */
 const today = computed(() => new Date(now.value).setHours(0, 0, 0, 0));
 
+export const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+
 const made = new Map<string, Intl.DateTimeFormat>();
 
 function formatOf(style: Style): Intl.DateTimeFormat {

@@ -472,6 +472,17 @@ export interface Operator {
   web?: boolean;
 }
 
+export interface ApiToken {
+  name: string;
+  role: string;
+  created_at: Time;
+  created_by: string;
+  expires_at: Time;
+  expired?: boolean;
+  /* Only in the answer that creates it. */
+  token?: string;
+}
+
 export interface Access {
   position: number;
   at: Time;
@@ -829,6 +840,9 @@ export interface Methods {
   'operator.add': [{ name: string; role: string; web: string }, { not_after: Time }];
   'operator.password': [{ name: string; password: string }, Done];
   'operator.remove': [Named, Done];
+  'api.token.list': [None, { tokens?: ApiToken[] }];
+  'api.token.create': [{ name: string; role: string; days: number }, ApiToken];
+  'api.token.revoke': [Named, Done];
   'audit.list': [
     { after?: number; limit?: number; since?: Time; until?: Time; actor?: string; method?: string },
     { lines: AuditLine[]; next?: number },
@@ -916,6 +930,8 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'credentials.remove': 'admin',
   'operator.add': 'admin',
   'operator.remove': 'admin',
+  'api.token.create': 'admin',
+  'api.token.revoke': 'admin',
   'session.list': 'admin',
   'access.list': 'admin',
   'directory.status': 'admin',

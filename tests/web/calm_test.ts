@@ -1,0 +1,169 @@
+/*
+ * The page shows what the task needs, and keeps what was chosen: the frame, the list and its filters, paper, tokens.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Locator } from 'playwright-core';
+import { until } from './browser';
+import { atRest, hands, stage } from './harness';
+import { wave } from './mock/mail';
+
+async function edges(target: Locator): Promise<[number, number]> {
+  const box = await target.boundingBox();
+  assert.ok(box);
+  return [box.x, box.x + box.width];
+}
+
+test('only an administrator is told that all voters are up', async () => {
+  for (const [who, state, count] of [
+    ['admin', 'full', 1],
+    ['analyst', 'full', 0],
+    ['analyst', 'no quorum', 1],
+  ] as const) {
+    await stage.visit({ who, state, at: 'cases' }, async page => {
+      assert.equal(await page.locator('.health').count(), count, `${who}, ${state}`);
+    });
+  }
+});
+
+test('a new search keeps the period, and Down leads to its first row', async () => {
+  await stage.visit({ who: 'analyst', at: 'messages?last=168' }, async page => {
+    await page.getByLabel('Search messages').fill(wave.domain);
+    await page.keyboard.press('Enter');
+    await page.locator('.chip').waitFor();
+    await atRest(page);
+    await page.getByRole('button', { name: 'Time Last 7 days' }).waitFor();
+    await page.keyboard.press('ArrowDown');
+    assert.ok(
+      await page
+        .locator('a.row-link')
+        .first()
+        .evaluate(link => link === document.activeElement),
+    );
+  });
+});
+
+test('the form shows the filters in force, and replaces those that are changed', async () => {
+  const at = 'messages?q=to:hr@example.com from:billing&subject=invoice';
+  await stage.visit({ who: 'analyst', at }, async page => {
+    await page.getByRole('button', { name: 'Filter', exact: true }).click();
+    const [to, subject] = ['recipient', 'subject'].map(name => page.getByLabel(name, { exact: true }));
+    await until('the recipient is shown', async () => (await to?.inputValue()) === 'hr@example.com');
+    assert.equal(await subject?.inputValue(), 'invoice');
+    await to?.fill('info@example.com');
+    await subject?.fill('');
+    await page.keyboard.press('Enter');
+    await page.locator('dialog').waitFor({ state: 'detached' });
+    const query = Object.fromEntries(new URLSearchParams(page.url().split('?')[1]));
+    assert.deepEqual(query, { q: 'from:billing to:info@example.com' });
+  });
+});
+
+test('neither the casebook nor a pivot menu covers the open message', async () => {
+  await stage.visit({ who: 'analyst', at: `messages?domain=${wave.domain}`, width: 1366 }, async page => {
+    await page.locator('a.row-link').first().click();
+    await page.locator('.launch').click();
+    await page
+      .locator('.one')
+      .getByRole('button', { name: `Pivot menu for ${wave.domain}`, exact: true })
+      .click();
+    const [menu, message, casebook] = await Promise.all(
+      ['.menu', '.one', '.casebook'].map(one => edges(page.locator(one))),
+    );
+    const all = [menu, message, casebook].flat() as number[];
+    assert.deepEqual(
+      all,
+      [...all].sort((a, b) => a - b),
+    );
+  });
+});
+
+test('an observable goes into a new case by N and Enter', async () => {
+  await stage.visit({ who: 'analyst' }, async page => {
+    const before = stage.mock.world.cases.length;
+    await page
+      .getByRole('button', { name: `Pivot menu for ${wave.domain}` })
+      .first()
+      .click();
+    await page.keyboard.press('n');
+    await page.getByRole('radio', { name: 'New case', checked: true }).waitFor();
+    await page.keyboard.press('Enter');
+    await page.getByRole('button', { name: 'Undo' }).waitFor();
+    assert.equal(stage.mock.world.cases.length, before + 1);
+    assert.deepEqual(stage.calls('case.new')[0]?.observables, [{ type: 'domain', value: wave.domain }]);
+  });
+});
+
+test('only what was put on the block list can be taken off it', async () => {
+  await stage.visit({ who: 'analyst', state: 'gateways' }, async page => {
+    const open = async () => {
+      await page
+        .getByRole('button', { name: `Pivot menu for ${wave.domain}` })
+        .first()
+        .click();
+      await page.getByRole('heading', { name: 'Gateways' }).waitFor();
+      await atRest(page);
+    };
+    const listings = page.locator('.menu > h3:last-of-type ~ .it');
+    await open();
+    assert.equal(await listings.count(), 1);
+    await listings.click();
+    await page.getByLabel('Reason').fill('phishing');
+    await page.keyboard.press('Enter');
+    await page.getByText('It is safe to ask again.').waitFor();
+    await page.keyboard.press('Escape');
+    await open();
+    assert.equal(await listings.count(), 2);
+  });
+});
+
+test('mail flow counts the threats that were delivered, and opens them', async () => {
+  await stage.visit({ who: 'analyst', at: 'reports?last=168' }, async page => {
+    const threats = stage.mock.world.mail.filter(one => one.class === 'threat');
+    for (const [at, { record }] of threats.entries()) {
+      record.disposition = at < threats.length - 3 ? 'quarantined' : 'delivered';
+    }
+    await page.reload();
+    await page.getByRole('row', { name: 'Threats delivered 3' }).getByRole('link').click();
+    await page.getByText('3 found, newest first', { exact: true }).waitFor();
+  });
+});
+
+test('a printed report has its period, and nothing to press', async () => {
+  await stage.visit({ who: 'analyst', at: 'reports', theme: 'dark' }, async page => {
+    await page.emulateMedia({ media: 'print' });
+    try {
+      await page.getByText(/2026.*\(Europe\/Berlin\)$/).waitFor();
+      const shown = page
+        .locator('.top, .pages, .launch, .casebook, button:not([aria-haspopup=menu])')
+        .filter({ visible: true });
+      assert.equal(await shown.count(), 0);
+      assert.equal(await page.evaluate(() => getComputedStyle(document.body).backgroundColor), 'rgb(255, 255, 255)');
+    } finally {
+      await page.emulateMedia({ media: null });
+    }
+  });
+});
+
+for (const { name: by, press, write } of hands) {
+  test(`an API token is created, shown once, and revoked, by ${by}`, async () => {
+    await stage.visit({ at: 'people' }, async page => {
+      const dialog = page.locator('dialog');
+      await page.getByRole('cell', { name: 'prometheus expired' }).waitFor();
+      await press(page.getByRole('button', { name: 'Create a token' }));
+      await write(dialog.getByLabel('Name'), 'soar');
+      await press(dialog.getByRole('button', { name: 'Create a token' }));
+      await dialog.getByText(/^muster_api_/).waitFor();
+      assert.deepEqual(stage.calls('api.token.create'), [{ name: 'soar', role: 'viewer', days: 365 }]);
+      await press(dialog.getByRole('button', { name: 'Close' }));
+      await dialog.waitFor({ state: 'detached' });
+      assert.doesNotMatch(await page.content(), /muster_api_/);
+      const row = page.getByRole('row', { name: /^soar/ });
+      await press(row.getByRole('button', { name: 'Revoke' }));
+      await press(dialog.getByRole('button', { name: 'Revoke' }));
+      await row.waitFor({ state: 'detached' });
+    });
+  });
+}
