@@ -13,6 +13,7 @@ describe('the page', () => {
   require('./composition_test');
   require('./daily_test');
   require('./calm_test');
+  require('./triage_test');
   require('./retention_test');
   require('./backup_test');
   require('./helpdesk_test');

@@ -7,7 +7,9 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { type Look, openBrowser, visit } from './browser';
+import { dropFile } from './dropping';
 import { Mock } from './mock/server';
+import { reportedMail } from './mock/triage';
 
 const [dist = '', folder = '.', only = ''] = process.argv.slice(2);
 
@@ -23,6 +25,8 @@ const openPivot = (page: Page) =>
 
 const reviewPlan = (page: Page) => page.locator('.waits button').first().click();
 const openDeletionLog = (page: Page) => page.click('.retention > header button');
+
+const dropMail = (page: Page) => dropFile(page, reportedMail(mock.world));
 
 const pictures: Record<string, Picture> = {
   'sign-in': { at: '', who: '' },
@@ -79,6 +83,10 @@ const pictures: Record<string, Picture> = {
     state: 'hostile text',
     act: page => page.locator('a.row-link').first().click(),
   },
+  'triage-empty': { at: 'triage', who: 'analyst' },
+  triage: { at: 'triage', who: 'analyst', width: 1366, height: 1400, act: dropMail },
+  'triage-ja': { at: 'triage', who: 'analyst', language: 'ja', theme: 'dark', act: dropMail },
+  'triage-small': { at: 'triage', who: 'analyst', width: 390, height: 1400, act: dropMail },
   cases: { at: 'cases', who: 'analyst' },
   case: {
     at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031',

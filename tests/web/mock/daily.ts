@@ -19,15 +19,22 @@ export function explained(one: StoredRecord): StoredRecord {
 }
 
 export function affected(found: StoredRecord[]): Affected {
+  const names = new Set(found.flatMap(one => one.record.recipients ?? []).map(one => one.split('@')[0]));
   const list = (name: AffectedList['list'], web: boolean, disposition: string): AffectedList => {
     const all = found.filter(one => isWeb(one) === web && one.record.disposition === disposition);
     const peopleOf = ({ record }: StoredRecord) => (web ? [record.from ?? ''] : (record.recipients ?? []));
     const rows = [...new Set(all.flatMap(peopleOf))].sort().map(person => {
       const own = all.filter(one => peopleOf(one).includes(person));
       const last = own.at(-1)?.record;
-      return { person, count: own.length, last: last?.start ?? null, detail: last?.subject ?? '' };
+      return {
+        person,
+        count: own.length,
+        last: last?.start ?? null,
+        detail: last?.subject ?? '',
+        recipient: web && names.has(person),
+      };
     });
-    return { list: name, people: rows.length, rows };
+    return { list: name, people: rows.length, recipients: rows.filter(row => row.recipient).length, rows };
   };
   const requests = found.filter(isWeb).length;
   const lists = [

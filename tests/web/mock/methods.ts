@@ -28,6 +28,7 @@ import { accesses, directory } from './organisation';
 import { remedyMethods } from './remedies';
 import { confirmPlans, deletionLog, retentionOf } from './retention';
 import { kindsOf, termsOf } from './search_text';
+import { triage } from './triage';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
 
 export class Refusal extends Error {
@@ -622,6 +623,7 @@ function mailMethods(world: World) {
       );
       return { ...affected(found), freshness: world.status.freshness };
     },
+    'report.triage': params => triage(world, params),
     'report.held': params => ({ places: heldPlaces(search(world, params)), complete: true }),
     'domain.list': () => ({
       domains: world.knowsNoDomain

@@ -9,6 +9,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { extname, join, normalize } from 'node:path';
 import { dispatch, makeMethods, Refusal } from './methods';
+import { readMail } from './triage';
 import { makeWorld, type Person, states, type World } from './world';
 
 const policy =
@@ -28,6 +29,8 @@ export class Mock {
   readonly dist: string;
   world: World = makeWorld(0);
   calls: { method: string; params: Record<string, unknown> }[] = [];
+  /* The files that were sent for triage. */
+  mails: string[] = [];
   private handlers = makeMethods(this.world);
   private sessions = new Map<string, Person>();
   private given = new Map<string, unknown>();
@@ -54,6 +57,7 @@ export class Mock {
     put(this.world);
     this.handlers = makeMethods(this.world);
     this.calls = [];
+    this.mails = [];
     this.given.clear();
     this.sessions.clear();
     for (const stream of this.streams) {
@@ -157,7 +161,7 @@ export class Mock {
   }
 
   private async api(request: IncomingMessage, response: ServerResponse, path: string): Promise<unknown> {
-    const body = request.method === 'GET' ? {} : await this.body(request);
+    const body = request.method === 'GET' ? {} : await this.body(request, path === 'triage');
     if (path === 'session') {
       return this.session(request, response, body);
     }
@@ -179,13 +183,14 @@ export class Mock {
       response.end('value,messages\n');
       return undefined;
     }
-    return this.call(path.replace(/^call\//, ''), body, who);
+    return this.call(path === 'triage' ? 'report.triage' : path.replace(/^call\//, ''), body, who);
   }
 
-  /* As the gateway does: what changes something comes from our own page, as JSON. */
-  private async body(request: IncomingMessage): Promise<Record<string, unknown>> {
+  /* As the gateway does: what changes something comes from our own page, as JSON or as a mail. */
+  private async body(request: IncomingMessage, isMail: boolean): Promise<Record<string, unknown>> {
     const own = request.headers.origin === `http://${request.headers.host}`;
-    if (!own || (request.method === 'POST' && request.headers['content-type'] !== 'application/json')) {
+    const type = isMail ? 'message/rfc822' : 'application/json';
+    if (!own || (request.method === 'POST' && request.headers['content-type'] !== type)) {
       throw new Refusal(403, 4, 'not from this page');
     }
     const chunks: Buffer[] = [];
@@ -193,6 +198,10 @@ export class Mock {
       chunks.push(chunk as Buffer);
     }
     const text = Buffer.concat(chunks).toString();
+    if (isMail) {
+      this.mails.push(text);
+      return { mails: [readMail(text)] };
+    }
     return text ? (JSON.parse(text) as Record<string, unknown>) : {};
   }
 

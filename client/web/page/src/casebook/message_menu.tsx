@@ -8,7 +8,7 @@ import { useReply } from '../live/reply';
 import { Popup } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { address, go } from '../show/route';
-import { mayCall } from '../wire/session';
+import { exists, mayCall } from '../wire/session';
 import type { StoredRecord } from '../wire/types';
 import { errorWords } from '../words/trouble';
 import { t, word } from '../words/words';
@@ -80,6 +80,11 @@ export function MessageMenu({ of, anchor, next }: ActionsProps & { anchor: Eleme
       <Item icon="mail" act={show(message_id ? { message_id } : { mid: String(mid), serial })}>
         {t(message_id ? 'show_same_id' : 'show_messages')}
       </Item>
+      {exists('report.triage') && record.direction !== 'outgoing' && (
+        <Item icon="tray" act={() => go(address('triage', '', { mid: String(mid), serial }))}>
+          {t('triage_this')}
+        </Item>
+      )}
       {sender?.includes('@') && (
         <Item act={show({ sender, disposition: 'quarantined' })}>{t('show_held_of_sender')}</Item>
       )}

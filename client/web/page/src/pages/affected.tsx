@@ -3,103 +3,193 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import { useState } from 'preact/hooks';
 import { MailAddress } from '../casebook/observable';
 import { useReply } from '../live/reply';
+import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { Moment } from '../show/time';
 import { affectedFile } from '../wire/files';
-import type { AffectedList, AffectedQuery } from '../wire/types';
+import type { AffectedList, AffectedQuery, Affected as Answer } from '../wire/types';
 import { number, t } from '../words/words';
 import { Failed } from './freshness';
 
-type Name = AffectedList['list'];
-const headline: Name[] = ['received', 'held', 'clicked', 'blocked'];
-const isWeb = (name: Name) => ['clicked', 'blocked', 'same_host'].includes(name);
+const LINKS_SHOWN = 5;
 
-function People({ of, query }: { of: AffectedList; query: AffectedQuery }) {
+type Name = AffectedList['list'];
+type Row = NonNullable<AffectedList['rows']>[number];
+const isWeb = (name: Name) => ['clicked', 'blocked', 'same_host', 'familiar'].includes(name);
+
+/* Where the rest of a long list comes from: the file of a query, or further answers. */
+interface Source {
+  query?: AffectedQuery;
+  readOn?: (list: Name, after: string) => Promise<AffectedList[] | undefined>;
+}
+
+function Person({ of, web }: { of: Row; web: boolean }) {
+  return (
+    <tr>
+      <td>
+        {web ? <Foreign text={of.person} /> : <MailAddress type="recipient" value={of.person} />}{' '}
+        {of.wrapped && <span class="tag warn">{t('affected_wrapped')}</span>}
+        <div class="dim">
+          <Foreign text={of.detail} max={160} />
+        </div>
+      </td>
+      <td class="num">{number(of.count)}</td>
+      <td class="num dim">
+        <Moment at={of.last} />
+      </td>
+    </tr>
+  );
+}
+
+/* Without mail there are no recipients, and a node before 0.4.0 does not tell them. */
+const tellsRecipients = (all: Answer, of: AffectedList) =>
+  isWeb(of.list) && all.messages > 0 && of.recipients !== undefined;
+
+function People({ of, all, query, readOn }: { of: AffectedList; all: Answer } & Source) {
+  const [longer, setLonger] = useState<AffectedList>();
+  const { rows = [], next } = longer ?? of;
   const title = t(`affected_${of.list}`);
   const web = isWeb(of.list);
+  const groups: [string, Row[]][] = tellsRecipients(all, of)
+    ? [
+        [t('affected_recipients'), rows.filter(row => row.recipient)],
+        [t('affected_others'), rows.filter(row => !row.recipient)],
+      ]
+    : [[t(web ? 'key_user' : of.list === 'replied' ? 'key_sender' : 'key_recipient'), rows]];
+  const showMore = async () => {
+    const page = (await readOn?.(of.list, next ?? ''))?.find(one => one.list === of.list);
+    setLonger({ ...of, next: page?.next ?? '', rows: [...rows, ...(page?.rows ?? [])] });
+  };
   return (
     <section class="panel" aria-label={title}>
       <header>
         <h2>{title}</h2>
         <span class="dim">{number(of.people)}</span>
         <span class="sp" />
-        <a class="nowrap" href={affectedFile({ ...query, list: of.list })} download={`${of.list}.csv`}>
-          {t('export_csv')}
-        </a>
+        {query && (
+          <a class="nowrap" href={affectedFile({ ...query, list: of.list })} download={`${of.list}.csv`}>
+            {t('export_csv')}
+          </a>
+        )}
       </header>
-      <table class="fixed slim">
-        <thead>
-          <tr>
-            <th>{web ? t('key_user') : t('key_recipient')}</th>
-            <th class="num w-m">{web ? t('requests') : t('messages')}</th>
-            <th class="num w-l">{t('last_seen')}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {of.rows?.map(row => (
-            <tr>
-              <td>
-                {web ? <Foreign text={row.person} /> : <MailAddress type="recipient" value={row.person} />}
-                <div class="dim">
-                  <Foreign text={row.detail} max={160} />
-                </div>
-              </td>
-              <td class="num">{number(row.count)}</td>
-              <td class="num dim">
-                <Moment at={row.last} />
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      {groups.map(
+        ([name, members]) =>
+          members.length > 0 && (
+            <table class="fixed slim">
+              <thead>
+                <tr>
+                  <th class="zone">{name}</th>
+                  <th class="num w-m">{web ? t('requests') : t('messages')}</th>
+                  <th class="num w-l">{t('last_seen')}</th>
+                </tr>
+              </thead>
+              <tbody>
+                {members.map(row => (
+                  <Person of={row} web={web} />
+                ))}
+              </tbody>
+            </table>
+          ),
+      )}
       {of.list === 'same_host' && <p class="help foot">{t('affected_same_host_help')}</p>}
-      {of.next && <p class="help foot">{t('affected_more', { n: of.rows?.length ?? 0 })}</p>}
+      {next && (
+        <p class="help foot">
+          {readOn ? <Button onPress={showMore}>{t('show_more')}</Button> : t('affected_more', { n: rows.length })}
+        </p>
+      )}
     </section>
   );
 }
 
-export function Affected({ query, hasWeb }: { query: AffectedQuery; hasWeb: boolean }) {
-  const reply = useReply('report.affected', query);
-  const { value } = reply;
-  if (!value) {
-    return <Failed reply={reply} />;
-  }
-  const lists = value.lists ?? [];
-  const column = (web: boolean, about: string) => (
-    <div class="grid">
-      {lists.map(one => one.people > 0 && isWeb(one.list) === web && <People of={one} query={query} />)}
-      <p class="help">{about}</p>
-    </div>
-  );
+function Links({ of, familiar }: { of: Answer; familiar: boolean }) {
+  const links = of.links?.filter(one => Boolean(one.familiar) === familiar) ?? [];
+  return links.length > 0 ? (
+    <p class="help">
+      {t(familiar ? 'affected_familiar_help' : 'affected_links')}{' '}
+      {links.slice(0, LINKS_SHOWN).map(({ link }, at) => [at > 0 && ', ', <Foreign text={link} max={80} />])}
+      {links.length > LINKS_SHOWN && ` ${t('and_more', { n: links.length - LINKS_SHOWN })}`}
+    </p>
+  ) : null;
+}
+
+export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: boolean } & Source) {
+  const lists = of.lists ?? [];
+  const listOf = (name: Name) => lists.find(one => one.list === name);
+  const headline: Name[] = ['received', 'held', 'clicked', listOf('replied') && source.readOn ? 'replied' : 'blocked'];
+  const familiar = listOf('familiar');
+  /* On the left what happened to people, on the right what they did. */
+  const column = (did: boolean) =>
+    lists.map(
+      one =>
+        one.people > 0 &&
+        (isWeb(one.list) || one.list === 'replied') === did &&
+        one !== familiar && <People of={one} all={of} {...source} />,
+    );
   /* Before 0.4.0 a node has no `limited`, and calls lists complete that lack addresses. */
-  const limited = value.limited || (!value.complete && value.unnamed === 0);
+  const limited = of.limited || (!of.complete && of.unnamed === 0);
   return (
     <>
-      <Failed reply={reply} />
-      {(limited || value.unnamed > 0) && (
+      {(limited || of.unnamed > 0) && (
         <div class="note" role="alert">
           <Icon name="warn" />
-          {limited ? t('affected_incomplete') : t('affected_unnamed', { n: value.unnamed })}
+          {limited ? t('affected_incomplete') : t('affected_unnamed', { n: of.unnamed })}
         </div>
       )}
       <dl class="facts">
-        {headline.map(name => (
-          <div>
-            <dt>{t(`affected_${name}`)}</dt>
-            <dd class="big">
-              {isWeb(name) && !hasWeb ? '–' : number(lists.find(one => one.list === name)?.people ?? 0)}
-              {(limited || (value.unnamed > 0 && !isWeb(name))) && '+'}
-            </dd>
-          </div>
-        ))}
+        {headline.map(name => {
+          const list = listOf(name) ?? { list: name, people: 0 };
+          const n = list.recipients ?? 0;
+          return (
+            <div>
+              <dt>{t(`affected_${name}`)}</dt>
+              <dd class="big">
+                {isWeb(name) && !hasWeb ? '–' : number(list.people)}
+                {(limited || (of.unnamed > 0 && !isWeb(name))) && '+'}
+              </dd>
+              {list.people > 0 && tellsRecipients(of, list) && (
+                <dd class="dim">{t('affected_who', { n, others: list.people - n })}</dd>
+              )}
+            </div>
+          );
+        })}
       </dl>
       <div class="halves">
-        {column(false, t('affected_messages', { n: value.messages }))}
-        {column(true, hasWeb ? t('affected_requests', { n: value.requests }) : t('affected_no_web'))}
+        <div class="grid">
+          {column(false)}
+          <p class="help">{t('affected_messages', { n: of.messages })}</p>
+        </div>
+        <div class="grid">
+          {column(true)}
+          <div>
+            <p class="help">{hasWeb ? t('affected_requests', { n: of.requests }) : t('affected_no_web')}</p>
+            {hasWeb && <Links of={of} familiar={false} />}
+            {hasWeb && <Links of={of} familiar />}
+          </div>
+          {familiar && familiar.people > 0 && (
+            <details>
+              <summary class="under">
+                {t('affected_familiar')}: {number(familiar.people)}
+              </summary>
+              <People of={familiar} all={of} {...source} />
+            </details>
+          )}
+        </div>
       </div>
+    </>
+  );
+}
+
+export function Affected({ query: asked, hasWeb }: { query: AffectedQuery; hasWeb: boolean }) {
+  const query = { ...asked, familiar: true };
+  const reply = useReply('report.affected', query);
+  return (
+    <>
+      <Failed reply={reply} />
+      {reply.value && <AffectedLists of={reply.value} hasWeb={hasWeb} query={query} />}
     </>
   );
 }

@@ -32,9 +32,11 @@ import { MessagesPage } from './messages';
 import { OverviewPage } from './overview';
 import { NewPassword, PeoplePage } from './people';
 import { QuarantinesPage } from './quarantines';
+import { MailCatcher } from './reported_mail';
 import { ReportsPage } from './reports';
 import { SearchBox } from './search_box';
 import { PasswordDialog } from './sign_in';
+import { TriagePage } from './triage';
 
 interface PageView {
   icon: IconName;
@@ -48,6 +50,7 @@ const pages: Record<Page, PageView> = {
   overview: { icon: 'home', show: () => <OverviewPage />, asks: 'cluster.status' },
   reports: { icon: 'chart', show: () => <ReportsPage />, asks: 'report.flow', casebook: true },
   messages: { icon: 'mail', show: () => <MessagesPage />, asks: 'records.search', casebook: true },
+  triage: { icon: 'tray', show: () => <TriagePage />, asks: 'report.triage', casebook: true },
   quarantines: { icon: 'stop', show: () => <QuarantinesPage />, asks: 'report.held' },
   cases: {
     icon: 'book',
@@ -312,6 +315,7 @@ export function Frame() {
       </main>
       <Casebook shown={Boolean(casebook) && route.value.id !== current.value?.id} />
       <PivotMenu />
+      {exists('report.triage') && <MailCatcher />}
       <NoticeLine />
       {keys && <Keys onClose={() => setKeys(false)} />}
       <PasswordDialog />

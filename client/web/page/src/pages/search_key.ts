@@ -105,6 +105,15 @@ export function anyOfLines(text: string): string | undefined {
   return lines.length > 1 && lines.every(isValue) ? lines.join(' or ') : undefined;
 }
 
+const HEADER =
+  /^[>* ]*(from|von|差出人|to|an|宛先|subject|betreff|件名|date|datum|sent|gesendet|送信日時|received|message-id)(?:\*?:\*?\s|：)/gim;
+
+/* The source of a mail, its headers, or the block above a forwarded one. A search has no blank after its keys. */
+export function isMailSource(text: string): boolean {
+  const names = new Set(Array.from(text.matchAll(HEADER), ([, name = '']) => name.toLowerCase()));
+  return names.size > 2 && ['from', 'von', '差出人'].some(name => names.has(name));
+}
+
 const hasKey = (word: string) => [...textKeys, 'since', 'until'].some(key => word.toLowerCase().startsWith(`${key}:`));
 
 const UNITS_MS: Record<string, number> = { m: 60_000, h: 3_600_000, d: 86_400_000 };

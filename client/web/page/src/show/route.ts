@@ -10,6 +10,7 @@ export const pages = [
   'overview',
   'reports',
   'messages',
+  'triage',
   'quarantines',
   'cases',
   'cloud',

@@ -52,11 +52,14 @@ function errorOf(http: number, body: unknown): CallError {
   return new CallError(number, sentence, typeof said.helps === 'string' ? said.helps : rest, refusal, http);
 }
 
+const contentOf = (body: unknown) =>
+  body instanceof Blob ? { body } : { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+
 export async function request(verb: 'GET' | 'POST' | 'DELETE', path: string, body?: unknown): Promise<unknown> {
   const response = await fetch(`/api/v1/${path}`, {
     method: verb,
     credentials: 'same-origin',
-    ...(body === undefined ? {} : { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
+    ...(body === undefined ? {} : contentOf(body)),
   });
   const said: unknown = response.status === 204 ? null : await response.json().catch(() => null);
   if (!response.ok) {
@@ -72,7 +75,7 @@ function lost(method: Method): CallError {
 
 async function once(method: Method, body: object): Promise<unknown> {
   try {
-    return await request('POST', `call/${method}`, body);
+    return await request('POST', body instanceof Blob ? 'triage' : `call/${method}`, body);
   } catch (error) {
     throw error instanceof CallError ? error : lost(method);
   }
@@ -100,6 +103,10 @@ async function untilAnswered(method: Method, body: object): Promise<unknown> {
     await wait(pause);
   }
 }
+
+/* muster-web reads the mail, and asks report.triage with what it found. */
+export const sendMail = (bytes: ArrayBuffer) =>
+  untilAnswered('report.triage', new Blob([bytes], { type: 'message/rfc822' })) as Promise<Result<'report.triage'>>;
 
 interface CallOptions {
   stale?: boolean;

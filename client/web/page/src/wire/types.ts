@@ -420,27 +420,93 @@ export interface Offer extends Key {
   requests?: number;
 }
 
+type WebList = 'clicked' | 'blocked' | 'same_host' | 'familiar';
+
 export interface AffectedList {
-  list: 'received' | 'held' | 'waiting' | 'stopped' | 'unknown' | 'clicked' | 'blocked' | 'same_host';
+  list: 'received' | 'held' | 'waiting' | 'stopped' | 'unknown' | 'replied' | WebList;
   people: number;
-  rows?: { person: string; count: number; last: Time; detail: string }[];
+  rows?: { person: string; count: number; last: Time; detail: string; recipient?: boolean; wrapped?: boolean }[];
   next?: string;
+  recipients?: number;
 }
 
 export interface AffectedQuery {
   search?: Search;
   case_id?: string;
   list?: string;
+  familiar?: boolean;
 }
 
 export interface Affected {
-  lists: AffectedList[];
+  lists?: AffectedList[];
+  links?: { link: string; familiar?: boolean; requests: number }[];
   messages: number;
   requests: number;
   unnamed: number;
   limited?: boolean;
   complete: boolean;
   freshness?: Freshness;
+}
+
+/* What a file says. The mail's sender can have forged all of it. */
+export interface ReportedMail {
+  message_id?: string;
+  mids?: string[];
+  sender?: string;
+  from?: string;
+  reply_to?: string;
+  recipients?: string[];
+  subject?: string;
+  sent_at?: Time;
+  received_at?: Time;
+}
+
+export interface TriageQuery {
+  mails: ReportedMail[];
+  use?: string[];
+  ignore?: string[];
+  since?: Time;
+  list?: string;
+  after?: string;
+}
+
+export interface TriageFeature {
+  kind: string;
+  value: string;
+  label?: string;
+  query: string;
+  why: string;
+  used: boolean;
+  switched?: boolean;
+  messages: number;
+  requests: number;
+  earlier_messages: number;
+  earlier_requests: number;
+  at_least?: boolean;
+}
+
+export interface TriageMember {
+  serial: string;
+  mid: number;
+  at: Time;
+  sender?: string;
+  subject?: string;
+  disposition: string;
+  recipient?: string;
+  recipient_count?: number;
+  because?: string[];
+}
+
+export interface Triage extends Affected {
+  found: boolean;
+  mails?: ReportedMail[];
+  reported?: number;
+  identified_by?: string;
+  message?: TriageMember;
+  features?: TriageFeature[];
+  search?: Search;
+  members?: TriageMember[];
+  guesses?: { code: string; count?: number }[];
 }
 
 /* A quarantine, or a domain that mail is waiting to go to. */
@@ -856,6 +922,7 @@ export interface Methods {
   'session.list': [None, { sessions: WebSession[] }];
   'delivery.search': [{ text: string; before_sequence?: number; before_time?: Time }, Deliveries];
   'report.affected': [AffectedQuery, Affected];
+  'report.triage': [TriageQuery, Triage];
   'report.held': [Search, { places: HeldPlace[]; complete: boolean }];
   'report.count': [Search, Count];
   'report.flow': [

@@ -1,0 +1,283 @@
+/*
+ * Triage: from a reported mail to its wave and its people. The mail is the one that was dropped or pasted, or the
+ * newest message of the search in the address: #/triage?mid=4711&serial=... or #/triage?q=...
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useState } from 'preact/hooks';
+import { applianceName } from '../live/cluster';
+import { noteMissing } from '../live/missing';
+import { read, useAnswer } from '../live/reply';
+import { Foreign } from '../show/foreign';
+import { Icon } from '../show/icon';
+import { rangeOf } from '../show/range';
+import { address, route } from '../show/route';
+import { Moment } from '../show/time';
+import { CallError, sendMail } from '../wire/call';
+import { code, type ReportedMail, type Search, type Triage, type TriageMember, type TriageQuery } from '../wire/types';
+import { number, sentenceFor, t, word } from '../words/words';
+import { AffectedLists } from './affected';
+import { Failed } from './freshness';
+import { ChooseMail, reported } from './reported_mail';
+import { criteriaOf, searchOf } from './search_key';
+import { type Choices, Features, searchAddress } from './triage_features';
+
+const FILE_SIZE_MAX = 50 * 2 ** 20;
+const DAY_MS = 86_400_000;
+
+async function triageFile(file: Blob): Promise<Triage> {
+  if (file.size > FILE_SIZE_MAX) {
+    throw new CallError(code.limit, t('triage_too_large'));
+  }
+  const bytes = await file.arrayBuffer().catch(() => {
+    throw new CallError(code.invalid, t('triage_unreadable'));
+  });
+  const answer = await sendMail(bytes);
+  noteMissing('report.triage', answer);
+  return answer;
+}
+
+async function triageStored(search: Search): Promise<Triage> {
+  const also = [...(search.also ?? []), { key: 'class', value: 'mail' }];
+  const record = (await read('records.search', { ...search, also, limit: 1 })).records?.[0]?.record;
+  if (!record) {
+    throw new CallError(code.notFound, t('nothing_found'));
+  }
+  const { message_id = '', sender = '', subject = '', mid, start } = record;
+  const recipients = record.recipients?.slice(0, 1) ?? [];
+  return read('report.triage', {
+    mails: [{ message_id, mids: [String(mid)], sender, recipients, subject, received_at: start }],
+  });
+}
+
+const timeOf = ({ message, mails, reported = 0 }: Triage) =>
+  message?.at || mails?.[reported]?.received_at || mails?.[reported]?.sent_at;
+
+function questionOf(first: Triage, { switched, days }: Choices): TriageQuery {
+  const named = (isUsed: boolean) => Object.keys(switched).filter(query => switched[query] === isUsed);
+  const at = timeOf(first);
+  return {
+    mails: first.mails ?? [],
+    use: named(true),
+    ignore: named(false),
+    ...(days > 1 && at ? { since: new Date(Date.parse(at) - days * DAY_MS).toISOString() } : {}),
+  };
+}
+
+const messageAddress = ({ mid, serial }: TriageMember) => address('messages', '', { mid: String(mid), serial });
+
+/* These say what is missing; the others, what was assumed. */
+const gaps = ['holds_another', 'no_links', 'no_web', 'cut'];
+
+function Guesses({ of: { guesses = [] } }: { of: Triage }) {
+  return (
+    <>
+      {guesses.map(({ code, count = 0 }) => {
+        const sentence = sentenceFor('guess', code) as 'guess_several' | undefined;
+        return (
+          <p>
+            <span class="tag warn">{t(gaps.includes(code) ? 'triage_gap' : 'triage_guess')}</span>{' '}
+            {sentence ? t(sentence, { n: count }) : word('guess', code)}
+          </p>
+        );
+      })}
+    </>
+  );
+}
+
+function Mail({ of }: { of: Triage }) {
+  const mail: ReportedMail = of.mails?.[of.reported ?? 0] ?? {};
+  const message = of.found ? of.message : undefined;
+  const facts = [
+    [t('subject'), message?.subject || mail.subject],
+    [t('key_header_from'), mail.from],
+    [t('remedy_envelope'), message?.sender || mail.sender],
+    [t('triage_reply_to'), mail.reply_to],
+    [t('key_message_id'), mail.message_id],
+  ];
+  return (
+    <section class="panel" aria-label={t('triage_mail')}>
+      <header>
+        <h2>{t('triage_mail')}</h2>
+        <span class="dim">
+          <Moment at={timeOf(of)} />
+        </span>
+      </header>
+      <div class="body grid tighter">
+        {message && (
+          <p class="answer">
+            <span>
+              {word('found_by', of.identified_by ?? '')}:{' '}
+              <a href={messageAddress(message)}>
+                {t('message_on', { mid: String(message.mid), on: applianceName(message.serial) })}
+              </a>
+            </span>
+          </p>
+        )}
+        <dl class="kv mid">
+          {facts.map(
+            ([name, text]) =>
+              text && [
+                <dt>{name}</dt>,
+                <dd>
+                  <Foreign text={text} max={400} />
+                </dd>,
+              ],
+          )}
+        </dl>
+        <Guesses of={of} />
+      </div>
+    </section>
+  );
+}
+
+function Member({ of }: { of: TriageMember }) {
+  const more = (of.recipient_count ?? 0) - 1;
+  return (
+    <tr>
+      <td>
+        <a href={messageAddress(of)}>
+          <Moment at={of.at} />
+        </a>
+      </td>
+      <td class="cut">
+        <Foreign text={of.recipient} />
+        {more > 0 && <span class="dim"> +{number(more)}</span>}
+      </td>
+      <td class="cut">
+        <Foreign text={of.sender} />
+      </td>
+      <td class="cut">
+        <Foreign text={of.subject} />
+      </td>
+      <td>{word('outcome', of.disposition)}</td>
+      <td class="dim">{of.because?.map(kind => word('feature', kind)).join(', ')}</td>
+    </tr>
+  );
+}
+
+function Wave({ of: { members = [], messages, search } }: { of: Triage }) {
+  const title = t('triage_wave', { n: messages });
+  return (
+    <section class="panel gap" aria-label={title}>
+      <header>
+        <h2>{title}</h2>
+        {members.length < messages && <span class="dim">{t('triage_newest', { n: members.length })}</span>}
+        <span class="sp" />
+        {search?.value && (
+          <a class="screen" href={searchAddress(search.value, search.since)}>
+            {t('show_messages')}
+          </a>
+        )}
+      </header>
+      <table class="fixed slim">
+        <thead>
+          <tr>
+            <th class="w-l">{t('time')}</th>
+            <th>{t('to')}</th>
+            <th>{t('remedy_envelope')}</th>
+            <th>{t('subject')}</th>
+            <th class="w-outcome">{t('outcome')}</th>
+            <th>{t('triage_because')}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {members.map(one => (
+            <Member of={one} />
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}
+
+/* The mail that was examined last, so that Back returns to the analyst's choices, and sends no file again. */
+let last: { name: string; first?: Triage; choices: Choices } | undefined;
+
+function useTriage(name: string, begin: () => Promise<Triage>) {
+  if (last?.name !== name) {
+    last = { name, choices: { switched: {}, days: 1 } };
+  }
+  const mail = last;
+  const [choices, setChoices] = useState(mail.choices);
+  mail.choices = choices;
+  const key = `triage ${name} ${JSON.stringify(choices)}`;
+  const reply = useAnswer(key, async () => {
+    const answer = await (mail.first ? read('report.triage', questionOf(mail.first, choices)) : begin());
+    mail.first ??= answer;
+    return { ...answer, key };
+  });
+  return { reply, choices, setChoices, isCurrent: reply.value?.key === key, first: mail.first };
+}
+
+function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> }) {
+  const { reply, choices, setChoices, isCurrent, first } = useTriage(name, begin);
+  const triage = reply.value;
+  const readOn = async (list: string, after: string) =>
+    (await read('report.triage', { ...questionOf(first as Triage, choices), list, after })).lists;
+  return (
+    <>
+      <div class="head">
+        <h1>{t('page_triage')}</h1>
+        <span class="dim" role="status">
+          {!isCurrent && !reply.error && t('triage_looking')}
+          {isCurrent && triage?.found && t('triage_wave', { n: triage.messages })}
+        </span>
+        <span class="sp" />
+        <ChooseMail />
+      </div>
+      <Failed reply={reply} />
+      {triage && !triage.found && (
+        <div class="note" role="alert">
+          <Icon name="warn" />
+          <span>
+            <b>{t('triage_not_found')}</b> {t('triage_not_found_helps')}
+          </span>
+        </div>
+      )}
+      {triage && (
+        <div class="halves apart">
+          <Mail of={triage} />
+          <Features of={triage} choices={choices} choose={setChoices} />
+        </div>
+      )}
+      {triage?.found && (
+        <>
+          <AffectedLists
+            key={triage.key}
+            of={triage}
+            hasWeb={!triage.guesses?.some(one => one.code === 'no_web')}
+            readOn={readOn}
+          />
+          <Wave of={triage} />
+        </>
+      )}
+    </>
+  );
+}
+
+export function TriagePage() {
+  const { query } = route.value;
+  const mail = reported.value;
+  if (Object.keys(criteriaOf(query)).length > 0) {
+    const name = JSON.stringify(query);
+    return <Examined key={name} name={name} begin={() => triageStored(searchOf(query, rangeOf()))} />;
+  }
+  if (mail) {
+    return <Examined key={mail.number} name={String(mail.number)} begin={() => triageFile(mail.file)} />;
+  }
+  return (
+    <>
+      <div class="head">
+        <h1>{t('page_triage')}</h1>
+      </div>
+      <div class="panel none">
+        <h2>{t('triage_drop')}</h2>
+        <p>{t('triage_forms')}</p>
+        <p class="gap">
+          <ChooseMail kind="primary" />
+        </p>
+      </div>
+    </>
+  );
+}

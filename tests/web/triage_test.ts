@@ -1,0 +1,123 @@
+/*
+ * Triage: every way to it, its choices, and what it says when it cannot tell.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { isMailSource } from '../../client/web/page/src/pages/search_key';
+import { dropFile } from './dropping';
+import { atRest, hands, stage } from './harness';
+import { wave } from './mock/mail';
+import { FOOTER_HOST, reportedMail } from './mock/triage';
+
+const mail = () => reportedMail(stage.mock.world);
+const waveSize = () => stage.mock.world.mail.filter(one => one.record.sender?.endsWith(wave.domain)).length;
+const waveOf = (page: Page, n = waveSize()) => page.getByRole('region', { name: `Wave of ${n} messages` });
+
+test('triage: a mail is told from a search and from a list', () => {
+  for (const text of [
+    'Received: from a\r\nFrom: a@b.example\r\nSubject: x\r\n',
+    'Look at this\n\n> Von: Ann\n> Gesendet: Montag\n> Betreff: x',
+    '差出人: a@b.example\n宛先: b\n件名：x',
+  ]) {
+    assert.ok(isMailSource(text), text);
+  }
+  for (const text of ['from:ann\nto:bob\nsubject:x', 'From: Ann <a@b.example>', 'a.example\nb.example\nc.example']) {
+    assert.ok(!isMailSource(text), text);
+  }
+});
+
+test('triage: a mail dropped on any page shows its wave and people, and stays out of the address', async () => {
+  await stage.visit({ who: 'analyst', at: 'quarantines' }, async page => {
+    await dropFile(page, mail());
+    await waveOf(page).getByRole('cell', { name: 'envelope sender, link host' }).first().waitFor();
+    assert.deepEqual(stage.mock.mails, [mail()]);
+    assert.match(page.url(), /#\/triage$/);
+    await page.getByText(/^Found by its Message-ID: Message \d+ on mx\d$/).waitFor();
+    await page.getByText('Guess The logs begin only 5 days earlier').waitFor();
+    await page.getByText('familiar: 290 messages before').waitFor();
+    await page.getByText('1 recipient, 1 other visitor').waitFor();
+    const clicked = await page.getByRole('region', { name: 'Clicked, and reached the site' }).innerText();
+    assert.match(clicked, /recipient’s name.*CORP.hr@AD.*Other visitors.*CORP.ann@AD only the wrapper/s);
+    const replied = page.getByRole('region', { name: 'Replied' });
+    await replied.getByRole('button', { name: 'Show more' }).click();
+    await replied.getByText('office@example.com').waitFor();
+    assert.equal(await replied.locator('tbody tr').count(), 2);
+  });
+});
+
+for (const { name: by, press } of hands) {
+  test(`triage: a mail is chosen, and a feature switched without sending it again, by ${by}`, async () => {
+    await stage.visit({ who: 'analyst', at: 'triage' }, async page => {
+      const chooser = page.waitForEvent('filechooser');
+      await atRest(page);
+      await press(page.getByRole('button', { name: 'Choose a mail' }));
+      await (await chooser).setFiles({ name: 'a.eml', mimeType: 'message/rfc822', buffer: Buffer.from(mail()) });
+      await waveOf(page).waitFor();
+      const footer = page.getByRole('checkbox', { name: FOOTER_HOST });
+      assert.equal(await footer.isChecked(), false);
+      await footer.press('Space');
+      await page.getByText('your choice').waitFor();
+      assert.equal(await waveOf(page).count(), 0);
+      assert.ok(await footer.evaluate(box => box === document.activeElement));
+      await press(page.getByRole('link', { name: /^Message \d+ on/ }));
+      await page.getByText('1 found').waitFor();
+      await page.goBack();
+      await atRest(page);
+      assert.ok(await footer.isChecked(), 'Back returns to the choice');
+      assert.deepEqual(stage.calls('report.triage').at(-1)?.use, [`domain:${FOOTER_HOST}`]);
+      assert.equal(stage.mock.mails.length, 1);
+    });
+  });
+}
+
+test('triage: a mail pasted into the search box or the casebook opens it', async () => {
+  for (const key of ['/', 'c']) {
+    await stage.visit({ who: 'analyst', at: 'messages' }, async page => {
+      await page.evaluate(text => navigator.clipboard.writeText(text), mail());
+      await page.keyboard.press(key);
+      await atRest(page);
+      await page.keyboard.press('Control+V');
+      await waveOf(page).waitFor();
+      assert.equal(await page.getByLabel('Search messages').inputValue(), '');
+      assert.deepEqual(stage.calls('pivot.find'), []);
+    });
+  }
+});
+
+test('triage: a stored message and a search lead to it', async () => {
+  await stage.visit({ who: 'analyst', at: `messages?domain=${wave.domain}` }, async page => {
+    await page.locator('a.row-link').first().click();
+    await page.locator('.one header button.pivot').click();
+    await page.getByRole('button', { name: 'Find its wave' }).click();
+    await waveOf(page).waitFor();
+  });
+  await stage.visit({ who: 'analyst', at: `triage?q=${wave.domain}` }, page => waveOf(page).waitFor());
+  await stage.visit({ who: 'analyst', at: 'triage?mid=1' }, page => page.getByText('No matching messages').waitFor());
+});
+
+test('triage: a guess, a mail that is not found and a refusal never show the wave before them', async () => {
+  await stage.visit({ who: 'analyst' }, async page => {
+    await dropFile(page, mail().replace(/Message-ID.*\n/, ''));
+    await page.getByText('Guess The mail was identified without its Message-ID').waitFor();
+    await dropFile(page, 'From: a@b.example\nSubject: <img src=x>\u202e\nMessage-ID: <unknown@b.example>\n');
+    await page.getByRole('alert').getByText('Ask for the original as an attachment').waitFor();
+    await page.getByText('<img src=x>202E').waitFor();
+    assert.equal(await page.locator('.facts, main img, main [type=checkbox]').count(), 0);
+    await dropFile(page, 'a picture');
+    await page.getByRole('alert').getByText('Save the mail as an .eml file.').waitFor();
+    assert.equal(await page.getByRole('region').count(), 0);
+  });
+});
+
+test('triage: a mail that is dropped after the session has ended waits for the password', async () => {
+  await stage.visit({ who: 'analyst' }, async page => {
+    stage.mock.endSessions();
+    await dropFile(page, mail());
+    await page.getByLabel('Password for analyst').fill('correct horse');
+    await page.keyboard.press('Enter');
+    await waveOf(page).waitFor();
+  });
+});
