@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { anyOfLines, narrowed, queryOfText } from '../../client/web/page/src/pages/search_key';
+import type { StoredRecord } from '../../client/web/page/src/wire/types';
 import { atRest, hands, stage } from './harness';
 import { addRequests, payUrl, wave } from './mock/mail';
 
@@ -209,5 +210,41 @@ test('a report whose search the node ignores shows no numbers', async () => {
   await stage.visit({ who: 'analyst', at: 'reports/groups?q=verdict:spam' }, async page => {
     await page.getByText('This node cannot yet apply a search to a report.').waitFor();
     assert.equal(await page.getByRole('row').count(), 0);
+  });
+});
+
+test('a name finds mail, and browsing only when asked', async () => {
+  await stage.visit({ who: 'helpdesk', state: 'web requests', at: 'messages?q=games' }, async page => {
+    await page.getByText('No matching messages.').waitFor();
+    assert.equal(stage.calls('records.explain')[0]?.also, undefined, 'other readings may be about browsing');
+    await page.getByRole('button', { name: 'Direction Mail', exact: true }).click();
+    await page.getByRole('menuitemradio', { name: 'Mail and web' }).click();
+    await page.getByText('3 found, newest first').waitFor();
+  });
+  await stage.visit({ who: 'helpdesk', state: 'web requests', at: 'messages?q=user:ann' }, async page => {
+    await page.getByText('3 found, newest first').waitFor();
+  });
+});
+
+test('a rewritten original is folded into its copy, unless it has a finding of its own', async () => {
+  await stage.visit({ who: 'helpdesk' }, async page => {
+    const { mail } = stage.mock.world;
+    const model = mail.find(one => one.class === 'clean') as StoredRecord;
+    const add = (mid: number, relation: string, other: number, kind: 'clean' | 'threat') => {
+      const disposition = relation === 'rewritten_as' ? 'split' : 'delivered';
+      const record = { ...model.record, mid, subject: 'Twice', disposition, relations: [{ relation, mid: other }] };
+      mail.push({ ...model, sequence: mail.length + 1, class: kind, record });
+    };
+    add(10, 'rewritten_as', 11, 'clean');
+    add(11, 'rewritten_from', 10, 'clean');
+    add(20, 'rewritten_as', 21, 'threat');
+    add(21, 'rewritten_from', 20, 'clean');
+    await page.getByLabel('Search messages').fill('Twice');
+    await page.keyboard.press('Enter');
+    await page.getByText('3 found, newest first', { exact: true }).waitFor();
+    await page.locator('a.row-link').last().click();
+    await page.getByRole('link', { name: 'MID 10' }).click();
+    await page.getByRole('cell', { name: 'rewritten' }).waitFor();
+    await page.getByText('1 found, newest first', { exact: true }).waitFor();
   });
 });

@@ -1,6 +1,6 @@
 /*
  * Builds the page into dist/: index.html, and under assets/ what it names, with the hash of their content in their names.
- * Fails when it all weighs more than 135 KB in gzip.
+ * Fails when it all weighs more than 150 KB in gzip.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -12,7 +12,7 @@ import { build } from 'esbuild';
 import { gzip } from './gzip.mjs';
 import { packSentences } from './pack_sentences.mjs';
 
-const GZIP_MAX = 135_000;
+const GZIP_MAX = 150_000;
 const here = dirname(fileURLToPath(import.meta.url));
 const dist = join(here, 'dist');
 

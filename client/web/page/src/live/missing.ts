@@ -13,7 +13,7 @@ export const deleted = signal<Record<string, Deleted>>({});
 export const reindexing = signal<string[]>([]);
 
 /* A search without a period asks for what is kept, and the page says below it how far back that is. */
-const WITH_PERIOD = /^(report\.(flow|top|affected|held) |records\.search .*"since":)/;
+const WITH_PERIOD = /^(report\.(flow|top|affected|triage|held) |records\.search .*"since":)/;
 
 export function noteMissing(question: string, answer: unknown): void {
   const freshness = (answer as { freshness?: Freshness } | null)?.freshness;

@@ -27,7 +27,7 @@ import { Failed, Freshness, feedCommand } from './freshness';
 import { Findings, Results } from './result_text';
 import { Reach } from './retention';
 import { Offers, SearchForm, TermChip } from './search_box';
-import { addressKey, criteriaOf, groupKeys, type Key, searchKeys as keys, searchOf } from './search_key';
+import { addressKey, criteriaOf, directionOf, groupKeys, type Key, searchKeys as keys, searchOf } from './search_key';
 import { TimeMenu } from './time_menu';
 
 const STEP = 100;
@@ -35,6 +35,23 @@ const SHOWN_MAX = 1000;
 const PAGES_MAX = 20;
 /* A report has a period, so that of a search without one is the longest of the time menu. */
 const GROUPED_HOURS = '720';
+
+const related = (record: Pick<MessageRecord, 'relations'>, name: string) =>
+  record.relations?.find(one => one.relation === name)?.mid;
+
+/* A rewritten original is shown as its copy, unless a scanner found something in it that the copy lacks. */
+function folded(records: StoredRecord[]): StoredRecord[] {
+  const byNumber = new Map(records.map(one => [`${one.record.mid} ${one.record.serial}`, one]));
+  return records.filter(({ record, findings = [] }) => {
+    const copy = byNumber.get(`${related(record, 'rewritten_as')} ${record.serial}`);
+    const isReplaced = copy && record.disposition === 'split' && !related(record, 'split_into');
+    return (
+      !isReplaced ||
+      related(copy.record, 'rewritten_from') !== record.mid ||
+      findings.some(one => !copy.findings?.includes(one))
+    );
+  });
+}
 
 /* The node answers with a short page, even an empty one, when it has looked at much. */
 async function readOn(search: Search): Promise<Records> {
@@ -46,7 +63,7 @@ async function readOn(search: Search): Promise<Records> {
     page = await read('records.search', { ...search, ...after, limit: missing() });
     records.push(...(page.records ?? []));
   }
-  return { ...page, records };
+  return { ...page, records: folded(records) };
 }
 
 /* null if the node cannot tell; undefined until it has answered. */
@@ -71,8 +88,7 @@ const isWeb = (of: { direction?: string | undefined }) => of.direction === 'web'
 
 /* `split` is stored for every message that went on as others. */
 function outcomeOf(of: Pick<MessageRecord, 'direction' | 'relations'>, disposition: string): string {
-  const has = (name: string) => of.relations?.some(one => one.relation === name);
-  const rewritten = disposition === 'split' && has('rewritten_as') && !has('split_into');
+  const rewritten = disposition === 'split' && related(of, 'rewritten_as') && !related(of, 'split_into');
   return word(isWeb(of) ? 'web' : 'outcome', rewritten ? 'rewritten' : disposition);
 }
 
@@ -186,6 +202,7 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
     [t('key_message_id'), record.message_id],
     [t('message_size'), record.size ? t('n_bytes', { n: record.size }) : ''],
   ];
+  const original = related(record, 'rewritten_from');
   const rows: Row[] = [
     [t('from'), <Party of={record} type="email" value={senderOf(record)} />],
     ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),
@@ -203,6 +220,14 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
     [t(isWeb(record) ? 'request' : 'subject'), <Foreign text={record.subject} max={600} />],
     ...(of.findings?.length ? [[t('verdict'), <Findings of={of} />] as Row] : []),
     ...facts.flatMap(([name, text]) => (text ? [[name, <Foreign text={text} max={400} />] as Row] : [])),
+    ...(original
+      ? [
+          [
+            t('rewritten_from'),
+            <a href={address('messages', '', { mid: String(original), serial: record.serial })}>MID {original}</a>,
+          ] as Row,
+        ]
+      : []),
   ];
   return (
     <section class="panel one" aria-label={title}>
@@ -286,7 +311,8 @@ function Filters({ query, terms, range, count }: FiltersProps) {
   const shown = [...keys, 'class', 'serial'].filter(name => query[name]);
   const hasWeb = useHasWeb();
   const directions = hasWeb ? ['', 'mail', 'incoming', 'outgoing', 'web'] : ['', 'incoming', 'outgoing'];
-  const nameOf = (direction = '') => word('direction', direction || (hasWeb ? 'any' : 'both'));
+  const chosen = (!hasWeb && query.direction === 'mail' ? '' : query.direction) ?? '';
+  const nameOf = (direction: string) => word('direction', direction || (hasWeb ? 'any' : 'both'));
   return (
     <div class="bar">
       {terms?.map(term => (
@@ -300,11 +326,11 @@ function Filters({ query, terms, range, count }: FiltersProps) {
         label={t('direction')}
         choices={directions.map(one => ({
           name: nameOf(one),
-          chosen: one === (query.direction ?? ''),
-          act: () => refine({ direction: one || undefined, open: undefined }),
+          chosen: one === chosen,
+          act: () => refine({ direction: one || (directionOf({ q: query.q ?? '' }) && 'any'), open: undefined }),
         }))}
       >
-        {nameOf(query.direction)}
+        {nameOf(chosen)}
       </Menu>
       <Menu
         label={t('outcome')}
@@ -474,7 +500,8 @@ function showGroups(query: Query, key: Key): void {
 }
 
 export function MessagesPage() {
-  const { query } = route.value;
+  const typed = route.value.query;
+  const query: Query = { ...typed, direction: directionOf(typed) };
   const range = rangeOf();
   const search = searchOf(query, range);
   const [limit, setLimit] = useState(STEP);
@@ -483,7 +510,11 @@ export function MessagesPage() {
   useEffect(() => setLimit(STEP), [key]);
   const narrowed = Object.keys(search).length > 1;
   const count = useCount(search);
-  const explained = useReply('records.explain', query.q ? search : null).value;
+  /* A direction that nobody chose does not narrow the offers. */
+  const explained = useReply(
+    'records.explain',
+    query.q ? searchOf({ ...query, direction: typed.direction ? directionOf(typed) : '' }, range) : null,
+  ).value;
   const { terms, offers } = (query.q && explained) || {};
   const records = reply.value?.records ?? [];
   const open = records.find(one => String(one.sequence) === query.open);

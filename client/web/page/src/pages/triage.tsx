@@ -33,7 +33,7 @@ async function triageFile(file: Blob): Promise<Triage> {
     throw new CallError(code.invalid, t('triage_unreadable'));
   });
   const answer = await sendMail(bytes);
-  noteMissing('report.triage', answer);
+  noteMissing('report.triage of a file', answer);
   return answer;
 }
 

@@ -1044,6 +1044,7 @@ export const sentences = {
   add_all: ['Add all to case', 'すべてケースに追加'],
   happened: ['Timeline', 'タイムライン'],
   connection_from: ['Connection from {from}', '{from} からの接続'],
+  rewritten_from: ['Rewritten from', '書き換え前'],
   logged_in_as: ['authenticated as {user}', '{user} として認証済み'],
   in_group: ['sender group {group}', '送信者グループ {group}'],
   reputation: ['reputation {score}', 'レピュテーション {score}'],
