@@ -45,6 +45,7 @@ add_room(store
         search/search_walk.c
         search/summary_cache.c
         search/summary_file.c
+        search/value_column.c
         search/value_summary.c
         search/value_table.c
         apply/apply.c
@@ -93,6 +94,7 @@ add_room(store
         query_web_access.c
         query_entry.c
         query_audit.c
+        query_case_wave.c
         query_casebook.c
         query_cluster.c
         query_compress.c

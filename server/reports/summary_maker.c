@@ -20,8 +20,14 @@
 /* So many new records are left to the first report that wants them. */
 #define NEW_RECORDS_MAX 32768U
 
+/* Records a second. While more arrive, as in an import, the processor is left to storing them. */
+#define IMPORT_RATE_MIN 2000U
+
 /* Segments of one turn. */
-#define SAVED_AT_ONCE 12U
+#define SAVED_AT_ONCE 8U
+
+/* What the files may take, of the bytes of their records. */
+#define SAVED_PERCENT 10U
 
 /* The files that a deletion has removed are made again after so long. */
 #define REMAKE_MS (10 * UINT64_C(60000))
@@ -55,16 +61,18 @@ static struct saved_lists find_sets(struct selection *selection)
 /* ---- On disk: every key, for all times ---- */
 
 /* STATUS_BUSY if there may be more to save. */
-static struct status save(struct store *store, bool only_sweeps)
+static struct status save(const struct summary_maker *maker)
 {
-    struct report report = {.store = store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
+    struct report report = {.store = maker->store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
     struct arena arena = {0};
     struct selection selection = report_selection_begin(&report, &arena, (struct period){0});
     const struct sequence_range due = selection_sweep(&selection, SAVED_AT_ONCE);
-    if (due.last != 0 && !only_sweeps) {
+    if (due.last != 0 && maker->summarises && maker->may_save) {
         selection.segments_within = due;
         selection_begin(&selection);
-        selection_save(&selection, find_sets(&selection));
+        struct saved_lists lists = find_sets(&selection);
+        lists.record_size_max = maker->record_size * SAVED_PERCENT / 100;
+        selection_save(&selection, lists);
         report.status = failed(selection.status) ? OK : fail(STATUS_BUSY, "there is more to save");
     }
     report_selection_end(&report, &selection);
@@ -143,7 +151,7 @@ static struct status prepare_month(struct store *store)
 static void run(uv_work_t *work)
 {
     struct summary_maker *maker = work->data;
-    maker->status = save(maker->store, !maker->summarises || !maker->may_save);
+    maker->status = save(maker);
     if (maker->summarises && maker->status.code != STATUS_BUSY &&
         maker->status.code != STATUS_CORRUPT) {
         maker->status = prepare_month(maker->store);
@@ -179,12 +187,22 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
     if (has_deleted && maker->remake_at_ms == 0) {
         maker->remake_at_ms = now_ms + REMAKE_MS;
     }
+    const bool is_importing =
+        maker->looked_at_ms != 0 && export.last_sequence - maker->looked_sequence >
+                                        (now_ms - maker->looked_at_ms) * IMPORT_RATE_MIN / 1000;
+    maker->looked_at_ms = now_ms;
+    maker->looked_sequence = export.last_sequence;
+    if (maker->status.code == STATUS_BUSY) {
+        maker->remake_at_ms = now_ms;
+    }
     /* The sequence goes back when a backup is restored; the difference is then large. */
-    maker->summarises = !store_keys_outdated(store) &&
-                        (maker->status.code == STATUS_BUSY ||
-                         (maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
+    maker->summarises = !is_importing && !store_keys_outdated(store) &&
+                        ((maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
                          export.last_sequence - maker->sequence > NEW_RECORDS_MAX);
     if (maker->summarises) {
+        struct store_size size;
+        store_size(store, &size);
+        maker->record_size = size.used_by_records / (size.record_count + 1);
         maker->sequence = export.last_sequence;
         maker->remake_at_ms = 0;
     }

@@ -76,7 +76,7 @@ static bool add_entry(struct value_table *table, struct value_entry entry)
     return true;
 }
 
-void value_table_add(struct value_table *table, struct slice value, uint64_t count)
+size_t value_table_add(struct value_table *table, struct slice value, uint64_t count)
 {
     const struct value_entry entry = {
         .value = value, .hash = mix_hash(table->seed, value), .count = count};
@@ -86,6 +86,7 @@ void value_table_add(struct value_table *table, struct slice value, uint64_t cou
     } else if (!table->is_full) {
         table->is_full = !add_entry(table, entry);
     }
+    return (slot != 0 ? slot : table->count) - 1;
 }
 
 static int compare_entries(const void *left, const void *right)
@@ -102,6 +103,24 @@ void value_table_sort(struct value_table *table)
 {
     if (table->count > 0) {
         qsort(table->entries, table->count, sizeof *table->entries, compare_entries);
+    }
+}
+
+/* The best stand in front. Those that beat the last of them gather behind, until they are as many. */
+void value_table_keep_first(struct value_table *table, size_t count)
+{
+    struct value_entry *entries = table->entries;
+    const size_t total = table->count;
+    table->count = total < count ? total : count;
+    value_table_sort(table);
+    for (size_t i = table->count; i < total; i++) {
+        if (compare_entries(&entries[i], &entries[count - 1]) < 0) {
+            entries[table->count++] = entries[i];
+        }
+        if (table->count == 2 * count || i + 1 == total) {
+            value_table_sort(table);
+            table->count = count;
+        }
     }
 }
 
