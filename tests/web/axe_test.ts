@@ -68,6 +68,7 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
   { at: 'messages?q=4002 -to:hr@example.com', waits: '.offers', act: page => page.locator('.bar > .quiet').click() },
   { at: 'messages?q=invoice-portal.example&view=affected', waits: '.halves table' },
   { at: 'triage?q=invoice-portal.example', who: 'analyst', waits: '.features' },
+  { at: 'alerts', who: 'analyst', waits: 'table' },
   { at: 'quarantines', waits: 'table' },
   { at: 'quarantines', state: 'gateways', waits: 'main form', act: page => page.locator('main form button').click() },
   { at: 'messages?mid=505', state: 'held mail', waits: 'button.pivot', act: page => page.click('button.pivot') },

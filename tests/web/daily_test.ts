@@ -213,16 +213,33 @@ test('a report whose search the node ignores shows no numbers', async () => {
   });
 });
 
-test('a name finds mail, and browsing only when asked', async () => {
-  await stage.visit({ who: 'helpdesk', state: 'web requests', at: 'messages?q=games' }, async page => {
-    await page.getByText('No matching messages.').waitFor();
-    assert.equal(stage.calls('records.explain')[0]?.also, undefined, 'other readings may be about browsing');
-    await page.getByRole('button', { name: 'Direction Mail', exact: true }).click();
-    await page.getByRole('menuitemradio', { name: 'Mail and web' }).click();
-    await page.getByText('3 found, newest first').waitFor();
-  });
-  await stage.visit({ who: 'helpdesk', state: 'web requests', at: 'messages?q=user:ann' }, async page => {
-    await page.getByText('3 found, newest first').waitFor();
+test('mail that did not arrive: a name, a near miss and a rejected connection lead on', async () => {
+  for (const [q, name, next] of [
+    ['Hanna Roth', 'hr@example.com 1 message', 'address:hr@example.com'],
+    ['Hanna Roth', 'Web requests with these words 3 web requests', 'user:ann'],
+    ['from:bulk', 'bulk.example.net 1 message', 'from:office@bulk.example.net'],
+    ['from:bulk', '1 connection from bulk.example.net was rejected', 'result:rejected'],
+  ] as const) {
+    await stage.visit({ who: 'helpdesk', state: 'web requests', at: `messages?q=${q}` }, async page => {
+      await page.getByText('Did you mean').waitFor();
+      await page.getByRole('link', { name, exact: true }).click();
+      await page.locator('a.row-link').first().waitFor();
+      assert.equal(await page.getByLabel('Search messages').inputValue(), next);
+    });
+  }
+});
+
+test('the first sentence says that a message was removed later, or expired', async () => {
+  await stage.visit({ who: 'helpdesk' }, async page => {
+    const [removed, expired] = stage.mock.world.mail.slice(-2).reverse() as [StoredRecord, StoredRecord];
+    const recipients = ['ann@example.com'];
+    removed.results = [{ disposition: 'delivered', cause: 'removed', recipients }];
+    expired.results = [{ disposition: 'dropped', cause: 'expired', quarantine: 'Policy', recipients }];
+    await page.reload();
+    await page.getByRole('row', { name: 'removed later' }).getByRole('link').click();
+    await page.getByText('Delivered to ann@example.com, then removed from the mailbox.').waitFor();
+    await page.locator('a.row-link').nth(1).click();
+    await page.getByText('Held for ann@example.com in the quarantine “Policy”, then expired.').waitFor();
   });
 });
 

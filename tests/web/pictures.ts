@@ -83,6 +83,8 @@ const pictures: Record<string, Picture> = {
     state: 'hostile text',
     act: page => page.locator('a.row-link').first().click(),
   },
+  alerts: { at: 'alerts', who: 'analyst' },
+  offers: { at: 'messages?q=from:bulk', who: 'analyst' },
   'triage-empty': { at: 'triage', who: 'analyst' },
   triage: { at: 'triage', who: 'analyst', width: 1366, height: 1400, act: dropMail },
   'triage-ja': { at: 'triage', who: 'analyst', language: 'ja', theme: 'dark', act: dropMail },

@@ -7,9 +7,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { isMailSource } from '../../client/web/page/src/pages/search_key';
+import type { Search } from '../../client/web/page/src/wire/types';
 import { dropFile } from './dropping';
 import { atRest, hands, stage } from './harness';
-import { wave } from './mock/mail';
+import { makeMail, wave } from './mock/mail';
 import { FOOTER_HOST, reportedMail } from './mock/triage';
 
 const mail = () => reportedMail(stage.mock.world);
@@ -119,5 +120,52 @@ test('triage: a mail that is dropped after the session has ended waits for the p
     await page.getByLabel('Password for analyst').fill('correct horse');
     await page.keyboard.press('Enter');
     await waveOf(page).waitFor();
+  });
+});
+
+test('triage: from the drop to deleted copies and the open report are three clicks', async () => {
+  await stage.visit({ who: 'analyst', state: 'held mail' }, async page => {
+    stage.mock.world.mail.push(...makeMail(100, ['S']));
+    await dropFile(page, mail());
+    await page.getByRole('button', { name: 'Contain the wave' }).click();
+    await page.getByRole('button', { name: 'Contain', exact: true }).click();
+    await page.getByText('of 3 actions completed').waitFor();
+    await atRest(page);
+    await page.getByRole('link', { name: 'Report', exact: true }).click();
+    await page.getByRole('heading', { name: 'What was done' }).waitFor();
+    assert.equal(stage.calls('quarantine.delete').length, 2);
+    const { search, observables } = stage.calls('case.contain')[0] as { search: Search; observables: unknown };
+    assert.equal(search.value, `sender:billing@${wave.domain} or domain:${wave.domain}`);
+    assert.deepEqual(observables, [
+      { type: 'email', value: `billing@${wave.domain}` },
+      { type: 'domain', value: wave.domain },
+    ]);
+  });
+});
+
+test('triage: nothing can be contained by a viewer, or while the wave is not that of the ticks', async () => {
+  const at = `triage?q=${wave.domain}`;
+  const contain = (page: Page) => page.getByRole('button', { name: 'Contain the wave' });
+  await stage.visit({ who: 'helpdesk', at }, async page => {
+    await waveOf(page).waitFor();
+    assert.equal(await contain(page).count(), 0);
+  });
+  await stage.visit({ who: 'analyst', at }, async page => {
+    await contain(page).waitFor();
+    const answer = stage.mock.hold(/report.triage/);
+    await page.getByRole('checkbox', { name: FOOTER_HOST }).check();
+    await contain(page).waitFor({ state: 'detached' });
+    answer();
+    await contain(page).waitFor();
+  });
+});
+
+test('triage: an alert leads to it', async () => {
+  await stage.visit({ who: 'analyst' }, async page => {
+    await page.getByRole('link', { name: /^Alerts/ }).click();
+    await page.getByRole('link', { name: 'Find its wave' }).first().click();
+    await page.getByRole('heading', { name: 'Triage' }).waitFor();
+    await atRest(page);
+    assert.equal(stage.calls('records.search').at(-1)?.value, new URLSearchParams(page.url().split('?')[1]).get('q'));
   });
 });

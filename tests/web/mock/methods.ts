@@ -28,7 +28,7 @@ import { clock } from './mail';
 import { accesses, directory } from './organisation';
 import { remedyMethods } from './remedies';
 import { confirmPlans, deletionLog, retentionOf } from './retention';
-import { kindsOf, termsOf } from './search_text';
+import { kindsOf, similarTo, termsOf } from './search_text';
 import { triage } from './triage';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
 
@@ -615,7 +615,7 @@ function mailMethods(world: World) {
         const count = first?.key === 'mid' ? search(world, { ...params, value: query }).length : 0;
         return count ? [{ change: 'reading' as const, key: 'subject', value: first?.value ?? '', query, count }] : [];
       });
-      return { terms, offers };
+      return { terms, offers: [...offers, ...similarTo(params.value ?? '')] };
     },
     'report.affected': ({ search: asked = {}, case_id }) => {
       const wanted = world.cases.find(one => one.id === case_id)?.observables;

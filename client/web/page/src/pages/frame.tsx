@@ -21,6 +21,7 @@ import { looking, slow } from '../wire/call';
 import { atLeast, exists, here, role, session, signOut } from '../wire/session';
 import type { Method } from '../wire/types';
 import { number, t, word } from '../words/words';
+import { Alerts } from './alerts';
 import { NotStoring } from './appliances';
 import { AuditPage } from './audit';
 import { CasePage } from './case';
@@ -48,6 +49,7 @@ interface PageView {
 
 const pages: Record<Page, PageView> = {
   overview: { icon: 'home', show: () => <OverviewPage />, asks: 'cluster.status' },
+  alerts: { icon: 'bell', show: () => <Alerts />, asks: 'alert.list' },
   reports: { icon: 'chart', show: () => <ReportsPage />, asks: 'report.flow', casebook: true },
   messages: { icon: 'mail', show: () => <MessagesPage />, asks: 'records.search', casebook: true },
   triage: { icon: 'tray', show: () => <TriagePage />, asks: 'report.triage', casebook: true },
@@ -132,7 +134,10 @@ export function Person({ showKeys }: { showKeys?: () => void }) {
 
 function Pages() {
   const cases = useReply('case.list', { limit: 1000 }, ['cases']).value;
-  const open = cases?.cases.filter(one => !one.closed).length ?? 0;
+  const open: Partial<Record<Page, number>> = {
+    alerts: cluster.value?.open_alerts ?? 0,
+    cases: cases?.cases.filter(one => !one.closed).length ?? 0,
+  };
   const link = (page: Page) => (
     <a
       href={address(page)}
@@ -141,7 +146,7 @@ function Pages() {
     >
       <Icon name={pages[page].icon} />
       <span>{t(`page_${page}`)}</span>
-      {page === 'cases' && open > 0 && <b>{number(open)}</b>}
+      {Boolean(open[page]) && <b>{number(open[page] ?? 0)}</b>}
     </a>
   );
   const names = (Object.keys(pages) as Page[]).filter(page => exists(pages[page].asks));

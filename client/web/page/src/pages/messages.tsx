@@ -27,7 +27,7 @@ import { Failed, Freshness, feedCommand } from './freshness';
 import { Findings, Results } from './result_text';
 import { Reach } from './retention';
 import { Offers, SearchForm, TermChip } from './search_box';
-import { addressKey, criteriaOf, directionOf, groupKeys, type Key, searchKeys as keys, searchOf } from './search_key';
+import { addressKey, criteriaOf, groupKeys, type Key, searchKeys as keys, searchOf } from './search_key';
 import { TimeMenu } from './time_menu';
 
 const STEP = 100;
@@ -103,6 +103,10 @@ const recipientsOf = (record: MessageRecord) =>
 
 /* A threat that was delivered is the only outcome in colour. */
 function Outcome({ of }: { of: StoredRecord }) {
+  const reached = of.results?.filter(one => one.disposition === 'delivered') ?? [];
+  if (reached.length > 0 && reached.every(one => one.cause === 'removed')) {
+    return <span>{t('outcome_removed')}</span>;
+  }
   const name = outcomeOf(of.record, of.record.disposition);
   return of.class === 'threat' && of.record.disposition === 'delivered' ? (
     <span class="tag bad" title={t('delivered_threat')}>
@@ -204,7 +208,10 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
   ];
   const original = related(record, 'rewritten_from');
   const rows: Row[] = [
-    [t('from'), <Party of={record} type="email" value={senderOf(record)} />],
+    [
+      t(record.from && !isWeb(record) ? 'remedy_envelope' : 'from'),
+      <Party of={record} type="email" value={senderOf(record)} />,
+    ],
     ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),
     [
       t('to'),
@@ -311,8 +318,7 @@ function Filters({ query, terms, range, count }: FiltersProps) {
   const shown = [...keys, 'class', 'serial'].filter(name => query[name]);
   const hasWeb = useHasWeb();
   const directions = hasWeb ? ['', 'mail', 'incoming', 'outgoing', 'web'] : ['', 'incoming', 'outgoing'];
-  const chosen = (!hasWeb && query.direction === 'mail' ? '' : query.direction) ?? '';
-  const nameOf = (direction: string) => word('direction', direction || (hasWeb ? 'any' : 'both'));
+  const nameOf = (direction = '') => word('direction', direction || (hasWeb ? 'any' : 'both'));
   return (
     <div class="bar">
       {terms?.map(term => (
@@ -326,11 +332,11 @@ function Filters({ query, terms, range, count }: FiltersProps) {
         label={t('direction')}
         choices={directions.map(one => ({
           name: nameOf(one),
-          chosen: one === chosen,
-          act: () => refine({ direction: one || (directionOf({ q: query.q ?? '' }) && 'any'), open: undefined }),
+          chosen: one === (query.direction ?? ''),
+          act: () => refine({ direction: one || undefined, open: undefined }),
         }))}
       >
-        {nameOf(chosen)}
+        {nameOf(query.direction)}
       </Menu>
       <Menu
         label={t('outcome')}
@@ -500,8 +506,7 @@ function showGroups(query: Query, key: Key): void {
 }
 
 export function MessagesPage() {
-  const typed = route.value.query;
-  const query: Query = { ...typed, direction: directionOf(typed) };
+  const { query } = route.value;
   const range = rangeOf();
   const search = searchOf(query, range);
   const [limit, setLimit] = useState(STEP);
@@ -510,11 +515,7 @@ export function MessagesPage() {
   useEffect(() => setLimit(STEP), [key]);
   const narrowed = Object.keys(search).length > 1;
   const count = useCount(search);
-  /* A direction that nobody chose does not narrow the offers. */
-  const explained = useReply(
-    'records.explain',
-    query.q ? searchOf({ ...query, direction: typed.direction ? directionOf(typed) : '' }, range) : null,
-  ).value;
+  const explained = useReply('records.explain', query.q ? search : null).value;
   const { terms, offers } = (query.q && explained) || {};
   const records = reply.value?.records ?? [];
   const open = records.find(one => String(one.sequence) === query.open);

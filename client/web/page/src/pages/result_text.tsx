@@ -55,6 +55,17 @@ function whatOf(record: MessageRecord, { disposition, recipients = [], quarantin
     : parts(`result_${known}`, { who });
 }
 
+/* What happened later belongs into the sentence itself. */
+function sequelOf({ cause, recipients = [], quarantine }: RecordResult) {
+  const who = recipients.length > 0 && <Who recipients={recipients} />;
+  if (who && cause === 'removed') {
+    return parts('result_removed', { who });
+  }
+  return who && cause === 'expired' && quarantine
+    ? parts('result_expired', { who, quarantine: plain(quarantine, 80) })
+    : null;
+}
+
 function Copies({ record }: { record: MessageRecord }) {
   const copies = record.relations?.filter(one => ['split_into', 'rewritten_as'].includes(one.relation ?? '')) ?? [];
   return (
@@ -74,6 +85,10 @@ export function Results({ of: { record, results = [] } }: { of: StoredRecord }) 
   return (
     <div class="answer">
       {results.map(result => {
+        const sequel = sequelOf(result);
+        if (sequel) {
+          return <p>{parts('result_alone', { what: sequel })}</p>;
+        }
         const what = whatOf(record, result);
         const needsReason = record.direction !== 'web' && ['quarantined', 'dropped'].includes(result.disposition);
         const why =

@@ -112,32 +112,58 @@ export function TermChip({ term: { values, excludes, without } }: { term: Term }
   );
 }
 
+function offerText({ change, key, value: text, count }: Offer) {
+  const value = <Foreign text={text} max={80} short />;
+  switch (change) {
+    case 'any_time':
+      return t('any_time');
+    case 'without':
+      return parts('offer_without', { value });
+    case 'browsing':
+      return t('offer_browsing');
+    case 'connections':
+      return parts('offer_connections', { n: count, value });
+    case 'person':
+    case 'near_miss':
+      return value;
+    default:
+      return [<span class="dim">{nameOf(key)} </span>, value];
+  }
+}
+
 function OfferLink({ offer }: { offer: Offer }) {
   const period = offer.change === 'any_time' ? periodOf({}) : {};
   const link = address('messages', '', { ...route.value.query, ...period, q: offer.query, open: undefined });
-  const value = <Foreign text={offer.value} max={60} short />;
   const count = mailAndWeb(offer.count, offer.requests);
   return (
     <a class="btn" href={link} title={plain(offer.query, 300)}>
-      <span>
-        {offer.change === 'any_time' && t('any_time')}
-        {offer.change === 'without' && parts('offer_without', { value })}
-        {offer.change === 'reading' && [<span class="dim">{nameOf(offer.key)} </span>, value]}
-      </span>
-      <span class="tag a">{offer.at_least ? t('at_least', { count }) : count}</span>
+      <span>{offerText(offer)}</span>
+      {offer.change !== 'connections' && <span class="tag a">{offer.at_least ? t('at_least', { count }) : count}</span>}
     </a>
   );
 }
 
+/* What may answer the question comes before what only changes it. */
 export function Offers({ offers = [], instead }: { offers: Offer[] | undefined; instead?: boolean }) {
-  return offers.length > 0 ? (
-    <div class="bar offers">
-      <span class="dim">{instead ? t('offers_instead') : t('offers_also')}</span>
-      {offers.map(offer => (
-        <OfferLink offer={offer} />
-      ))}
-    </div>
-  ) : null;
+  const rejected = offers.filter(one => one.change === 'connections');
+  const meant = offers.filter(one => one.change === 'person' || one.change === 'near_miss');
+  const others = offers.filter(one => !rejected.includes(one) && !meant.includes(one));
+  const bar = (name: string, some: Offer[]) =>
+    some.length > 0 && (
+      <div class="bar offers">
+        {name && <span class="dim">{name}</span>}
+        {some.map(offer => (
+          <OfferLink offer={offer} />
+        ))}
+      </div>
+    );
+  return (
+    <>
+      {bar('', rejected)}
+      {bar(t('offers_meant'), meant)}
+      {bar(instead ? t('offers_instead') : t('offers_also'), others)}
+    </>
+  );
 }
 
 const fields = ['from', 'to', 'subject', 'file', 'domain', 'url'];

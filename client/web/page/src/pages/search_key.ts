@@ -79,10 +79,6 @@ export function narrowed(query: Query, more: Query): Query {
   return both;
 }
 
-/* Plain words may be a person's name, which is no reason to show what that person browsed. */
-export const directionOf = ({ direction, q = '' }: Query) =>
-  direction === 'any' ? '' : direction || (/^[\p{L}\p{M}\s,'’"“”-]+$/u.test(q) ? 'mail' : '');
-
 export function searchOf(query: Query, range: Range | undefined): Search {
   const direction = query.direction === 'mail' && query.class ? '' : query.direction; /* A bare class is mail's. */
   const all: Query = { ...query, class: [direction, query.class].filter(Boolean).join(' ') };

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useState } from 'preact/hooks';
+import { Contain } from '../casebook/contain';
 import { applianceName } from '../live/cluster';
 import { noteMissing } from '../live/missing';
 import { read, useAnswer } from '../live/reply';
@@ -63,6 +64,19 @@ function questionOf(first: Triage, { switched, days }: Choices): TriageQuery {
     ...(days > 1 && at ? { since: new Date(Date.parse(at) - days * DAY_MS).toISOString() } : {}),
   };
 }
+
+const types: Record<string, string> = {
+  sender: 'email',
+  sender_domain: 'domain',
+  host: 'domain',
+  link: 'url',
+  file: 'sha256',
+  ip: 'ip',
+};
+
+/* Only what makes the wave goes into its case. */
+const observablesOf = ({ features = [] }: Triage) =>
+  features.flatMap(({ kind, value, used }) => (used && types[kind] ? [{ type: types[kind], value }] : []));
 
 const messageAddress = ({ mid, serial }: TriageMember) => address('messages', '', { mid: String(mid), serial });
 
@@ -225,6 +239,14 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
         </span>
         <span class="sp" />
         <ChooseMail />
+        {isCurrent && triage?.found && triage.search?.value && (
+          <Contain
+            search={triage.search.value}
+            since={triage.search.since}
+            title={triage.message?.subject ?? ''}
+            observables={observablesOf(triage)}
+          />
+        )}
       </div>
       <Failed reply={reply} />
       {triage && !triage.found && (

@@ -8,6 +8,7 @@ import { signal } from '@preact/signals';
 
 export const pages = [
   'overview',
+  'alerts',
   'reports',
   'messages',
   'triage',

@@ -445,7 +445,7 @@ export interface Term {
 
 /* A similar search that finds something. */
 export interface Offer extends Key {
-  change: 'reading' | 'without' | 'any_time';
+  change: 'reading' | 'without' | 'any_time' | 'person' | 'browsing' | 'near_miss' | 'connections';
   query: string;
   count: number;
   at_least?: boolean;
