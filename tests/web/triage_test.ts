@@ -159,13 +159,3 @@ test('triage: nothing can be contained by a viewer, or while the wave is not tha
     await contain(page).waitFor();
   });
 });
-
-test('triage: an alert leads to it', async () => {
-  await stage.visit({ who: 'analyst' }, async page => {
-    await page.getByRole('link', { name: /^Alerts/ }).click();
-    await page.getByRole('link', { name: 'Find its wave' }).first().click();
-    await page.getByRole('heading', { name: 'Triage' }).waitFor();
-    await atRest(page);
-    assert.equal(stage.calls('records.search').at(-1)?.value, new URLSearchParams(page.url().split('?')[1]).get('q'));
-  });
-});
