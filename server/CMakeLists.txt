@@ -180,6 +180,7 @@ add_room(server
         reports/tiles.c
         reports/search_count.c
         reports/search_offers.c
+        reports/search_similar.c
         reports/search_select.c
         alerts/account_habit.c
         alerts/alert_look.c
