@@ -2,6 +2,7 @@ add_room(protocol
     SOURCES
         record/csv.c
         record/key_table.c
+        record/link.c
         record/network.c
         record/observables.c
         record/record.c
@@ -12,6 +13,7 @@ add_room(protocol
         record/record_key.c
         record/record_names.c
         record/record_outcome.c
+        record/record_reason.c
         record/record_result.c
         record/record_verdict.c
         record/unicode_fold.c
@@ -23,6 +25,7 @@ add_room(protocol
         rpc/protocol.c
         rpc/protocol_access.c
         rpc/protocol_affected.c
+        rpc/protocol_alerts.c
         rpc/protocol_appliances.c
         rpc/protocol_archive.c
         rpc/protocol_casebook.c
@@ -43,6 +46,7 @@ add_room(protocol
         rpc/protocol_relay.c
         rpc/protocol_report.c
         rpc/protocol_search.c
+        rpc/protocol_triage.c
         rpc/protocol_resume.c
         rpc/protocol_retention.c
         rpc/protocol_service.c
@@ -68,6 +72,7 @@ add_room(protocol
     DOOR
         access_messages.h
         affected.h
+        alert_messages.h
         answer_gaps.h
         appliances.h
         archiving.h
@@ -81,6 +86,7 @@ add_room(protocol
         entries.h
         json_write.h
         key_table.h
+        link.h
         mail_report.h
         markdown.h
         method_table.h
@@ -109,6 +115,7 @@ add_room(protocol
         search_terms.h
         sighting.h
         snapshot.h
+        triage.h
         withheld.h
     USES base
     NEEDS OpenSSL::Crypto PkgConfig::IDN2 PkgConfig::UTF8PROC)

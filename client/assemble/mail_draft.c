@@ -72,6 +72,18 @@ static bool take_response(struct mail_draft *draft, const struct mail_fact *fact
     return true;
 }
 
+static void add_protocol(struct mail_draft *draft, struct slice protocol)
+{
+    struct codec_list *list = &draft->record.tls_out;
+    bool is_new = protocol.size > 0 && protocol.size <= RECORD_WORD_SIZE_MAX;
+    for (size_t i = 0; is_new && i < list->count; i++) {
+        is_new = !slice_equal(draft->tls_out[i], protocol);
+    }
+    if (is_new && list->count < MESSAGE_PROTOCOLS_MAX) {
+        draft->tls_out[list->count++] = protocol;
+    }
+}
+
 static bool take_delivery(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct mail_fact delivery = *fact;
@@ -81,8 +93,12 @@ static bool take_delivery(struct mail_draft *draft, const struct mail_fact *fact
     add_delivery(draft, fact, delivery.text);
     bool is_transfer = fact->flag || draft->is_in_transfer ||
                        (draft->transfer_dcid != 0 && draft->transfer_dcid == fact->id);
-    if (is_transfer) {
-        delivery.text = draft->is_in_transfer ? draft->record.overall.response : fact->fourth;
+    if (draft->is_in_transfer) {
+        delivery.text = draft->record.overall.response;
+    } else if (fact->flag) {
+        delivery.text = fact->fourth;
+    } else if (!is_transfer) {
+        add_protocol(draft, fact->fourth);
     }
     mail_outcome_settle(draft, &delivery, is_transfer ? MESSAGE_QUARANTINED : MESSAGE_DELIVERED);
     return true;
@@ -167,7 +183,8 @@ static bool has_outcome(const struct mail_draft *draft, struct slice address)
     return false;
 }
 
-/* The log does not number the addresses. The first takes the alias's place, the others free ones. */
+/* The log does not number the addresses. The first takes the alias's place, the others free ones. The
+ * alias stays a recipient without an outcome, which tells a merge that it was replaced. */
 static bool take_alias(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct slice rest = fact->text;
@@ -176,6 +193,9 @@ static bool take_alias(struct mail_draft *draft, const struct mail_fact *fact)
                                    .at_ms = fact->at_ms};
     uint64_t rid = 0;
     (void)scan_number(&number, RECORD_NUMBER_MAX, &rid);
+    if (draft->named_count == 0 && fact->fourth.size > 0 && !has_address(draft, fact->fourth)) {
+        add_recipient(draft, fact->fourth);
+    }
     for (bool is_first = true; next_address(&rest, &next.recipient); is_first = false) {
         next.recipient = slice_cut(next.recipient, MESSAGE_ADDRESS_SIZE_MAX);
         if (is_first || !has_outcome(draft, next.recipient)) {
@@ -350,6 +370,18 @@ static bool take_header_from(struct mail_draft *draft, const struct mail_fact *f
     return true;
 }
 
+/* "Not Present" is no domain. */
+static bool take_domains(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice domain;
+    if (record_key_as_logged(RECORD_KEY_DOMAIN, fact->more, buffer, &domain)) {
+        mail_fact_fill(&draft->record.reply_to, fact,
+                       fact->third.size > 0 ? fact->third : fact->more);
+    }
+    return true;
+}
+
 static bool take_ready(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct message_record *record = &draft->record;
@@ -445,6 +477,7 @@ static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_ATTACHMENT] = take_attachment,
     [MAIL_FILE] = take_file,
     [MAIL_URL] = take_verdict,
+    [MAIL_DOMAINS] = take_domains,
     [MAIL_SUSPECTED] = take_verdict,
     [MAIL_RELAYED] = mail_origin_relay,
     [MAIL_SPLIT] = take_relation,
@@ -460,6 +493,7 @@ static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_ABORTED] = take_not_received,
     [MAIL_QUARANTINED] = mail_outcome_quarantine,
     [MAIL_RELEASED] = mail_outcome_quarantine,
+    [MAIL_RELEASED_TO] = mail_outcome_release_to,
     [MAIL_DELETED] = mail_outcome_quarantine,
     [MAIL_FINISHED] = take_end,
 };
@@ -614,6 +648,7 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
     draft->quarantines = 0;
     draft->lists_events = false;
     draft->has_returned = false;
+    draft->before_rewrite = (struct message_outcome){0};
     draft->repeated_count = 0;
     draft->named_count = facts->recipient_count;
     draft->is_in_transfer = false;
@@ -630,6 +665,7 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
         .outcomes = {.items = draft->outcomes},
         .quarantine_events = {.items = draft->quarantine_events},
         .passed_on = {.items = draft->passed_on},
+        .tls_out = {.items = draft->tls_out},
         .cut = facts->cut,
         .supplement = facts->has_scan && !facts->has_other,
     };

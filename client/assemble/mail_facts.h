@@ -90,6 +90,7 @@ struct mail_draft {
     struct message_outcome outcomes[MESSAGE_OUTCOMES_MAX + 1]; /* One to spare, until it is cut. */
     struct quarantine_event quarantine_events[MESSAGE_QUARANTINE_EVENTS_MAX];
     struct slice passed_on[MESSAGE_VERDICTS_MAX];
+    struct slice tls_out[MESSAGE_PROTOCOLS_MAX];
     char sender_ip[64];
     char relay_ip[64];
     char sender_host[256];
@@ -102,6 +103,8 @@ struct mail_draft {
     /* The next deliveries go to a quarantine on another appliance: all, or those of one DCID. */
     bool is_in_transfer;
     uint64_t transfer_dcid;
+    /* `record.overall` before the last rewrite. */
+    struct message_outcome before_rewrite;
     bool has_returned;         /* From a central quarantine. */
     bool subject_is_printable; /* It may be quoted-printable. */
 };

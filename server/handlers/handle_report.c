@@ -11,6 +11,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/answer_gaps.h"
 #include "reports/affected_people.h"
 #include "reports/case_trend.h"
 #include "reports/held_mail.h"
@@ -102,7 +103,7 @@ static void on_done(struct read_job *read)
     if (!call->answered && failed(read->status)) {
         call_fail(call, read->status);
     } else if (!call->answered) {
-        *job->freshness = reads_freshness(read);
+        rpc_freshness_merge(job->freshness, reads_freshness(read));
         call_reply(call, &job->view);
     }
     end_job(job);
@@ -270,6 +271,7 @@ static struct status narrow_plan(struct search_plan *plan, struct period period,
     }
     plan->period = period_both(plan->period, period);
     plan->counted = direction.size > 0 ? direction : slice_of(RECORD_CLASS_MAIL);
+    search_plan_show_requests(plan); /* The direction decides. */
     return OK;
 }
 

@@ -13,14 +13,19 @@ set_tests_properties(site.compare site.compare_can_fail site.daily site.agreemen
     ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")
 set_tests_properties(site.compare PROPERTIES COST 45)
 
+add_test(NAME site.situations COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/situations_test.py)
+set_tests_properties(site.situations PROPERTIES
+    TIMEOUT 600 LABELS released ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=560")
+
 add_library(shifted_clock MODULE shifted_clock.c)
 target_compile_definitions(shifted_clock PRIVATE _GNU_SOURCE)
 add_test(NAME site.outages COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/outages.py)
 add_test(NAME site.tiles COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/tiles_test.py)
+add_test(NAME site.alerts COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/alerts_test.py)
 add_test(NAME site.filling COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/filling_test.py)
 add_test(NAME site.slow_snapshot
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/slow_snapshot_test.py)
-set_tests_properties(site.outages site.tiles site.filling site.slow_snapshot PROPERTIES
+set_tests_properties(site.alerts site.outages site.tiles site.filling site.slow_snapshot PROPERTIES
     TIMEOUT 1200 LABELS "long;released" COST 30
     ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")
 
@@ -38,6 +43,8 @@ add_life(nodes ${life} --seed 5 --also records-max,kill,join,snapshot,export,clo
 add_life(full ${life} --seed 37 --steps 6 --also read-again,backlog --without records-max)
 add_life(shrunk ${life} --seed 12 --steps 3 --also store-max,confirm
     --without records-max,retention,kill,join,read-again)
-add_life(registration ${CMAKE_CURRENT_SOURCE_DIR}/registration_life.py --seeds 1-3)
+add_life(registration ${life} --seed 2 --also register,deregister,forget,by-hand,portal,client)
+add_life(lost_machines ${life} --seed 4 --also register,hand-over,outage,remove,recover,rejoin)
+add_life(withheld ${life} --seed 6 --steps 8 --also omit,snapshot,register)
 add_life(registration_days ${CMAKE_CURRENT_SOURCE_DIR}/registration_days_test.py)
 add_life(can_fail ${CMAKE_CURRENT_SOURCE_DIR}/life_test.py)

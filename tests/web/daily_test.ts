@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { anyOfLines, narrowed, queryOfText } from '../../client/web/page/src/pages/search_key';
+import type { StoredRecord } from '../../client/web/page/src/wire/types';
 import { atRest, hands, stage } from './harness';
 import { addRequests, payUrl, wave } from './mock/mail';
 
@@ -209,5 +210,58 @@ test('a report whose search the node ignores shows no numbers', async () => {
   await stage.visit({ who: 'analyst', at: 'reports/groups?q=verdict:spam' }, async page => {
     await page.getByText('This node cannot yet apply a search to a report.').waitFor();
     assert.equal(await page.getByRole('row').count(), 0);
+  });
+});
+
+test('mail that did not arrive: a name, a near miss and a rejected connection lead on', async () => {
+  for (const [q, name, next] of [
+    ['Hanna Roth', 'hr@example.com 1 message', 'address:hr@example.com'],
+    ['Hanna Roth', 'Web requests with these words 3 web requests', 'user:ann'],
+    ['from:bulk', 'bulk.example.net 1 message', 'from:office@bulk.example.net'],
+    ['from:bulk', '1 connection from bulk.example.net was rejected', 'result:rejected'],
+  ] as const) {
+    await stage.visit({ who: 'helpdesk', state: 'web requests', at: `messages?q=${q}` }, async page => {
+      await page.getByText('Did you mean').waitFor();
+      await page.getByRole('link', { name, exact: true }).click();
+      await page.locator('a.row-link').first().waitFor();
+      assert.equal(await page.getByLabel('Search messages').inputValue(), next);
+    });
+  }
+});
+
+test('the first sentence says that a message was removed later, or expired', async () => {
+  await stage.visit({ who: 'helpdesk' }, async page => {
+    const [removed, expired] = stage.mock.world.mail.slice(-2).reverse() as [StoredRecord, StoredRecord];
+    const recipients = ['ann@example.com'];
+    removed.results = [{ disposition: 'delivered', cause: 'removed', recipients }];
+    expired.results = [{ disposition: 'dropped', cause: 'expired', quarantine: 'Policy', recipients }];
+    await page.reload();
+    await page.getByRole('row', { name: 'removed later' }).getByRole('link').click();
+    await page.getByText('Delivered to ann@example.com, then removed from the mailbox.').waitFor();
+    await page.locator('a.row-link').nth(1).click();
+    await page.getByText('Held for ann@example.com in the quarantine “Policy”, then expired.').waitFor();
+  });
+});
+
+test('a rewritten original is folded into its copy, unless it has a finding of its own', async () => {
+  await stage.visit({ who: 'helpdesk' }, async page => {
+    const { mail } = stage.mock.world;
+    const model = mail.find(one => one.class === 'clean') as StoredRecord;
+    const add = (mid: number, relation: string, other: number, kind: 'clean' | 'threat') => {
+      const disposition = relation === 'rewritten_as' ? 'split' : 'delivered';
+      const record = { ...model.record, mid, subject: 'Twice', disposition, relations: [{ relation, mid: other }] };
+      mail.push({ ...model, sequence: mail.length + 1, class: kind, record });
+    };
+    add(10, 'rewritten_as', 11, 'clean');
+    add(11, 'rewritten_from', 10, 'clean');
+    add(20, 'rewritten_as', 21, 'threat');
+    add(21, 'rewritten_from', 20, 'clean');
+    await page.getByLabel('Search messages').fill('Twice');
+    await page.keyboard.press('Enter');
+    await page.getByText('3 found, newest first', { exact: true }).waitFor();
+    await page.locator('a.row-link').last().click();
+    await page.getByRole('link', { name: 'MID 10' }).click();
+    await page.getByRole('cell', { name: 'rewritten' }).waitFor();
+    await page.getByText('1 found, newest first', { exact: true }).waitFor();
   });
 });

@@ -53,7 +53,7 @@ struct search_terms {
     /* The values of since: and until:, as typed; empty if there is none. */
     struct slice since;
     struct slice until;
-    /* The last text without those, and with "or" between values on lines of their own. Every release
+    /* The last text without those, and with "or" between the values of a list. Every release
      * that takes a text reads this one alike. */
     struct slice plain;
 };
@@ -70,6 +70,9 @@ MUST_USE struct status search_terms_of(const struct rpc_search *search, struct a
 /* The period of since: and until:, with days in UTC. As with --until, its day or moment is included. */
 struct period search_terms_period(const struct search_terms *terms, uint64_t now_ms);
 
+/* The highest level of their keys (key_table.h); 0 without a term. */
+uint64_t search_terms_key_level(const struct search_terms *terms);
+
 /* Whether a node before level 4 would refuse or misread a text of the request. */
 bool search_needs_level_4(const struct rpc_search *search);
 
@@ -82,6 +85,9 @@ bool search_terms_match(const struct search_terms *terms, const struct message_r
 
 /* The keys of a text under which a value may be meant, the likeliest first. At least one. */
 size_t search_readings(struct slice value, const char *out[SEARCH_READINGS_MAX]);
+
+/* Whether they are equal but for one letter too many, one missing, one wrong, or two swapped. */
+bool search_is_slip(struct slice typed, struct slice name);
 
 /* STATUS_INVALID for a key that is none of `names`, with the one that was probably meant. */
 MUST_USE struct status search_key_refuse(struct slice name, const char *names, const char *advice);

@@ -186,8 +186,8 @@ static const struct event_row event_rows[] = {
      {.kind = MAIL_DCID_NEW, .dcid = 8},
      {"203.0.113.9"}},
     {"DCID 8 TLS success protocol TLSv1 cipher RC4-SHA for example.com",
-     {.kind = MAIL_CONNECTION_NOTE, .dcid = 8},
-     {NULL}},
+     {.kind = MAIL_DCID_TLS, .dcid = 8},
+     {"TLSv1"}},
     {"DCID 8 close", {.kind = MAIL_DCID_CLOSE, .dcid = 8}, {NULL}},
     {"Start MID 9 ICID 7", {.kind = MAIL_START, .mid = 9, .has_mid = true, .icid = 7}, {NULL}},
     {"MID 9 ICID 7 From: <a@example.com>",
@@ -454,7 +454,7 @@ static void test_events(void **state)
     for (unsigned kind = 0; kind < MAIL_EVENT_KIND_COUNT; kind++) {
         check_row(mail_event_kind_name((enum mail_event_kind)kind));
         CHECK(seen[kind] || kind == MAIL_SPLIT_FROM || kind == MAIL_REWRITTEN_FROM ||
-              kind == MAIL_HEADER_FROM);
+              kind == MAIL_HEADER_FROM || kind == MAIL_RELEASED_TO);
     }
 }
 

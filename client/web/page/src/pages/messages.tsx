@@ -14,13 +14,13 @@ import { applianceName } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
 import { Button, Menu, moveByKeys } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
-import { lastHours, type Range, rangeOf } from '../show/range';
+import { periodOf, type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
-import { Moment } from '../show/time';
+import { Moment, zone } from '../show/time';
 import { call } from '../wire/call';
 import { messagesFile } from '../wire/files';
-import { exists, mayCall } from '../wire/session';
-import type { MessageRecord, Observable, Records, Search, StoredRecord, Term } from '../wire/types';
+import { exists } from '../wire/session';
+import type { MessageRecord, Records, Search, StoredRecord, Term } from '../wire/types';
 import { number, t, word } from '../words/words';
 import { Affected } from './affected';
 import { Failed, Freshness, feedCommand } from './freshness';
@@ -28,13 +28,30 @@ import { Findings, Results } from './result_text';
 import { Reach } from './retention';
 import { Offers, SearchForm, TermChip } from './search_box';
 import { addressKey, criteriaOf, groupKeys, type Key, searchKeys as keys, searchOf } from './search_key';
-import { TimeMenu, useRange } from './time_menu';
+import { TimeMenu } from './time_menu';
 
 const STEP = 100;
 const SHOWN_MAX = 1000;
 const PAGES_MAX = 20;
 /* A report has a period, so that of a search without one is the longest of the time menu. */
-const GROUPED_HOURS = 720;
+const GROUPED_HOURS = '720';
+
+const related = (record: Pick<MessageRecord, 'relations'>, name: string) =>
+  record.relations?.find(one => one.relation === name)?.mid;
+
+/* A rewritten original is shown as its copy, unless a scanner found something in it that the copy lacks. */
+function folded(records: StoredRecord[]): StoredRecord[] {
+  const byNumber = new Map(records.map(one => [`${one.record.mid} ${one.record.serial}`, one]));
+  return records.filter(({ record, findings = [] }) => {
+    const copy = byNumber.get(`${related(record, 'rewritten_as')} ${record.serial}`);
+    const isReplaced = copy && record.disposition === 'split' && !related(record, 'split_into');
+    return (
+      !isReplaced ||
+      related(copy.record, 'rewritten_from') !== record.mid ||
+      findings.some(one => !copy.findings?.includes(one))
+    );
+  });
+}
 
 /* The node answers with a short page, even an empty one, when it has looked at much. */
 async function readOn(search: Search): Promise<Records> {
@@ -46,7 +63,7 @@ async function readOn(search: Search): Promise<Records> {
     page = await read('records.search', { ...search, ...after, limit: missing() });
     records.push(...(page.records ?? []));
   }
-  return { ...page, records };
+  return { ...page, records: folded(records) };
 }
 
 /* null if the node cannot tell; undefined until it has answered. */
@@ -71,8 +88,7 @@ const isWeb = (of: { direction?: string | undefined }) => of.direction === 'web'
 
 /* `split` is stored for every message that went on as others. */
 function outcomeOf(of: Pick<MessageRecord, 'direction' | 'relations'>, disposition: string): string {
-  const has = (name: string) => of.relations?.some(one => one.relation === name);
-  const rewritten = disposition === 'split' && has('rewritten_as') && !has('split_into');
+  const rewritten = disposition === 'split' && related(of, 'rewritten_as') && !related(of, 'split_into');
   return word(isWeb(of) ? 'web' : 'outcome', rewritten ? 'rewritten' : disposition);
 }
 
@@ -87,6 +103,10 @@ const recipientsOf = (record: MessageRecord) =>
 
 /* A threat that was delivered is the only outcome in colour. */
 function Outcome({ of }: { of: StoredRecord }) {
+  const reached = of.results?.filter(one => one.disposition === 'delivered') ?? [];
+  if (reached.length > 0 && reached.every(one => one.cause === 'removed')) {
+    return <span>{t('outcome_removed')}</span>;
+  }
   const name = outcomeOf(of.record, of.record.disposition);
   return of.class === 'threat' && of.record.disposition === 'delivered' ? (
     <span class="tag bad" title={t('delivered_threat')}>
@@ -173,15 +193,8 @@ function Party({ of, ...party }: { of: MessageRecord } & Parameters<typeof MailA
 
 type Row = [string, preact.ComponentChildren];
 
-function Message({
-  of,
-  foreign,
-  onClose,
-}: {
-  of: StoredRecord;
-  foreign: (all: Observable[]) => Observable[];
-  onClose: () => void;
-}) {
+function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
+  const own = useOwnDomains();
   const { record } = of;
   useNoteOpened(record);
   const more = to(record);
@@ -193,8 +206,12 @@ function Message({
     [t('key_message_id'), record.message_id],
     [t('message_size'), record.size ? t('n_bytes', { n: record.size }) : ''],
   ];
+  const original = related(record, 'rewritten_from');
   const rows: Row[] = [
-    [t('from'), <Party of={record} type="email" value={senderOf(record)} />],
+    [
+      t(record.from && !isWeb(record) ? 'remedy_envelope' : 'from'),
+      <Party of={record} type="email" value={senderOf(record)} />,
+    ],
     ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),
     [
       t('to'),
@@ -210,6 +227,14 @@ function Message({
     [t(isWeb(record) ? 'request' : 'subject'), <Foreign text={record.subject} max={600} />],
     ...(of.findings?.length ? [[t('verdict'), <Findings of={of} />] as Row] : []),
     ...facts.flatMap(([name, text]) => (text ? [[name, <Foreign text={text} max={400} />] as Row] : [])),
+    ...(original
+      ? [
+          [
+            t('rewritten_from'),
+            <a href={address('messages', '', { mid: String(original), serial: record.serial })}>MID {original}</a>,
+          ] as Row,
+        ]
+      : []),
   ];
   return (
     <section class="panel one" aria-label={title}>
@@ -238,7 +263,11 @@ function Message({
             <div class="row">
               <h2>{t('observables')}</h2>
               <span class="sp" />
-              <Button kind="link" does="case.add" onPress={() => tryAdd(foreign(record.observables ?? []))}>
+              <Button
+                kind="link"
+                does="case.add"
+                onPress={() => tryAdd(record.observables?.filter(one => !own.find(one)) ?? [])}
+              >
                 {t('add_all')}
               </Button>
             </div>
@@ -335,11 +364,6 @@ function Filters({ query, terms, range, count }: FiltersProps) {
   );
 }
 
-function observablesOf(records: StoredRecord[]): Observable[] {
-  const all = records.flatMap(one => one.record.observables ?? []).filter(one => !one.internal);
-  return [...new Map(all.map(one => [`${one.type} ${one.value}`, one])).values()];
-}
-
 /* Serial numbers differ at their end, and host names at their start. */
 function ApplianceCell({ serial }: { serial: string }) {
   const name = applianceName(serial);
@@ -351,14 +375,29 @@ function ApplianceCell({ serial }: { serial: string }) {
   );
 }
 
+/* Beside an open message, the columns that tell the rows apart least give up their room first. Recipients that
+ * differ always stay. */
+function spareColumns(records: StoredRecord[]): string {
+  const kinds = (text: (record: MessageRecord) => string | undefined) =>
+    new Set(records.map(one => text(one.record))).size;
+  const columns = Object.entries({
+    subject: kinds(one => one.subject),
+    from: kinds(senderOf),
+    to: kinds(one => recipientsOf(one)?.[0]) > 1 ? Number.POSITIVE_INFINITY : 1,
+  }).sort((a, b) => a[1] - b[1]);
+  return `first-${columns[0]?.[0]} second-${columns[1]?.[0]}`;
+}
+
 function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord | undefined }) {
   const link = (one: StoredRecord) => address('messages', '', { ...route.value.query, open: String(one.sequence) });
-  const show = (one: StoredRecord) => go(link(one), { replace: Boolean(open), state: route.value.state });
+  const show = (one: StoredRecord) => go(link(one), { replace: Boolean(open) });
   return (
-    <table class="fixed slim">
+    <table class={`fixed slim ${spareColumns(records)}`}>
       <thead>
         <tr>
-          <th class="w-l">{t('time')}</th>
+          <th class="w-l zone" title={t('zone', { zone })}>
+            {t('time_in', { zone: zone.replace(/.*\//, '').replaceAll('_', ' ') })}
+          </th>
           <th class="w-20">{t('from')}</th>
           <th class="w-20">{t('to')}</th>
           <th>{t('subject')}</th>
@@ -460,18 +499,16 @@ export function GroupMenu({ chosen, choose }: { chosen?: Key; choose: (key: Key)
   );
 }
 
-function showGroups(query: Query, range: Range | undefined, key: Key): void {
-  const { from, until, last } = range ?? lastHours(GROUPED_HOURS);
+function showGroups(query: Query, key: Key): void {
+  const period = periodOf({ last: GROUPED_HOURS, ...query });
   const direction = query.direction === 'mail' ? undefined : query.direction;
-  go(address('reports', 'groups', { ...criteriaOf(query), serial: query.serial, direction, from, until, key }), {
-    state: { last },
-  });
+  go(address('reports', 'groups', { ...criteriaOf(query), serial: query.serial, direction, ...period, key }));
 }
 
 export function MessagesPage() {
   const { query } = route.value;
-  const range = useRange();
-  const search = searchOf(query, rangeOf());
+  const range = rangeOf();
+  const search = searchOf(query, range);
   const [limit, setLimit] = useState(STEP);
   const reply = useSearch({ ...search, limit });
   const key = JSON.stringify(search);
@@ -482,9 +519,6 @@ export function MessagesPage() {
   const { terms, offers } = (query.q && explained) || {};
   const records = reply.value?.records ?? [];
   const open = records.find(one => String(one.sequence) === query.open);
-  const own = useOwnDomains();
-  const foreign = (all: Observable[]) => all.filter(one => !own.find(one));
-  const observables = own.waiting ? [] : foreign(observablesOf(records));
   const people = query.view === 'affected';
   const hasWeb = useHasWeb();
   return (
@@ -510,7 +544,7 @@ export function MessagesPage() {
         )}
         {narrowed && records.length > 0 && !people && exists('report.top') && (
           <span class="wide">
-            <GroupMenu choose={by => showGroups(query, range, by)} />
+            <GroupMenu choose={by => showGroups(query, by)} />
           </span>
         )}
         {records.length > 0 && !people && (
@@ -524,17 +558,8 @@ export function MessagesPage() {
         terms={terms}
         range={range}
         count={
-          <>
-            {narrowed && !query.disposition && (
-              <OutcomeCounts query={query} hasWeb={count === null ? hasWeb : Boolean(count?.web)} />
-            )}
-            <span class="sp" />
-            {narrowed && observables.length > 0 && mayCall('case.add') && (
-              <Button does="case.add" icon="book" onPress={() => tryAdd(observables)}>
-                {t('add_n_to_case', { n: observables.length })}
-              </Button>
-            )}
-          </>
+          narrowed &&
+          !query.disposition && <OutcomeCounts query={query} hasWeb={count === null ? hasWeb : Boolean(count?.web)} />
         }
       />
       <Failed reply={reply} />
@@ -557,7 +582,7 @@ export function MessagesPage() {
       {records.length > 0 && people && <Affected key={key} query={{ search }} hasWeb={hasWeb} />}
       {records.length > 0 && !people && (
         <div class={`split ${open ? '' : 'only'}`}>
-          <div>
+          <div class="list">
             <div class="panel">
               <Rows records={records} open={open} />
             </div>
@@ -571,7 +596,7 @@ export function MessagesPage() {
               </p>
             )}
           </div>
-          {open && <Message of={open} foreign={foreign} onClose={() => refine({ open: undefined })} />}
+          {open && <Message of={open} onClose={() => refine({ open: undefined })} />}
         </div>
       )}
       {reply.value && <Reach />}

@@ -207,6 +207,38 @@ export interface ClusterStatus {
   /* Why new mail is not being stored: quorum, outbox, disk or silence; else empty. */
   not_storing?: string;
   backup?: { state?: string; saved_at?: string; node?: string; key?: string };
+  level?: number;
+  open_alerts?: number;
+}
+
+export interface Alert {
+  number: number;
+  kind: string;
+  what: string;
+  raised: Time;
+  count: number;
+  people?: string[];
+  more_people?: boolean;
+  reached?: boolean;
+  watch?: string;
+  case_id?: number;
+  value?: string;
+  detail?: string;
+  search: string;
+  since: Time;
+  until: Time;
+  done?: Time;
+  done_by?: string;
+}
+
+export interface Watch {
+  name: string;
+  search?: string;
+  indicators?: number;
+  case_id?: number;
+  idle?: boolean;
+  created: Time;
+  created_by: string;
 }
 
 export interface Appliance {
@@ -413,34 +445,100 @@ export interface Term {
 
 /* A similar search that finds something. */
 export interface Offer extends Key {
-  change: 'reading' | 'without' | 'any_time';
+  change: 'reading' | 'without' | 'any_time' | 'person' | 'browsing' | 'near_miss' | 'connections';
   query: string;
   count: number;
   at_least?: boolean;
   requests?: number;
 }
 
+type WebList = 'clicked' | 'blocked' | 'same_host' | 'familiar';
+
 export interface AffectedList {
-  list: 'received' | 'held' | 'waiting' | 'stopped' | 'unknown' | 'clicked' | 'blocked' | 'same_host';
+  list: 'received' | 'held' | 'waiting' | 'stopped' | 'unknown' | 'replied' | WebList;
   people: number;
-  rows?: { person: string; count: number; last: Time; detail: string }[];
+  rows?: { person: string; count: number; last: Time; detail: string; recipient?: boolean; wrapped?: boolean }[];
   next?: string;
+  recipients?: number;
 }
 
 export interface AffectedQuery {
   search?: Search;
   case_id?: string;
   list?: string;
+  familiar?: boolean;
 }
 
 export interface Affected {
-  lists: AffectedList[];
+  lists?: AffectedList[];
+  links?: { link: string; familiar?: boolean; requests: number }[];
   messages: number;
   requests: number;
   unnamed: number;
   limited?: boolean;
   complete: boolean;
   freshness?: Freshness;
+}
+
+/* What a file says. The mail's sender can have forged all of it. */
+export interface ReportedMail {
+  message_id?: string;
+  mids?: string[];
+  sender?: string;
+  from?: string;
+  reply_to?: string;
+  recipients?: string[];
+  subject?: string;
+  sent_at?: Time;
+  received_at?: Time;
+}
+
+export interface TriageQuery {
+  mails: ReportedMail[];
+  use?: string[];
+  ignore?: string[];
+  since?: Time;
+  list?: string;
+  after?: string;
+}
+
+export interface TriageFeature {
+  kind: string;
+  value: string;
+  label?: string;
+  query: string;
+  why: string;
+  used: boolean;
+  switched?: boolean;
+  messages: number;
+  requests: number;
+  earlier_messages: number;
+  earlier_requests: number;
+  at_least?: boolean;
+}
+
+export interface TriageMember {
+  serial: string;
+  mid: number;
+  at: Time;
+  sender?: string;
+  subject?: string;
+  disposition: string;
+  recipient?: string;
+  recipient_count?: number;
+  because?: string[];
+}
+
+export interface Triage extends Affected {
+  found: boolean;
+  mails?: ReportedMail[];
+  reported?: number;
+  identified_by?: string;
+  message?: TriageMember;
+  features?: TriageFeature[];
+  search?: Search;
+  members?: TriageMember[];
+  guesses?: { code: string; count?: number }[];
 }
 
 /* A quarantine, or a domain that mail is waiting to go to. */
@@ -470,6 +568,17 @@ export interface Operator {
   fingerprint: string;
   not_after: Time;
   web?: boolean;
+}
+
+export interface ApiToken {
+  name: string;
+  role: string;
+  created_at: Time;
+  created_by: string;
+  expires_at: Time;
+  expired?: boolean;
+  /* Only in the answer that creates it. */
+  token?: string;
 }
 
 export interface Access {
@@ -918,6 +1027,9 @@ export interface Methods {
   'operator.add': [{ name: string; role: string; web: string }, { not_after: Time }];
   'operator.password': [{ name: string; password: string }, Done];
   'operator.remove': [Named, Done];
+  'api.token.list': [None, { tokens?: ApiToken[] }];
+  'api.token.create': [{ name: string; role: string; days: number }, ApiToken];
+  'api.token.revoke': [Named, Done];
   'audit.list': [
     { after?: number; limit?: number; since?: Time; until?: Time; actor?: string; method?: string },
     { lines: AuditLine[]; next?: number },
@@ -931,6 +1043,7 @@ export interface Methods {
   'session.list': [None, { sessions: WebSession[] }];
   'delivery.search': [{ text: string; before_sequence?: number; before_time?: Time }, Deliveries];
   'report.affected': [AffectedQuery, Affected];
+  'report.triage': [TriageQuery, Triage];
   'report.held': [Search, { places: HeldPlace[]; complete: boolean }];
   'report.count': [Search, Count];
   'report.flow': [
@@ -950,6 +1063,14 @@ export interface Methods {
     },
     Top,
   ];
+  'alert.list': [
+    { done?: boolean; before?: number },
+    { alerts?: Alert[]; next?: number; open: number; dropped?: number },
+  ];
+  'alert.done': [{ number: number }, Done];
+  'watch.list': [None, { watches?: Watch[] }];
+  'watch.add': [{ name: string; search?: string; indicators?: string; case_id?: number }, Done];
+  'watch.remove': [Named, Done];
   'case.list': [{ text?: string; after?: string; limit?: number }, { cases: CaseBrief[]; more: boolean }];
   'case.show': [InCase, Case];
   'case.new': [{ title?: string; observables?: Observable[]; current?: boolean }, CaseChange];
@@ -993,6 +1114,9 @@ export type Result<M extends Method> = Methods[M][1];
 
 /* The least role that a changing method takes; what is not named takes viewer. */
 export const roleNeeded: Partial<Record<Method, Role>> = {
+  'alert.done': 'operator',
+  'watch.add': 'operator',
+  'watch.remove': 'operator',
   'cluster.token.create': 'admin',
   'cluster.token.revoke': 'admin',
   'cluster.remove': 'admin',
@@ -1010,6 +1134,8 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'credentials.remove': 'admin',
   'operator.add': 'admin',
   'operator.remove': 'admin',
+  'api.token.create': 'admin',
+  'api.token.revoke': 'admin',
   'session.list': 'admin',
   'access.list': 'admin',
   'directory.status': 'admin',
