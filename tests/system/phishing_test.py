@@ -1,5 +1,5 @@
-"""deploy/demo-phishing gets from a reported mail to a blocked domain and a listed sender, with one call for
-verdicts, one for links.
+"""deploy/demo-phishing gets from a reported mail to deleted copies, a blocked domain, a listed sender and a report, with
+one call for verdicts, one for links.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 
 from muster_cluster import PASSING, Cluster, World
-from muster_wait import check, wait_for
+from muster_wait import check, check_equal, wait_for
 from simulated_appliance import Appliance
 
 DEMO = Path(__file__).resolve().parents[2] / "deploy" / "demo-phishing"
@@ -16,27 +16,28 @@ DEMO = Path(__file__).resolve().parents[2] / "deploy" / "demo-phishing"
 
 def main() -> None:
     with World("phishing") as world:
-        gateway = Appliance(world, "mx1", "MX1")
+        gateway = Appliance(world, "mx1", "564D0A1B2C3D-MX1")
         cluster = Cluster(world, 1)
         cluster.form()
         cluster.add_credentials()
-        wait_for("it knows the commands", lambda: cluster.leader().status()["level"] >= 3, 30, PASSING)
+        wait_for("it knows the commands", lambda: cluster.leader().status()["level"] >= 4, 30, PASSING)
         demo = Path(world.directory, "demo")  # Laid out as deploy/demo does it.
         (demo / "a").mkdir(parents=True)
         (demo / "a" / "rpc.sock").symlink_to(cluster.nodes[0].socket)
         (demo / "cloud").symlink_to(cluster.cloud.directory)
         (demo / "gateway-mx1").symlink_to(Path(gateway.path).parent)
-        gateway.state(dictionaries={"machine": {"muster_senders": []}})
+        gateway.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}})
         gateway.add_rest(cluster.nodes[0])
         environment = {**world.environment(), "MUSTER_DEMO_DIR": str(demo), "MUSTER_BUILD": os.environ["MUSTER_BUILD"]}
         done = subprocess.run([DEMO], env=environment, capture_output=True, text=True, check=False)
         check(done.returncode == 0, done.stdout + done.stderr)
         for route in ("enrich/deliberate", "enrich/refer"):
             check(f" 1 POST /iroh/iroh-{route}/observables" in done.stdout, done.stdout)
-        found = cluster.call("case.show", {"case": "1"})["observables"]
-        check([one["type"] for one in found] == ["ip", "domain", "url"], f"found in the mail: {found}")
-        acted = [one["title"] for one in cluster.call("pivot.history", {"case": "1"})["actions"]]
-        check(acted == ["List this sender", "Block this domain"], f"the actions of the case: {acted}")
+        check_equal("the deleted copies", sorted(gateway.state()["deleted"]), [900109, 900110, 900111, 900112])
+        report = (demo / "wave-1" / "report.md").read_text()
+        for words in ("12 messages arrived", "8 people received", "quarantine for 4", "2 users clicked",
+                      "4 held copies were deleted", "1 action was carried out by Cisco XDR", "passwords are reset"):
+            check(words in report, f"{words} is not in: {report}")
 
 
 if __name__ == "__main__":

@@ -19,6 +19,7 @@ describe('the page', () => {
   require('./helpdesk_test');
   require('./remedy_test');
   require('./held_test');
+  require('./contain_test');
   require('./entries_test');
   require('./organisation_test');
   require('./japanese_test');

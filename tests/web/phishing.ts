@@ -1,12 +1,13 @@
 /*
- * The browser's part of deploy/demo-phishing --page: an analyst pastes a reported mail and blocks its domain
- * and lists its sender.
+ * The browser's part of deploy/demo-phishing --page: an analyst drops a reported mail on the page, contains its wave,
+ * blocks its domain in the cloud, and saves the report.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { complaints, openBrowser, visit } from './browser';
+import { dropFile } from './dropping';
 
 const PATIENCE_MS = 120_000;
 
@@ -14,7 +15,7 @@ const [address = '', name = '', domain = '', folder = ''] = process.argv.slice(2
 const browser = await openBrowser();
 try {
   const page = await visit(browser, address, '');
-  const casebook = page.getByRole('complementary', { name: 'Casebook' });
+  const dialog = page.locator('dialog').first();
   let steps = 0;
   const shown = async (what: string) => {
     steps += 1;
@@ -28,45 +29,42 @@ try {
   await page.getByLabel('Password').fill(process.env.MUSTER_PASSWORD ?? '');
   await page.keyboard.press('Enter');
 
-  await page.getByRole('button', { name: 'Casebook' }).click();
-  await casebook.getByRole('textbox').fill(readFileSync(`${folder}/mail.txt`, 'utf8'));
-  const add = casebook.getByRole('button', { name: 'Add 3 observables' });
-  await add.waitFor();
-  await shown('the email is pasted into the casebook');
+  await page.locator('.pages').waitFor();
+  await dropFile(page, readFileSync(`${folder}/reported.eml`, 'utf8'));
+  await page.getByRole('region', { name: 'Wave of 12 messages' }).waitFor();
+  await shown('the mail is dropped: its wave, who received it, and who clicked');
 
-  await add.click();
-  await casebook.getByRole('link', { name: 'Investigate this case' }).waitFor();
-  await page.getByRole('button', { name: 'Undo' }).locator('+ button').click();
-  await page.keyboard.press('/');
-  await page.keyboard.insertText(domain);
-  await page.keyboard.press('Enter');
-  await page.getByText('12 found, newest first').waitFor();
-  await shown('a search shows who else received it');
+  await page.getByRole('button', { name: 'Contain the wave' }).click();
+  await dialog.getByLabel('Delete 4 held copies').waitFor();
+  await shown('the page shows what it would do');
 
-  const menu = casebook.getByRole('button', { name: `Pivot menu for ${domain}` });
-  const block = page.getByRole('button', { name: /Block this domain/ });
-  await menu.click();
-  await block.waitFor();
-  /* A menu does not grow when the cloud's answers come. Opened again, it fits without scrolling. */
-  await page.keyboard.press('Escape');
-  await menu.click();
-  await block.waitFor();
-  await shown('the pivot menu has verdicts, links and actions');
+  await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
+  /* The password is not asked for again soon after signing in. */
+  const done = dialog.getByText(/(\d+) of \1 actions completed/);
+  await done.or(page.getByLabel('Password for')).waitFor();
+  if (!(await done.isVisible())) {
+    await page.getByLabel('Password for').fill(process.env.MUSTER_PASSWORD ?? '');
+    await page.keyboard.press('Enter');
+    await done.waitFor();
+  }
+  await shown('the sender and the link are on the block list, and the held copies are deleted');
 
-  await block.click();
-  await page.getByText(/Seen in 12 messages/).waitFor();
-  await shown('the page asks before it blocks');
-
+  await dialog.getByRole('link', { name: 'Open the case' }).click();
+  await page
+    .getByRole('main')
+    .getByRole('button', { name: `Pivot menu for ${domain}` })
+    .first()
+    .click();
+  await page.getByRole('button', { name: /Block this domain/ }).click();
   await page.getByRole('button', { name: 'Block this domain', exact: true }).click();
   await page.getByText('Umbrella: “Block this domain” completed.').waitFor();
-  await shown('the domain is blocked');
+  await shown('from the case, the domain is blocked in the cloud, too');
 
-  await page.locator('a.row-link').first().click();
-  await page.getByRole('button', { name: `Pivot menu for billing@${domain}` }).click();
-  await page.getByRole('button', { name: 'List this sender …', exact: true }).click();
-  await page.getByRole('button', { name: 'List this sender', exact: true }).click();
-  await page.getByText('Listed on these gateways:').waitFor();
-  await shown('the sender is listed on all gateways');
+  await page.getByRole('link', { name: 'Report', exact: true }).click();
+  const download = page.waitForEvent('download');
+  await page.getByRole('button', { name: 'Download as Markdown' }).click();
+  await (await download).saveAs(`${folder}/report.md`);
+  await shown('the report');
   assert.deepEqual(complaints.get(page), []);
 } finally {
   await browser.close();

@@ -827,6 +827,7 @@ const notAudited = [
   'session.confirm',
   'case.find',
   'quarantine.search',
+  'case.plan',
 ];
 
 /* What holds for every method: its role, a leader, a quorum; and a changing one is written to the audit. */

@@ -57,6 +57,9 @@ export function remedyMethods(world: World) {
     (action: string) =>
     ({ search, id, reason }: Params<'quarantine.release'>, who: Person) => {
       const { appliance = '' } = search;
+      if (action === 'delete' && world.faults.confirm) {
+        throw new Refusal(403, 4, '[confirm] Your password is needed for this.', 'Give it with session.confirm.');
+      }
       const message = heldBy(world, search).find(one => one.id === id);
       if (!message) {
         throw new Refusal(404, 3, 'the search no longer finds this message', 'Search again.');

@@ -248,7 +248,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
   const items = plan ? itemsOf(plan, choices) : [];
   const contain = async () => {
     const { id } = took(await call('case.contain', queryUntil(plan?.until)));
-    const redraw = () => setMade({ id, items });
+    const redraw = () => setMade({ id, items: [...items] });
     await carryOut(items, { case: id, reason }, redraw);
     redraw();
     if (isClosed.current) {

@@ -1,0 +1,135 @@
+/*
+ * Containing a wave, the report of its case, and lists of indicators.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { dropFile } from './dropping';
+import { atRest, hands, stage } from './harness';
+import { reportedMail } from './mock/triage';
+
+const HELD = { who: 'analyst', at: 'cases', state: 'held mail' };
+const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+
+async function assertAccessible(page: Page): Promise<void> {
+  await atRest(page);
+  await page.evaluate(axe);
+  const run =
+    "axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'] }).then(all => all.violations)";
+  assert.deepEqual(await page.evaluate(run), []);
+}
+
+async function openPlan(page: Page, name = 'Contain the wave') {
+  await dropFile(page, reportedMail(stage.mock.world));
+  await page.getByRole('button', { name }).click();
+  await page.locator('dialog fieldset').first().waitFor();
+  return page.locator('dialog').first();
+}
+
+const sent = (method: string) => stage.calls(method).map(one => one.id ?? (one.observable as { value: string }).value);
+
+for (const { name: by, press } of hands) {
+  test(`contain: one confirmation makes the case and acts, and the report tells of it, by ${by}`, async () => {
+    await stage.visit(HELD, async page => {
+      const dialog = page.locator('dialog');
+      await dropFile(page, reportedMail(stage.mock.world));
+      await press(page.getByRole('button', { name: 'Contain the wave' }));
+      await dialog.getByLabel('Delete 2 held copies').waitFor();
+      assert.match(await dialog.innerText(), /From header\s+Payroll <payroll@corp.test>\s+Envelope sender\s+billing@/);
+      assert.ok(await dialog.getByLabel('From header: payroll@corp.test').isDisabled());
+      assert.deepEqual(stage.calls('case.contain'), []);
+
+      await press(dialog.getByRole('button', { name: 'Contain', exact: true }));
+      await dialog.getByText('2 of 3 actions completed.').waitFor();
+      assert.match(await dialog.innerText(), /billing@evil.example\s+failed\s+down\s+failed\s+it does not answer/);
+      assert.deepEqual([sent('dictionary.add'), sent('quarantine.delete')], [['billing@evil.example'], [11, 13]]);
+      assert.equal(stage.calls('case.plan').length, 1);
+      const id = stage.mock.world.current.get('analyst');
+      assert.deepEqual(new Set(stage.calls('quarantine.delete').map(one => one.case)), new Set([id]));
+
+      await press(dialog.getByRole('link', { name: 'Report' }));
+      await page.getByRole('region', { name: 'Clicked, and reached the site' }).getByText('CORP\\bob').waitFor();
+      await page.getByRole('region', { name: 'What happened' }).getByText('<b>Confirm</b> your details').waitFor();
+      const download = page.waitForEvent('download');
+      await press(page.getByRole('button', { name: 'Download as Markdown' }));
+      assert.equal(readFileSync(await (await download).path(), 'utf8'), `# Case ${id}\n`);
+    });
+  });
+}
+
+test('contain: a release blocks nothing, and a guess is taken only if it is ticked', async () => {
+  await stage.visit(HELD, async page => {
+    const dialog = await openPlan(page);
+    await dialog.getByLabel('Include 1 that only looks the same').check();
+    await dialog.getByLabel('Release 3 held copies').check();
+    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
+    await dialog.getByText('3 of 3 actions completed.').waitFor();
+    assert.deepEqual([sent('dictionary.add'), sent('quarantine.release')], [[], [11, 13, 22]]);
+  });
+});
+
+test('contain: without the password no copy is deleted, and the dialog says so', async () => {
+  await stage.visit(HELD, async page => {
+    const dialog = await openPlan(page);
+    const held = stage.mock.world.held?.length;
+    stage.mock.world.faults.confirm = true;
+    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
+    await page.getByLabel('Password for').press('Escape');
+    await dialog.getByText('not sent').nth(1).waitFor();
+    assert.equal(stage.mock.world.held?.length, held);
+  });
+});
+
+for (const look of [{}, { theme: 'dark', language: 'ja' }] as const) {
+  test(`contain: the plan, the outcomes and the report pass axe, and print without controls, ${look.language ?? 'en'}`, async () => {
+    await stage.visit({ ...HELD, ...look }, async page => {
+      const dialog = await openPlan(page, look.language ? '封じ込め' : 'Contain the wave');
+      await assertAccessible(page);
+      await dialog.locator('[type=submit]').click();
+      await dialog.locator('li .tag:not(.bad, .warn)').nth(1).waitFor();
+      await assertAccessible(page);
+      await dialog.locator('a[href$=report]').click();
+      await page.locator('.middle table').first().waitFor();
+      await assertAccessible(page);
+      await page.emulateMedia({ media: 'print' });
+      const controls = await page.locator(':is(button, a, input):visible').count();
+      await page.emulateMedia({ media: null });
+      assert.equal(controls, 0);
+    });
+  });
+}
+
+test('indicators: a long file in UTF-16 is sent whole, and its hits come first', async () => {
+  await stage.visit({ at: 'cases', who: 'helpdesk' }, async page => {
+    const lines = Array.from({ length: 3000 }, (_, at) => `harmless-${at}.example`);
+    lines.push('seen-90[.]example', 'no indicator', 'seen-5.example', 'seen-5.example');
+    const buffer = Buffer.from(`\ufeff${lines.join('\r\n').replaceAll('\r', '')}`, 'utf16le');
+    await page.getByRole('button', { name: 'Look up indicators' }).click();
+    const panel = page.getByRole('region', { name: 'Look up indicators' });
+    await panel.getByLabel('File of indicators').setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer });
+    await panel.getByText('Seen: 2 of 3,002 indicators.').waitFor();
+    await panel.getByText('Not looked up: 1.').waitFor();
+    assert.deepEqual(await panel.locator('td:first-child').allInnerTexts(), ['seen-5.example', 'seen-90.example']);
+    await assertAccessible(page);
+
+    await panel.getByRole('textbox').fill('seen-7.example');
+    await panel.getByRole('button', { name: 'Time' }).click();
+    await page.getByRole('menuitemradio', { name: 'Last 24 hours' }).click();
+    await panel.getByRole('button', { name: 'Look up', exact: true }).click();
+    await panel.getByText('Seen: 1 of 1 indicator.').waitFor();
+    assert.ok(stage.calls('report.indicators').at(-1)?.since);
+  });
+});
+
+test('at 1366 px no cell of a case runs into the next', async () => {
+  const at = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
+  await stage.visit({ at, who: 'analyst', width: 1366, height: 768 }, async page => {
+    await page.locator('.v.malicious').first().waitFor();
+    const cells = page.locator('table.fixed :is(td, th)');
+    assert.deepEqual(await cells.evaluateAll(all => all.filter(one => one.scrollWidth > one.clientWidth).length), 0);
+  });
+});
