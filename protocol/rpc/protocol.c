@@ -27,6 +27,7 @@
 #include "protocol/resume_messages.h"
 #include "protocol/retention_messages.h"
 #include "protocol/search_answers.h"
+#include "protocol/triage.h"
 #include "protocol/wave.h"
 #include "protocol/web_messages.h"
 
