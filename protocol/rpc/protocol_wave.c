@@ -25,6 +25,8 @@ static const struct codec_field person_fields[] = {
     CODEC_FIELD(struct rpc_wave_person, 2, count, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_wave_person, 3, last_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_wave_person, 4, detail, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_person, 5, recipient, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave_person, 6, wrapped, CODEC_BOOL, 1),
 };
 static const struct codec person_codec =
     CODEC(struct rpc_wave_person, "wave_person", person_fields);

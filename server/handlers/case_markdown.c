@@ -169,6 +169,17 @@ static void put_people(struct writer *writer, const struct rpc_wave *wave)
     } else {
         put(writer, "No proxy log of that time is stored, so clicks are unknown.");
     }
+    if (wave_people(wave, "same_host") > 0) {
+        put_number(writer,
+                   " Encrypted connections to a link's host, which may be clicks, came from ",
+                   wave_people(wave, "same_host"));
+        put(writer, ".");
+    }
+    if (wave_people(wave, "replied") > 0) {
+        put(writer, " ");
+        put_count(writer, wave_people(wave, "replied"), "person", "people");
+        put(writer, " replied.");
+    }
 }
 
 static void put_summary(struct writer *writer, const struct rpc_case *casebook,
@@ -211,7 +222,8 @@ static void put_list(struct writer *writer, const struct rpc_wave_list *list)
     put(writer, "\n### ");
     put_text(writer, wave_list_title(list->list));
     put_number(writer, ": ", list->people);
-    put(writer, is_web ? "\n\n| User | Requests | Last | URL |\n|---|---|---|---|\n"
+    put(writer, is_web ? "\n\n| User | Requests | Last | URL | Has a recipient's name |\n"
+                         "|---|---|---|---|---|\n"
                        : "\n\n| Person | Messages | Last |\n|---|---|---|\n");
     for (size_t i = 0; i < list->rows.count && has_room(writer); i++) {
         put_cell(writer, "| ", rows[i].person);
@@ -219,6 +231,8 @@ static void put_list(struct writer *writer, const struct rpc_wave_list *list)
         put_time(writer, " | ", rows[i].last_ms);
         if (is_web) {
             put_cell(writer, " | ", rows[i].detail);
+            put(writer, rows[i].wrapped ? " (only its wrapper, which may have warned)" : "");
+            put(writer, rows[i].recipient ? " | yes" : " | no");
         }
         put(writer, " |\n");
     }
@@ -233,8 +247,14 @@ static void put_lists(struct writer *writer, const struct rpc_wave *wave)
     if (wave->lists.count > 0) {
         begin_section(writer, "Who is affected");
     }
-    for (size_t i = 0; i < wave->lists.count && has_room(writer); i++) {
-        put_list(writer, (const struct rpc_wave_list *)wave->lists.items + i);
+    /* Who clicked or replied comes first, so that long lists of recipients do not displace them. */
+    for (size_t i = 0; i < 2 * wave->lists.count && has_room(writer); i++) {
+        const struct rpc_wave_list *list =
+            (const struct rpc_wave_list *)wave->lists.items + i % wave->lists.count;
+        const bool is_urgent = is(list->list, "clicked") || is(list->list, "replied");
+        if (is_urgent == (i < wave->lists.count)) {
+            put_list(writer, list);
+        }
     }
 }
 
@@ -303,7 +323,7 @@ static void put_action(struct writer *writer, const struct rpc_pivot_answer *act
 {
     const struct deed *deed = &deeds[deed_of(action)];
     const struct rpc_action_outcome *outcomes = action->outcomes.items;
-    const bool is_message = deed <= &deeds[1];
+    const bool is_message = is(action->action, "delete") || is(action->action, "release");
     put_time(writer, "| ", action->at_ms);
     if (deed->words == NULL || is_message) {
         put_cell(writer, " | ", action->module);

@@ -407,7 +407,10 @@ static void run_job(struct read_job *read)
     arena_release(&job->report.arena);
     job->report.end_at_ms = job->end_at_ms;
     job->report.status = OK;
-    wave_read(&job->report, &job->containing->search, &job->reading);
+    /* A search may name a familiar domain, whose visitors have not clicked. */
+    const bool is_told = job->containing->query.observables.count > 0;
+    wave_read(&job->report, &job->containing->search,
+              is_told ? job->containing->observables : (struct codec_list){0}, &job->reading);
     if (job->is_plan && !failed(job->report.status)) {
         job->blocks = wave_blocks(&job->report, &job->reading, job->containing->observables);
     }

@@ -22,6 +22,7 @@
 struct walk {
     struct report *report;
     const struct search_plan *plan;
+    struct codec_list telling;
     struct message_finder finder;
     /* Of struct wave_member. One may be there several times. */
     struct buffer members;
@@ -88,16 +89,6 @@ static struct codec_list holds_of(struct walk *walk, const struct message_record
     return (struct codec_list){holds, count};
 }
 
-/* "ann@x.test" of "Ann <ann@x.test>". */
-static struct slice address_of(struct slice from)
-{
-    const char *text = from.data;
-    const char *open = from.size > 0 ? memrchr(text, '<', from.size) : NULL;
-    return open != NULL && text[from.size - 1] == '>'
-               ? (struct slice){open + 1, (size_t)(text + from.size - open) - 2}
-               : from;
-}
-
 static void add_member(struct walk *walk, const struct message_story *story)
 {
     const struct message_record *record = &story->whole;
@@ -114,7 +105,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
                     .recipient_count = record->recipient_count,
                     .disposition = keep(walk, record->disposition, RECORD_WORD_SIZE_MAX)},
         .last_ms = record->last_ms,
-        .from = keep(walk, address_of(record->from), WAVE_TEXT_SIZE_MAX),
+        .from = keep(walk, affected_address_in(record->from), WAVE_TEXT_SIZE_MAX),
         .links = links_of(walk, record),
         .holds = holds_of(walk, record),
     };
@@ -256,43 +247,13 @@ static uint64_t end_of_step(uint64_t end_at_ms)
     return at_ms < end_at_ms ? at_ms : end_at_ms;
 }
 
-static bool run_finder(struct walk *walk, const struct search_plan *plan,
-                       message_finder_visit visit)
-{
-    struct report *report = walk->report;
-    bool is_complete = false;
-    walk->finder = (struct message_finder){.store = report->store,
-                                           .reach = report->reach,
-                                           .plan = plan,
-                                           .end_at_ms = end_of_step(report->end_at_ms),
-                                           .context = walk,
-                                           .visit = visit};
-    if (!failed(report->status)) {
-        report->status = message_finder_run(&walk->finder, &is_complete);
-    }
-    return is_complete;
-}
-
 /* ---- People ---- */
 
-static struct status visit_request(void *context, const struct message_story *story)
+static bool has_requests(struct report *report, uint64_t since_ms)
 {
-    (void)story;
-    ((struct walk *)context)->finder.is_full = true;
-    return OK;
-}
-
-static bool has_requests(struct walk *walk, uint64_t since_ms)
-{
-    struct report *report = walk->report;
     struct search_choice web = {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)};
-    struct search_plan plan = {.terms = {.items = {{.choices = &web, .count = 1}}, .count = 1},
-                               .period.from_ms = since_ms};
-    if (!failed(report->status)) {
-        report->status = search_plan_branch(&plan, &report->arena);
-    }
-    (void)run_finder(walk, &plan, visit_request);
-    return walk->finder.is_full;
+    return affected_probe_choices(report, &web, 1, (struct period){.from_ms = since_ms}) ==
+           FAMILIARITY_KNOWN;
 }
 
 /* With `list` empty, the first rows of all lists. */
@@ -302,7 +263,12 @@ static struct rpc_affected find_people(struct walk *walk, struct slice list)
     const uint64_t end_at_ms = report->end_at_ms;
     struct rpc_affected affected = {0};
     report->end_at_ms = end_of_step(end_at_ms);
-    affected_people(report, walk->plan, &(struct rpc_affected_query){.list = list}, &affected);
+    const struct rpc_affected_query asked = {.list = list};
+    if (walk->telling.count > 0) {
+        affected_people_of_observables(report, walk->plan, &asked, walk->telling, &affected);
+    } else {
+        affected_people(report, walk->plan, &asked, &affected);
+    }
     report->end_at_ms = end_at_ms;
     walk->is_complete = walk->is_complete && affected.complete;
     return affected;
@@ -320,6 +286,8 @@ static struct rpc_wave_list keep_list(struct walk *walk, const struct rpc_affect
             .count = rows[i].count,
             .last_ms = rows[i].last_ms,
             .detail = slice_cut(rows[i].detail, is_web ? WAVE_TEXT_SIZE_MAX : 0),
+            .recipient = rows[i].recipient,
+            .wrapped = rows[i].wrapped,
         };
     }
     return (struct rpc_wave_list){.list = list->list,
@@ -336,30 +304,34 @@ static void list_people(struct walk *walk, struct rpc_wave *wave)
     wave->lists.items = lists;
     for (size_t i = 0; lists != NULL && i < first.lists.count; i++) {
         const struct rpc_affected_list *list = (struct rpc_affected_list *)first.lists.items + i;
-        if (list->next.size > 0) {
+        if (list->next.size > 0 && i != AFFECTED_FAMILIAR) {
             const struct rpc_affected whole = find_people(walk, list->list);
             if (i < whole.lists.count && !whole.limited) {
                 list = (struct rpc_affected_list *)whole.lists.items + i;
             }
         }
-        if (list->people > 0) {
-            lists[wave->lists.count++] = keep_list(walk, list, i >= AFFECTED_CLICKED);
+        if (list->people > 0 && i != AFFECTED_FAMILIAR) {
+            lists[wave->lists.count++] =
+                keep_list(walk, list, affected_list_is_web((enum affected_list)i));
         }
     }
 }
 
-void wave_read(struct report *report, const struct search_plan *plan, struct wave_reading *out)
+void wave_read(struct report *report, const struct search_plan *plan, struct codec_list telling,
+               struct wave_reading *out)
 {
-    struct walk walk = {.report = report, .plan = plan, .is_complete = true};
+    struct walk walk = {.report = report, .plan = plan, .telling = telling, .is_complete = true};
     *out = (struct wave_reading){.wave.at_ms = clock_now_ms()};
-    if (!run_finder(&walk, plan, visit_message)) {
+    walk.finder = (struct message_finder){
+        .end_at_ms = end_of_step(report->end_at_ms), .context = &walk, .visit = visit_message};
+    if (!affected_walk(report, plan, &walk.finder)) {
         walk.is_complete = false;
     }
     list_members(&walk, out);
     buffer_release(&walk.members);
     if (out->member_count > 0 && !failed(report->status)) {
         list_people(&walk, &out->wave);
-        out->wave.has_web = has_requests(&walk, out->wave.first_ms);
+        out->wave.has_web = has_requests(report, out->wave.first_ms);
     }
     if (walk.has_no_memory) {
         report->status = fail(STATUS_NO_MEMORY, "read a wave");

@@ -34,8 +34,10 @@ struct wave_reading {
 };
 
 /* All lies in the report's arena. It takes up to REPORT_MS_MAX for the messages, and as long for each list,
- * but ends at the report's `end_at_ms`. Lack of time is no failure, but an incomplete wave. */
-void wave_read(struct report *report, const struct search_plan *plan, struct wave_reading *out);
+ * but ends at the report's `end_at_ms`. Lack of time is no failure, but an incomplete wave.
+ * With `telling`, a list of struct observable, the people are those of a triage; otherwise those of the search. */
+void wave_read(struct report *report, const struct search_plan *plan, struct codec_list telling,
+               struct wave_reading *out);
 
 /* Encode it for a case. Rows are left out at the end of its lists until it has at most `size_max` bytes. */
 MUST_USE struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer *out);

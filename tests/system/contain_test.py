@@ -14,9 +14,10 @@ import time
 from muster_cluster import PASSING, Cluster, Node, World
 from muster_ledger import record
 from muster_wait import check, check_equal, wait_for
+from security_test import operator_files
 from simulated_appliance import Appliance
 
-EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_UNKNOWN, EXIT_LEFT = 1, 2, 3, 6, 7
+EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_NOT_AUTHORISED, EXIT_UNKNOWN, EXIT_LEFT = 1, 2, 3, 5, 6, 7
 ACT = ("--reason", "payroll phishing", "--yes")
 SENDER, LINK, SUBJECT = "bounce@evil.example", "https://login.evil.example/sso", "Confirm | <b>your</b> `pay`"
 SEARCH = f"url:{LINK} or sender:{SENDER}"
@@ -40,6 +41,11 @@ Message finished MID {mid} done
 """
 
 
+def request(link: str, name: str) -> str:
+    return (f'{START_S + 300}.000 97 10.0.0.7 TCP_MISS/200 8187 GET {link} "CORP\\{name}@AD" DIRECT/192.0.2.9 text/plain '
+            'DEFAULT_CASE_12-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,"-",-,-,-,-> -\n')
+
+
 def held(number: int, mid: int, name: str, **more: object) -> dict:
     return {"quarantine": "Policy", "mid": number, "esa_mid": mid, "sender": SENDER, "subject": SUBJECT,
             "recipients": [f"{name}@corp.example"], "received": START_S, **more}
@@ -49,7 +55,7 @@ class Test:
     def __init__(self, world: World) -> None:
         self.world = world
         self.one, self.two = Appliance(world, "mx1", "MX1"), Appliance(world, "mx2", "MX2")
-        self.cluster = Cluster(world, 1)
+        self.cluster = Cluster(world, 1, respond_role="admin")
         self.cluster.form()
         self.node = self.cluster.leader()
         wait_for("it knows the commands", lambda: self.node.status()["level"] >= 4, 30, PASSING)
@@ -86,9 +92,7 @@ class Test:
                   + lines(15, "dan", "ISQ: Quarantined MID {mid}") + lines(16, "eve", HELD)
                   + lines(17, "fay", HELD, "friend@good.example", "https://good.example/"))
         self.feed("MX2", lines(11, "gus", DELIVERED) + lines(12, "hal", HELD))
-        self.feed("WEB", f"{START_S + 300}.000 97 10.0.0.7 TCP_MISS/200 8187 GET {LINK} \"CORP\\ann@AD\" "
-                  "DIRECT/login.evil.example text/plain DEFAULT_CASE_12-Policy-Identity-NONE-NONE-NONE-DefaultGroup "
-                  "<IW_comp,6.9,-,\"-\",-,-,-,-> -\n")
+        self.feed("WEB", request(LINK, "ann"))
         self.one.state(requests=[], quarantined=[
             held(101, 12, "ben"), held(102, 14, "cat"), held(103, 0, "dan", quarantine=""),
             held(104, 17, "fay", sender="friend@good.example"), held(105, 0, "dan", quarantine="", subject="Other"),
@@ -140,6 +144,28 @@ class Test:
                     (first, 7))
         self.node.muster("case", "remove", first, "--yes")
         self.node.muster("case", "report", first, expect=EXIT_REFUSED)
+
+    def roles(self) -> None:
+        """Here only administrators may act."""
+        before = self.changes()
+        for role, code in (("viewer", EXIT_NOT_AUTHORISED), ("operator", EXIT_REFUSED)):
+            certificate, key = operator_files(self.cluster, role, role)
+            far = ("--address", self.node.settings["rpc_listen"], "--certificate", certificate, "--key", key)
+            said = self.node.muster(*far, "case", "contain", SEARCH, *ACT, expect=code)
+            check_equal(f"a case of the {role}: {said}", "created: case" in said, role == "operator")
+            contains(self.node.muster(*far, "case", "report", "1"), "7 messages arrived")
+        check_equal("changes", self.changes(), before)
+
+    def unlogged_link(self) -> None:
+        """A triage knows it from the file, and passes it on."""
+        self.feed("MX1", lines(50, "kim", DELIVERED, "quiet@quiet.example", "https://good.example/"))
+        self.feed("WEB", request("https://hidden.example/a", "kim") + request("https://hidden.example/b", "lee"))
+        query = {"search": {"key": "query", "value": "sender:quiet@quiet.example class:mail"},
+                 "observables": [{"type": "domain", "value": "hidden.example"}]}
+        case = self.node.call("case.contain", query, 60)["case"]["id"]
+        lists = {one["list"]: one["rows"] for one in self.node.call("case.wave", {"case": case})["wave"]["lists"]}
+        check_equal("who clicked", [(one["person"], one.get("recipient", False)) for one in lists["clicked"]],
+                    [("CORP\\kim@AD", True), ("CORP\\lee@AD", False)])
 
     def guesses_and_faults(self) -> None:
         done = self.contain(f"sender:{SENDER} to:dan@corp.example", "--held", "release", "--guessed", *ACT)
@@ -221,8 +247,8 @@ def main() -> None:
     with World("contain") as world:
         test = Test(world)
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
-                     test.guesses_and_faults, test.many_copies, test.large_wave, test.nothing_leaves,
-                     test.after_retention, test.after_a_restore):
+                     test.roles, test.unlogged_link, test.guesses_and_faults, test.many_copies, test.large_wave,
+                     test.nothing_leaves, test.after_retention, test.after_a_restore):
             print(step.__name__, flush=True)
             step()
 

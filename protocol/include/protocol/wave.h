@@ -53,6 +53,8 @@ struct rpc_wave_person {
     uint64_t count;
     uint64_t last_ms;
     struct slice detail;
+    bool recipient;
+    bool wrapped;
 };
 
 /* As struct rpc_affected_list. */

@@ -69,7 +69,15 @@ function People({ of: { list, people, rows = [] } }: { of: WaveList }) {
             ? [t('key_user'), t('requests'), t('last_seen'), t('key_url')]
             : [t('key_address'), t('messages'), t('last_seen')]
         }
-        rows={rows.map(one => [one.person, number(one.count), dated(one.last), ...(isWeb ? [one.detail] : [])])}
+        rows={rows.map(one => [
+          <>
+            <Foreign text={one.person} max={320} />
+            {isWeb && !one.recipient && <div class="dim">{t('affected_others')}</div>}
+          </>,
+          number(one.count),
+          dated(one.last),
+          ...(isWeb ? [one.wrapped ? `${one.detail} (${t('affected_wrapped')})` : one.detail] : []),
+        ])}
       />
       {new Set(rows.map(one => one.person)).size < people && (
         <p class="help foot">{t('wave_cut', { n: rows.length })}</p>

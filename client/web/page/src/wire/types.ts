@@ -869,7 +869,7 @@ export interface HeldMessages {
 export interface WaveList {
   list: string;
   people: number;
-  rows?: { person: string; count: number; last: Time; detail?: string }[];
+  rows?: { person: string; count: number; last: Time; detail?: string; recipient?: boolean; wrapped?: boolean }[];
 }
 
 export interface WaveMessage {
