@@ -131,8 +131,9 @@ static struct item choose_block(struct cli *cli, const struct rpc_wave_block *bl
             block->earlier == UINT64_MAX
                 ? slice_of("an unknown number")
                 : record_text(cli, "%llu", (unsigned long long)block->earlier);
-        item.detail = record_text(cli, "messages: %llu of the wave, %.*s before it",
-                                  (unsigned long long)block->messages, SLICE_ARG(earlier));
+        item.detail = record_text(cli, "messages: %llu of the wave, %.*s before it%s",
+                                  (unsigned long long)block->messages, SLICE_ARG(earlier),
+                                  block->familiar_host ? "; its host was known before" : "");
     }
     return item;
 }

@@ -167,13 +167,14 @@ static void match_rows(struct lookup_visit *own, const struct quarantine_query *
     }
 }
 
-static struct quarantine_query query_for(const struct held_message *held, bool is_narrow)
+static struct quarantine_query query_for(const struct held_message *held, struct slice name,
+                                         bool is_narrow)
 {
     const bool is_spam = held_message_is_spam(held);
     const uint64_t span_ms = is_spam || is_narrow ? NEAR_MS : FAR_MS;
     const uint64_t at_ms = held->message->at_ms;
     return (struct quarantine_query){
-        .quarantine = is_spam ? slice_of("") : held->quarantine,
+        .quarantine = is_spam ? slice_of("") : name,
         .from_ms = at_ms > span_ms ? at_ms - span_ms : 1,
         .to_ms = held->last_ms + span_ms,
         .sender = is_spam ? slice_of("") : held->message->sender,
@@ -181,20 +182,20 @@ static struct quarantine_query query_for(const struct held_message *held, bool i
     };
 }
 
-/* Search for one message, and compare what comes with the later ones, too. True if there may be more. */
-static bool search(struct lookup_visit *own, size_t index, bool is_narrow)
+/* Search for one message, and compare what comes with the others, too. True if there may be more. */
+static bool search(struct lookup_visit *own, size_t index, struct slice name, bool is_narrow)
 {
     const struct lookup *lookup = own->lookup;
     const struct held_message *held = &lookup->messages[index];
-    const struct quarantine_query query = query_for(held, is_narrow);
+    const struct quarantine_query query = query_for(held, name, is_narrow);
     struct quarantine_rows rows;
     struct arena arena = {0};
     const struct status status = quarantine_search(&own->visit, &query, &arena, &rows);
     if (failed(status)) {
         own->status = status;
-        own->failed_quarantine = held->quarantine;
+        own->failed_quarantine = name;
     }
-    for (size_t i = index; i < lookup->count && !failed(status); i++) {
+    for (size_t i = 0; i < lookup->count && !failed(status); i++) {
         if (may_hold(own, &lookup->messages[i]) &&
             is_same(lookup->messages[i].quarantine, held->quarantine)) {
             match_rows(own, &query, &rows, i, i == index);
@@ -204,29 +205,47 @@ static bool search(struct lookup_visit *own, size_t index, bool is_narrow)
     return failed(status) || rows.is_cut;
 }
 
-static bool has_failed_for(const struct lookup_visit *own, const struct held_message *held)
+static bool has_failed_for(const struct lookup_visit *own, struct slice name)
 {
-    return is_same(own->failed_quarantine, held->quarantine) || visit_is_over(&own->visit);
+    return slice_equal(own->failed_quarantine, name) || visit_is_over(&own->visit);
 }
 
+/* True if the quarantine of this name surely lacks the message. */
+static bool look_in(struct lookup_visit *own, size_t index, struct slice name)
+{
+    struct finding *finding = &own->findings[index];
+    if (finding->state != COPY_UNREAD || has_failed_for(own, name)) {
+        return false;
+    }
+    const bool is_cut = search(own, index, name, false);
+    if (finding->state != COPY_UNREAD || has_failed_for(own, name)) {
+        return false;
+    }
+    if (is_cut) {
+        (void)search(own, index, name, true);
+    }
+    if (is_cut && !has_failed_for(own, name)) {
+        finding->error = slice_of("it has too many similar messages to find this one");
+    }
+    return !is_cut;
+}
+
+/* A quarantine that does not exist may look empty, so a name in capitals never shows that a copy is gone. */
 static void look_for(struct lookup_visit *own, size_t index)
 {
     const struct held_message *held = &own->lookup->messages[index];
     struct finding *finding = &own->findings[index];
-    if (finding->state != COPY_UNREAD || has_failed_for(own, held)) {
+    if (held->respelt.size > 0) {
+        (void)look_in(own, index, held->respelt);
+    }
+    if (!look_in(own, index, held->quarantine)) {
         return;
     }
-    const bool is_cut = search(own, index, false);
-    if (finding->state != COPY_UNREAD || has_failed_for(own, held)) {
-        return;
-    }
-    if (!is_cut) {
+    if (held->respelt.size == 0) {
         finding->state = COPY_GONE;
-        return;
-    }
-    (void)search(own, index, true);
-    if (!has_failed_for(own, held)) {
-        finding->error = slice_of("it has too many similar messages to find this one");
+    } else {
+        finding->error =
+            slice_of("it is gone, or the quarantine is not spelt as the log's capitals suggest");
     }
 }
 
@@ -289,7 +308,7 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
         out->id = finding.id;
         out->generation = best->visit.entry.generation;
         out->search = (struct rpc_quarantine_search){
-            .quarantine = held->quarantine,
+            .quarantine = held_message_is_spam(held) ? held->quarantine : finding.query.quarantine,
             .appliance = slice_of(best->visit.name),
             .sender = finding.query.sender,
             .recipient = finding.query.recipient,

@@ -25,6 +25,8 @@ struct held_message {
     struct slice from;
     /* Empty if the log names none. */
     struct slice quarantine;
+    /* If the name is in capitals, as CEF logs write every name: its likely spelling. Otherwise empty. */
+    struct slice respelt;
     struct slice recipient;
 };
 

@@ -319,6 +319,14 @@ static void put_totals(struct writer *writer, const struct rpc_case_wave *kept)
     }
 }
 
+static struct slice state_words(struct slice state)
+{
+    if (is(state, "done")) {
+        return slice_of("completed");
+    }
+    return is(state, "asked") ? slice_of("requested") : state;
+}
+
 static void put_action(struct writer *writer, const struct rpc_pivot_answer *action)
 {
     const struct deed *deed = &deeds[deed_of(action)];
@@ -333,7 +341,7 @@ static void put_action(struct writer *writer, const struct rpc_pivot_answer *act
         put(writer, deed->words);
     }
     put_cell(writer, " | ", action->value);
-    put_cell(writer, " | ", is(action->state, "asked") ? slice_of("requested") : action->state);
+    put_cell(writer, " | ", state_words(action->state));
     for (size_t i = 0; i < action->outcomes.count && i < EXAMPLES_MAX * 4; i++) {
         if (outcomes[i].error.size > 0) {
             put_cell(writer, "; ", outcomes[i].appliance);

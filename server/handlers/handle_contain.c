@@ -6,6 +6,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "action_request.h"
@@ -249,19 +250,6 @@ static void on_own_domains(struct call *call, const struct rpc_own_domains *own)
     held_copies_find(call, containing->held, on_copies);
 }
 
-/* CEF logs write these in capitals. */
-static struct slice spell_quarantine(struct slice logged)
-{
-    static const char *const names[][2] = {
-        {"POLICY", "Policy"}, {"VIRUS", "Virus"}, {"OUTBREAK", "Outbreak"}};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        if (slice_equal(logged, slice_of(names[i][0]))) {
-            return slice_of(names[i][1]);
-        }
-    }
-    return logged;
-}
-
 struct holding {
     struct containing *containing;
     struct arena *arena;
@@ -274,6 +262,30 @@ static struct slice copy_text(struct holding *holding, struct slice text)
     const struct slice copy = arena_copy(holding->arena, text);
     holding->has_no_memory |= copy.data == NULL;
     return copy;
+}
+
+/* "File Analysis" for "FILE ANALYSIS". That of a built-in quarantine is sure. */
+static void respell(struct holding *holding, struct held_message *held)
+{
+    static const char *const built_in[] = {"Policy", "Virus", "Outbreak", "Spam"};
+    char name[RPC_NAME_SIZE_MAX + 1];
+    if (!slice_to_text(held->quarantine, name, sizeof name) ||
+        strpbrk(name, "abcdefghijklmnopqrstuvwxyz") != NULL) {
+        return;
+    }
+    for (size_t i = held->quarantine.size; i > 1; i--) {
+        if (isalpha((unsigned char)name[i - 2])) {
+            name[i - 1] = (char)tolower((unsigned char)name[i - 1]);
+        }
+    }
+    for (size_t i = 0; i < sizeof built_in / sizeof built_in[0]; i++) {
+        if (strcmp(name, built_in[i]) == 0) {
+            held->quarantine = slice_of(built_in[i]);
+        }
+    }
+    if (!slice_equal(held->quarantine, slice_of(name))) {
+        held->respelt = copy_text(holding, slice_of(name));
+    }
 }
 
 /* The spam quarantine may keep a copy for each recipient; the others keep the message. */
@@ -317,11 +329,11 @@ static void add_member(struct holding *holding, const struct wave_member *member
     message->appliance = message->serial;
     name_gateway(holding->containing, message);
     for (size_t i = 0; i < member->holds.count; i++) {
-        const struct held_message held = {
-            .message = message,
-            .last_ms = member->last_ms,
-            .from = copy_text(holding, member->from),
-            .quarantine = spell_quarantine(copy_text(holding, holds[i].quarantine))};
+        struct held_message held = {.message = message,
+                                    .last_ms = member->last_ms,
+                                    .from = copy_text(holding, member->from),
+                                    .quarantine = copy_text(holding, holds[i].quarantine)};
+        respell(holding, &held);
         add_held(holding, held, holds[i].recipients);
     }
 }

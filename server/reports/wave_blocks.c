@@ -5,6 +5,7 @@
  */
 #include "wave_blocks.h"
 
+#include "affected_links.h"
 #include "base/clock.h"
 #include "search_count.h"
 
@@ -33,6 +34,14 @@ struct choosing {
     size_t counts[BLOCK_KIND_COUNT];
 };
 
+/* A domain includes those below it, as in a search. */
+static bool is_below(struct slice name, struct slice domain)
+{
+    const char *end = (const char *)name.data + name.size;
+    return name.size > domain.size && *(end - domain.size - 1) == '.' &&
+           memcmp(end - domain.size, domain.data, domain.size) == 0;
+}
+
 static bool is_named(const struct choosing *choosing, enum block_kind kind, struct slice text)
 {
     const struct observable *all = choosing->observables.items;
@@ -42,7 +51,8 @@ static bool is_named(const struct choosing *choosing, enum block_kind kind, stru
     }
     for (size_t i = 0; i < choosing->observables.count; i++) {
         if (slice_equal(all[i].type, slice_of(kinds[kind].type)) &&
-            slice_equal(all[i].value, text)) {
+            (slice_equal(all[i].value, text) ||
+             (kind == BLOCK_DOMAIN && is_below(text, all[i].value)))) {
             return true;
         }
     }
@@ -128,6 +138,21 @@ static uint64_t count_earlier(struct report *report, struct search_choice choice
     return count.is_exact ? count.count : UINT64_MAX;
 }
 
+static void judge(struct report *report, enum block_kind kind, uint64_t first_ms,
+                  struct rpc_wave_block *block)
+{
+    enum familiarity host = FAMILIARITY_NEW;
+    block->earlier =
+        count_earlier(report, (struct search_choice){kinds[kind].key, block->value}, first_ms);
+    if (kind == BLOCK_LINK) {
+        struct search_choice choice = affected_host_choice(record_url_host(block->value));
+        const uint64_t lead_ms = first_ms > AFFECTED_LEAD_MS ? first_ms - AFFECTED_LEAD_MS : 0;
+        host = affected_probe_choices(report, &choice, 1, affected_memory_before(lead_ms));
+    }
+    block->familiar_host = host == FAMILIARITY_KNOWN;
+    block->suggested = block->suggested && block->earlier == 0 && host == FAMILIARITY_NEW;
+}
+
 static void add_named_links(struct choosing *choosing)
 {
     const struct observable *all = choosing->observables.items;
@@ -159,12 +184,8 @@ struct codec_list wave_blocks(struct report *report, const struct wave_reading *
     }
     for (size_t kind = 0; kind < BLOCK_KIND_COUNT; kind++) {
         for (size_t i = 0; i < choosing.counts[kind]; i++) {
-            struct rpc_wave_block block = choosing.blocks[kind][i];
-            block.earlier =
-                count_earlier(report, (struct search_choice){kinds[kind].key, block.value},
-                              reading->wave.first_ms);
-            block.suggested = block.suggested && block.earlier == 0;
-            blocks[count++] = block;
+            blocks[count] = choosing.blocks[kind][i];
+            judge(report, (enum block_kind)kind, reading->wave.first_ms, &blocks[count++]);
         }
     }
     return (struct codec_list){blocks, count};

@@ -162,6 +162,11 @@ class Test:
         self.feed("WEB", request("https://hidden.example/a", "kim") + request("https://hidden.example/b", "lee"))
         query = {"search": {"key": "query", "value": "sender:quiet@quiet.example class:mail"},
                  "observables": [{"type": "domain", "value": "hidden.example"}]}
+        self.feed("MX1", lines(2, "old", DELIVERED, "a@good.example", "https://good.example/"), START_S - 2 * 86400)
+        links = [{"type": "url", "value": f"https://{host}.example/new"} for host in ("good", "hidden")]
+        blocks = self.node.call("case.plan", {**query, "observables": links}, 60)["blocks"]
+        check_equal("a new link on a familiar host", [one["value"] for one in blocks if one.get("suggested")],
+                    ["https://hidden.example/new"])
         case = self.node.call("case.contain", query, 60)["case"]["id"]
         lists = {one["list"]: one["rows"] for one in self.node.call("case.wave", {"case": case})["wave"]["lists"]}
         check_equal("who clicked", [(one["person"], one.get("recipient", False)) for one in lists["clicked"]],
@@ -186,6 +191,19 @@ class Test:
         check_equal("an own sender at an unknown gateway",
                     [(one["state"], "own domain" in one["detail"]) for one in done["items"]],
                     [("left", True), ("left", True), ("left", False)])
+
+    def names_in_capitals(self) -> None:
+        """As CEF logs write them. And a domain includes those below it."""
+        names = {60: ("MY REVIEW", "My Review"), 61: ("DLP", "DLP"), 62: ("VIRUS", "Virus"), 63: ("ODDONE", "OddOne")}
+        sender = "a@mail.caps.example"
+        self.feed("MX2", "".join(lines(mid, "max", HELD.replace("Policy", logged), sender, "https://www.caps.example/")
+                                 for mid, (logged, _) in names.items()))
+        self.two.state(deleted=[], quarantined=[held(mid + 100, mid, "max", sender=sender, quarantine=name)
+                                                for mid, (_, name) in names.items()])
+        done = self.contain("domain:caps.example", "--block", "none", *ACT, expect=EXIT_LEFT)
+        check_equal("deleted", sorted(self.two.state()["deleted"]), [160, 161, 162])
+        check_equal("suggested", [one["value"] for one in done["plan"]["blocks"] if one["suggested"]],
+                    ["mail.caps.example", "https://www.caps.example/"])
 
     def many_copies(self) -> None:
         """A gateway shows only its newest 100."""
@@ -247,8 +265,8 @@ def main() -> None:
     with World("contain") as world:
         test = Test(world)
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
-                     test.roles, test.unlogged_link, test.guesses_and_faults, test.many_copies, test.large_wave,
-                     test.nothing_leaves, test.after_retention, test.after_a_restore):
+                     test.roles, test.unlogged_link, test.guesses_and_faults, test.names_in_capitals, test.many_copies,
+                     test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):
             print(step.__name__, flush=True)
             step()
 

@@ -138,8 +138,10 @@ struct rpc_wave_block {
     uint64_t messages;
     /* Stored mail from before the wave that has it, too. UINT64_MAX: not counted. */
     uint64_t earlier;
-    /* It tells the wave, and no earlier mail has it. */
+    /* It tells the wave, no earlier mail has it, and it has no familiar host. */
     bool suggested;
+    /* Of a link: mail or web requests had its host before. A sender can put any link into a mail. */
+    bool familiar_host;
     /* Why it cannot be listed. */
     struct slice refusal;
 };

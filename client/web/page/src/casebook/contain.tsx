@@ -191,10 +191,11 @@ function Blocks({ plan: { blocks = [], gateways = [] }, choices, choose }: Choic
           />
           <span>
             {kindName(one.type)}: <Foreign text={one.value} max={200} />
-            <div class={one.earlier === 0 || one.refusal ? 'dim' : 'danger'}>
+            <div class={(one.earlier === 0 && !one.familiar_host) || one.refusal ? 'dim' : 'danger'}>
               {one.refusal
                 ? failure(new CallError(code.refused, one.refusal, '', '', 409))?.text
                 : t('contain_block', { n: one.messages, earlier: one.earlier === null ? '?' : number(one.earlier) })}
+              {one.familiar_host && <div>{t('contain_familiar')}</div>}
             </div>
           </span>
         </label>

@@ -13,7 +13,7 @@ import type { Entry, HeldMessage, HeldSearch, MessageRecord, StoredRecord } from
 const NEAR_MS = 10 * 60_000;
 const FAR_MS = 24 * 3_600_000; /* A log may have been read in the wrong time zone. */
 
-/* CEF logs write these in capitals. */
+/* CEF logs write every name in capitals. */
 const builtIn = ['Policy', 'Virus', 'Outbreak'];
 
 export const isSame = (one = '', other = '') => one.toLowerCase() === other.toLowerCase();
@@ -47,19 +47,22 @@ export function holdersOf({ serial }: MessageRecord, entries: Entry[] = []): str
 
 /* To be tried in turn. A gateway gives only the newest 100 of each, so the narrow one comes first. */
 export function searchesFor(record: MessageRecord, { quarantine, recipient }: Hold, appliance: string): HeldSearch[] {
-  const around = (ms: number) => ({
-    quarantine,
+  const around = (ms: number, name = quarantine) => ({
+    quarantine: name,
     appliance,
     since: new Date(Date.parse(record.start ?? '') - ms).toISOString(),
     until: new Date(Date.parse(record.last ?? record.start ?? '') + ms).toISOString(),
   });
   const sender = record.sender ?? '';
+  const likely = /[a-z]/.test(quarantine)
+    ? quarantine
+    : quarantine.replace(/(?<=[A-Z])[A-Z]/g, one => one.toLowerCase());
   return isSame(quarantine, 'spam')
     ? [{ ...around(NEAR_MS), recipient }]
-    : [
-        { ...around(NEAR_MS), sender, recipient },
-        { ...around(FAR_MS), sender },
-      ];
+    : [...new Set([likely, quarantine])].flatMap(name => [
+        { ...around(NEAR_MS, name), sender, recipient },
+        { ...around(FAR_MS, name), sender },
+      ]);
 }
 
 export interface Match {

@@ -176,11 +176,13 @@ interface RowProps {
   of: CaseObservable;
   /* The last response action that was completed on it. */
   done: Answer | undefined;
+  /* Of the case: only others are named. */
+  creator: string;
   ticked: boolean;
   tick: (on: boolean) => void;
 }
 
-function ObservableRow({ of, done, ticked, tick }: RowProps) {
+function ObservableRow({ of, done, creator, ticked, tick }: RowProps) {
   return (
     <tr>
       <td class="w-tick">
@@ -198,10 +200,12 @@ function ObservableRow({ of, done, ticked, tick }: RowProps) {
             {actionName(done)} – {t('action_done')}
           </div>
         )}
-        <div class="dim" title={of.at ? moment(of.at) : undefined}>
-          {t('added_by')}: {of.by === 'cloud' ? t('the_cloud') : plain(actorName(of.by), 64)}
-          {of.withheld && [' · ', <span>{t('verdict_withheld')}</span>]}
-        </div>
+        {of.by !== creator && (
+          <div class="dim" title={of.at ? moment(of.at) : undefined}>
+            {t('added_by')}: {of.by === 'cloud' ? t('the_cloud') : plain(actorName(of.by), 64)}
+          </div>
+        )}
+        {of.withheld && <span class="dim"> {t('verdict_withheld')}</span>}
       </td>
       <td class="wide">
         {has('pivot_menu') || verdictOf(of).value ? <VerdictMark of={of} /> : <span class="dim">–</span>}
@@ -295,6 +299,7 @@ function Observables({ of, actions, put }: { of: Case; actions: Answer[]; put: (
                 key={`${one.type} ${one.value}`}
                 of={one}
                 done={actions.find(action => isDoneToValue(action) && action.value === one.value)}
+                creator={of.created_by}
                 ticked={ticked.has(one.value)}
                 tick={on => tick(one.value, on)}
               />

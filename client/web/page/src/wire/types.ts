@@ -916,6 +916,7 @@ export interface WaveBlock {
   messages: number;
   earlier: number | null;
   suggested?: boolean;
+  familiar_host?: boolean;
   refusal?: string;
 }
 

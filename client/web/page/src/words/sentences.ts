@@ -1421,6 +1421,7 @@ export const sentences = {
     '隔離中のコピーが多いため、一度にすべては操作できません。',
   ],
   contain_block: ['{n} of this wave, {earlier} before it', '該当 {n} 件、それ以前 {earlier} 件'],
+  contain_familiar: ['Its host was known before.', 'このホストは以前から使われています。'],
   contain_no_actions: ['Nothing can be done at the gateways:', 'ゲートウェイは操作できません:'],
   contain_summary: ['{done} of {n} {n:action|actions} completed.', '{n} 件中 {done} 件の操作が完了しました。'],
   contain_open: ['Open the case', 'ケースを開く'],
