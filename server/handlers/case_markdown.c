@@ -18,6 +18,8 @@
 
 /* Different subjects and senders that the summary names. */
 #define EXAMPLES_MAX 3
+/* Gateways whose errors one row names. */
+#define OUTCOMES_MAX 12
 
 struct writer {
     struct buffer *out;
@@ -342,8 +344,9 @@ static void put_action(struct writer *writer, const struct rpc_pivot_answer *act
     }
     put_cell(writer, " | ", action->value);
     put_cell(writer, " | ", state_words(action->state));
-    for (size_t i = 0; i < action->outcomes.count && i < EXAMPLES_MAX * 4; i++) {
+    for (size_t i = 0, count = 0; i < action->outcomes.count && count < OUTCOMES_MAX; i++) {
         if (outcomes[i].error.size > 0) {
+            count++;
             put_cell(writer, "; ", outcomes[i].appliance);
             put_cell(writer, ": ", outcomes[i].error);
         }

@@ -85,22 +85,26 @@ static const char *type_of(struct search_choice choice)
     return NULL;
 }
 
+static void take_from_term(const struct search_term *term, struct codec_list *out)
+{
+    for (size_t i = 0; !term->excludes && i < term->count; i++) {
+        const char *type = type_of(term->choices[i]);
+        if (type != NULL && out->count < RPC_CASE_CHANGE_MAX) {
+            ((struct record_observable *)out->items)[out->count++] =
+                (struct record_observable){.type = slice_of(type), .value = term->choices[i].text};
+        }
+    }
+}
+
 static struct status take_from_search(struct arena *arena, const struct search_terms *terms,
                                       struct codec_list *out)
 {
-    struct record_observable *all = arena_alloc(arena, RPC_CASE_CHANGE_MAX, sizeof *all);
-    *out = (struct codec_list){.items = all};
-    for (size_t i = 0; all != NULL && i < terms->count; i++) {
-        const struct search_term *term = &terms->items[i];
-        for (size_t j = 0; !term->excludes && j < term->count; j++) {
-            const char *type = type_of(term->choices[j]);
-            if (type != NULL && out->count < RPC_CASE_CHANGE_MAX) {
-                all[out->count++] = (struct record_observable){.type = slice_of(type),
-                                                               .value = term->choices[j].text};
-            }
-        }
+    *out = (struct codec_list){
+        .items = arena_alloc(arena, RPC_CASE_CHANGE_MAX, sizeof(struct record_observable))};
+    for (size_t i = 0; out->items != NULL && i < terms->count; i++) {
+        take_from_term(&terms->items[i], out);
     }
-    return all != NULL ? OK : fail(STATUS_NO_MEMORY, "read a search");
+    return out->items != NULL ? OK : fail(STATUS_NO_MEMORY, "read a search");
 }
 
 static bool asks_for_something(const struct search_terms *terms)

@@ -296,6 +296,19 @@ static struct rpc_wave_list keep_list(struct walk *walk, const struct rpc_affect
                                   .cut = list->next.size > 0 || count < list->rows.count};
 }
 
+/* The list with more rows, if it has them and they can be read in time. */
+static const struct rpc_affected_list *read_on(struct walk *walk,
+                                               const struct rpc_affected_list *list, size_t index)
+{
+    if (list->next.size == 0) {
+        return list;
+    }
+    const struct rpc_affected whole = find_people(walk, list->list);
+    return index < whole.lists.count && !whole.limited
+               ? (struct rpc_affected_list *)whole.lists.items + index
+               : list;
+}
+
 static void list_people(struct walk *walk, struct rpc_wave *wave)
 {
     const struct rpc_affected first = find_people(walk, (struct slice){0});
@@ -304,15 +317,9 @@ static void list_people(struct walk *walk, struct rpc_wave *wave)
     wave->lists.items = lists;
     for (size_t i = 0; lists != NULL && i < first.lists.count; i++) {
         const struct rpc_affected_list *list = (struct rpc_affected_list *)first.lists.items + i;
-        if (list->next.size > 0 && i != AFFECTED_FAMILIAR) {
-            const struct rpc_affected whole = find_people(walk, list->list);
-            if (i < whole.lists.count && !whole.limited) {
-                list = (struct rpc_affected_list *)whole.lists.items + i;
-            }
-        }
         if (list->people > 0 && i != AFFECTED_FAMILIAR) {
-            lists[wave->lists.count++] =
-                keep_list(walk, list, affected_list_is_web((enum affected_list)i));
+            lists[wave->lists.count++] = keep_list(walk, read_on(walk, list, i),
+                                                   affected_list_is_web((enum affected_list)i));
         }
     }
 }

@@ -42,8 +42,8 @@ Message finished MID {mid} done
 
 
 def request(link: str, name: str) -> str:
-    return (f'{START_S + 300}.000 97 10.0.0.7 TCP_MISS/200 8187 GET {link} "CORP\\{name}@AD" DIRECT/192.0.2.9 text/plain '
-            'DEFAULT_CASE_12-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,"-",-,-,-,-> -\n')
+    return (f'{START_S + 300}.000 97 10.0.0.7 TCP_MISS/200 8187 GET {link} "CORP\\{name}@AD" DIRECT/192.0.2.9 '
+            'text/plain DEFAULT_CASE_12-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,"-",-,-,-,-> -\n')
 
 
 def held(number: int, mid: int, name: str, **more: object) -> dict:

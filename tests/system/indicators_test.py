@@ -52,7 +52,8 @@ def forms(node: Node) -> None:
     for text, names, unread in FORMS:
         for encoding in ("utf-8", "utf-16"):
             found = look_up(node, text.encode(encoding))
-            check_equal(f"{text!r} in {encoding}", ([one["value"] for one in found["indicators"]], found["unread_count"]),
+            check_equal(f"{text!r} in {encoding}",
+                        ([one["value"] for one in found["indicators"]], found["unread_count"]),
                         ([f"{name}.example" for name in names.split()], unread))
     for text, values in VALUES:
         check_equal(text, sorted(one["value"] for one in look_up(node, text.encode())["indicators"]), sorted(values))
@@ -86,7 +87,8 @@ def long_lists(node: Node) -> None:
         check_equal("the hits, the latest first", [(one["value"], one["messages"]) for one in found["indicators"][:4]],
                     [*zip(hits, (1, 2, 1)), ("harmless-0.example", 0)])
         check_equal("the totals", (found["hits"], found["unread_count"]), (3, 0))
-    for period, expected in (({}, (3, START_MS + 2 * DAY_MS)), ({"until_ms": START_MS + DAY_MS}, (2, START_MS + DAY_MS)),
+    for period, expected in (({}, (3, START_MS + 2 * DAY_MS)),
+                             ({"until_ms": START_MS + DAY_MS}, (2, START_MS + DAY_MS)),
                              ({"since_ms": START_MS + 3 * DAY_MS}, (0, 0))):
         (row,) = node.call("report.indicators", {"text": "evil[.]example", **period})["rows"]
         check_equal(f"a domain in {period}", (row["messages"], row.get("last_seen_ms", 0)), expected)

@@ -1,5 +1,5 @@
-"""deploy/demo-phishing gets from a reported mail to deleted copies, a blocked domain, a listed sender and a report, with
-one call for verdicts, one for links.
+"""deploy/demo-phishing gets from a reported mail to deleted copies, a blocked domain, a listed sender and a report,
+with one call for verdicts, one for links.
 
 SPDX-License-Identifier: Apache-2.0
 """

@@ -229,6 +229,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
   const [choices, setChoices] = useState<Choices>({ held: 'delete', guessed: false, blocks: [] });
   const [reason, setReason] = useState('');
   const [made, setMade] = useState<{ id: string; items: Item[] }>();
+  /* Also by a link: the outcome is then told as a notice. */
   const isClosed = useRef(false);
   /* As it was when the dialog opened. */
   const [queryUntil] = useState(() => (end: string | null | undefined) => ({
@@ -245,6 +246,9 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
       },
       error => setProblem(failure(error) ?? { text: t('held_not_asked') }),
     );
+    return () => {
+      isClosed.current = true;
+    };
   }, []);
   const items = plan ? itemsOf(plan, choices) : [];
   const contain = async () => {
@@ -267,10 +271,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
       stays={isAsking}
       {...(isAsking ? { does: 'case.contain' } : {})}
       onOk={() => (isAsking ? contain() : undefined)}
-      onClose={() => {
-        isClosed.current = true;
-        onClose();
-      }}
+      onClose={onClose}
     >
       {!plan && !problem && <p role="status">{t('contain_asking')}</p>}
       {problem && <Problem {...problem} />}
