@@ -12,11 +12,14 @@ describe('the page', () => {
   require('./flows_test');
   require('./composition_test');
   require('./daily_test');
+  require('./calm_test');
+  require('./triage_test');
   require('./retention_test');
   require('./backup_test');
   require('./helpdesk_test');
   require('./remedy_test');
   require('./held_test');
+  require('./contain_test');
   require('./entries_test');
   require('./organisation_test');
   require('./japanese_test');

@@ -21,13 +21,15 @@ import {
   type Verdict,
 } from '../../../client/web/page/src/wire/types';
 import { alertMethods } from './alerts';
+import { apiTokenMethods } from './api_tokens';
 import { affected, explained, heldPlaces } from './daily';
 import { deliveries } from './helpdesk';
 import { clock } from './mail';
 import { accesses, directory } from './organisation';
 import { remedyMethods } from './remedies';
 import { confirmPlans, deletionLog, retentionOf } from './retention';
-import { kindsOf, termsOf } from './search_text';
+import { kindsOf, similarTo, termsOf } from './search_text';
+import { triage } from './triage';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
 
 export class Refusal extends Error {
@@ -628,7 +630,7 @@ function mailMethods(world: World) {
         const count = first?.key === 'mid' ? search(world, { ...params, value: query }).length : 0;
         return count ? [{ change: 'reading' as const, key: 'subject', value: first?.value ?? '', query, count }] : [];
       });
-      return { terms, offers };
+      return { terms, offers: [...offers, ...similarTo(params.value ?? '')] };
     },
     'report.affected': ({ search: asked = {}, case_id }) => {
       const wanted = world.cases.find(one => one.id === case_id)?.observables;
@@ -637,6 +639,7 @@ function mailMethods(world: World) {
       );
       return { ...affected(found), freshness: world.status.freshness };
     },
+    'report.triage': params => triage(world, params),
     'report.held': params => ({ places: heldPlaces(search(world, params)), complete: true }),
     'domain.list': () => ({
       domains: world.knowsNoDomain
@@ -820,6 +823,7 @@ export function makeMethods(world: World): Handlers {
     ...clusterMethods(world, confirmed),
     ...cloudMethods(world, confirmed),
     ...peopleMethods(world, confirmed),
+    ...apiTokenMethods(),
     ...mailMethods(world),
     ...caseMethods(world),
     ...pivotMethods(world),
@@ -838,6 +842,7 @@ const notAudited = [
   'session.confirm',
   'case.find',
   'quarantine.search',
+  'case.plan',
 ];
 
 /* What holds for every method: its role, a leader, a quorum; and a changing one is written to the audit. */

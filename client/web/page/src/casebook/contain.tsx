@@ -191,10 +191,11 @@ function Blocks({ plan: { blocks = [], gateways = [] }, choices, choose }: Choic
           />
           <span>
             {kindName(one.type)}: <Foreign text={one.value} max={200} />
-            <div class={one.earlier === 0 || one.refusal ? 'dim' : 'danger'}>
+            <div class={(one.earlier === 0 && !one.familiar_host) || one.refusal ? 'dim' : 'danger'}>
               {one.refusal
                 ? failure(new CallError(code.refused, one.refusal, '', '', 409))?.text
                 : t('contain_block', { n: one.messages, earlier: one.earlier === null ? '?' : number(one.earlier) })}
+              {one.familiar_host && <div>{t('contain_familiar')}</div>}
             </div>
           </span>
         </label>
@@ -228,6 +229,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
   const [choices, setChoices] = useState<Choices>({ held: 'delete', guessed: false, blocks: [] });
   const [reason, setReason] = useState('');
   const [made, setMade] = useState<{ id: string; items: Item[] }>();
+  /* Also by a link: the outcome is then told as a notice. */
   const isClosed = useRef(false);
   /* As it was when the dialog opened. */
   const [queryUntil] = useState(() => (end: string | null | undefined) => ({
@@ -244,11 +246,14 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
       },
       error => setProblem(failure(error) ?? { text: t('held_not_asked') }),
     );
+    return () => {
+      isClosed.current = true;
+    };
   }, []);
   const items = plan ? itemsOf(plan, choices) : [];
   const contain = async () => {
     const { id } = took(await call('case.contain', queryUntil(plan?.until)));
-    const redraw = () => setMade({ id, items });
+    const redraw = () => setMade({ id, items: [...items] });
     await carryOut(items, { case: id, reason }, redraw);
     redraw();
     if (isClosed.current) {
@@ -266,10 +271,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
       stays={isAsking}
       {...(isAsking ? { does: 'case.contain' } : {})}
       onOk={() => (isAsking ? contain() : undefined)}
-      onClose={() => {
-        isClosed.current = true;
-        onClose();
-      }}
+      onClose={onClose}
     >
       {!plan && !problem && <p role="status">{t('contain_asking')}</p>}
       {problem && <Problem {...problem} />}

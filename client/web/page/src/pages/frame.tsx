@@ -21,6 +21,7 @@ import { looking, slow } from '../wire/call';
 import { atLeast, exists, here, role, session, signOut } from '../wire/session';
 import type { Method } from '../wire/types';
 import { number, t, word } from '../words/words';
+import { Alerts } from './alerts';
 import { NotStoring } from './appliances';
 import { AuditPage } from './audit';
 import { CasePage } from './case';
@@ -32,9 +33,11 @@ import { MessagesPage } from './messages';
 import { OverviewPage } from './overview';
 import { NewPassword, PeoplePage } from './people';
 import { QuarantinesPage } from './quarantines';
+import { MailCatcher } from './reported_mail';
 import { ReportsPage } from './reports';
 import { SearchBox } from './search_box';
 import { PasswordDialog } from './sign_in';
+import { TriagePage } from './triage';
 
 interface PageView {
   icon: IconName;
@@ -46,8 +49,10 @@ interface PageView {
 
 const pages: Record<Page, PageView> = {
   overview: { icon: 'home', show: () => <OverviewPage />, asks: 'cluster.status' },
+  alerts: { icon: 'bell', show: () => <Alerts />, asks: 'alert.list' },
   reports: { icon: 'chart', show: () => <ReportsPage />, asks: 'report.flow', casebook: true },
   messages: { icon: 'mail', show: () => <MessagesPage />, asks: 'records.search', casebook: true },
+  triage: { icon: 'tray', show: () => <TriagePage />, asks: 'report.triage', casebook: true },
   quarantines: { icon: 'stop', show: () => <QuarantinesPage />, asks: 'report.held' },
   cases: {
     icon: 'book',
@@ -76,6 +81,7 @@ effect(() => {
   }
 });
 
+/* Only administrators are told that all is well. */
 function Health() {
   const status = cluster.value;
   if (!status) {
@@ -83,6 +89,9 @@ function Health() {
   }
   const voters = status.members.filter(member => ['voter', 'leader'].includes(member.role));
   const up = voters.filter(member => member.connected || member.self).length;
+  if (status.quorum && up === voters.length && !atLeast('admin')) {
+    return null;
+  }
   const sum = { up, of: Math.max(voters.length, 1) };
   return (
     <a class="row hide health" href={address('overview')}>
@@ -125,7 +134,10 @@ export function Person({ showKeys }: { showKeys?: () => void }) {
 
 function Pages() {
   const cases = useReply('case.list', { limit: 1000 }, ['cases']).value;
-  const open = cases?.cases.filter(one => !one.closed).length ?? 0;
+  const open: Partial<Record<Page, number>> = {
+    alerts: cluster.value?.open_alerts ?? 0,
+    cases: cases?.cases.filter(one => !one.closed).length ?? 0,
+  };
   const link = (page: Page) => (
     <a
       href={address(page)}
@@ -134,7 +146,7 @@ function Pages() {
     >
       <Icon name={pages[page].icon} />
       <span>{t(`page_${page}`)}</span>
-      {page === 'cases' && open > 0 && <b>{number(open)}</b>}
+      {Boolean(open[page]) && <b>{number(open[page] ?? 0)}</b>}
     </a>
   );
   const names = (Object.keys(pages) as Page[]).filter(page => exists(pages[page].asks));
@@ -308,6 +320,7 @@ export function Frame() {
       </main>
       <Casebook shown={Boolean(casebook) && route.value.id !== current.value?.id} />
       <PivotMenu />
+      {exists('report.triage') && <MailCatcher />}
       <NoticeLine />
       {keys && <Keys onClose={() => setKeys(false)} />}
       <PasswordDialog />

@@ -446,34 +446,100 @@ export interface Term {
 
 /* A similar search that finds something. */
 export interface Offer extends Key {
-  change: 'reading' | 'without' | 'any_time';
+  change: 'reading' | 'without' | 'any_time' | 'person' | 'browsing' | 'near_miss' | 'connections';
   query: string;
   count: number;
   at_least?: boolean;
   requests?: number;
 }
 
+type WebList = 'clicked' | 'blocked' | 'same_host' | 'familiar';
+
 export interface AffectedList {
-  list: 'received' | 'held' | 'waiting' | 'stopped' | 'unknown' | 'clicked' | 'blocked' | 'same_host';
+  list: 'received' | 'held' | 'waiting' | 'stopped' | 'unknown' | 'replied' | WebList;
   people: number;
-  rows?: { person: string; count: number; last: Time; detail: string }[];
+  rows?: { person: string; count: number; last: Time; detail: string; recipient?: boolean; wrapped?: boolean }[];
   next?: string;
+  recipients?: number;
 }
 
 export interface AffectedQuery {
   search?: Search;
   case_id?: string;
   list?: string;
+  familiar?: boolean;
 }
 
 export interface Affected {
-  lists: AffectedList[];
+  lists?: AffectedList[];
+  links?: { link: string; familiar?: boolean; requests: number }[];
   messages: number;
   requests: number;
   unnamed: number;
   limited?: boolean;
   complete: boolean;
   freshness?: Freshness;
+}
+
+/* What a file says. The mail's sender can have forged all of it. */
+export interface ReportedMail {
+  message_id?: string;
+  mids?: string[];
+  sender?: string;
+  from?: string;
+  reply_to?: string;
+  recipients?: string[];
+  subject?: string;
+  sent_at?: Time;
+  received_at?: Time;
+}
+
+export interface TriageQuery {
+  mails: ReportedMail[];
+  use?: string[];
+  ignore?: string[];
+  since?: Time;
+  list?: string;
+  after?: string;
+}
+
+export interface TriageFeature {
+  kind: string;
+  value: string;
+  label?: string;
+  query: string;
+  why: string;
+  used: boolean;
+  switched?: boolean;
+  messages: number;
+  requests: number;
+  earlier_messages: number;
+  earlier_requests: number;
+  at_least?: boolean;
+}
+
+export interface TriageMember {
+  serial: string;
+  mid: number;
+  at: Time;
+  sender?: string;
+  subject?: string;
+  disposition: string;
+  recipient?: string;
+  recipient_count?: number;
+  because?: string[];
+}
+
+export interface Triage extends Affected {
+  found: boolean;
+  mails?: ReportedMail[];
+  reported?: number;
+  identified_by?: string;
+  message?: TriageMember;
+  features?: TriageFeature[];
+  search?: Search;
+  members?: TriageMember[];
+  guesses?: { code: string; count?: number }[];
 }
 
 /* A quarantine, or a domain that mail is waiting to go to. */
@@ -503,6 +569,17 @@ export interface Operator {
   fingerprint: string;
   not_after: Time;
   web?: boolean;
+}
+
+export interface ApiToken {
+  name: string;
+  role: string;
+  created_at: Time;
+  created_by: string;
+  expires_at: Time;
+  expired?: boolean;
+  /* Only in the answer that creates it. */
+  token?: string;
 }
 
 export interface Access {
@@ -793,7 +870,7 @@ export interface HeldMessages {
 export interface WaveList {
   list: string;
   people: number;
-  rows?: { person: string; count: number; last: Time; detail?: string }[];
+  rows?: { person: string; count: number; last: Time; detail?: string; recipient?: boolean; wrapped?: boolean }[];
 }
 
 export interface WaveMessage {
@@ -840,6 +917,7 @@ export interface WaveBlock {
   messages: number;
   earlier: number | null;
   suggested?: boolean;
+  familiar_host?: boolean;
   refusal?: string;
 }
 
@@ -951,6 +1029,9 @@ export interface Methods {
   'operator.add': [{ name: string; role: string; web: string }, { not_after: Time }];
   'operator.password': [{ name: string; password: string }, Done];
   'operator.remove': [Named, Done];
+  'api.token.list': [None, { tokens?: ApiToken[] }];
+  'api.token.create': [{ name: string; role: string; days: number }, ApiToken];
+  'api.token.revoke': [Named, Done];
   'audit.list': [
     { after?: number; limit?: number; since?: Time; until?: Time; actor?: string; method?: string },
     { lines: AuditLine[]; next?: number },
@@ -964,6 +1045,7 @@ export interface Methods {
   'session.list': [None, { sessions: WebSession[] }];
   'delivery.search': [{ text: string; before_sequence?: number; before_time?: Time }, Deliveries];
   'report.affected': [AffectedQuery, Affected];
+  'report.triage': [TriageQuery, Triage];
   'report.held': [Search, { places: HeldPlace[]; complete: boolean }];
   'report.count': [Search, Count];
   'report.flow': [
@@ -1054,6 +1136,8 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'credentials.remove': 'admin',
   'operator.add': 'admin',
   'operator.remove': 'admin',
+  'api.token.create': 'admin',
+  'api.token.revoke': 'admin',
   'session.list': 'admin',
   'access.list': 'admin',
   'directory.status': 'admin',
