@@ -159,3 +159,45 @@ test('triage: nothing can be contained by a viewer, or while the wave is not tha
     await contain(page).waitFor();
   });
 });
+
+test('triage: a feature’s number opens as many messages, in the wave’s period', async () => {
+  await stage.visit({ who: 'analyst', at: `triage?q=${wave.domain}` }, async page => {
+    const link = page.getByRole('listitem').filter({ hasText: FOOTER_HOST }).getByRole('link');
+    const count = Number.parseInt(await link.innerText(), 10);
+    await link.click();
+    await page.getByText(`${count} found, newest first`, { exact: true }).waitFor();
+    assert.equal(await page.getByRole('button', { name: 'Time Any time' }).count(), 0);
+  });
+});
+
+test('who is affected keeps visits of a familiar link apart from clicks', async () => {
+  await stage.visit({ who: 'analyst', state: 'web requests', at: `messages?q=${wave.domain}` }, async page => {
+    const link = 'http://wiki.internal/calibration';
+    const rows = [{ person: 'zoe', count: 1, last: null, detail: link }];
+    const lists = [{ list: 'familiar', people: 14, recipients: 2, rows }];
+    const json = {
+      lists,
+      links: [{ link, familiar: true, requests: 14 }],
+      messages: 3,
+      requests: 0,
+      unnamed: 0,
+      complete: true,
+    };
+    const asked: unknown[] = [];
+    await page.route(
+      '**/call/report.affected',
+      route => {
+        asked.push(route.request().postDataJSON().familiar);
+        return route.fulfill({ json });
+      },
+      { times: 1 },
+    );
+    await page.getByRole('button', { name: 'Who is affected?' }).click();
+    await page.getByText(`so visits do not count as clicks. ${link}`).waitFor();
+    assert.deepEqual(asked, [true]);
+    assert.deepEqual(await page.locator('.facts .big').allInnerTexts(), ['0', '0', '0', '0']);
+    assert.ok(await page.getByText('zoe').isHidden());
+    await page.getByText('Visited a familiar link: 14').click();
+    await page.getByText('zoe').waitFor();
+  });
+});

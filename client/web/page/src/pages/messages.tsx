@@ -466,7 +466,7 @@ function OutcomeCounts({ query, hasWeb }: { query: Query; hasWeb: boolean }) {
   return (
     <>
       {link('n_delivered', passed?.mail, { direction: query.direction || 'mail', disposition: 'delivered' })}
-      {link('n_web_allowed', passed?.web, { direction: 'web', disposition: 'delivered' })}
+      {link('n_web_allowed', hasWeb ? passed?.web : 0, { direction: 'web', disposition: 'delivered' })}
       {link('n_web_blocked', blocked?.web, { direction: 'web', disposition: 'dropped' })}
     </>
   );

@@ -113,9 +113,7 @@ function Mail({ of }: { of: Triage }) {
     <section class="panel" aria-label={t('triage_mail')}>
       <header>
         <h2>{t('triage_mail')}</h2>
-        <span class="dim">
-          <Moment at={timeOf(of)} />
-        </span>
+        <span class="dim">{timeOf(of) && <Moment at={timeOf(of)} />}</span>
       </header>
       <div class="body grid tighter">
         {message && (

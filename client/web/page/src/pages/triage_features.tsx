@@ -10,6 +10,7 @@ import { address } from '../show/route';
 import type { Time, Triage, TriageFeature } from '../wire/types';
 import { mailAndWeb } from '../words/counts';
 import { t, word } from '../words/words';
+import { queryOfText } from './search_key';
 
 const IGNORED_SHOWN = 4;
 const spans = [1, 7, 30];
@@ -21,9 +22,8 @@ export interface Choices {
   days: number;
 }
 
-/* A wave has no end, so its period goes into the text. */
 export const searchAddress = (q: string, since: Time | undefined) =>
-  address('messages', '', { q: since ? `${q} since:${since}` : q });
+  address('messages', '', since ? queryOfText(`${q} since:${since}`, Date.now()) : { q });
 
 function counted(messages: number, requests: number, atLeast: boolean | undefined): string {
   const count = mailAndWeb(messages + requests, requests);

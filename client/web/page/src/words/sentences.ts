@@ -1279,7 +1279,7 @@ export const sentences = {
   feature_ip: ['IP address', 'IP アドレス'],
   rarity_new: ['new here', '初めて確認'],
   rarity_own: ['your own domain, which anybody can forge', '自組織のドメイン (誰でも詐称可能)'],
-  rarity_weak: ['too common to tell alone', '単独では判断材料にならない'],
+  rarity_weak: ['too weak a sign by itself', '単独では判断材料にならない'],
   rarity_unknown: ['its past could not be counted', '過去の件数を集計できず'],
   triage_familiar: ['familiar: {count} before', '既知: 以前に{count}'],
   triage_guess: ['Guess', '推定'],
