@@ -74,6 +74,7 @@ add_program(muster
         muster/appliance_label.c
         muster/audit_text.c
         muster/cli.c
+        muster/cli_aliases.c
         muster/cli_ask.c
         muster/cli_commands.c
         muster/cli_completion.c
@@ -82,6 +83,7 @@ add_program(muster
         muster/cli_pasted.c
         muster/cli_search.c
         muster/cli_terms.c
+        muster/cli_wrap.c
         muster/cmd.c
         muster/cmd_access.c
         muster/cmd_affected.c
@@ -114,17 +116,28 @@ add_program(muster
         muster/cmd_retention.c
         muster/cmd_saved.c
         muster/cmd_settings.c
+        muster/cmd_setup.c
         muster/cmd_snapshot.c
         muster/cmd_status.c
         muster/cmd_story.c
         muster/cmd_try.c
         muster/doctor_cluster.c
+        muster/doctor_host.c
         muster/doctor_outside.c
         muster/muster_main.c
         muster/notice_channel.c
         muster/notices.c
         muster/outside_server.c
         muster/result_text.c
+        muster/setup.c
+        muster/setup_address.c
+        muster/setup_answers.c
+        muster/setup_certificate.c
+        muster/setup_cluster.c
+        muster/setup_file.c
+        muster/setup_node.c
+        muster/setup_services.c
+        muster/setup_unit.c
         muster/snapshot_folder.c
         muster/stranded.c
         muster/try_programs.c

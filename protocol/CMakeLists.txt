@@ -33,6 +33,7 @@ add_room(protocol
         rpc/protocol_web.c
         rpc/protocol_entries.c
         rpc/protocol_own_domains.c
+        rpc/protocol_setup.c
         rpc/protocol_remedy.c
         rpc/protocol_pivot.c
         rpc/protocol_probe.c
@@ -86,6 +87,7 @@ add_room(protocol
         deliveries.h
         web_messages.h
         own_domains.h
+        setup_messages.h
         remedy.h
         period.h
         pivot.h

@@ -96,6 +96,7 @@ add_room(server
         cluster/join_obstacles.c
         cluster/join_probe.c
         cluster/join_request.c
+        cluster/join_route.c
         cluster/key_rotation.c
         cluster/key_wrap.c
         cluster/leave.c
@@ -225,6 +226,7 @@ add_room(server
         handlers/handle_api_token.c
         handlers/handle_delivery.c
         handlers/handle_proxy.c
+        handlers/handle_setup.c
         handlers/handle_web_report.c
         handlers/handle_domain.c
         handlers/handle_entry.c
@@ -269,7 +271,7 @@ add_room(server
         musterd/life_suspended.c
         musterd/process.c
     USES base store consensus protocol
-    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE PkgConfig::SSH PkgConfig::ZSTD OpenSSL::SSL OpenSSL::Crypto crypt)
+    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE PkgConfig::SSH PkgConfig::SYSTEMD PkgConfig::ZSTD OpenSSL::SSL OpenSSL::Crypto crypt)
 
 if(MUSTER_NEXT)
     target_sources(server PRIVATE handlers/handle_next.c)

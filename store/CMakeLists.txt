@@ -69,6 +69,7 @@ add_room(store
         apply/apply_member.c
         apply/apply_outbox.c
         apply/apply_own_domains.c
+        apply/apply_setup.c
         apply/apply_records.c
         apply/apply_recovery.c
         apply/apply_registration.c
@@ -97,6 +98,7 @@ add_room(store
         query_compress.c
         query_newest.c
         query_own_domains.c
+        query_setup.c
         query_records.c
         query_rekey.c
         query_expired.c
@@ -115,6 +117,6 @@ add_room(store
         verify_child.c
     DOOR    appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
             deletion_view.h directory.h domain_list.h entry.h habit.h retention_view.h
-            retention_class.h seal.h selection.h store.h web_access.h
+            retention_class.h seal.h selection.h setup_view.h store.h web_access.h
     USES    base
     NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

@@ -68,6 +68,7 @@ static const struct {
     {"api_token_revoke", "*", "revoked the API token *"},
     {"proxy_enable", "*", "enabled the reverse proxy: *"},
     {"proxy_disable", "*", "disabled the reverse proxy"},
+    {"setup_set", "*", "changed what the hosts are set up with"},
     {"export_consent", "enable", "enabled the export"},
     {"export_consent", "disable", "disabled the export"},
     {"export_select", "*", "enabled the export for * only"},

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli_aliases.h"
 #include "protocol/search_terms.h"
 
 #define ASK_MS 2000 /* A person waits at the keyboard. */
@@ -48,8 +49,8 @@ static const struct {
     {"quarantine @(search|release|delete) 0", .words = "spam Policy Virus Outbreak"},
     {"export omit 0", .words = "subjects recipients internal web-urls nothing"},
     {"export dead-letters @(retry|discard) 0", .words = "all"},
-    {"operator @(add|remove|password) 0", .method = RPC_OPERATOR_LIST},
-    {"operator add 1", .words = "helpdesk viewer operator admin feed"},
+    {"user @(add|remove|password) 0", .method = RPC_OPERATOR_LIST},
+    {"user add 1", .words = "helpdesk viewer operator admin feed"},
     {"api token create 1", .words = "monitor helpdesk viewer operator admin"},
     {"completion 0", .words = "bash zsh fish"},
 };
@@ -223,13 +224,15 @@ static void take_command_word(struct line *line, const char *word)
     if (used == 0 && strcmp(word, "help") == 0) {
         return;
     }
+    (void)snprintf(line->words + used, sizeof line->words - used, "%s", word);
+    cli_alias_resolve(line->words, sizeof line->words);
     for (size_t i = 0; cli_command_at(i) != NULL; i++) {
-        const char *words = cli_command_at(i)->words;
-        if (strncmp(words, line->words, used) == 0 && strcmp(words + used, word) == 0) {
+        if (strcmp(cli_command_at(i)->words, line->words) == 0) {
             line->cli->command = cli_command_at(i);
         }
     }
-    (void)snprintf(line->words + used, sizeof line->words - used, "%s ", word);
+    used = strlen(line->words);
+    (void)snprintf(line->words + used, sizeof line->words - used, " ");
 }
 
 /* Of "--option=value", note the option and give the value; any other word as it is. */

@@ -12,94 +12,136 @@
 
 #define LINE_WIDTH 79
 #define SUMMARY_INDENT 8
-#define GROUP_WIDTH 20
+#define GROUP_INDENT 22
 #define FAR 3U /* So many letters off is another word. */
 
-/* In the order of an administrator's day. */
-static const struct {
+enum task { INVESTIGATE, SET_UP, GIVE_ACCESS, CONNECT, KEEP_RUNNING, REPAIR, TASK_COUNT };
+
+static const char *const headings[TASK_COUNT] = {
+    [INVESTIGATE] = "Investigate",   [SET_UP] = "Set up",
+    [GIVE_ACCESS] = "Give access",   [CONNECT] = "Connect to Cisco XDR",
+    [KEEP_RUNNING] = "Keep running", [REPAIR] = "Repair",
+};
+
+/* The first words of the commands. One without a row is listed under "Other", which system.status_text refuses. */
+static const struct group {
+    enum task task;
     const char *word;
+    /* NULL: that of its first command. */
     const char *summary;
 } groups[] = {
-    {"status", "Leader, members, registration, export and problems"},
-    {"doctor", "Check this node, its cloud connection and its cluster"},
-    {"notify", "Report problems by mail, syslog or a command"},
-    {"cluster", "Form, join and leave a cluster; members, tokens and keys"},
-    {"registration", "Register the cluster with the cloud"},
-    {"credentials", "API clients for the cloud"},
-    {"export", "Export of records to the cloud, and dead letters"},
-    {"appliance", "The appliances whose logs arrive"},
-    {"records", "Search messages and web requests"},
-    {"report", "Mail volume, top senders and web requests"},
-    {"case", "Cases: groups of related observables"},
-    {"pivot", "Verdicts on an observable, and response actions"},
-    {"dictionary", "List senders and URLs on the gateways, for their filters"},
-    {"quarantine", "Search, release and delete mail that the gateways hold"},
-    {"domain", "Your own domains, which nobody should block by mistake"},
-    {"snapshot", "Save the cluster's state, and restore it"},
-    {"operator", "Users and their roles"},
-    {"api", "Tokens for the HTTP API and for monitoring"},
-    {"proxy", "Single sign-on through a reverse proxy"},
-    {"audit", "The audit log: who changed what"},
-    {"node", "This node: its disk, and records from before it joined"},
+    {INVESTIGATE, "try", NULL},
+    {INVESTIGATE, "triage", NULL},
+    {INVESTIGATE, "records", "Search messages and web requests"},
+    {INVESTIGATE, "report", "Mail volume, top senders and web requests"},
+    {INVESTIGATE, "case", "Cases: groups of related observables"},
+    {INVESTIGATE, "pivot", "Verdicts on an observable, and response actions"},
+    {INVESTIGATE, "alert", NULL},
+    {INVESTIGATE, "watch", NULL},
+    {INVESTIGATE, "quarantine", "Search, release and delete mail that the gateways hold"},
+    {INVESTIGATE, "dictionary", "List senders and URLs on the gateways, for their filters"},
+    {SET_UP, "setup", NULL},
+    {SET_UP, "cluster", "Form, join, leave and recover a cluster; members and keys"},
+    {SET_UP, "appliance", "The appliances whose logs arrive, and muster's logins to them"},
+    {SET_UP, "domain", "Your own domains, which nobody should block by mistake"},
+    {SET_UP, "retention", "How long records are kept"},
+    {SET_UP, "archive", "Keep records for longer, in OpenSearch"},
+    {SET_UP, "completion", NULL},
+    {GIVE_ACCESS, "user", "Users and their roles"},
+    {GIVE_ACCESS, "directory", "Signing in with LDAP or Active Directory"},
+    {GIVE_ACCESS, "proxy", "Single sign-on through a reverse proxy"},
+    {GIVE_ACCESS, "api", "Tokens for the HTTP API and for monitoring"},
+    {GIVE_ACCESS, "audit", "The audit log: who changed what"},
+    {GIVE_ACCESS, "access", "The access log: who looked at what"},
+    {CONNECT, "registration", "Register the cluster with the cloud"},
+    {CONNECT, "credentials", "API clients for the cloud"},
+    {CONNECT, "export", "Export of records to the cloud, and dead letters"},
+    {CONNECT, "cloud", "Try each call of the cloud with test data"},
+    {CONNECT, "cloudserviceconfig", "The registration, in the words of the appliances"},
+    {KEEP_RUNNING, "status", "Leader, members, registration, export and problems"},
+    {KEEP_RUNNING, "doctor", "Check this node, its cloud connection and its cluster"},
+    {KEEP_RUNNING, "notify", "Report problems by mail, syslog or a command"},
+    {KEEP_RUNNING, "version", NULL},
+    {REPAIR, "snapshot", "Save the cluster's state, verify it and restore it"},
+    {REPAIR, "node", "This node: its disk, and records from before it joined"},
+    {REPAIR, "digest", NULL},
+    {REPAIR, "describe", NULL},
 };
+
+#define GROUP_COUNT (sizeof(groups) / sizeof(groups[0]))
 
 static size_t word_size(const char *words)
 {
     return strcspn(words, " ");
 }
 
-static bool is_group(const char *words)
+/* The first command that begins with the first of these words; NULL if there is none. */
+static const struct cli_command *find_first(const char *words)
 {
-    for (size_t i = 0; i < sizeof(groups) / sizeof(groups[0]); i++) {
-        if (strlen(groups[i].word) == word_size(words) &&
-            strncmp(groups[i].word, words, word_size(words)) == 0) {
+    for (size_t i = 0; cli_command_at(i) != NULL; i++) {
+        const char *other = cli_command_at(i)->words;
+        if (word_size(other) == word_size(words) && strncmp(other, words, word_size(words)) == 0) {
+            return cli_command_at(i);
+        }
+    }
+    return NULL;
+}
+
+static bool has_row(const struct cli_command *first)
+{
+    for (size_t i = 0; i < GROUP_COUNT; i++) {
+        if (find_first(groups[i].word) == first) {
             return true;
         }
     }
     return false;
 }
 
-void cli_help_groups(FILE *out)
+/* Broken between words. The line has `column` columns already, and the text stands after `indent`. */
+static void print_summary(FILE *out, size_t column, size_t indent, const char *text)
 {
-    for (size_t i = 0; i < sizeof(groups) / sizeof(groups[0]); i++) {
-        (void)fprintf(out, "  muster %-*s %s\n", GROUP_WIDTH - 7, groups[i].word,
-                      groups[i].summary);
-    }
-    (void)fprintf(out, "  and:");
-    const size_t indent = strlen("  and:");
-    size_t column = indent;
-    for (size_t i = 0; cli_command_at(i) != NULL; i++) {
-        const char *words = cli_command_at(i)->words;
-        bool seen = i > 0 && strncmp(cli_command_at(i - 1)->words, words, word_size(words)) == 0;
-        if (is_group(words) || seen) {
-            continue;
-        }
-        (void)fputs(column == indent ? "" : ",", out);
-        if (column + word_size(words) + 2 > LINE_WIDTH) {
-            (void)fprintf(out, "\n%*s", (int)indent, "");
-            column = indent;
-        }
-        (void)fprintf(out, " %.*s", (int)word_size(words), words);
-        column += word_size(words) + 2;
-    }
-    (void)fprintf(out, "\n\nTo list the commands of a group: muster help cluster\n");
-}
-
-/* Broken between words. */
-static void print_summary(FILE *out, const char *text)
-{
-    size_t column = LINE_WIDTH;
     for (const char *at = text; *at != '\0';) {
-        size_t size = strcspn(at, " ");
+        const size_t size = strcspn(at, " ");
         if (column + 1 + size > LINE_WIDTH) {
-            (void)fprintf(out, "%s%*s", at == text ? "" : "\n", SUMMARY_INDENT - 1, "");
-            column = SUMMARY_INDENT - 1;
+            (void)fprintf(out, "\n");
+            column = 0;
         }
-        (void)fprintf(out, " %.*s", (int)size, at);
-        column += 1 + size;
+        const size_t blanks = column < indent ? indent - column : 1;
+        (void)fprintf(out, "%*s%.*s", (int)blanks, "", (int)size, at);
+        column += blanks + size;
         at += size + strspn(at + size, " ");
     }
     (void)fprintf(out, "\n");
+}
+
+static void print_group(FILE *out, const struct cli_command *first, const char *summary)
+{
+    const size_t size = word_size(first->words);
+    (void)fprintf(out, "  muster %.*s", (int)size, first->words);
+    print_summary(out, strlen("  muster ") + size, GROUP_INDENT,
+                  summary != NULL ? summary : first->summary);
+}
+
+void cli_help_groups(FILE *out)
+{
+    for (enum task task = 0; task < TASK_COUNT; task++) {
+        (void)fprintf(out, "%s%s\n", task == 0 ? "" : "\n", headings[task]);
+        for (const struct group *group = groups; group < groups + GROUP_COUNT; group++) {
+            if (group->task == task && find_first(group->word) != NULL) {
+                print_group(out, find_first(group->word), group->summary);
+            }
+        }
+    }
+    const char *heading = "\nOther\n";
+    for (size_t i = 0; cli_command_at(i) != NULL; i++) {
+        const struct cli_command *command = cli_command_at(i);
+        if (find_first(command->words) == command && !has_row(command)) {
+            (void)fputs(heading, out);
+            heading = "";
+            print_group(out, command, NULL);
+        }
+    }
+    (void)fprintf(out, "\nTo list the commands of a group: muster help cluster\n");
 }
 
 void cli_help_list(FILE *out, const char *words)
@@ -111,7 +153,7 @@ void cli_help_list(FILE *out, const char *words)
             (void)fprintf(out, "  muster %s%s%s\n", command->words,
                           command->arguments != NULL ? " " : "",
                           command->arguments != NULL ? command->arguments : "");
-            print_summary(out, command->summary);
+            print_summary(out, 0, SUMMARY_INDENT, command->summary);
         }
     }
 }

@@ -47,6 +47,7 @@ extern const struct cli_command resume_commands[];
 extern const struct cli_command retention_commands[];
 extern const struct cli_command saved_commands[];
 extern const struct cli_command settings_commands[];
+extern const struct cli_command setup_commands[];
 extern const struct cli_command snapshot_commands[];
 extern const struct cli_command status_commands[];
 extern const struct cli_command story_commands[];

@@ -249,6 +249,11 @@ static int run_token_create(struct cli *cli)
     (void)printf(cli->terminal ? " muster cluster join --yes --token-file - <<'END'\n%s\nEND\n"
                                : "%s\n",
                  token);
+    if (cli->terminal) {
+        (void)fflush(stdout);
+        (void)fprintf(stderr, "On a host that is not set up yet, run `muster setup --join -` and "
+                              "paste the token.\n");
+    }
     return 0;
 }
 

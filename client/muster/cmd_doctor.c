@@ -18,8 +18,11 @@
 
 #include "cli_output.h"
 #include "cli_terms.h"
+#include "cli_wrap.h"
 #include "cmd.h"
 #include "doctor.h"
+
+#define VERDICT_WIDTH 11 /* Columns before the subject. */
 
 struct slice doctor_text(struct doctor *doctor, const char *format, ...)
 {
@@ -76,14 +79,20 @@ static void print_finding(const struct doctor *doctor, const struct rpc_finding 
 {
     struct cli *cli = doctor->cli;
     bool failure = slice_equal(finding->verdict, slice_of("failure"));
+    struct cli_wrap wrap;
+    cli_wrap_begin(cli, &wrap);
     (void)printf("  %s%-8s%s ", output_colour(cli, colour_of(finding->verdict)),
                  failure ? "FAILURE" : output_safe(&cli->arena, finding->verdict),
                  output_plain(cli));
     (void)printf("%-*s  %s\n", width,
                  output_safe(&cli->arena, terms_on_screen("check", finding->subject)),
                  output_safe(&cli->arena, finding->what));
+    cli_wrap_end(&wrap, VERDICT_WIDTH + (size_t)width + 2);
     if (finding->remedy.size > 0) {
-        (void)printf("           how to fix: %s\n", output_safe(&cli->arena, finding->remedy));
+        cli_wrap_begin(cli, &wrap);
+        (void)printf("%*show to fix: %s\n", VERDICT_WIDTH, "",
+                     output_safe(&cli->arena, finding->remedy));
+        cli_wrap_end(&wrap, VERDICT_WIDTH);
     }
 }
 
@@ -172,6 +181,7 @@ static int run_doctor(struct cli *cli)
     }
     doctor->view.name = own.name;
     doctor->view.took_ms = own.took_ms;
+    doctor_look_at_host(doctor);
     doctor_look_at_cluster(doctor);
     return show(doctor, 0);
 }

@@ -329,20 +329,20 @@ static int run_remove(struct cli *cli)
 }
 
 const struct cli_command entry_commands[] = {
-    {"appliance add", "NAME", 1, 1,
+    {"appliance login add", "NAME", 1, 1,
      CLI_TAKES(CLI_ENTRY_HOST) | CLI_TAKES(CLI_ENTRY_SERIAL) | CLI_TAKES(CLI_ENTRY_USER) |
          CLI_TAKES(CLI_ENTRY_MACHINE) | CLI_TAKES(CLI_HOST_KEY) | CLI_TAKES(CLI_SHA1) |
          CLI_TAKES(CLI_NEW_KEY) | CLI_TAKES(CLI_REST_URL) | CLI_TAKES(CLI_REST_USER) |
          CLI_TAKES(CLI_PASSWORD_FILE) | CLI_TAKES(CLI_REST_CERTIFICATE) | CLI_TAKES(CLI_REST_CA) |
          CLI_TAKES(CLI_ENTRY_CLUSTER) | CLI_TAKES(CLI_REPLACE) | CLI_TAKES(CLI_YES),
      "a password", "Let muster log in to an appliance, by SSH or through its REST API", run_add},
-    {"appliance access", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
+    {"appliance login list", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
      "List the appliances that muster logs in to, what it saw, and its key", run_access},
-    {"appliance check", "NAME", 1, 1, CLI_TAKES(CLI_TRANSCRIPT) | CLI_TAKES(CLI_REST), NULL,
+    {"appliance login check", "NAME", 1, 1, CLI_TAKES(CLI_TRANSCRIPT) | CLI_TAKES(CLI_REST), NULL,
      "Look at an appliance now; exit with 0 only if it is not registered", run_check},
-    {"appliance accept", "NAME", 1, 1, CLI_TAKES(CLI_REASON), NULL,
+    {"appliance login accept", "NAME", 1, 1, CLI_TAKES(CLI_REASON), NULL,
      "Accept a registration that cannot be ended, or a menu that cannot be read", run_accept},
-    {"appliance remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL, "Stop logging in to an appliance",
-     run_remove},
+    {"appliance login remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Stop logging in to an appliance", run_remove},
     {0},
 };

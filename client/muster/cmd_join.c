@@ -3,12 +3,15 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "cmd_join.h"
+
 #include <stdio.h>
 
 #include "base/clock.h"
 #include "base/secret.h"
 #include "cli_output.h"
 #include "cmd.h"
+#include "protocol/setup_messages.h"
 
 #define JOIN_PATIENCE_MS 120000U /* A node that restarts its consensus and catches up. */
 #define JOIN_LOOK_MS 1000U
@@ -31,6 +34,24 @@ static void print_look(struct cli *cli, const struct rpc_joined *joined)
     }
 }
 
+/* Whether the node was given no appliance's serial number. */
+static bool is_server(struct cli *cli)
+{
+    const struct slice prefix = slice_of(RPC_SERVER_SERIAL_PREFIX);
+    struct rpc_members list = {0};
+    struct connection_error error;
+    if (failed(cli_try(cli, RPC_CLUSTER_MEMBERS, &(struct rpc_empty){0}, &list, &error))) {
+        return false;
+    }
+    const struct rpc_member *members = list.members.items;
+    for (size_t i = 0; i < list.members.count; i++) {
+        if (members[i].self) {
+            return slice_equal(slice_cut(members[i].serial, prefix.size), prefix);
+        }
+    }
+    return false;
+}
+
 static int show_joined(struct cli *cli, const struct rpc_joined *joined)
 {
     int exit_code = 0;
@@ -51,7 +72,8 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
                               "Asking needs a reachable cloud and an API client with the scope "
                               "Integration; the leader's log has the reason.\n");
     }
-    if (joined->appliance_check.size == 0 && (joined->check || cli_has(cli, CLI_YES))) {
+    if (joined->appliance_check.size == 0 && (joined->check || cli_has(cli, CLI_YES)) &&
+        !(slice_equal(joined->cloud_check, slice_of("unused")) && is_server(cli))) {
         /* Nobody was asked. */
         (void)fprintf(stderr, JOIN_UNSEEN ".\n");
     }
@@ -292,7 +314,7 @@ static bool give_up_old_life(struct cli *cli, struct slice token, int *exit_code
     return true;
 }
 
-static int join_or_rejoin(struct cli *cli, struct slice token)
+int cmd_join(struct cli *cli, struct slice token)
 {
     int exit_code = 0;
     cli->timeout_ms = cli->timeout_ms == 0 ? JOIN_PATIENCE_MS : cli->timeout_ms;
@@ -322,8 +344,8 @@ static int run_cluster_join(struct cli *cli)
     /* A mistyped token is told from a refused one without asking anybody. */
     struct status status = join_token_parse(secret_slice(&token), &parsed);
     secret_wipe(&parsed, sizeof(parsed));
-    exit_code = failed(status) ? cli_explain_status(cli, status)
-                               : join_or_rejoin(cli, secret_slice(&token));
+    exit_code =
+        failed(status) ? cli_explain_status(cli, status) : cmd_join(cli, secret_slice(&token));
     secret_release(&token);
     return exit_code;
 }

@@ -347,14 +347,14 @@ const struct cli_command certificate_commands[] = {
 };
 
 const struct cli_command operator_commands[] = {
-    {"operator add", "NAME ROLE", 2, 2,
+    {"user add", "NAME ROLE", 2, 2,
      CLI_TAKES(CLI_DAYS) | CLI_TAKES(CLI_DIRECTORY) | CLI_TAKES(CLI_REPLACE), NULL,
      "Create a user (role helpdesk, viewer, operator, admin or feed): NAME.crt and NAME.key",
      run_operator_add},
-    {"operator list", NULL, 0, 0, 0, NULL, "List the users", run_operator_list},
-    {"operator remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL,
+    {"user list", NULL, 0, 0, 0, NULL, "List the users", run_operator_list},
+    {"user remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL,
      "Remove a user and close their connections", run_operator_remove},
-    {"operator password", "NAME", 1, 1, CLI_TAKES(CLI_PASSWORD_FILE), "a password",
+    {"user password", "NAME", 1, 1, CLI_TAKES(CLI_PASSWORD_FILE), "a password",
      "Set a user's password for the web page", run_operator_password},
     {"audit list", NULL, 0, 0,
      CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_SINCE) |

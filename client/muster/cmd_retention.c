@@ -76,7 +76,9 @@ static void print_outlook(const struct rpc_retention *retention)
         return;
     }
     (void)printf("%s", limit_text(retention));
-    if (retention->days_held > 0) {
+    if (retention->days_held > 3650) {
+        (void)printf(" holds more than ten years of all kinds, and");
+    } else if (retention->days_held > 0) {
         (void)printf(" holds about %s of all kinds, and", days_text(retention->days_held, days));
     }
     if (is(retention->outlook, "fills")) {
@@ -95,7 +97,8 @@ void cmd_print_retention_line(struct cli *cli, const struct rpc_retention *reten
         char span[OUTPUT_TEXT_SIZE];
         if (kinds[i].records > 0) {
             (void)printf("%s %s back; ", output_safe(&cli->arena, kinds[i].kind),
-                         output_span(now_ms > from_ms ? now_ms - from_ms : 0, span));
+                         now_ms < from_ms + 60000 ? "less than a minute"
+                                                  : output_span(now_ms - from_ms, span));
         }
     }
     if (retention->has_archive) {

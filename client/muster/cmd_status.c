@@ -13,8 +13,9 @@
  *     esa1  voter    connected    0  0.1.0    ...
  *
  *     Problems
- *     ! esa3 was not heard for 3 min
+ *     ! FAILURE: esa3 was not heard for 3 min
  *       Check its power and its network; ...
+ *     ! warning: the last snapshot is 3 days old
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -23,6 +24,7 @@
 
 #include "cli_output.h"
 #include "cli_terms.h"
+#include "cli_wrap.h"
 #include "cmd.h"
 #include "protocol/retention_messages.h"
 #include "way.h"
@@ -79,6 +81,8 @@ static void print_cluster(struct cli *cli, const struct rpc_cluster_status *stat
     print_title(cli, "cluster");
     if (is_word(status->standing, "standalone")) {
         (void)printf("none: this node is standalone");
+    } else if (status->name.size == 0) {
+        (void)printf("none yet");
     } else {
         print_coloured(cli, COLOUR_BOLD, status->name);
         size_t count = cmd_count_members(&status->members);
@@ -327,16 +331,56 @@ static int print_members(struct cli *cli, const struct codec_list *list, bool by
                        sizeof(columns) / sizeof(columns[0]), "There are no members.");
 }
 
+/* ---- Problems ---- */
+
+static void print_problem(struct cli *cli, const struct rpc_problem *problem, enum colour colour,
+                          const char *mark)
+{
+    struct cli_wrap wrap;
+    cli_wrap_begin(cli, &wrap);
+    (void)printf("%s%s%s %s\n", output_colour(cli, colour), mark, output_plain(cli),
+                 output_safe(&cli->arena, problem->what));
+    if (problem->remedy.size > 0) {
+        (void)printf("  %s\n", output_safe(&cli->arena, problem->remedy));
+    }
+    cli_wrap_end(&wrap, 2);
+}
+
 void cmd_print_problems(struct cli *cli, const struct codec_list *problems)
 {
     const struct rpc_problem *items = problems->items;
     for (size_t i = 0; i < problems->count; i++) {
-        (void)printf("%s!%s %s\n", output_colour(cli, COLOUR_BAD), output_plain(cli),
-                     output_safe(&cli->arena, items[i].what));
-        if (items[i].remedy.size > 0) {
-            (void)printf("  %s\n", output_safe(&cli->arena, items[i].remedy));
+        print_problem(cli, &items[i], COLOUR_BAD, "!");
+    }
+}
+
+static void print_failures_and_warnings(struct cli *cli, const struct codec_list *problems)
+{
+    const struct rpc_problem *items = problems->items;
+    for (size_t i = 0; i < problems->count; i++) {
+        if (items[i].severe) {
+            print_problem(cli, &items[i], COLOUR_BAD, "! FAILURE:");
         }
     }
+    for (size_t i = 0; i < problems->count; i++) {
+        if (!items[i].severe) {
+            print_problem(cli, &items[i], COLOUR_WARN, "! warning:");
+        }
+    }
+}
+
+/* The exit code for a monitor, which is that of `muster doctor`. */
+static int judge(const struct rpc_cluster_status *status)
+{
+    const struct rpc_problem *items = status->problems.items;
+    bool has_failure = !status->quorum || cmd_is_suspended(status);
+    for (size_t i = 0; i < status->problems.count; i++) {
+        has_failure = has_failure || items[i].severe;
+    }
+    if (has_failure) {
+        return CLI_EXIT_ERROR;
+    }
+    return status->problems.count > 0 ? CLI_EXIT_WARNING : 0;
 }
 
 /* ---- Catching up ---- */
@@ -397,7 +441,7 @@ static void print_retention(struct cli *cli)
     cli->stale = stale;
 }
 
-static int print_state(struct cli *cli, const struct rpc_cluster_status *status)
+static void print_facts(struct cli *cli, const struct rpc_cluster_status *status)
 {
     print_cluster(cli, status);
     if (!cmd_is_suspended(status)) {
@@ -410,7 +454,7 @@ static int print_state(struct cli *cli, const struct rpc_cluster_status *status)
     cmd_print_export_line(cli, &status->export, true);
     print_storage(cli, status);
     if (cmd_is_suspended(status)) {
-        return 0;
+        return;
     }
     print_retention(cli);
     if (status->backup.key.size > 0) {
@@ -418,6 +462,17 @@ static int print_state(struct cli *cli, const struct rpc_cluster_status *status)
         cmd_print_backup_line(cli, &status->backup);
     }
     print_catching_up(cli, &status->members);
+}
+
+static int print_state(struct cli *cli, const struct rpc_cluster_status *status)
+{
+    struct cli_wrap wrap;
+    cli_wrap_begin(cli, &wrap);
+    print_facts(cli, status);
+    cli_wrap_end(&wrap, TITLE_WIDTH);
+    if (cmd_is_suspended(status)) {
+        return 0;
+    }
     (void)printf("\n");
     return print_members(cli, &status->members, cmd_told_by_leader(status));
 }
@@ -426,9 +481,12 @@ static int show_status(struct cli *cli, const void *result, bool compact)
 {
     const struct rpc_cluster_status *status = result;
     if (cmd_is_suspended(status)) {
+        struct cli_wrap wrap;
+        cli_wrap_begin(cli, &wrap);
         (void)printf("%s is suspended%s, so it does not know the cluster's current status\n",
                      output_safe(&cli->arena, status->node_name),
                      cmd_has_state(status) ? "" : " and cannot read its data");
+        cli_wrap_end(&wrap, 0);
     } else if (compact) {
         (void)printf("leader %s, term %llu, quorum %s, %zu problem%s; registration %s; export ",
                      status->leader.size > 0 ? output_safe(&cli->arena, status->leader) : "none",
@@ -443,30 +501,39 @@ static int show_status(struct cli *cli, const void *result, bool compact)
     int exit_code = cmd_has_state(status) ? print_state(cli, status) : 0;
     if (status->problems.count > 0) {
         (void)printf("\n%sProblems%s\n", output_colour(cli, COLOUR_BOLD), output_plain(cli));
-        cmd_print_problems(cli, &status->problems);
+        print_failures_and_warnings(cli, &status->problems);
     }
     return exit_code;
 }
 
 /* Where no leader answers, the node's own view says why. The exit code is that of the failure. */
-static int run_cluster_status(struct cli *cli)
+static int read_status(struct cli *cli, struct rpc_cluster_status *status)
 {
-    struct rpc_cluster_status status = {0};
     struct rpc_empty empty = {0};
     struct connection_error error;
     if (cli->json || cli->stale || cli_has(cli, CLI_WATCH)) {
-        return cmd_read(cli, RPC_CLUSTER_STATUS, &status, show_status);
+        return cmd_read(cli, RPC_CLUSTER_STATUS, status, show_status);
     }
-    if (!failed(cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, &status, &error))) {
-        return show_status(cli, &status, false);
+    if (!failed(cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, status, &error))) {
+        return show_status(cli, status, false);
     }
     int exit_code = cli_explain(cli, &error);
     cli->stale = true;
-    if (!failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error))) {
+    if (!failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, status, &error))) {
         (void)fflush(stderr);
-        (void)show_status(cli, &status, false);
+        (void)show_status(cli, status, false);
     }
     return exit_code;
+}
+
+static int run_cluster_status(struct cli *cli)
+{
+    struct rpc_cluster_status status = {0};
+    if (cli_has(cli, CLI_EXIT_CODE) && cli_has(cli, CLI_WATCH)) {
+        return cli_usage(cli, "--watch does not end, so it takes no --exit-code");
+    }
+    const int exit_code = read_status(cli, &status);
+    return exit_code == 0 && cli_has(cli, CLI_EXIT_CODE) ? judge(&status) : exit_code;
 }
 
 static int show_members(struct cli *cli, const void *result, bool compact)
@@ -508,8 +575,10 @@ static const char status_summary[] =
     "Show leader, members, registration, export, and problems with their remedies";
 
 const struct cli_command status_commands[] = {
-    {"status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, status_summary, run_cluster_status},
-    {"cluster status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, status_summary, run_cluster_status},
+    {"status", NULL, 0, 0, CLI_TAKES(CLI_WATCH) | CLI_TAKES(CLI_EXIT_CODE), NULL, status_summary,
+     run_cluster_status},
+    {"cluster status", NULL, 0, 0, CLI_TAKES(CLI_WATCH) | CLI_TAKES(CLI_EXIT_CODE), NULL,
+     status_summary, run_cluster_status},
     {"cluster members", NULL, 0, 0, CLI_TAKES(CLI_ALL), NULL,
      "List the members and their addresses", run_cluster_members},
     {0},

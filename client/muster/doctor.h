@@ -33,6 +33,9 @@ struct slice doctor_text(struct doctor *doctor, const char *format, ...) PRINTF_
 /* Quorum, members, registration, export, quota, records, store. */
 void doctor_look_at_cluster(struct doctor *doctor);
 
+/* What the services beside the node need of this host. */
+void doctor_look_at_host(struct doctor *doctor);
+
 /* The node does not answer on its UNIX socket: socket, rights, program, configuration. */
 void doctor_look_from_outside(struct doctor *doctor);
 

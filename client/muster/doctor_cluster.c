@@ -226,9 +226,10 @@ static void look_at_feed(struct doctor *doctor, const struct rpc_cluster_status 
         return; /* Why stands with the cluster. */
     }
     if (records.records.count == 0) {
-        doctor_add(doctor, "feed", DOCTOR_WARNING, "no-records",
-                   slice_of("no record was ever submitted"),
-                   slice_of("Run muster-feed on the logs of every appliance."));
+        doctor_add(
+            doctor, "feed", DOCTOR_WARNING, "no-records", slice_of("no record was ever submitted"),
+            slice_of(
+                "Let the appliances send their logs to this host, or run muster-feed on them."));
         return;
     }
     const struct rpc_record *newest = records.records.items;

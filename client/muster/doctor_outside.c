@@ -126,6 +126,13 @@ static void look_at_config(struct doctor *doctor)
                    slice_of("Install the package muster, or add the folder of musterd to $PATH."));
         return;
     }
+    if (code == 0 && strstr(said, "is not an address of this machine") != NULL) {
+        doctor_add(
+            doctor, "configuration", DOCTOR_FAILURE, "configuration",
+            doctor_text(doctor, "%s", said),
+            slice_of("Correct rpc_listen and peer_listen, or run `muster setup --host ADDRESS`."));
+        return;
+    }
     doctor_add(doctor, "configuration", code == 0 ? DOCTOR_OK : DOCTOR_FAILURE,
                code == 0 ? "ok" : "configuration", doctor_text(doctor, "%s", said),
                slice_of(code == 0 ? ""

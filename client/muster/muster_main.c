@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "cli.h"
+#include "cli_aliases.h"
 #include "cli_completion.h"
 #include "cli_help.h"
 #include "cli_output.h"
@@ -154,7 +155,7 @@ static _Noreturn void print_help(const char *words, bool groups)
 {
     (void)printf(
         "Usage: muster [OPTION...] COMMAND [ARGUMENT...]\n\n"
-        "Manage a cluster of security appliances that share one identity in the cloud.\n\n");
+        "Search the logs of your security appliances, and run the cluster that has them.\n\n");
     if (groups) {
         cli_help_groups(stdout);
     } else {
@@ -206,6 +207,7 @@ static error_t take_word(struct word_search *search, const char *word, struct ar
     if (is_join_token(word)) {
         refuse_secret("a join token");
     }
+    cli_alias_resolve(search->words, sizeof(search->words));
     if (size < 0 || (size_t)size >= sizeof(search->words) - used ||
         !begins_a_command(search->words)) {
         search->words[used] = '\0';
@@ -300,7 +302,8 @@ static void check_socket_options(const struct cli *cli, const struct argp_state 
 /* Is it a list with commas, to which a repeated option adds? */
 static bool is_list(enum cli_option option, const char *value)
 {
-    return option == CLI_TIMEZONE || option == CLI_FORCE_TIMEZONE ||
+    return option == CLI_TIMEZONE || option == CLI_FORCE_TIMEZONE || option == CLI_SETUP_GATEWAY ||
+           option == CLI_SETUP_SYSLOG || option == CLI_SETUP_NOTIFY ||
            (option == CLI_LOG_SERIAL && strchr(value, '=') != NULL);
 }
 

@@ -25,6 +25,7 @@
 #include "protocol/resume_messages.h"
 #include "protocol/retention_messages.h"
 #include "protocol/search_answers.h"
+#include "protocol/setup_messages.h"
 #include "protocol/web_messages.h"
 
 /* The words of the table's columns `web` and `secrets`. */

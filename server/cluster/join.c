@@ -8,6 +8,9 @@
  *
  *     IDLE ──cluster.join --check──► CHECKING ──► answered, IDLE; nothing is changed
  *
+ * ASKING and CHECKING have three steps: the leader names its peer address, this node connects to it (join_route.h),
+ * and only then asks in earnest. A leader before 0.4.0 takes the first question for the last.
+ *
  * A join that fails is answered after UNLOCKING, so that the caller's next command finds the node as it was.
  * After joiner_stop() whatever comes back changes the state and nothing else.
  *
@@ -23,6 +26,7 @@
 #include <string.h>
 
 #include "admission.h"
+#include "base/address_scope.h"
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
@@ -31,6 +35,7 @@
 #include "base/tls.h"
 #include "join_obstacles.h"
 #include "join_request.h"
+#include "join_route.h"
 #include "node/ask.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -65,6 +70,9 @@ struct joiner {
     char unchecked[RPC_UNCHECKED_SIZE_MAX + 1];
     struct tls_context *tls;
     struct ask *ask;
+    struct join_route *route;
+    /* The leader's peer address. Empty until it has been named. */
+    char leader[ADDRESS_SIZE];
     uint64_t error; /* UNLOCKING: what the call will be answered. */
     char message[RPC_ERROR_SIZE_MAX + 1];
     bool stopped;
@@ -110,6 +118,8 @@ static void drop_connection(struct joiner *joiner)
     tls_context_destroy(joiner->tls);
     joiner->tls = NULL;
     joiner->ask = NULL;
+    joiner->route = NULL;
+    joiner->leader[0] = '\0';
     secret_wipe(&joiner->token, sizeof joiner->token);
 }
 
@@ -120,6 +130,7 @@ void joiner_stop(struct joiner *joiner)
     }
     joiner->stopped = true;
     ask_cancel(joiner->ask);
+    join_route_cancel(joiner->route);
     answer_failure(joiner, fail(STATUS_UNKNOWN,
                                 "musterd is stopping; check the cluster status, then try again"));
     drop_connection(joiner);
@@ -342,33 +353,93 @@ static bool is_named(void *context, const uint8_t hash[32])
 static struct status compose(void *context, const uint8_t binding[32], struct buffer *out)
 {
     struct joiner *joiner = context;
-    return join_request(joiner->daemon, &joiner->token, joiner->state == JOINER_CHECKING,
-                        slice_of(joiner->unchecked), binding, out);
+    const unsigned question = (joiner->state == JOINER_CHECKING ? JOIN_CHECK : 0U) |
+                              (joiner->leader[0] == '\0' ? JOIN_ROUTE : 0U);
+    return join_request(joiner->daemon, &joiner->token, question, slice_of(joiner->unchecked),
+                        binding, out);
 }
 
-static struct status ask_cluster(struct joiner *joiner, bool check)
+static struct status ask_leader(struct joiner *joiner, ask_done done)
 {
-    struct tls_options options = {
-        .verify = TLS_VERIFY_FINGERPRINT,
-    };
-    memcpy(options.ca_fingerprint, joiner->token.ca_fingerprint, sizeof options.ca_fingerprint);
     struct ask_question question = {
         .addresses = {.count = joiner->token.address_count},
         .compose = compose,
         .extra_ms = ASK_ADMIT_EXTRA_MS,
         .believe_key = is_named,
-        .done = check ? on_checked : on_admitted,
+        .done = done,
         .context = joiner,
     };
     for (size_t i = 0; i < question.addresses.count; i++) {
         (void)snprintf(question.addresses.texts[i], ADDRESS_SIZE, "%s", joiner->token.addresses[i]);
     }
+    return ask_start(joiner->daemon->loop, joiner->tls, &question, &joiner->ask);
+}
+
+static ask_done last_step(const struct joiner *joiner)
+{
+    return joiner->state == JOINER_CHECKING ? on_checked : on_admitted;
+}
+
+static void on_route_tried(void *context, struct status reason)
+{
+    struct joiner *joiner = context;
+    joiner->route = NULL;
+    if (failed(reason)) {
+        join_obstacles_add_no_route(&joiner->obstacles, joiner->leader, reason);
+    }
+    if (failed(reason) && joiner->state == JOINER_ASKING) {
+        char message[RPC_ERROR_SIZE_MAX];
+        join_obstacles_message(&joiner->obstacles, message);
+        give_up(joiner, wrap(reason, "%s", joiner->leader), RPC_REFUSED, slice_of(message));
+        return;
+    }
+    const struct status status = ask_leader(joiner, last_step(joiner));
+    if (failed(status)) {
+        last_step(joiner)(joiner, status, 0, slice_of(""));
+    }
+}
+
+static void on_leader_named(void *context, struct status status, uint64_t error,
+                            struct slice result)
+{
+    struct joiner *joiner = context;
+    struct arena arena = {0};
+    struct rpc_admitted admitted = {0};
+    const bool has_address =
+        !failed(status) &&
+        !failed(codec_decode(&rpc_admitted_codec, CODEC_NAMES, result, &arena, &admitted)) &&
+        admitted.peer_address.size > 0 &&
+        slice_to_text(admitted.peer_address, joiner->leader, sizeof joiner->leader);
+    arena_wipe(&arena);
+    joiner->ask = NULL;
+    if (!has_address) {
+        last_step(joiner)(joiner, status, error, result);
+        return;
+    }
+    /* The leader itself judges a loopback or wildcard address. */
+    if (address_scope_of(joiner->leader) != ADDRESS_NETWORK) {
+        on_route_tried(joiner, OK);
+        return;
+    }
+    status = join_route_start(joiner->daemon->loop, joiner->tls, joiner->leader, joiner,
+                              on_route_tried, &joiner->route);
+    if (failed(status)) {
+        on_route_tried(joiner, status);
+    }
+}
+
+static struct status ask_cluster(struct joiner *joiner)
+{
+    struct tls_options options = {
+        .verify = TLS_VERIFY_FINGERPRINT,
+    };
+    memcpy(options.ca_fingerprint, joiner->token.ca_fingerprint, sizeof options.ca_fingerprint);
     struct status status = tls_context_create(&options, &joiner->tls);
     if (!failed(status) && fault_fires(FAULT_JOIN_ASK)) {
         status = fail(STATUS_NO_MEMORY, "ask to join");
     }
     if (!failed(status)) {
-        status = ask_start(joiner->daemon->loop, joiner->tls, &question, &joiner->ask);
+        status = ask_leader(joiner, on_leader_named);
     }
     return status;
 }
@@ -392,7 +463,7 @@ static void on_locked(void *argument, struct status status, struct apply_outcome
     if (!failed(status)) {
         fault_step(FAULT_JOIN_LOCKED);
         become(joiner, JOINER_ASKING);
-        status = ask_cluster(joiner, false);
+        status = ask_cluster(joiner);
     }
     if (failed(status)) {
         give_up(joiner, status, 0, slice_of(""));
@@ -402,7 +473,7 @@ static void on_locked(void *argument, struct status status, struct apply_outcome
 static struct status begin_check(struct joiner *joiner)
 {
     become(joiner, JOINER_CHECKING);
-    struct status status = ask_cluster(joiner, true);
+    struct status status = ask_cluster(joiner);
     if (failed(status)) {
         drop_connection(joiner);
         become(joiner, JOINER_IDLE);

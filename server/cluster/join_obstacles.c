@@ -98,6 +98,17 @@ void join_obstacles_add_unreached(struct join_obstacles *obstacles, const struct
                    prefixes[port], prefixes[port], address);
 }
 
+void join_obstacles_add_no_route(struct join_obstacles *obstacles, const char *address,
+                                 struct status reason)
+{
+    struct join_obstacle *obstacle = add(obstacles);
+    (void)snprintf(obstacle->what, sizeof obstacle->what,
+                   "This node cannot reach the leader at its peer_address, %.127s: %.200s.",
+                   address, cause_of(&reason));
+    (void)snprintf(obstacle->remedy, sizeof obstacle->remedy,
+                   "Check that firewalls let this host connect to that port of every member.");
+}
+
 bool join_obstacles_append(const struct join_obstacles *obstacles, struct arena *arena,
                            struct codec_list *problems)
 {
@@ -120,9 +131,8 @@ bool join_obstacles_append(const struct join_obstacles *obstacles, struct arena 
     return true;
 }
 
-void join_obstacles_refuse(const struct join_obstacles *obstacles, struct call *call)
+void join_obstacles_message(const struct join_obstacles *obstacles, char out[RPC_ERROR_SIZE_MAX])
 {
-    char message[RPC_ERROR_SIZE_MAX];
     struct buffer text = {0};
     for (size_t i = 0; i < obstacles->count; i++) {
         (void)buffer_print(&text, "%s ", obstacles->all[i].what);
@@ -131,9 +141,15 @@ void join_obstacles_refuse(const struct join_obstacles *obstacles, struct call *
     for (size_t i = 0; i < obstacles->count; i++) {
         (void)buffer_print(&text, "%s ", obstacles->all[i].remedy);
     }
-    (void)snprintf(message, sizeof message, "%.*sThen join with the same token.",
+    (void)snprintf(out, RPC_ERROR_SIZE_MAX, "%.*sThen join with the same token.",
                    SLICE_ARG(buffer_slice(&text)));
     buffer_release(&text);
+}
+
+void join_obstacles_refuse(const struct join_obstacles *obstacles, struct call *call)
+{
+    char message[RPC_ERROR_SIZE_MAX];
+    join_obstacles_message(obstacles, message);
     call_error(call, RPC_REFUSED, slice_of(message));
 }
 

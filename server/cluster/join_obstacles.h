@@ -3,7 +3,7 @@
  *
  * A node that is admitted and then cannot be reached waits for join_timeout_s, its token is spent, and the cluster
  * key is replaced. So the addresses are judged before the admission: by the joining node, from its configuration and
- * the token, and by the leader, which connects to them (join_probe.h).
+ * the token, and by connecting in both directions (join_probe.h, join_route.h).
  *
  * Loopback and wildcard addresses are obstacles only between different hosts.
  *
@@ -47,12 +47,19 @@ void join_obstacles_of_leader(struct join_obstacles *obstacles, const struct con
 void join_obstacles_add_unreached(struct join_obstacles *obstacles, const struct config *config,
                                   enum join_port port, const char *address, struct status reason);
 
+/* On the joining node: connecting to the leader's peer port ended with `reason`. */
+void join_obstacles_add_no_route(struct join_obstacles *obstacles, const char *address,
+                                 struct status reason);
+
 /* Append them to a list of struct rpc_problem, which then borrows their text. False when memory runs out. */
 bool join_obstacles_append(const struct join_obstacles *obstacles, struct arena *arena,
                            struct codec_list *problems);
 
 /* Answer the call with all of them, of which there is one at least. */
 void join_obstacles_refuse(const struct join_obstacles *obstacles, struct call *call);
+
+/* The same as text. */
+void join_obstacles_message(const struct join_obstacles *obstacles, char out[RPC_ERROR_SIZE_MAX]);
 
 /* The error message of a join that reached no member at the token's addresses; `reason` is from ask.h. */
 void join_obstacles_explain_token(const struct join_token *token, struct status reason,

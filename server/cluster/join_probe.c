@@ -115,7 +115,7 @@ static const struct stream_handlers handlers = {
 };
 
 /* A socket knows the other side's address once TCP has connected. */
-static bool is_connected(const struct stream *stream)
+bool join_probe_is_connected(const struct stream *stream)
 {
     char address[ADDRESS_SIZE];
     uint64_t source = 0;
@@ -129,7 +129,7 @@ static void on_timeout(uv_timer_t *timer)
     for (enum join_port port = 0; port < JOIN_PORT_COUNT; port++) {
         struct attempt *attempt = &probe->attempts[port];
         if (attempt->stream != NULL) {
-            attempt->is_reached = attempt->is_reached || is_connected(attempt->stream);
+            attempt->is_reached = attempt->is_reached || join_probe_is_connected(attempt->stream);
             stream_close_because(attempt->stream,
                                  fail(STATUS_TIMEOUT, "no connection within %u ms", JOIN_PROBE_MS));
         }

@@ -23,4 +23,9 @@
 void join_probe_start(struct call *call, const struct rpc_admit *admit,
                       struct join_obstacles *obstacles, void (*next)(struct call *call));
 
+struct stream;
+
+/* Has TCP connected, whatever the state of the handshake? */
+bool join_probe_is_connected(const struct stream *stream);
+
 #endif

@@ -15,7 +15,7 @@
 #include "node/names.h"
 #include "protocol/rpc_frame.h"
 
-struct status join_request(struct daemon *daemon, const struct join_token *token, bool check,
+struct status join_request(struct daemon *daemon, const struct join_token *token, unsigned question,
                            struct slice unchecked, const uint8_t binding[RPC_BINDING_SIZE],
                            struct buffer *out)
 {
@@ -36,7 +36,8 @@ struct status join_request(struct daemon *daemon, const struct join_token *token
     }
     struct rpc_admit admit = {
         .token_id = slice_of(token_id),
-        .check = check,
+        .check = (question & JOIN_CHECK) != 0,
+        .route = (question & JOIN_ROUTE) != 0,
         .unchecked = unchecked,
         .name = slice_of(config->name),
         .serial = slice_of(config->serial),

@@ -13,10 +13,16 @@
 
 struct daemon;
 
+/* Flags. */
+enum join_question {
+    JOIN_CHECK = 1, /* Only list the obstacles. */
+    JOIN_ROUTE = 2, /* Only name the leader's peer address, if the leader knows this flag. */
+};
+
 /* Append a whole cluster.admit request for the connection with this binding, with the statement about this
  * node signed by its key. It has the token's secret if the token names no members: wipe it. */
 MUST_USE struct status join_request(struct daemon *daemon, const struct join_token *token,
-                                    bool check, struct slice unchecked,
+                                    unsigned question, struct slice unchecked,
                                     const uint8_t binding[RPC_BINDING_SIZE], struct buffer *out);
 
 /* The identity that follows from the admission: everything but its lineage. STATUS_INVALID when the

@@ -284,6 +284,18 @@ static const char *cloud_check_name(enum cloud_check check)
     return "unreachable";
 }
 
+/* No region, no API client, and no other cloud in the configuration. */
+static bool is_cloud_unused(struct call *call)
+{
+    struct store *store = call->daemon->store;
+    struct registration_view registration;
+    struct codec_list clients;
+    return call->daemon->config.visibility_url[0] == '\0' &&
+           !failed(store_registration(store, &call->arena, &registration)) &&
+           registration.region.size == 0 &&
+           !failed(store_credentials(store, &call->arena, &clients)) && clients.count == 0;
+}
+
 static void reply_admitted(struct call *call, bool with_secrets)
 {
     struct daemon *daemon = call->daemon;
@@ -311,7 +323,8 @@ static void reply_admitted(struct call *call, bool with_secrets)
     }
     admitted.cluster_name = cluster.name;
     admitted.appliance_check = state->look.words;
-    admitted.cloud_check = slice_of(cloud_check_name(state->cloud));
+    admitted.cloud_check =
+        slice_of(is_cloud_unused(call) ? "unused" : cloud_check_name(state->cloud));
     if (with_secrets && keyring_find(&identity->keys, cluster.key_epoch).size == 0) {
         call_fail(call, fail(STATUS_UNREACHABLE, "this node does not have the cluster key yet"));
         return;
@@ -436,7 +449,7 @@ static void on_looked_up(void *argument, enum cloud_check answer, const char *re
     }
     if (state->cloud == CLOUD_CHECK_REGISTERED) {
         admission_add(&state->admission, REFUSAL_CLOUD_LISTS_SERIAL);
-    } else if (state->cloud == CLOUD_CHECK_UNREACHABLE) {
+    } else if (state->cloud == CLOUD_CHECK_UNREACHABLE && !is_cloud_unused(call)) {
         log_event(LOG_LEVEL_NOTICE, "the cloud could not be asked about a joining node",
                   log_slice("node", state->admit.name), log_text("reason", reason));
     }
@@ -496,6 +509,11 @@ void handle_cluster_admit(struct call *call)
         admission_of_token(call->daemon->store, &state->admit, binding, clock_now_ms());
     if (reason != REFUSAL_NONE) {
         call_refuse(call, reason);
+        return;
+    }
+    if (state->admit.route) {
+        call_reply(call, &(struct rpc_admitted){.peer_address =
+                                                    slice_of(call->daemon->config.peer_address)});
         return;
     }
     struct status status = verify_statement(call, state);

@@ -165,10 +165,10 @@ void checks_host(struct findings *findings, const char *url, const char *proxy,
 void checks_no_region(struct findings *findings)
 {
     findings->group = "cloud";
-    add(findings, "region", VERDICT_WARNING, "no-region",
-        slice_of("no region is set, so no cloud hosts were checked"),
-        slice_of("Run `muster registration enable AMERICAS` (or EUROPE); to check a region first, "
-                 "use `muster doctor --region`."));
+    add(findings, "region", VERDICT_OK, "no-region",
+        slice_of(
+            "none is set, so no cloud was checked; `muster doctor --region EUROPE` checks one"),
+        slice_of(""));
 }
 
 void checks_sse_skipped(struct findings *findings)

@@ -43,6 +43,7 @@
 #include "cluster/upkeep.h"
 #include "health/checkup.h"
 #include "node/call.h"
+#include "process.h"
 #include "repair/comparer.h"
 #include "repair/rebuild.h"
 #include "repair/recoverer.h"
@@ -446,6 +447,7 @@ static void start(struct life *life)
     daemon->phase = suspended ? DAEMON_SUSPENDED : DAEMON_RUNNING;
     (void)uv_timer_start(&life->tick_timer, on_tick, DAEMON_TICK_MS, DAEMON_TICK_MS);
     (void)uv_check_start(&life->applied_check, on_check);
+    process_report_ready();
     log_event(LOG_LEVEL_NOTICE, suspended ? "suspended, only its doors are open" : "started",
               log_text("name", daemon->config.name), log_text("version", MUSTER_VERSION),
               log_text("lineage", daemon->identity.lineage),

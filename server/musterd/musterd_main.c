@@ -108,6 +108,21 @@ static struct argp_option *make_options(char (*names)[CONFIG_TEXT_SIZE])
     return options;
 }
 
+/* The tools take MUSTER_SOCKET for the socket to call, so it may be in the environment by accident. */
+static struct status read_environment(struct config *config, const char *file)
+{
+    struct config defaults;
+    char before[CONFIG_TEXT_SIZE];
+    config_init(&defaults);
+    memcpy(before, config->socket, sizeof before);
+    const struct status status = config_read_environment(config);
+    if (strcmp(before, defaults.socket) != 0 && strcmp(before, config->socket) != 0) {
+        (void)fprintf(stderr, "musterd: note: MUSTER_SOCKET overrides the socket in %s: it is %s\n",
+                      file, config->socket);
+    }
+    return status;
+}
+
 static struct status read_config(const struct arguments *arguments, struct config *config)
 {
     config_init(config);
@@ -118,7 +133,7 @@ static struct status read_config(const struct arguments *arguments, struct confi
         status = OK;
     }
     if (!failed(status)) {
-        status = config_read_environment(config);
+        status = read_environment(config, file);
     }
     for (size_t i = 0; !failed(status) && i < arguments->setting_count; i++) {
         status = config_set(config, arguments->settings[i].row->name, arguments->settings[i].value);

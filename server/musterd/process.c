@@ -12,6 +12,7 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <systemd/sd-daemon.h>
 #include <unistd.h>
 
 #include "base/alloc.h"
@@ -116,4 +117,9 @@ void process_harden(void)
     (void)signal(SIGPIPE, SIG_IGN);
     look_at_locking();
     prepare_last_words();
+}
+
+void process_report_ready(void)
+{
+    (void)sd_notify(0, "READY=1");
 }

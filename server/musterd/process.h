@@ -16,4 +16,7 @@ MUST_USE struct status process_start_libraries(void);
  * From now on a SIGBUS writes one line to the log before it ends the process. */
 void process_harden(void);
 
+/* Tell systemd, if it waits, that the socket is open. */
+void process_report_ready(void);
+
 #endif

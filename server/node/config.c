@@ -8,17 +8,22 @@
 #include <confuse.h>
 #include <ctype.h>
 #include <errno.h>
+#include <openssl/sha.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/alloc.h"
+#include "base/hex.h"
 #include "base/log.h"
 #include "base/typed_text.h"
 #include "https/region.h"
+#include "protocol/setup_messages.h"
 
 #define CONFIG_FILE_SIZE_MAX 1048576U
+#define SERIAL_AUTO "auto"
+#define SERIAL_HASH_SIZE 6 /* Bytes. */
 
 #define TEXT(member, kind_, fallback_, summary_)                                                   \
     {                                                                                              \
@@ -36,8 +41,9 @@
 const struct config_row config_rows[] = {
     TEXT(name, CONFIG_NAME, "",
          "Name of this node, unique in its cluster. Default: the host name."),
-    TEXT(serial, CONFIG_NAME, "",
-         "Serial number of this appliance, as its own logs print it. Required."),
+    TEXT(serial, CONFIG_NAME, SERIAL_AUTO,
+         "On an appliance: its serial number, as its own logs print it. Joins and the registration "
+         "know the appliance by it. auto is for a server beside the appliances, and derives one."),
     TEXT(model, CONFIG_TEXT, "", "Model of this appliance. The cloud shows it."),
     TEXT(data_directory, CONFIG_PATH, "/var/lib/muster",
          "Folder for the log, the state and the node's encrypted keys."),
@@ -439,6 +445,25 @@ struct status config_read_environment(struct config *config)
     return OK;
 }
 
+/* From the machine's id and the node's name: clones of one image differ by name, and a host that replaces another
+ * differs by id, so that it is not taken for the registered machine. */
+static void derive_serial(struct config *config)
+{
+    char text[2 * CONFIG_TEXT_SIZE];
+    char id[CONFIG_TEXT_SIZE] = "";
+    uint8_t hash[SHA256_DIGEST_LENGTH];
+    char digits[2 * SERIAL_HASH_SIZE + 1];
+    FILE *file = fopen("/etc/machine-id", "re");
+    if (file != NULL) {
+        id[fread(id, 1, sizeof id - 1, file)] = '\0';
+        (void)fclose(file);
+    }
+    (void)snprintf(text, sizeof text, "%s%s", id, config->name);
+    (void)SHA256((const uint8_t *)text, strlen(text), hash);
+    hex_encode((struct slice){hash, SERIAL_HASH_SIZE}, digits);
+    (void)snprintf(config->serial, sizeof config->serial, RPC_SERVER_SERIAL_PREFIX "%s", digits);
+}
+
 struct status config_finish(struct config *config)
 {
     enum log_level level;
@@ -450,7 +475,11 @@ struct status config_finish(struct config *config)
                     "name is empty and the host name is not a valid name: set name");
     }
     if (config->serial[0] == '\0') {
-        return fail(STATUS_INVALID, "serial is empty: set it to this appliance's serial number");
+        return fail(STATUS_INVALID, "serial is empty: set it to this appliance's serial number, or "
+                                    "to auto if this host is no appliance");
+    }
+    if (strcmp(config->serial, SERIAL_AUTO) == 0) {
+        derive_serial(config);
     }
     if (config->voters % 2 == 0) {
         return fail(STATUS_INVALID, "voters must be odd (1, 3, 5 or 7), not %llu",
@@ -522,7 +551,8 @@ static const char markdown_head[] =
     "`musterd --check-config` checks them, and `musterd --print-example` prints a file with every "
     "default. Changes take effect after a restart.\n"
     "\n"
-    "Only `serial` is required. A cluster also needs `rpc_listen` and `peer_listen`.\n"
+    "A cluster needs `rpc_listen` and `peer_listen`, and a node on an appliance needs `serial`. "
+    "[`muster setup`](install.md) writes them.\n"
     "\n"
     "`musterd --print-markdown` generates this page.\n";
 

@@ -45,6 +45,9 @@ extern const struct codec compressed_block_codec;
 /* In apply_own_domains.c: what own_domains_set stored. */
 struct slice own_domains_get(struct txn *txn);
 
+/* In apply_setup.c: what setup_set stored. */
+struct setup_set setup_get(struct txn *txn);
+
 /* In apply_key.c. */
 
 /* A secret that is sealed by another key than the present one would open for nobody later. */

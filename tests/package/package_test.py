@@ -5,6 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import os
 import pathlib
+import secrets
 import subprocess
 import sys
 import threading
@@ -13,6 +14,7 @@ from typing import Any
 from muster_cloud import Cloud
 from muster_cluster import World
 from muster_wait import Failure, check, check_equal, wait_for
+from partition_test import Network
 
 MAKE_LOG = pathlib.Path(__file__).parent.parent / "system/make_mail_log.py"
 MESSAGES = 1500  # For each machine.
@@ -28,17 +30,21 @@ def own_cgroups(name: str) -> list[pathlib.Path]:
 
 
 class Machine:
-    def __init__(self, world: World, root: str, number: int) -> None:
-        self.name, self.address = f"mx{number}", f"127.0.1.{number}"
+    def __init__(self, world: World, root: str, number: int, network: Network | None = None) -> None:
+        """Without a network, all machines share the loopback interface."""
+        self.name = f"mx{number}"
+        self.address = network.address(self.name) if network else f"127.0.1.{number}"
+        wires = [f"--network-namespace-path=/run/netns/{network.space(self.name)}"] if network else []
         self.root = pathlib.Path(root + "-" + self.name)
         self.root.mkdir()
         self.cgroups = own_cgroups(f"muster-{os.getpid()}-{self.name}")
         world.cleanups.append(self.remove)
         subprocess.run(["cp", "-aT", root, self.root], check=True)
+        self.write("/etc/machine-id", secrets.token_hex(16) + "\n")
         self.write("/etc/hostname", self.name)
         self.write("/etc/hosts", f"127.0.0.1 localhost\n{self.address} {self.name}.example {self.name}\n")
         self.process = world.spawn(["systemd-nspawn", "--boot", "--register=no", "--keep-unit", "--link-journal=no",
-                                    "--resolv-conf=off", "--directory", self.root],
+                                    "--resolv-conf=off", *wires, "--directory", self.root],
                                    f"{world.directory}/{self.name}.log", preexec_fn=self.enter_cgroups)
         self.init = wait_for(f"{self.name} has a systemd", self.find_init, 60, (OSError,))
         self.wait("systemctl is-active multi-user.target")
@@ -53,9 +59,13 @@ class Machine:
         children = subprocess.run(["pgrep", "-xP", str(self.process.pid), "systemd"], capture_output=True, text=True)
         return children.stdout.strip() or None
 
+    def shut_down(self) -> None:
+        self.process.terminate()
+        self.process.wait()
+
     def remove(self) -> None:
         subprocess.run(["rm", "-rf", "--one-file-system", self.root], check=True)
-        subprocess.run(["find", *self.cgroups, "-type", "d", "-delete"], check=False)
+        subprocess.run(["find", *self.cgroups, "-type", "d", "-delete"], check=False, capture_output=True)
 
     def write(self, path: str, text: str) -> None:
         (self.root / path.lstrip("/")).write_text(text)
@@ -216,8 +226,7 @@ def main() -> None:
             raise
         finally:
             for machine in machines:
-                machine.process.terminate()  # An orderly shutdown.
-                machine.process.wait()
+                machine.shut_down()
 
 
 if __name__ == "__main__":

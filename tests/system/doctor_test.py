@@ -79,7 +79,8 @@ def restart(node, **settings):
 
 def all_well(node, cloud):
     found = doctor(node, (WARNING, FAILURE))  # A busy disk may be one.
-    expect_code(found, "cloud", "region", "no-region", "muster registration enable")
+    finding = expect_code(found, "cloud", "region", "no-region", "muster doctor --region")
+    check(finding["verdict"] == "ok", f"a site without a cloud is warned: {finding}")
     found = doctor(node, (WARNING, FAILURE), "--region", "AMERICAS")
     for url in cloud.endpoints["regions"]["nam"].values():
         expect_code(found, "cloud", host_of(url), "ok", "DNS, TCP and TLS work")

@@ -51,9 +51,9 @@ class Joining:
     def unblock(self, node: Node) -> None:
         self.network.run(*node.prefix, "nft", "delete", "table", "inet", "block")
 
-    def was_tried(self) -> bool:
-        """Whether a packet has met the counter of b's block."""
-        return b"packets 0 " not in subprocess.check_output([*self.b.prefix, "nft", "list", "table", "inet", "block"])
+    def was_tried(self, node: Node) -> bool:
+        """Whether a packet has met the counter of the node's block."""
+        return b"packets 0 " not in subprocess.check_output([*node.prefix, "nft", "list", "table", "inet", "block"])
 
     def spent(self) -> tuple:
         commands = [line["command"] for line in self.a.call("audit.list", {"limit": 1000})["lines"]]
@@ -102,7 +102,7 @@ class Joining:
         self.block(self.b, "peer_listen", "counter drop")
         for options in (["--check"], []):
             text = self.b.muster(*JOIN, *options, secret=created["token"], expect=REFUSED)
-            check("[token_revoked]" in text and not self.was_tried(), f"join {options} with a revoked token: {text}")
+            check("[token_revoked]" in text and not self.was_tried(self.b), f"join {options} with a revoked token: {text}")
         self.unblock(self.b)
 
     def leader_stops_meanwhile(self) -> None:
@@ -110,7 +110,7 @@ class Joining:
         self.block(self.b, "peer_listen", "counter drop")
         with ThreadPoolExecutor() as pool:
             join = pool.submit(self.b.world.muster, self.b, *JOIN, "--check", secret=self.token)
-            wait_for("the leader connects", self.was_tried)
+            wait_for("the leader connects", lambda: self.was_tried(self.b))
             self.configure(self.a)
             check(join.result()[0] != 0, f"the check passed: {join.result()}")
         self.unblock(self.b)
@@ -120,6 +120,23 @@ class Joining:
         self.block(self.a, "rpc_listen", "reject with tcp reset")
         self.fails(UNREACHABLE, f"cannot reach {self.a.settings['rpc_listen']}, the address in the token: "
                                 "connection refused", "firewalls")
+        self.unblock(self.a)
+
+    def leaders_peer_port_blocked(self) -> None:
+        for verdict, cause in (("drop", "no connection within"), ("reject with tcp reset", "connection refused")):
+            self.block(self.a, "peer_listen", verdict)
+            self.fails(REFUSED, f"cannot reach the leader at its peer_address, {self.a.settings['peer_listen']}: "
+                                f"{cause}", "firewalls")
+            self.unblock(self.a)
+
+    def joiner_stops_meanwhile(self) -> None:
+        """It ends in order while it waits for the leader's blocked port."""
+        self.block(self.a, "peer_listen", "counter drop")
+        with ThreadPoolExecutor() as pool:
+            join = pool.submit(self.b.world.muster, self.b, *JOIN, "--check", secret=self.token)
+            wait_for("the node connects", lambda: self.was_tried(self.a))
+            self.configure(self.b)
+            check(join.result()[0] != 0, f"the check passed: {join.result()}")
         self.unblock(self.a)
 
     def cluster_on_loopback(self) -> None:
@@ -142,7 +159,7 @@ class Joining:
         self.cluster.wait_member(self.b)
 
     STEPS = (no_peer_listen, wildcards, address_of_another, blocked_ports, stranger, leader_stops_meanwhile,
-             cluster_blocked, cluster_on_loopback, joins_at_last)
+             cluster_blocked, leaders_peer_port_blocked, joiner_stops_meanwhile, cluster_on_loopback, joins_at_last)
 
 
 def on_one_host(joining: Joining) -> None:

@@ -86,6 +86,12 @@
     ROW(RPC_CLUSTER_SET, cluster_set, "cluster.set",                                               \
         rpc_settings_set_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                   \
         "Change a setting of the cluster. The members follow step by step.")                       \
+    ROW(RPC_SETUP_SHOW, setup_show, "setup.show",                                                  \
+        rpc_empty_codec, rpc_setup_view_codec, ADMIN, READ, NO, NONE, STALE,                       \
+        "What `muster setup` does alike on all hosts: syslog, gateways, page and notices.")        \
+    ROW(RPC_SETUP_SET, setup_set, "setup.set",                                                     \
+        rpc_setup_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        "Replace what `setup.show` returns. A host changes only when `muster setup` runs there.")  \
     ROW(RPC_CLUSTER_POSITION, cluster_position, "cluster.position",                                \
         rpc_empty_codec, rpc_position_codec, VIEWER, HERE, NO, NONE, NEVER,                        \
         "The end of this node's log, and its leader. Members compare these.")                      \

@@ -417,7 +417,7 @@ struct rpc_joined {
     struct slice cluster;
     struct codec_list problems; /* rpc_problem */
     struct slice message;
-    struct slice cloud_check; /* unregistered; unreachable: the cloud could not be asked */
+    struct slice cloud_check; /* unregistered, unreachable, or unused by this cluster */
     struct slice saved;       /* Folder in which the node's present life is kept aside. */
     uint64_t undelivered;     /* Records in it. */
     /* What muster saw at its appliance, as a sentence; empty if it does not log in there. */
@@ -445,6 +445,8 @@ struct rpc_admit {
     uint64_t level;         /* Of commands that its program knows (store/command.h). */
     struct slice proof;     /* join_proof_make(), or empty. */
     struct slice unchecked; /* As in rpc_join. */
+    /* Only return the leader's `peer_address`. A leader before 0.4.0 ignores this, and goes on. */
+    bool route;
 };
 extern const struct codec rpc_admit_codec;
 
@@ -456,9 +458,10 @@ struct rpc_admitted {
     struct slice certificate;
     struct slice cluster_key; /* 32 bytes; a secret. */
     uint64_t key_epoch;
-    struct slice cloud_check;     /* unregistered, unreachable */
+    struct slice cloud_check;     /* As in rpc_joined. */
     struct codec_list members;    /* rpc_member: whom to reach. */
     struct slice appliance_check; /* As in rpc_joined. */
+    struct slice peer_address;    /* The only field of the answer to `route`. */
 };
 extern const struct codec rpc_admitted_codec;
 

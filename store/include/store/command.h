@@ -919,6 +919,17 @@ struct own_domains_set {
     struct slice domains; /* With commas between them. */
 };
 
+#define STORE_SETUP_TEXT_SIZE_MAX 4096
+
+/* What `muster setup` does alike on all hosts. Only that tool reads the texts. */
+struct setup_set {
+    struct slice syslog;
+    struct slice gateways;
+    struct slice timezone;
+    struct slice page;
+    struct slice notify;
+};
+
 struct case_remove {
     struct slice request;
     uint64_t casebook;

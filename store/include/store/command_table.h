@@ -93,6 +93,8 @@
     ROW(COMMAND_INDEX_CONVERT,             56, index_convert,           2, NONE,   -)              \
     ROW(COMMAND_INDEX_REKEY,               57, index_rekey,             3, NONE,   -)              \
     /* 60 to 69: members and join tokens. */                                                       \
+    /* 210 to 214: setting hosts up. */                                                            \
+    ROW(COMMAND_SETUP_SET,                210, setup_set,               4, ALONE,  -)              \
     /* 70 to 89: the casebook and its pivots. */                                                   \
     ROW(COMMAND_CASE_NEW,                  70, case_new,                2, OWN,    -)              \
     ROW(COMMAND_CASE_ADD,                  71, case_add,                2, NUMBER, casebook)       \

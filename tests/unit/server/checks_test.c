@@ -228,7 +228,7 @@ static void test_clock(void **state)
     }
     begin("no region");
     checks_no_region(&findings);
-    check_finding("region", "warning", "no-region", "muster doctor --region");
+    check_finding("region", "ok", "no-region", "muster doctor --region");
 }
 
 static void test_disk(void **state)

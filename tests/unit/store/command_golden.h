@@ -336,6 +336,8 @@
     "01b584010102a26d6503a56c6f63616c04a37768798101a16e"},
 {{.type = COMMAND_PROXY_ENABLE, .body.proxy_enable = {TEXT("h"), TEXT("o"), TEXT("v"), TEXT("d")}},
     "01b784010102a26d6503a56c6f63616c04a37768798401c4016802a16f03a17604a164"},
+{{.type = COMMAND_SETUP_SET, .body.setup_set = {TEXT("s"), TEXT("g"), TEXT("z"), TEXT("p"), TEXT("n")}},
+    "01d284010102a26d6503a56c6f63616c04a37768798501a17302a16703a17a04a17005a16e"},
 {{.type = COMMAND_PROXY_DISABLE, .body.proxy_disable = {0}},
     "01b884010102a26d6503a56c6f63616c04a377687980"},
 {{.type = COMMAND_WEB_NOTE, .body.web_note = {1, 2, 3}},

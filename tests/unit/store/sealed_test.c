@@ -606,6 +606,7 @@ static void live_outside(struct life *life)
     STEP(life, PROXY_ENABLE,
          .proxy_enable = {.hash = slice_of("0123456789abcdef0123456789abcdef")});
     STEP(life, PROXY_DISABLE, .proxy_disable = {0});
+    STEP(life, SETUP_SET, .setup_set = {.syslog = slice_of("tcp:514")});
     STEP(life, WEB_NOTE, .web_note = {1, 2, 3});
     STEP(life, CHECKPOINT, .checkpoint = {0});
     STEP(life, AUDIT_TRIM, .audit_trim = {5});

@@ -497,6 +497,7 @@ export const sentences = {
   did_api_token_create: ['created the API token {target}', 'API トークン {target} を作成'],
   did_api_token_revoke: ['revoked the API token {target}', 'API トークン {target} を失効'],
   did_proxy_enable: ['enabled the reverse proxy: {target}', 'リバースプロキシを有効化: {target}'],
+  did_setup_set: ['changed what the hosts are set up with', 'ホストのセットアップ内容を変更'],
   did_proxy_disable: ['disabled the reverse proxy', 'リバースプロキシを無効化'],
   did_export_consent: ['enabled the export', 'エクスポートを有効化'],
   did_export_disable: ['disabled the export', 'エクスポートを無効化'],

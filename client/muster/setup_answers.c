@@ -1,0 +1,266 @@
+/*
+ * The answers of `muster setup`: their forms, the questions for them, and how options meet what the cluster keeps.
+ *
+ * Answers go into files that systemd splits into arguments, and they may come from another node. So each must match a
+ * pattern that allows no blank, quote or line end.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <regex.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "protocol/retention_messages.h"
+#include "setup.h"
+#include "setup_address.h"
+
+#define NAME "[A-Za-z0-9._-]{1,64}"
+#define PORT                                                                                       \
+    "([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])"
+#define LIST(item) item "(," item ")*"
+#define HOST "[A-Za-z0-9][A-Za-z0-9._:-]*"
+#define DAYS "forever|[1-9][0-9]{0,4}"
+
+static bool is_days(const char *text)
+{
+    return strtoul(text, NULL, 10) <= RPC_RETENTION_DAYS_MAX;
+}
+
+/* muster-web has no privileges. */
+static bool is_page_port(const char *text)
+{
+    return strcmp(text, SETUP_OFF) == 0 || strtoul(text, NULL, 10) > 1023;
+}
+
+/* In the order of the questions. */
+static const struct answer {
+    enum cli_option option;
+    const char *pattern;
+    /* What the pattern cannot say; may be NULL. */
+    bool (*is_valid)(const char *text);
+    const char *form;
+    const char *question;
+} answers[] = {
+    {CLI_SETUP_HOST, "[0-9A-Fa-f.:]+", setup_address_is_own, "an IP address of this host",
+     "Address at which the other hosts reach this one"},
+    {CLI_SETUP_SERIAL, NAME, NULL, "a serial number, such as 564D0A1B2C3D-FFFF",
+     "Only if this host is an appliance itself: its serial number"},
+    {CLI_SETUP_CLUSTER, NAME, NULL, "a name of letters, digits, '.', '_' and '-'",
+     "Name of the new cluster (to join one instead: muster setup --join -)"},
+    {CLI_SETUP_GATEWAY, LIST(HOST "=(" NAME ")?"), NULL,
+     "HOST=SERIAL, such as esa1=564D0A1B2C3D-FFFF; separate several by commas",
+     "Gateways that send syslog, as HOST=SERIAL,HOST=SERIAL"},
+    {CLI_SETUP_SYSLOG, SETUP_OFF "|" LIST("(tcp|udp):" PORT), NULL,
+     "tcp:PORT or udp:PORT, several with commas, or off", "Ports for their syslog"},
+    {CLI_TIMEZONE, LIST("(" HOST "=)?[A-Za-z0-9+-][A-Za-z0-9/_:+-]*"), NULL,
+     "a zone, such as Europe/Berlin or esa1=+09:00",
+     "Their time zone, such as Europe/Berlin, if it is not this host's"},
+    {CLI_SETUP_PAGE, SETUP_OFF "|" PORT, is_page_port, "a port above 1023, or off",
+     "Port of the web page, or off"},
+    {CLI_SETUP_KEEP_MAIL, DAYS, is_days, "1 to 36500 days, or forever",
+     "Days to keep mail records, or forever"},
+    {CLI_SETUP_KEEP_WEB, DAYS, is_days, "1 to 36500 days, or forever",
+     "Days to keep allowed web requests, or forever"},
+    {CLI_SETUP_NOTIFY, SETUP_OFF "|" LIST("[A-Za-z0-9_][A-Za-z0-9._+=-]*(@[A-Za-z0-9.-]+)?"), NULL,
+     "mail addresses with commas between them, or off", "Mail address for notices of problems"},
+    {CLI_SETUP_ADMIN, "[^[:space:][:cntrl:]]{1,64}", NULL, "a user's name",
+     "Name of the first administrator"},
+};
+
+#define ANSWER_COUNT (sizeof answers / sizeof answers[0])
+
+static bool fits(const struct answer *answer, const char *text)
+{
+    char pattern[512];
+    regex_t compiled;
+    (void)snprintf(pattern, sizeof pattern, "^(%s)$", answer->pattern);
+    if (strlen(text) > RPC_SETUP_TEXT_SIZE_MAX ||
+        regcomp(&compiled, pattern, REG_EXTENDED | REG_NOSUB) != 0) {
+        return false;
+    }
+    const bool matches = regexec(&compiled, text, 0, NULL, 0) == 0;
+    regfree(&compiled);
+    return matches && (answer->is_valid == NULL || answer->is_valid(text));
+}
+
+static bool is_stdin(const struct cli *cli, enum cli_option option)
+{
+    return slice_equal(cli_value(cli, option), slice_of("-"));
+}
+
+int setup_check_options(struct setup *setup)
+{
+    const struct cli *cli = setup->cli;
+    for (const struct answer *answer = answers; answer < answers + ANSWER_COUNT; answer++) {
+        if (cli_has(cli, answer->option) && !fits(answer, cli->values[answer->option])) {
+            return cli_usage(cli, "--%s takes %s", cli_options[answer->option].name, answer->form);
+        }
+    }
+    if (cli_has(cli, CLI_SETUP_JOIN) && cli_has(cli, CLI_SETUP_CLUSTER)) {
+        return cli_usage(cli, "--cluster forms a cluster, and --join joins one: give one of them");
+    }
+    if (cli_has(cli, CLI_SETUP_CERTIFICATE) != cli_has(cli, CLI_SETUP_KEY)) {
+        return cli_usage(cli, "--page-certificate and --page-key must be given together");
+    }
+    if (is_stdin(cli, CLI_SETUP_JOIN) && is_stdin(cli, CLI_PASSWORD_FILE)) {
+        return cli_usage(cli, "only one of the token and the password can come from stdin");
+    }
+    if (cli->connect.address != NULL || cli->json || cli->csv || cli->stale) {
+        return cli_usage(cli, "setup works on this host, and takes no --address, --stale or -o");
+    }
+    return 0;
+}
+
+/* ---- Questions ---- */
+
+/* The suggestion, which may be empty; NULL if the question is not to be asked. */
+static const char *suggest(const struct setup *setup, enum cli_option option)
+{
+    const struct rpc_setup *stored = &setup->cluster.stored;
+    const bool is_new_host = access(SETUP_FOLDER "/musterd.conf", F_OK) != 0;
+    /* The administrator is the last answer that takes effect. */
+    const bool is_new = !setup->is_blind && !setup_has_admin(setup);
+    const bool has_gateways = cli_has(setup->cli, CLI_SETUP_GATEWAY);
+    const struct {
+        enum cli_option option;
+        bool is_open;
+        const char *suggestion;
+    } rows[] = {
+        {CLI_SETUP_HOST, is_new_host, setup->host != NULL ? setup->host : ""},
+        {CLI_SETUP_SERIAL, is_new_host, ""},
+        {CLI_SETUP_CLUSTER, !setup->is_blind && !setup_has_cluster(setup), "muster"},
+        {CLI_SETUP_GATEWAY, is_new && stored->gateways.size == 0, ""},
+        {CLI_SETUP_SYSLOG, is_new && has_gateways && stored->syslog.size == 0, "tcp:514"},
+        {CLI_TIMEZONE, is_new && has_gateways && stored->timezone.size == 0, ""},
+        {CLI_SETUP_PAGE, is_new && stored->page.size == 0, "8443"},
+        {CLI_SETUP_KEEP_MAIL, is_new && !setup_has_retention(setup, "mail"), "90"},
+        {CLI_SETUP_KEEP_WEB, is_new && !setup_has_retention(setup, "web"), "7"},
+        {CLI_SETUP_NOTIFY, is_new && stored->notify.size == 0, ""},
+        {CLI_SETUP_ADMIN, is_new, "admin"},
+    };
+    _Static_assert(sizeof rows / sizeof rows[0] == ANSWER_COUNT, "each answer has a row");
+    for (size_t i = 0; i < ANSWER_COUNT; i++) {
+        if (rows[i].option == option && rows[i].is_open) {
+            return rows[i].suggestion;
+        }
+    }
+    return NULL;
+}
+
+/* Without blanks at its ends or after commas. NULL at the end of the input. */
+static const char *read_answer(struct setup *setup)
+{
+    char *line = NULL;
+    size_t capacity = 0;
+    char *text = getline(&line, &capacity, stdin) < 0 ? NULL : setup_text(setup, "%s", line);
+    free(line);
+    size_t size = 0;
+    for (const char *at = text; at != NULL && *at != '\0'; at++) {
+        const bool is_at_edge =
+            size == 0 || text[size - 1] == ',' || at[strspn(at, " \r\n")] == '\0';
+        if (!is_at_edge || strchr(" \r\n", *at) == NULL) {
+            text[size++] = *at;
+        }
+    }
+    return text == NULL ? NULL : setup_text(setup, "%.*s", (int)size, text);
+}
+
+static bool ask(struct setup *setup, const struct answer *answer, const char *suggestion)
+{
+    for (;;) {
+        (void)fprintf(stderr, "%s [%s]: ", answer->question,
+                      suggestion[0] != '\0' ? suggestion : "none");
+        const char *text = read_answer(setup);
+        if (text == NULL) {
+            return false;
+        }
+        if (text[0] == '\0' || (suggestion[0] == '\0' && strcmp(text, "none") == 0)) {
+            text = suggestion;
+        }
+        if (text[0] == '\0' || fits(answer, text)) {
+            setup->cli->values[answer->option] = text[0] != '\0' ? text : NULL;
+            return true;
+        }
+        (void)fprintf(stderr, "  Give %s.\n", answer->form);
+    }
+}
+
+int setup_ask(struct setup *setup)
+{
+    struct cli *cli = setup->cli;
+    if (cli_has(cli, CLI_YES) || isatty(STDIN_FILENO) == 0) {
+        return 0;
+    }
+    for (const struct answer *answer = answers; answer < answers + ANSWER_COUNT; answer++) {
+        const char *suggestion = suggest(setup, answer->option);
+        if (!cli_has(cli, answer->option) && suggestion != NULL &&
+            !ask(setup, answer, suggestion)) {
+            (void)fprintf(stderr, "\nmuster: nothing was changed\n");
+            return CLI_EXIT_ERROR;
+        }
+    }
+    if (cli_has(cli, CLI_SETUP_HOST)) {
+        setup->host = cli->values[CLI_SETUP_HOST];
+    }
+    return 0;
+}
+
+/* ---- What is alike on all hosts ---- */
+
+/* The list with "HOST=SERIAL" in the place of that host, or at its end; "HOST=" takes the host out. */
+static struct slice put_gateway(struct setup *setup, struct slice list, struct slice gateway)
+{
+    const char *text = gateway.data;
+    const size_t host_size = strcspn(text, "=") + 1;
+    const char *result = "";
+    bool is_due = gateway.size > host_size;
+    struct slice item;
+    while (setup_next_item(&list, &item)) {
+        if (item.size < host_size || strncasecmp(item.data, text, host_size) != 0) {
+            result = setup_text(setup, "%s,%.*s", result, SLICE_ARG(item));
+        } else if (is_due) {
+            result = setup_text(setup, "%s,%.*s", result, SLICE_ARG(gateway));
+            is_due = false;
+        }
+    }
+    if (is_due) {
+        result = setup_text(setup, "%s,%.*s", result, SLICE_ARG(gateway));
+    }
+    return slice_of(result + (result[0] == ','));
+}
+
+/* The result ends with a zero byte. */
+static bool settle(struct setup *setup, const struct answer *answer, struct slice *value)
+{
+    struct slice given = cli_value(setup->cli, answer->option);
+    struct slice item;
+    if (answer->option == CLI_SETUP_GATEWAY) {
+        while (setup_next_item(&given, &item)) {
+            *value = put_gateway(setup, *value, item);
+        }
+    } else if (given.size > 0) {
+        *value = given;
+    }
+    const char *text = value->size > 0 ? setup_text(setup, "%.*s", SLICE_ARG(*value)) : "";
+    *value = slice_of(text);
+    return text[0] == '\0' || fits(answer, text);
+}
+
+int setup_shared(struct setup *setup, struct rpc_setup *out)
+{
+    *out = setup->cluster.stored;
+    struct slice *const values[CLI_OPTION_COUNT] = {
+        [CLI_SETUP_SYSLOG] = &out->syslog, [CLI_SETUP_GATEWAY] = &out->gateways,
+        [CLI_TIMEZONE] = &out->timezone,   [CLI_SETUP_PAGE] = &out->page,
+        [CLI_SETUP_NOTIFY] = &out->notify,
+    };
+    for (const struct answer *answer = answers; answer < answers + ANSWER_COUNT; answer++) {
+        if (values[answer->option] != NULL && !settle(setup, answer, values[answer->option])) {
+            return cli_usage(setup->cli,
+                             "what the cluster keeps for --%s is too long, or is not %s",
+                             cli_options[answer->option].name, answer->form);
+        }
+    }
+    return 0;
+}

@@ -1,0 +1,238 @@
+/*
+ * The steps of `muster setup` for what the cluster keeps: the answers, retention, the recovery key, an administrator.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "protocol/retention_messages.h"
+#include "setup.h"
+
+#define KEY_PATH_DEFAULT "/root/muster-recovery.key"
+#define PASSWORD_TRIES 3
+
+struct status setup_look_at_cluster(struct setup *setup, struct connection_error *error)
+{
+    const struct rpc_empty empty = {0};
+    struct rpc_cluster_status whole = {0};
+    struct rpc_setup_view view = {0};
+    struct rpc_operators users = {0};
+    struct rpc_retention retention = {0};
+    struct cli *cli = setup->cli;
+    struct status status = cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, &whole, error);
+    if (!failed(status) && whole.level >= SETUP_LEVEL) {
+        status = cli_try_patiently(cli, RPC_SETUP_SHOW, &empty, &view, error);
+    }
+    if (!failed(status)) {
+        status = cli_try_patiently(cli, RPC_OPERATOR_LIST, &empty, &users, error);
+    }
+    if (!failed(status)) {
+        status = cli_try_patiently(cli, RPC_RETENTION_STATUS, &empty, &retention, error);
+    }
+    if (!failed(status)) {
+        setup->cluster =
+            (struct setup_cluster){whole, view.setup, users.operators, retention.kinds};
+    }
+    return status;
+}
+
+/* A cluster that is yet to be formed will have the newest level. */
+static bool is_being_upgraded(const struct setup *setup)
+{
+    return setup->cluster.status.level > 0 && setup->cluster.status.level < SETUP_LEVEL;
+}
+
+int setup_store_answers(struct setup *setup)
+{
+    const struct rpc_setup *stored = &setup->cluster.stored;
+    struct rpc_setup wanted;
+    struct rpc_done done;
+    const int exit_code = setup_shared(setup, &wanted);
+    if (exit_code != 0 ||
+        (slice_equal(wanted.syslog, stored->syslog) &&
+         slice_equal(wanted.gateways, stored->gateways) &&
+         slice_equal(wanted.timezone, stored->timezone) && slice_equal(wanted.page, stored->page) &&
+         slice_equal(wanted.notify, stored->notify))) {
+        return exit_code;
+    }
+    if (is_being_upgraded(setup)) {
+        return setup_result(setup,
+                            fail(STATUS_REFUSED,
+                                 "the cluster cannot keep these options until its upgrade is "
+                                 "complete\nFinish that, or write the files by hand."));
+    }
+    return setup_will(
+               setup,
+               "keep these options in the cluster; `muster setup` applies them on other hosts")
+               ? cli_call(setup->cli, RPC_SETUP_SET, &wanted, &done)
+               : 0;
+}
+
+/* ---- Retention ---- */
+
+/* NULL unless somebody has set it. */
+static const struct rpc_retention_kind *find_retention(const struct setup *setup, const char *kind)
+{
+    const struct rpc_retention_kind *kinds = setup->cluster.retention.items;
+    for (size_t i = 0; i < setup->cluster.retention.count; i++) {
+        if (slice_equal(kinds[i].kind, slice_of(kind)) && kinds[i].is_set) {
+            return &kinds[i];
+        }
+    }
+    return NULL;
+}
+
+bool setup_has_retention(const struct setup *setup, const char *kind)
+{
+    return find_retention(setup, kind) != NULL;
+}
+
+/* Setup deletes no records: a --yes for a host is none for that. */
+static int check_deletion(struct setup *setup, struct rpc_retention_set set, const char *days)
+{
+    struct rpc_retention trial = {0};
+    set.trial = true;
+    const int exit_code = cli_call(setup->cli, RPC_RETENTION_SET, &set, &trial);
+    if (exit_code != 0 || trial.plans.count == 0) {
+        return exit_code;
+    }
+    return setup_result(setup, fail(STATUS_REFUSED,
+                                    "this retention would delete stored records, which setup never "
+                                    "does\nRun `muster retention set %.*s %s`, which shows them.",
+                                    SLICE_ARG(set.kind), days));
+}
+
+static int set_retention(struct setup *setup, enum cli_option option, const char *kind)
+{
+    const char *days = setup->cli->values[option];
+    if (days == NULL) {
+        return 0;
+    }
+    const struct rpc_retention_kind *present = find_retention(setup, kind);
+    struct rpc_retention_set set = {.kind = slice_of(kind), .days = strtoull(days, NULL, 10)};
+    struct rpc_retention result = {0};
+    set.forever = set.days == 0;
+    if (present != NULL && present->days == set.days) {
+        return 0;
+    }
+    const int exit_code = setup->cluster.status.level > 0 ? check_deletion(setup, set, days) : 0;
+    if (exit_code != 0 ||
+        !setup_will(setup, "keep %s records %s%s%s", kind, set.forever ? "" : "for ", days,
+                    set.forever ? "" : " days")) {
+        return exit_code;
+    }
+    return cli_call(setup->cli, RPC_RETENTION_SET, &set, &result);
+}
+
+int setup_retention(struct setup *setup)
+{
+    const int exit_code = set_retention(setup, CLI_SETUP_KEEP_MAIL, "mail");
+    return exit_code != 0 ? exit_code : set_retention(setup, CLI_SETUP_KEEP_WEB, "web");
+}
+
+/* ---- The recovery key ---- */
+
+int setup_recovery_key(struct setup *setup)
+{
+    const char *named = setup->cli->values[CLI_SETUP_RECOVERY_KEY];
+    const char *first = named != NULL ? named : KEY_PATH_DEFAULT;
+    if (slice_equal(setup->cluster.status.backup.key, slice_of("lasting")) ||
+        is_being_upgraded(setup) || (named == NULL && setup->token.size > 0)) {
+        return 0;
+    }
+    /* A file that is there may be another cluster's key, or one that an interruption left invalid. */
+    const char *path = first;
+    struct stat facts;
+    for (unsigned number = 2; lstat(path, &facts) == 0; number++) {
+        path = setup_text(setup, "%s.%u", first, number);
+    }
+    if (!setup_will(setup, "write the recovery key to %s", path)) {
+        return 0;
+    }
+    setup->key_path = path;
+    return setup_run(setup, "cluster recovery-key", path);
+}
+
+/* ---- The administrator ---- */
+
+bool setup_has_admin(const struct setup *setup)
+{
+    const struct rpc_operator *users = setup->cluster.users.items;
+    for (size_t i = 0; i < setup->cluster.users.count; i++) {
+        if (slice_equal(users[i].role, slice_of("admin"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool needs_admin(const struct setup *setup)
+{
+    const struct rpc_operator *users = setup->cluster.users.items;
+    for (size_t i = 0; i < setup->cluster.users.count; i++) {
+        if (slice_equal(users[i].name, cli_value(setup->cli, CLI_SETUP_ADMIN))) {
+            return false;
+        }
+    }
+    return cli_has(setup->cli, CLI_SETUP_ADMIN);
+}
+
+/* The exit code; the password stays empty if the two differ. */
+static int ask_password_twice(struct setup *setup, const char *prompt)
+{
+    struct secret again = {0};
+    int exit_code = 0;
+    if (cli_secret(setup->cli, CLI_PASSWORD_FILE, prompt, &setup->password, &exit_code) &&
+        cli_secret(setup->cli, CLI_PASSWORD_FILE, "The same again", &again, &exit_code) &&
+        !secret_equal(secret_slice(&again), secret_slice(&setup->password))) {
+        (void)fprintf(stderr, "  They differ.\n");
+        secret_release(&setup->password);
+    }
+    secret_release(&again);
+    return exit_code;
+}
+
+int setup_read_password(struct setup *setup)
+{
+    int exit_code = 0;
+    if (!needs_admin(setup) || cli_has(setup->cli, CLI_CHECK)) {
+        return 0;
+    }
+    const char *prompt = setup_text(setup, "Password of %s, at least 12 characters",
+                                    setup->cli->values[CLI_SETUP_ADMIN]);
+    if (cli_has(setup->cli, CLI_PASSWORD_FILE)) {
+        (void)cli_secret(setup->cli, CLI_PASSWORD_FILE, prompt, &setup->password, &exit_code);
+    }
+    while (exit_code == 0 && setup->password.size == 0) {
+        exit_code = ask_password_twice(setup, prompt);
+    }
+    return exit_code;
+}
+
+int setup_admin(struct setup *setup)
+{
+    struct cli *cli = setup->cli;
+    if (!needs_admin(setup) ||
+        !setup_will(setup, "add the administrator %s", cli->values[CLI_SETUP_ADMIN])) {
+        return 0;
+    }
+    int exit_code = 0;
+    for (unsigned tries = 1; exit_code == 0; tries++) {
+        struct rpc_operator_added added = {0};
+        const struct rpc_operator_add add = {.name = cli_value(cli, CLI_SETUP_ADMIN),
+                                             .role = slice_of("admin"),
+                                             .web = secret_slice(&setup->password)};
+        exit_code = cli_call(cli, RPC_OPERATOR_ADD, &add, &added);
+        /* Only the node knows what makes a password too weak. */
+        if (exit_code != rpc_exit_code(RPC_INVALID) || cli_has(cli, CLI_PASSWORD_FILE) ||
+            tries == PASSWORD_TRIES) {
+            break;
+        }
+        secret_release(&setup->password);
+        exit_code = setup_read_password(setup);
+    }
+    return exit_code;
+}

@@ -1,0 +1,146 @@
+/*
+ * Calling systemctl, and bringing a unit and its file into the wanted state.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "setup_unit.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "setup_address.h"
+#include "setup_file.h"
+
+int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE])
+{
+    posix_spawn_file_actions_t actions;
+    pid_t pid = 0;
+    int how = 0;
+    memset(said, 0, SETUP_OUTPUT_SIZE);
+    const int output = memfd_create("output", MFD_CLOEXEC);
+    if (output < 0) {
+        return -1;
+    }
+    (void)posix_spawn_file_actions_init(&actions);
+    (void)posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    (void)posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
+    (void)posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
+    const bool has_ended =
+        posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)(uintptr_t)argv, environ) == 0 &&
+        waitpid(pid, &how, 0) == pid && WIFEXITED(how);
+    (void)posix_spawn_file_actions_destroy(&actions);
+    (void)!pread(output, said, SETUP_OUTPUT_SIZE - 1, 0);
+    said[strcspn(said, "\n")] = '\0';
+    (void)close(output);
+    return has_ended ? WEXITSTATUS(how) : -1;
+}
+
+struct status setup_unit_control(struct setup *setup, const char *verb, const char *name)
+{
+    char said[SETUP_OUTPUT_SIZE];
+    const int code = setup_unit_spawn((const char *[]){"systemctl", verb, name, NULL}, said);
+    if (code < 0) {
+        return fail(STATUS_NOT_FOUND,
+                    "systemctl cannot be run\nWithout systemd, set up by hand: see install.md.");
+    }
+    const char *remedy = setup_text(setup, "See `journalctl -u %s`, then run setup again.", name);
+    return code == 0 ? OK : fail(STATUS_IO, "systemctl %s: %.130s\n%s", verb, said, remedy);
+}
+
+static bool is(struct setup *setup, const char *question, const struct setup_unit *unit)
+{
+    return !failed(setup_unit_control(setup, question, unit->name));
+}
+
+/* systemd calls a unit started before its program has opened a port. `own` is the file that the unit runs with. */
+static struct status check_ports(struct setup *setup, const struct setup_unit *unit,
+                                 const char *own)
+{
+    struct slice ports = slice_of(unit->ports);
+    struct slice port;
+    while (setup_next_item(&ports, &port)) {
+        const char *number =
+            setup_text(setup, ":%.*s", (int)port.size - 4, (const char *)port.data + 4);
+        if (strstr(own, number) == NULL && setup_address_is_taken(port)) {
+            return fail(
+                STATUS_REFUSED,
+                "%s cannot listen on %.*s: another program does\nStop that one (`ss -ltunp` "
+                "names it), or choose another port.",
+                unit->name, SLICE_ARG(port));
+        }
+    }
+    return OK;
+}
+
+static struct status start(struct setup *setup, const struct setup_unit *unit, bool is_running)
+{
+    if ((is_running && is(setup, "is-enabled", unit)) ||
+        !setup_will(setup, "start %s, now and at every boot", unit->name)) {
+        return OK;
+    }
+    const struct status status = setup_unit_control(setup, "enable", unit->name);
+    return failed(status) ? status : setup_unit_control(setup, "start", unit->name);
+}
+
+static struct status change_file(struct setup *setup, const struct setup_unit *unit)
+{
+    const bool is_due =
+        setup_will(setup, "%s %s", unit->text != NULL ? "write" : "remove", unit->path);
+    setup_file_show(setup, unit->text != NULL ? unit->text : "");
+    const struct status status = is_due ? setup_unit_control(setup, "stop", unit->name) : OK;
+    if (!is_due || failed(status)) {
+        return status;
+    }
+    if (unit->text != NULL) {
+        return setup_file_write(setup, unit->path, "muster", unit->text);
+    }
+    return unlink(unit->path) == 0 ? OK : fail_errno(errno, "remove %s", unit->path);
+}
+
+int setup_unit_provide(struct setup *setup, const struct setup_unit *unit)
+{
+    struct setup_file file = {.origin = SETUP_MISSING, .text = ""};
+    const char *text = unit->text != NULL ? unit->text : "";
+    const bool is_active = is(setup, "is-active", unit);
+    struct status status = unit->path != NULL ? setup_file_read(setup, unit->path, &file) : OK;
+    const bool differs = file.origin != SETUP_FOREIGN && strcmp(file.text, text) != 0;
+    if (!failed(status) && file.origin == SETUP_FOREIGN) {
+        setup_file_leave(setup, &file, text, unit->is_asked);
+    } else if (!failed(status) && (!is_active || (differs && file.origin == SETUP_OURS))) {
+        status = check_ports(setup, unit, is_active ? file.text : "");
+    }
+    if (!failed(status) && differs) {
+        status = change_file(setup, unit);
+    }
+    if (!failed(status) && differs && !setup->is_plan) {
+        status = check_ports(setup, unit, "");
+    }
+    if (!failed(status)) {
+        status = start(setup, unit, is_active && !differs && !unit->is_stopped);
+    }
+    return setup_result(setup, status);
+}
+
+int setup_unit_withdraw(struct setup *setup, const struct setup_unit *unit)
+{
+    struct setup_file file;
+    struct status status = setup_file_read(setup, unit->path, &file);
+    if (!failed(status) && file.origin == SETUP_FOREIGN && unit->is_asked) {
+        setup_file_leave(setup, &file, setup_text(setup, "(nothing, and disabled %s)", unit->name),
+                         true);
+    }
+    if (failed(status) || file.origin != SETUP_OURS) {
+        return setup_result(setup, status);
+    }
+    if (setup_will(setup, "stop and disable %s", unit->name)) {
+        status = setup_unit_control(setup, "disable", unit->name);
+    }
+    if (!failed(status)) {
+        status = change_file(setup, &(struct setup_unit){.name = unit->name, .path = unit->path});
+    }
+    return setup_result(setup, status);
+}

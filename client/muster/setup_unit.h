@@ -1,0 +1,42 @@
+/*
+ * The systemd units that `muster setup` runs, each with its file.
+ *
+ * A unit is stopped before its file changes. So whatever interrupts setup, a unit that runs has read the file that is there,
+ * and one that does not run is started by the next setup.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SETUP_UNIT_H
+#define SETUP_UNIT_H
+
+#include "setup.h"
+
+struct setup_unit {
+    const char *name;
+    /* Its configuration; NULL if it has none. */
+    const char *path;
+    /* NULL: it is to have no such file. */
+    const char *text;
+    /* An option of this run belongs into the file. */
+    bool is_asked;
+    /* The plan has stopped it for another file. */
+    bool is_stopped;
+    /* Where it listens by `text`, such as "tcp:514,udp:514"; NULL if there is nothing to check. */
+    const char *ports;
+};
+
+/* Write its file, unless somebody else did, and have it enabled and running. The exit code. */
+int setup_unit_provide(struct setup *setup, const struct setup_unit *unit);
+
+/* If setup wrote its file: disable and stop it, and remove the file. The exit code. */
+int setup_unit_withdraw(struct setup *setup, const struct setup_unit *unit);
+
+/* `systemctl VERB UNIT`. */
+MUST_USE struct status setup_unit_control(struct setup *setup, const char *verb, const char *name);
+
+#define SETUP_OUTPUT_SIZE 160
+
+/* Run a program of $PATH to its end. Its exit code, or -1; `said` gets the first line of its output. */
+int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE]);
+
+#endif

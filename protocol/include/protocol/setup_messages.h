@@ -1,0 +1,33 @@
+/*
+ * Messages of the admin RPC for `muster setup` (docs/install.md). The methods stand in method_table.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_SETUP_MESSAGES_H
+#define PROTOCOL_SETUP_MESSAGES_H
+
+#include "protocol/protocol.h"
+
+#define RPC_SETUP_TEXT_SIZE_MAX 4096
+
+/* Begins the serial number that musterd derives for a host that is no appliance. */
+#define RPC_SERVER_SERIAL_PREFIX "server-"
+
+/* The values of the options with these names. An empty one was never given. A node only keeps them: the tool checks
+ * each before it writes it into a file. */
+struct rpc_setup {
+    struct slice syslog;
+    struct slice gateways;
+    struct slice timezone;
+    struct slice page;
+    struct slice notify;
+};
+extern const struct codec rpc_setup_codec;
+
+struct rpc_setup_view {
+    struct rpc_setup setup;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_setup_view_codec;
+
+#endif

@@ -1,0 +1,190 @@
+#!/usr/bin/env python3
+"""`muster setup` on hosts of their own: the plan, interruptions, joins, a replaced host, and files that people wrote.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import os
+import pty
+import socket
+import ssl
+import subprocess
+import time
+
+from hints_test import answer_questions
+from muster_cluster import World
+from muster_hosts import ENVIRONMENT, Host, find_on_page, send_message
+from muster_wait import PATIENCE, check, check_equal, wait_for
+from partition_test import Network
+
+USAGE, REFUSED, WARNED, KILLED = 2, 3, 7, (-9, 137)
+PASSWORD = "twelve and more characters"
+FIRST = ("muster setup --cluster hq --gateway esa1=SERIAL-1 --gateway esa2=SERIAL-2 --timezone UTC --admin ann "
+         "--password-file - --keep-mail 90 --notify ops@example.com")
+SYSLOG = "OPTIONS=--listen tcp:514 --timezone UTC --serial esa1=SERIAL-1 --serial esa2=SERIAL-2"
+UNITS = ["muster-notify", "muster-snapshot.timer", "muster-syslog@mail", "muster-web", "musterd"]
+
+
+def contains(text: str, *words: str) -> None:
+    for word in words:
+        check(word in text, f"{word!r} is not in: {text}")
+
+
+def lines_of(host: Host, name: str) -> list[str]:
+    return [line for line in host.file(f"/etc/muster/{name}").read_text().splitlines() if not line.startswith("#")]
+
+
+def picture_of(host: Host) -> dict:
+    """Its configuration, and the processes of its units."""
+    return {path.name: path.read_bytes() for folder in ("/etc/muster", "/run/units", "/root")
+            for path in host.file(folder).iterdir()}
+
+
+def ask(host: Host, command: str) -> dict:
+    return json.loads(host.run(f"muster {command} -o json --timeout 60 2>/dev/null"))
+
+
+def token_of(host: Host) -> str:
+    return ask(host, "cluster token create")["token"]
+
+
+def check_ready(host: Host) -> None:
+    enabled = sorted(path.stem for path in host.file("/run/units").glob("*.enabled"))
+    check_equal(f"units of {host.name}", enabled, UNITS)
+    host.run("; ".join(f"systemctl is-active {unit}" for unit in UNITS))
+    check_equal("musterd.conf", lines_of(host, "musterd.conf"), [
+        f'name = "{host.name}"', f'rpc_listen = "{host.address}:7670"', f'peer_listen = "{host.address}:7671"'])
+    check_equal("notify.conf", lines_of(host, "notify.conf"), ["MAIL_TO=ops@example.com"])
+    check_equal("who reads the key", host.run("stat -c '%U %G %a' /etc/muster/web.key"), "root muster-web 640\n")
+
+
+def shake_hands(host: Host, trusted: str, name: str) -> None:
+    with socket.create_connection((host.address, 8443), 30) as link:
+        ssl.create_default_context(cafile=host.file(trusted)).wrap_socket(link, server_hostname=name).close()
+
+
+def refusals(host: Host) -> None:
+    """None of them changes anything."""
+    for options, words in (("--yes", "give --cluster NAME"), ("--cluster hq", "Confirmation is required"),
+                           ("--cluster hq --yes --gateway 'a=b --remove'", "--gateway takes HOST=SERIAL"),
+                           ("--cluster hq --yes --notify 'a@b\nCOMMAND=id'", "--notify takes"),
+                           ("--cluster hq --yes --syslog tcp:65536", "--syslog takes"),
+                           ("--cluster hq --yes --gateway a=b --timezone Mars/Olympus", "Mars/Olympus"),
+                           ("--cluster hq --yes --host 192.0.2.1", "an IP address of this host"),
+                           ("--cluster hq --yes --keep-mail 36501", "1 to 36500"),
+                           ("--cluster hq --yes --admin ann", "--password-file"),
+                           ("--cluster hq --yes --page-certificate /etc/hosts --page-key /etc/hosts", "its key"),
+                           ("--join muster2.cut --yes", "token")):
+        contains(host.run(f"muster setup {options}", expect=USAGE), words)
+    contains(host.run(f"{FIRST} --check"), "form the cluster hq", SYSLOG, f"{host.address}:7671")
+    check_equal("after refusals and a check", picture_of(host), {})
+
+
+def interrupted(host: Host) -> None:
+    """Setup is killed before each of its calls of systemctl that change something, and is run again."""
+    host.file("/run/interrupt").touch()
+    kills = 0
+    while (ran := host.attempt(f"{FIRST} --yes", PASSWORD)).returncode in KILLED:
+        kills += 1
+    host.file("/run/interrupt").unlink()
+    check(ran.returncode == 0 and kills > 10, f"after {kills} kills: {ran}")
+    contains(ran.stdout, f"The page: https://{host.address}:8443/")
+    check_ready(host)
+    check_equal("syslog", lines_of(host, "syslog-mail.conf"), [SYSLOG])
+    check_equal("recovery keys", len(ask(host, "cluster key")["recovery_keys"]), 1)
+    check_equal("retention", ask(host, "retention status")["kinds"][0]["days"], 90)
+    for name in (host.address, "mx1", "mx1.example"):
+        shake_hands(host, "/etc/muster/web.crt", name)
+    findings = json.loads(host.attempt("muster doctor -o json").stdout)["findings"]
+    check_equal("about the cloud", {one["verdict"] for one in findings if one["group"] == "cloud"}, {"ok"})
+    host.run("muster snapshot verify /var/backups/muster/* --recovery-key-file /root/muster-recovery.key")
+    before = picture_of(host)
+    for command in (f"{FIRST} --yes", "muster setup"):
+        contains(host.run(command), "nothing to change")
+    contains(host.run("muster setup --cluster other --yes", expect=REFUSED), "belongs to the cluster hq")
+    check_equal("after more runs", picture_of(host), before)
+
+
+def joins(first: Host, host: Host, command: str) -> None:
+    token = token_of(first)
+    text = host.run(command.replace("TOKEN", token), token)
+    check(token not in text, "the token is shown")
+    said = text[text.index("==> join"):text.index("\ncloud\n")]
+    check("cloud" not in said, f"the join speaks of the cloud: {said}")
+    check_ready(host)
+    check_equal("syslog", lines_of(host, "syslog-mail.conf"), lines_of(first, "syslog-mail.conf"))
+    contains(host.run("muster setup --join - --yes", token), "nothing to change")
+
+
+def changes(first: Host, second: Host) -> None:
+    """A gateway is added on one host. What somebody wrote stays."""
+    first.run("muster setup --gateway esa3=SERIAL-3 --gateway esa2= --yes")
+    wanted = SYSLOG.replace("esa2=SERIAL-2", "esa3=SERIAL-3")
+    check_equal("syslog", lines_of(first, "syslog-mail.conf"), [wanted])
+    second.run("echo 'log_level = debug' >>/etc/muster/musterd.conf; echo '# mine' >>/etc/muster/syslog-mail.conf; "
+               "echo MAIL_TO=me@example.com >/root/notify.conf; ln -sf ../../root/notify.conf /etc/muster/notify.conf")
+    before = picture_of(second)
+    contains(second.run("muster setup --yes"), "somebody wrote /etc/muster/syslog-mail.conf", wanted)
+    contains(second.run("muster setup --notify ops@example.com --yes", expect=WARNED), "warning: somebody wrote")
+    check_equal("what somebody wrote", picture_of(second), before)
+    second.run("rm /etc/muster/syslog-mail.conf; muster setup --yes")
+    send_message(second.address, "esa3", 3, "third@example.org")
+    check_equal("found", find_on_page(f"{first.address}:8443", "ann", PASSWORD, "third@example.org"), [("SERIAL-3", 3)])
+    contains(first.run("muster setup --page 7670 --yes", expect=REFUSED), "cannot listen on tcp:7670")
+    check_ready(first)
+
+
+def own_certificate(host: Host) -> None:
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                    "-days", "50", "-subj", "/CN=page.example", "-addext", "subjectAltName=DNS:page.example",
+                    "-keyout", host.file("/root/key"), "-out", host.file("/root/crt")], check=True, capture_output=True)
+    contains(host.run("muster setup --page-certificate /root/crt --page-key /root/key --yes"),
+             "https://page.example:8443/")
+    contains(host.run("muster setup --yes"), "nothing to change")  # Although it expires soon.
+    shake_hands(host, "/root/crt", "page.example")
+
+
+def at_a_terminal(host: Host) -> None:
+    answers = {f"[{host.address}]: ": "", "its serial number [none]: ": "", "[muster]: ": "lab",
+               "HOST=SERIAL [none]: ": "esa1=A, esa2=B", "[tcp:514]: ": "", "this host's [none]: ": "",
+               "[8443]: ": "9443", "[90]: ": "", "[7]: ": "forever",
+               "problems [none]: ": "", "[admin]: ": "", "12 characters: ": PASSWORD, "again: ": PASSWORD,
+               "[yes/no] ": "yes"}
+    pid, terminal = pty.fork()
+    if pid == 0:
+        os.execvpe("nsenter", [*host.enter, "muster", "setup"], ENVIRONMENT)
+    text = answer_questions(terminal, time.monotonic() + 90 * PATIENCE, answers)
+    os.close(terminal)
+    check(os.waitpid(pid, 0)[1] == 0 and PASSWORD not in text, text)
+    check_equal("the cluster", ask(host, "status")["name"], "lab")
+    send_message(host.address, "esa2", 4, "fourth@example.org")
+    check_equal("found", find_on_page(f"{host.address}:9443", "admin", PASSWORD, "fourth@example.org"), [("B", 4)])
+    host.run("muster setup --syslog off --page off --yes; ! systemctl is-active muster-web")
+    check_equal("what is left", sorted(path.name for path in host.file("/etc/muster").glob("*.conf")), ["musterd.conf"])
+
+
+def main() -> None:
+    with World("setup") as world:
+        network = Network(world, list("abcde"))
+        first, second, third, spare, single = (Host(world, network, place, name) for place, name in zip(
+            "abcde", ("mx1", "mx2", "mx3", "mx3", "lab1")))
+        refusals(first)
+        interrupted(first)
+        joins(first, second, "muster setup --join - --yes")
+        joins(first, third, "muster setup --join TOKEN --yes")
+        wait_for("three voters", lambda: ask(first, "status")["can_lose"] == 1)
+        changes(first, second)
+        third.switch_off()
+        contains(spare.run("muster setup --join - --yes", token_of(first), expect=REFUSED), "[name_exists]")
+        first.run("muster cluster remove mx3 --force --yes --timeout 60")
+        joins(first, spare, "umask 077; cat >/run/token; muster setup --join /run/token --yes")
+        send_message(spare.address, "esa1", 1, "first@example.org")
+        check_equal("found", find_on_page(f"{spare.address}:8443", "ann", PASSWORD, "first@example.org"),
+                    [("SERIAL-1", 1)])
+        own_certificate(spare)
+        at_a_terminal(single)
+        print("setup_test: passed")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,58 @@
+#!/bin/sh
+# Stands in for systemctl on the hosts of muster_hosts.py: it runs the units of deploy/ as their users, without their
+# sandboxes. While /run/interrupt exists, each change that it is asked for the first time kills its caller instead.
+#
+# SPDX-License-Identifier: Apache-2.0
+set -euf
+verb=$1 name=$2 state=/run/units/$2
+case $name in
+*.timer) unit=/units/$name ;;
+*@*) unit=/units/${name%@*}@.service ;;
+*) unit=/units/$name.service ;;
+esac
+[ -f "$unit" ] || { echo "Unit $name not found." >&2; exit 5; }
+
+values() { sed -n "s/^$1=//p" "$unit" | sed "s/%i/${name#*@}/g; s/%n/$name/g; s|^/usr/bin/|/opt/|"; }
+is_active() { [ -e "$state.pid" ] && kill -0 "$(cat "$state.pid")" 2>/dev/null; }
+
+run() {
+    for assignment in $(values Environment); do export "${assignment?}"; done
+    file=$(values EnvironmentFile)
+    if [ -f "${file#-}" ]; then
+        while read -r line; do
+            case $line in '' | '#'*) ;; *) export "${line?}" ;; esac
+        done <"${file#-}"
+    fi
+    user=$(values User)
+    for folder in $(values StateDirectory); do install -d -m 0700 -o "$user" "/var/lib/$folder"; done
+    for folder in $(values RuntimeDirectory); do install -d -m 0750 -o "$user" -g "$user" "/run/$folder"; done
+    eval "exec setsid setpriv --reuid $user --regid $user --init-groups $(values ExecStart)"
+}
+
+case $verb in
+is-active) is_active; exit ;;
+is-enabled) [ -e "$state.enabled" ]; exit ;;
+esac
+if [ -e /run/interrupt ] && ! grep -qsx "$verb $name" /run/interrupt; then
+    echo "$verb $name" >>/run/interrupt
+    kill -KILL $PPID
+    exit 1
+fi
+case $verb:$name:$(values Type) in
+enable:*) touch "$state.enabled" ;;
+disable:*) rm -f "$state.enabled" ;;
+stop:*)
+    ! is_active || kill "$(cat "$state.pid")"
+    while is_active; do sleep 0.02; done
+    rm -f "$state.pid"
+    ;;
+start:*.timer:) echo 1 >"$state.pid" ;;
+start:*:oneshot) run >>"/var/log/$name.log" 2>&1 ;;
+start:*)
+    is_active || {
+        run >>"/var/log/$name.log" 2>&1 &
+        echo $! >"$state.pid"
+    }
+    ;;
+*) exit 2 ;;
+esac
