@@ -122,15 +122,20 @@ static void print_group(FILE *out, const struct cli_command *first, const char *
                   summary != NULL ? summary : first->summary);
 }
 
+static void print_task(FILE *out, enum task task)
+{
+    (void)fprintf(out, "%s%s\n", task == 0 ? "" : "\n", headings[task]);
+    for (const struct group *group = groups; group < groups + GROUP_COUNT; group++) {
+        if (group->task == task && find_first(group->word) != NULL) {
+            print_group(out, find_first(group->word), group->summary);
+        }
+    }
+}
+
 void cli_help_groups(FILE *out)
 {
     for (enum task task = 0; task < TASK_COUNT; task++) {
-        (void)fprintf(out, "%s%s\n", task == 0 ? "" : "\n", headings[task]);
-        for (const struct group *group = groups; group < groups + GROUP_COUNT; group++) {
-            if (group->task == task && find_first(group->word) != NULL) {
-                print_group(out, find_first(group->word), group->summary);
-            }
-        }
+        print_task(out, task);
     }
     const char *heading = "\nOther\n";
     for (size_t i = 0; cli_command_at(i) != NULL; i++) {

@@ -101,28 +101,38 @@ static struct status change_file(struct setup *setup, const struct setup_unit *u
     return unlink(unit->path) == 0 ? OK : fail_errno(errno, "remove %s", unit->path);
 }
 
+/* Ports are checked before the unit is stopped, and its own ones after that. */
+static struct status renew_file(struct setup *setup, const struct setup_unit *unit,
+                                const struct setup_file *file, bool is_active)
+{
+    /* Without a file, a unit that runs has ports that are not known here. */
+    const bool knows_ports = !is_active || file->origin == SETUP_OURS;
+    struct status status = knows_ports ? check_ports(setup, unit, is_active ? file->text : "") : OK;
+    if (!failed(status)) {
+        status = change_file(setup, unit);
+    }
+    return failed(status) || setup->is_plan ? status : check_ports(setup, unit, "");
+}
+
 int setup_unit_provide(struct setup *setup, const struct setup_unit *unit)
 {
     struct setup_file file = {.origin = SETUP_MISSING, .text = ""};
     const char *text = unit->text != NULL ? unit->text : "";
-    const bool is_active = is(setup, "is-active", unit);
+    bool is_running = is(setup, "is-active", unit);
     struct status status = unit->path != NULL ? setup_file_read(setup, unit->path, &file) : OK;
-    const bool differs = file.origin != SETUP_FOREIGN && strcmp(file.text, text) != 0;
-    if (!failed(status) && file.origin == SETUP_FOREIGN) {
+    if (failed(status)) {
+        return setup_result(setup, status);
+    }
+    if (file.origin == SETUP_FOREIGN) {
         setup_file_leave(setup, &file, text, unit->is_asked);
-    } else if (!failed(status) && (!is_active || (differs && file.origin == SETUP_OURS))) {
-        status = check_ports(setup, unit, is_active ? file.text : "");
-    }
-    if (!failed(status) && differs) {
-        status = change_file(setup, unit);
-    }
-    if (!failed(status) && differs && !setup->is_plan) {
+    } else if (strcmp(file.text, text) != 0) {
+        status = renew_file(setup, unit, &file, is_running);
+        is_running = false;
+    } else if (!is_running) {
         status = check_ports(setup, unit, "");
     }
-    if (!failed(status)) {
-        status = start(setup, unit, is_active && !differs && !unit->is_stopped);
-    }
-    return setup_result(setup, status);
+    return setup_result(
+        setup, failed(status) ? status : start(setup, unit, is_running && !unit->is_stopped));
 }
 
 int setup_unit_withdraw(struct setup *setup, const struct setup_unit *unit)

@@ -59,7 +59,8 @@ class Site:
         wait_for("three voters", lambda: first.status()["can_lose"] == 1, 60)
         for machine in self.machines.values():
             machine.wait("muster status --exit-code")
-            check_equal("failed units", machine.run("systemctl --failed --no-legend 'muster*'"), "")
+            check_equal("units in trouble", machine.run(
+                "systemctl list-units --state=failed,auto-restart --no-legend 'muster*'"), "")
 
 
 def follow(site: Site, twelve: str, thirteen: str) -> None:

@@ -102,7 +102,8 @@ class Joining:
         self.block(self.b, "peer_listen", "counter drop")
         for options in (["--check"], []):
             text = self.b.muster(*JOIN, *options, secret=created["token"], expect=REFUSED)
-            check("[token_revoked]" in text and not self.was_tried(self.b), f"join {options} with a revoked token: {text}")
+            check("[token_revoked]" in text and not self.was_tried(self.b),
+                  f"join {options} with a revoked token: {text}")
         self.unblock(self.b)
 
     def leader_stops_meanwhile(self) -> None:
