@@ -17,7 +17,7 @@ from muster_hosts import ENVIRONMENT, Host, find_on_page, send_message
 from muster_wait import PATIENCE, check, check_equal, wait_for
 from partition_test import Network
 
-USAGE, REFUSED, WARNED, KILLED = 2, 3, 7, (-9, 137)
+USAGE, REFUSED, UNREACHABLE, WARNED, KILLED = 2, 3, 4, 7, (-9, 137)
 PASSWORD = "twelve and more characters"
 FIRST = ("muster setup --cluster hq --gateway esa1=SERIAL-1 --gateway esa2=SERIAL-2 --timezone UTC --admin ann "
          "--password-file - --keep-mail 90 --notify ops@example.com")
@@ -145,6 +145,9 @@ def own_certificate(host: Host) -> None:
 
 
 def at_a_terminal(host: Host) -> None:
+    """Somebody has started musterd before, without a configuration."""
+    host.run("systemctl start musterd")
+    wait_for("it answers", lambda: host.attempt("muster status").returncode == 0)
     answers = {f"[{host.address}]: ": "", "its serial number [none]: ": "", "[muster]: ": "lab",
                "HOST=SERIAL [none]: ": "esa1=A, esa2=B", "[tcp:514]: ": "", "this host's [none]: ": "",
                "[8443]: ": "9443", "[90]: ": "", "[7]: ": "forever",
@@ -161,6 +164,19 @@ def at_a_terminal(host: Host) -> None:
     check_equal("found", find_on_page(f"{host.address}:9443", "admin", PASSWORD, "fourth@example.org"), [("B", 4)])
     host.run("muster setup --syslog off --page off --yes; ! systemctl is-active muster-web")
     check_equal("what is left", sorted(path.name for path in host.file("/etc/muster").glob("*.conf")), ["musterd.conf"])
+
+
+def moves(host: Host) -> None:
+    """Its musterd is down, so the plan cannot see the cluster."""
+    contains(host.run("muster setup --serial OTHER --yes", expect=REFUSED), "another serial number")
+    address = host.address + "0"
+    host.run(f"systemctl stop musterd; ip addr del {host.address}/24 dev eth0; ip addr add {address}/24 dev eth0")
+    contains(host.run("muster doctor", expect=UNREACHABLE), "FAILURE  configuration", "muster setup --host")
+    contains(host.run(f"muster setup --host {address} --page 8443 --yes"), f"https://{address}:8443/")
+    host.address = address
+    shake_hands(host, "/etc/muster/web.crt", address)
+    wait_for("the cluster knows the address",
+             lambda: ask(host, "cluster members")["members"][0]["peer_address"] == f"{address}:7671")
 
 
 def main() -> None:
@@ -183,6 +199,7 @@ def main() -> None:
                     [("SERIAL-1", 1)])
         own_certificate(spare)
         at_a_terminal(single)
+        moves(single)
         print("setup_test: passed")
 
 
