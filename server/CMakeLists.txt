@@ -271,7 +271,7 @@ add_room(server
         musterd/life_suspended.c
         musterd/process.c
     USES base store consensus protocol
-    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE PkgConfig::SSH PkgConfig::SYSTEMD PkgConfig::ZSTD OpenSSL::SSL OpenSSL::Crypto crypt)
+    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE PkgConfig::SSH PkgConfig::ZSTD OpenSSL::SSL OpenSSL::Crypto crypt)
 
 if(MUSTER_NEXT)
     target_sources(server PRIVATE handlers/handle_next.c)

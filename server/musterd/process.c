@@ -9,10 +9,13 @@
 #include <jansson.h>
 #include <openssl/crypto.h>
 #include <signal.h>
+#include <stddef.h>
+#include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
-#include <systemd/sd-daemon.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include "base/alloc.h"
@@ -119,7 +122,26 @@ void process_harden(void)
     prepare_last_words();
 }
 
+/* The protocol of sd_notify(3): one datagram. A leading '@' stands for the zero byte of an abstract socket. */
 void process_report_ready(void)
 {
-    (void)sd_notify(0, "READY=1");
+    static const char ready[] = "READY=1";
+    const struct slice path = slice_of(getenv("NOTIFY_SOCKET"));
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    if (path.size == 0 || !slice_to_text(path, address.sun_path, sizeof address.sun_path)) {
+        return;
+    }
+    if (address.sun_path[0] == '@') {
+        address.sun_path[0] = '\0';
+    }
+    const socklen_t size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + path.size);
+    const int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    if (fd < 0 ||
+        sendto(fd, ready, sizeof ready - 1, 0, (const struct sockaddr *)&address, size) < 0) {
+        log_event(LOG_LEVEL_WARNING, "systemd was not told that the node has started",
+                  log_slice("socket", path));
+    }
+    if (fd >= 0) {
+        (void)close(fd);
+    }
 }

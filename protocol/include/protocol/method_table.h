@@ -87,7 +87,7 @@
         rpc_settings_set_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                   \
         "Change a setting of the cluster. The members follow step by step.")                       \
     ROW(RPC_SETUP_SHOW, setup_show, "setup.show",                                                  \
-        rpc_empty_codec, rpc_setup_view_codec, ADMIN, READ, NO, NONE, STALE,                       \
+        rpc_empty_codec, rpc_setup_view_codec, VIEWER, READ, NO, NONE, STALE,                      \
         "What `muster setup` does alike on all hosts: syslog, gateways, page and notices.")        \
     ROW(RPC_SETUP_SET, setup_set, "setup.set",                                                     \
         rpc_setup_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
