@@ -37,6 +37,7 @@ add_room(protocol
         rpc/protocol_web.c
         rpc/protocol_entries.c
         rpc/protocol_own_domains.c
+        rpc/protocol_setup.c
         rpc/protocol_remedy.c
         rpc/protocol_wave.c
         rpc/protocol_indicators.c
@@ -96,6 +97,7 @@ add_room(protocol
         deliveries.h
         web_messages.h
         own_domains.h
+        setup_messages.h
         remedy.h
         wave.h
         indicators.h

@@ -97,6 +97,7 @@ add_room(server
         cluster/join_obstacles.c
         cluster/join_probe.c
         cluster/join_request.c
+        cluster/join_route.c
         cluster/key_rotation.c
         cluster/key_wrap.c
         cluster/leave.c
@@ -240,6 +241,7 @@ add_room(server
         handlers/handle_api_token.c
         handlers/handle_delivery.c
         handlers/handle_proxy.c
+        handlers/handle_setup.c
         handlers/handle_web_report.c
         handlers/handle_domain.c
         handlers/handle_entry.c
