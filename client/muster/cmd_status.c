@@ -480,6 +480,7 @@ static int print_state(struct cli *cli, const struct rpc_cluster_status *status)
 static int show_status(struct cli *cli, const void *result, bool compact)
 {
     const struct rpc_cluster_status *status = result;
+    const struct codec_list problems = cmd_problems_shown(cli, status);
     if (cmd_is_suspended(status)) {
         struct cli_wrap wrap;
         cli_wrap_begin(cli, &wrap);
@@ -491,7 +492,7 @@ static int show_status(struct cli *cli, const void *result, bool compact)
         (void)printf("leader %s, term %llu, quorum %s, %zu problem%s; registration %s; export ",
                      status->leader.size > 0 ? output_safe(&cli->arena, status->leader) : "none",
                      (unsigned long long)status->term, status->quorum ? "yes" : "no",
-                     status->problems.count, status->problems.count == 1 ? "" : "s",
+                     problems.count, problems.count == 1 ? "" : "s",
                      output_safe(&cli->arena, status->registration.state));
         cmd_print_export_line(cli, &status->export, false);
     }
@@ -499,9 +500,10 @@ static int show_status(struct cli *cli, const void *result, bool compact)
         return 0;
     }
     int exit_code = cmd_has_state(status) ? print_state(cli, status) : 0;
-    if (status->problems.count > 0) {
+    cmd_print_alerts_line(cli, status);
+    if (problems.count > 0) {
         (void)printf("\n%sProblems%s\n", output_colour(cli, COLOUR_BOLD), output_plain(cli));
-        print_failures_and_warnings(cli, &status->problems);
+        print_failures_and_warnings(cli, &problems);
     }
     return exit_code;
 }

@@ -21,6 +21,9 @@ enum mail_time_kind {
     MAIL_TIME_UTC,
 };
 
+/* The offset of a time that no clock on a wall showed, as a count since 1970. RFC 3339 (4.3) writes it "-00:00". */
+#define MAIL_TIME_NO_OFFSET INT32_MIN
+
 struct mail_time {
     enum mail_time_kind kind;
     int32_t offset_s; /* Of MAIL_TIME_UTC: what the text showed, minus UTC. */
@@ -30,7 +33,7 @@ struct mail_time {
 /* The time as its text shows it, without regard to a zone behind it. */
 static inline struct mail_time mail_time_shown(struct mail_time time)
 {
-    if (time.kind != MAIL_TIME_UTC) {
+    if (time.kind != MAIL_TIME_UTC || time.offset_s == MAIL_TIME_NO_OFFSET) {
         return time;
     }
     int64_t ms = (int64_t)time.ms + (int64_t)time.offset_s * 1000;

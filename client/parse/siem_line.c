@@ -178,8 +178,7 @@ static struct mail_time complete_time(struct mail_time own, struct mail_time col
 static bool append_time(struct buffer *out, struct mail_time time)
 {
     char text[TIME_TEXT_SIZE];
-    const uint64_t shown_ms =
-        time.offset_s == MAIL_TIME_NO_OFFSET ? time.ms : mail_time_shown(time).ms;
+    const uint64_t shown_ms = mail_time_shown(time).ms;
     const int minutes = time.offset_s == MAIL_TIME_NO_OFFSET ? 0 : abs(time.offset_s) / 60;
     if (time.kind == MAIL_TIME_NONE) {
         return true;

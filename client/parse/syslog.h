@@ -22,9 +22,6 @@
 #define SYSLOG_MESSAGE_SIZE_MAX                                                                    \
     65000U /* Bytes; a longer one is cut. With its header it is still a line. */
 
-/* The offset of a time that no clock on a wall showed, as a count since 1970. RFC 3339 (4.3) writes it "-00:00". */
-#define MAIL_TIME_NO_OFFSET INT32_MIN
-
 enum syslog_ending { SYSLOG_ENDING_UNKNOWN, SYSLOG_ENDING_LINE_FEED, SYSLOG_ENDING_NUL };
 
 /* Zero-initialised is the beginning of a connection. */

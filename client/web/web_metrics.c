@@ -166,6 +166,8 @@ static bool print_alarms(struct buffer *out, const struct rpc_cluster_status *cl
     return print_number(out, "alarms", "gauge", "Problems that muster status shows.",
                         cluster->problems.count) &&
            print_number(out, "alarms_severe", "gauge", "Severe problems among them.", severe) &&
+           print_number(out, "open_alerts", "gauge", "Alerts that are not done.",
+                        cluster->open_alerts) &&
            print_number(out, "not_storing", "gauge", "New mail is not being stored.",
                         cluster->not_storing.size > 0);
 }

@@ -540,6 +540,9 @@ void handle_case_remove(struct call *call)
         return;
     }
     struct status status = case_parse_id(params.casebook, &id);
+    if (!failed(status) && params.in_cloud) {
+        status = check_case_removal_in_cloud(call, id);
+    }
     if (failed(status)) {
         call_fail(call, status);
         return;

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "action_request.h"
+#include "appliance/gateway.h"
 #include "appliance/held_copies.h"
 #include "appliance/term.h"
 #include "base/alloc.h"
@@ -317,6 +318,23 @@ static void add_held(struct holding *holding, struct held_message held, struct c
     }
 }
 
+static bool begins(struct slice text, const char *literal)
+{
+    return slice_equal(slice_cut(text, strlen(literal)), slice_of(literal));
+}
+
+/* Results call the spam quarantine "Spam", too. Only a policy quarantine has these responses. */
+static struct slice name_quarantine(struct holding *holding, const struct record_result *hold)
+{
+    char marked[sizeof QUARANTINE_POLICY_MARK REMEDY_SPAM] = QUARANTINE_POLICY_MARK;
+    if (!quarantine_is_called_spam(hold->quarantine) ||
+        (!begins(hold->response, "quarantine") && !begins(hold->response, "enqueued"))) {
+        return copy_text(holding, hold->quarantine);
+    }
+    memcpy(marked + strlen(QUARANTINE_POLICY_MARK), hold->quarantine.data, hold->quarantine.size);
+    return copy_text(holding, slice_of(marked));
+}
+
 static void add_member(struct holding *holding, const struct wave_member *member)
 {
     const struct record_result *holds = member->holds.items;
@@ -336,7 +354,7 @@ static void add_member(struct holding *holding, const struct wave_member *member
         struct held_message held = {.message = message,
                                     .last_ms = member->last_ms,
                                     .from = copy_text(holding, member->from),
-                                    .quarantine = copy_text(holding, holds[i].quarantine)};
+                                    .quarantine = name_quarantine(holding, &holds[i])};
         respell(holding, &held);
         add_held(holding, held, holds[i].recipients);
     }

@@ -12,7 +12,6 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdlib.h>
-#include <strings.h>
 
 #include "action_request.h"
 #include "appliance/gateway.h"
@@ -88,13 +87,12 @@ static void on_searched(struct visit *visit)
 static struct status read_query(const struct rpc_quarantine_search *params,
                                 struct quarantine_query *out)
 {
-    const bool is_spam =
-        params->quarantine.size == strlen(REMEDY_SPAM) &&
-        strncasecmp(params->quarantine.data, REMEDY_SPAM, strlen(REMEDY_SPAM)) == 0;
+    const bool is_spam = quarantine_is_called_spam(params->quarantine);
     const uint64_t to_ms = params->until_ms != 0 ? params->until_ms : clock_now_ms();
     const uint64_t default_ms = to_ms > SPAN_DEFAULT_MS ? to_ms - SPAN_DEFAULT_MS : 0;
     *out = (struct quarantine_query){
         .quarantine = is_spam ? slice_of("") : params->quarantine,
+        .spam_name = is_spam ? params->quarantine : slice_of(""),
         .from_ms = params->since_ms != 0 ? params->since_ms : default_ms,
         .to_ms = to_ms,
         .sender = params->sender,

@@ -82,6 +82,7 @@ static struct codec_list holds_of(struct walk *walk, const struct message_record
         if (slice_equal(all[i].disposition, slice_of("quarantined"))) {
             holds[count++] = (struct record_result){
                 .quarantine = keep(walk, all[i].quarantine, RPC_NAME_SIZE_MAX),
+                .response = keep(walk, all[i].response, RPC_NAME_SIZE_MAX),
                 .recipients = keep_addresses(walk, all[i].recipients, MESSAGE_RECIPIENTS_MAX)};
         }
     }

@@ -20,6 +20,7 @@ from typing import Any
 from answers import csv_cells, flow_rows, iso
 from chromium import new_tab, shown_at
 from compare import Comparison
+from daily_test import with_familiar
 from daily_test import (TEXT_KEYS, UNKNOWN, check_people, check_search, people_in_csv, random_search, true_people,
                         where_of)
 from expected import CLASSES, REACHED, values_of
@@ -138,6 +139,7 @@ class Round:
             return
         told = people_in_csv(self.muster("report", "affected", "-o", "csv"))
         expected = true_people(self.truth, self.where, True)
+        told = with_familiar(told, expected)
         # Each link is a request to the archive, so the time may run out. The file must then say so.
         if any("finds too much" in name for name in told):
             told = {name: people for name, people in told.items() if not name.startswith("ERROR")}

@@ -241,6 +241,14 @@ def people_in_csv(text: str) -> People:
     return people
 
 
+def with_familiar(told: People, expected: People) -> People:
+    """The truth has every request for a link. Put the users of familiar links back into its lists."""
+    familiar, web = told.get("familiar", set()), ("clicked", "blocked", "same_host")
+    whole = {name: told.get(name, set()) | (familiar & expected.get(name, set())) for name in web}
+    whole["familiar"] = familiar.difference(*whole.values())
+    return {name: people for name, people in {**told, **whole}.items() if people}
+
+
 def check_people(what: str, told: People, expected: People) -> None:
     wrong = {name: (sorted(told.get(name, set()) - expected.get(name, set()))[:5],
                     sorted(expected.get(name, set()) - told.get(name, set()))[:5])

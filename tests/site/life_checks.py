@@ -24,7 +24,7 @@ from typing import Any
 import difference
 from answers import csv_cells, csv_row, flow_rows, history_rows, record_row, search_params, top_rows, without_empty
 from company import PROXY1
-from daily_test import CLOCK_SLACK_MS, LISTS, People, people_in_csv
+from daily_test import CLOCK_SLACK_MS, LISTS, People, people_in_csv, with_familiar
 from events import Message
 from expected import CLASSES, Expected, Row, condition
 from fates import DAY, HOUR
@@ -323,6 +323,7 @@ class Checker:
                 f"SELECT user, result FROM records WHERE kind = 'request' AND {condition(TO_SUPPLIER)} "
                 f"AND at_ms >= (SELECT min(at_ms) FROM {mail}) - {CLOCK_SLACK_MS}"):
             true.setdefault("clicked" if result == "delivered" else "blocked", set()).add(user)
+        told = with_familiar(told, true)
         for name in told.keys() | true.keys():
             if wrong := told.get(name, set()) ^ true.get(name, set()):
                 yield f"who is affected, list {name}: differs in {sorted(wrong)[:5]}"

@@ -95,6 +95,7 @@ def other_organisation(site: Site) -> None:
     wait_case("saved")
     play(site, do.change_client, "foreign", False)
     play(site, do.deregister)
+    has_words(a.muster("case", "remove", "2", "--in-cloud", "--yes", expect=REFUSED), "organisation org-1")
     a.muster("case", "note", "Blocked on the proxy")
     has_words(wait_case("foreign")["error"], "another organisation")
     play(site, do.change_client, "second", True)

@@ -85,6 +85,8 @@ def test_malware(cluster: Cluster) -> None:
     status = cluster.call("cluster.status")
     check(status["open_alerts"] == 1, f"the status counts it: {status}")
     wait_for("programs still find the problem", lambda: f"malware:{DIGEST}" in str(cluster.call("cluster.status")))
+    shown = node.muster("status")
+    check("1 alert is open" in shown and "malware" not in shown, f"people see an alert, and no problem:\n{shown}")
     told = node.muster("notify", "once", "--alone", "--delay=0", f"--state-file={node.directory}/notices")
     check_equal(f"one notice of it: {told}", (told.count("malware"), told.count(alert["what"])), (1, 1))
     (command,) = (line for line in node.muster("alert", "show", "1").splitlines() if line.startswith("affected"))

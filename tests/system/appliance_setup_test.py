@@ -270,6 +270,10 @@ class Test:
         filters = [rule("senders", f"mail-from-dictionary-match('{SENDERS}')", "quarantine('Spam');"), OF_URLS]
         self.reset(quarantined=[*held, message(1)], filters=filters)
         contains(self.muster("appliance", "check", "esa", "--rest"), "quarantine policy:Spam")
+        for words in ("search", "Spam"), ("delete", "Spam", "esa", "5", *ACT):
+            contains(self.muster("quarantine", *words, expect=EXIT_UNREACHABLE), "policy:Spam")
+        self.state(quarantined=held[1:])
+        self.muster("quarantine", "release", "Spam", "esa", "5", *ACT)
         for name, left in ("policy:Spam", "spam"), ("spam", "policy"):
             self.state(quarantined=held)
             self.muster("quarantine", "delete", name, "esa", "5", *ACT)

@@ -28,10 +28,11 @@ static json_t *texts_of(const struct slice *texts, size_t count)
 
 static struct status search(struct visit *visit, const json_t *asked, json_t *result)
 {
-    const struct quarantine_query query = {
-        json_text(asked, "quarantine"),          json_number(asked, "from_ms", 0),
-        json_number(asked, "to_ms", UINT64_MAX), json_text(asked, "sender"),
-        json_text(asked, "recipient"),           false};
+    const struct quarantine_query query = {.quarantine = json_text(asked, "quarantine"),
+                                           .from_ms = json_number(asked, "from_ms", 0),
+                                           .to_ms = json_number(asked, "to_ms", UINT64_MAX),
+                                           .sender = json_text(asked, "sender"),
+                                           .recipient = json_text(asked, "recipient")};
     struct quarantine_rows found;
     const struct status status = quarantine_search(visit, &query, &visit->arena, &found);
     json_t *rows = json_array();

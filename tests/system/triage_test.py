@@ -279,6 +279,8 @@ def containment(analyst: Analyst) -> None:
     casebook = json.loads(analyst.node.muster("case", "show", "-o", "json"))
     check_equal("the case", (casebook["title"], sorted(one["value"] for one in casebook["observables"])),
                 ("給与の確認", ["a@bulk.test", "boss@free.test", "second.test", "sso.wage-desk.test"]))
+    report = analyst.node.muster("case", "report")
+    check("Replied: 1" in report and "Clicked, and reached the site: 3" in report, report)
 
 
 def over_http(world: World, node: Node) -> None:

@@ -318,6 +318,13 @@ def test_mixtures(world: World) -> None:
         check_equal(name, "seem to be those of several gateways" in Printed(world, log).said, is_mixed)
 
 
+def test_epochs(world: World) -> None:
+    for name in "journald", "Graylog, GELF", "Fluent Bit":
+        Printed(world, EXPORTS[name](TEXTS), "--force-timezone=esa1=Asia/Tokyo").check_message(name)
+    check_equal("CEF", Printed(world, lines([{"_raw": CEF, "_time": SECOND, "host": "esa1"}]),
+                               "--force-timezone=esa1=Asia/Tokyo").fields("start"), [(iso(0),)])
+
+
 def test_equal_times(world: World) -> None:
     """Copying gives rotated files one time. A header may be later than the lines behind it. The second set has no
     years, and runs into January."""
@@ -469,7 +476,7 @@ def test_senders(world: World, cluster: Cluster) -> None:
 def main() -> None:
     with World("wrapped") as world:
         for test in (test_exports, test_disorder, test_mixed_export, test_refused, test_unread_parts, test_plain_forms,
-                     test_mixtures, test_equal_times, test_archives, test_bad_archives, test_folder):
+                     test_mixtures, test_epochs, test_equal_times, test_archives, test_bad_archives, test_folder):
             test(world)
         cluster = Cluster(world, 1)
         cluster.form()

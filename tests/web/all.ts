@@ -20,6 +20,7 @@ describe('the page', () => {
   require('./remedy_test');
   require('./held_test');
   require('./contain_test');
+  require('./alerts_test');
   require('./entries_test');
   require('./organisation_test');
   require('./japanese_test');

@@ -52,6 +52,7 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
   { at: 'cases', state: 'silent appliances', waits: '.not-storing a' },
   { at: 'cloud', waits: '.kv' },
   { at: 'cloud', state: 'not registered', waits: 'input[type=password]' },
+  { at: 'alerts', waits: 'table' },
   { at: 'members', waits: 'table' },
   { at: 'people', waits: 'table' },
   { at: 'audit', waits: 'table' },

@@ -91,7 +91,7 @@ test('a held message of the spam quarantine has no MID, so the user must choose 
     await dialog.getByLabel('It is number 22').check();
     await confirm(page);
     await page.getByText('esa1: Release from quarantine – completed').waitFor();
-    assert.deepEqual(sent('release'), [['esa1', 'Spam', 22, 3, 'why']]);
+    assert.deepEqual(sent('release'), [['esa1', 'spam', 22, 3, 'why']]);
 
     await begin(page, 'Lottery');
     assert.equal(await dialog.getByLabel('It is number 21').isChecked(), false);

@@ -165,7 +165,12 @@ function checkRefusals() {
   for (const word of new Set([...stored.flat(), ...all(server, /"\[(\w+)\] /g).flat(), ...Object.keys(refusals)])) {
     checkRow(`refusal ${word}`, refusals[word], 2, ['reason']);
   }
-  const messages = withoutFormats(server);
+  const aboutInput = [
+    'client/mime/mime_mail.c',
+    'client/connection/mail_reader.c',
+    ...['terms', 'text', 'value'].map(name => `protocol/extract/search_${name}.c`),
+  ].map(source);
+  const messages = withoutFormats(server + aboutInput.join(''));
   for (const [beginning, row] of [...Object.entries(failures), ...Object.entries(outcomes)]) {
     need(messages.includes(`"${asInSource(beginning)}`), `failure "${beginning}": no source has these words`);
     checkRow(`failure "${beginning}"`, [row].flat(), Array.isArray(row) ? 2 : 1, holesOf(beginning));

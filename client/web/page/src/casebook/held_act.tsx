@@ -13,6 +13,7 @@ import { address } from '../show/route';
 import { Moment } from '../show/time';
 import { CallError, call } from '../wire/call';
 import { type Answer, code, type HeldMessage, type HeldSearch, type MessageRecord } from '../wire/types';
+import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
 import { type Hold, isSame, type Match, matchOf, searchesFor } from './held_match';
 import { ReasonField, useRestEntries } from './remedy';
@@ -78,7 +79,7 @@ async function send(act: Act, search: HeldSearch, message: HeldMessage, reason: 
   });
   const text = `${plain(appliance)}: ${word('remedy', act)} – ${word('action', state)}`;
   tell({
-    text: error ? `${text}: ${plain(error, 256)}` : text,
+    text: error ? `${text}: ${outcomeText(error)}` : text,
     helps: state === 'unknown' || state === 'asked' ? t('held_not_repeated') : '',
     bad: state !== 'done',
   });

@@ -24,11 +24,19 @@ export interface Hold {
   recipient: string /* One for whom it is held. */;
 }
 
+/* Results call the spam quarantine "Spam", too. Only a policy quarantine has these responses. */
+function nameOf(logged: string, response: string): string {
+  if (isSame(logged, 'spam')) {
+    return /^(quarantine|enqueued)/.test(response) ? `policy:${logged}` : 'spam';
+  }
+  return builtIn.find(name => name.toUpperCase() === logged) ?? logged;
+}
+
 export function holdsOf({ results = [] }: StoredRecord): Hold[] {
   const holds = results
     .filter(one => one.disposition === 'quarantined')
-    .map(({ quarantine = '', recipients = [] }) => ({
-      quarantine: builtIn.find(name => name.toUpperCase() === quarantine) ?? quarantine,
+    .map(({ quarantine = '', recipients = [], response = '' }) => ({
+      quarantine: nameOf(quarantine, response),
       recipient: recipients[0] ?? '',
     }));
   return holds.filter(one => one === holds.find(other => other.quarantine === one.quarantine));

@@ -6,11 +6,11 @@
  */
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { read } from '../live/reply';
-import { TimeMenu, useRange } from '../pages/time_menu';
+import { TimeMenu } from '../pages/time_menu';
 import { Button, Problem } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { failure, type Notice } from '../show/notice';
-import type { Range } from '../show/range';
+import { type Range, rangeOf } from '../show/range';
 import { address } from '../show/route';
 import { Moment } from '../show/time';
 import { CallError } from '../wire/call';
@@ -152,7 +152,7 @@ function Found({ of: { rows, unread, unreadCount, isDone }, range }: { of: Looku
 }
 
 export function Indicators() {
-  const range = useRange();
+  const range = rangeOf();
   const [typed, setTyped] = useState('');
   const [list, setList] = useState<{ text: string | File }>();
   const [found, setFound] = useState<Lookup>();

@@ -19,7 +19,7 @@ import { exists, mayCall } from '../wire/session';
 import type { Answer, Observable, PivotAction, PivotLink } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { mailAndWeb } from '../words/counts';
-import { errorWords } from '../words/trouble';
+import { errorWords, outcomeText } from '../words/trouble';
 import { number, t, word } from '../words/words';
 import { add, choosingCase, current } from './current';
 import { ActOnRecord, type RecordAct } from './held_act';
@@ -379,7 +379,7 @@ function Respond({
         });
         tell({
           text: t(`answer_${answer.state}`, { module: plain(action.module), action: plain(action.title) }),
-          helps: answer.error ?? '',
+          helps: outcomeText(answer.error),
           bad: answer.state === 'failed' || answer.state === 'unknown',
         });
       }}

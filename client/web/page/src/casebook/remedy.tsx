@@ -11,6 +11,7 @@ import { tell } from '../show/notice';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
 import type { Answer, Entry, Observable } from '../wire/types';
+import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
 import { current } from './current';
 import { useOwnDomains } from './own_domains';
@@ -54,7 +55,7 @@ export const isDoneToValue = (one: Answer) => one.state === 'done' && !isAboutMe
 
 export function StateTag({ state, error }: Pick<Answer, 'state' | 'error'>) {
   return (
-    <span class={`tag ${state === 'done' ? '' : state === 'asked' ? 'warn' : 'bad'}`} title={error}>
+    <span class={`tag ${state === 'done' ? '' : state === 'asked' ? 'warn' : 'bad'}`} title={outcomeText(error)}>
       {word('action', state)}
     </span>
   );
@@ -69,7 +70,7 @@ export function Outcomes({ of, all }: { of: Answer; all?: boolean }) {
         <div class="row wrap">
           <b>{plain(one.appliance)}</b>
           <StateTag state={one.state} />
-          <Foreign text={one.error} max={256} />
+          <Foreign text={outcomeText(one.error)} max={512} />
         </div>
       ))}
     </>
@@ -183,7 +184,7 @@ export function ListOnGateways({ observable, listing, onClose }: ListProps) {
     setAnswer(given);
     if (isClosed.current) {
       const text = `${actionName(given)} – ${word('action', given.state)}`;
-      tell({ text, helps: plain(given.error ?? '', 512), bad: given.state !== 'done' });
+      tell({ text, helps: outcomeText(given.error), bad: given.state !== 'done' });
     }
   };
   const about = (

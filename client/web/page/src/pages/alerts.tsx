@@ -27,6 +27,8 @@ function messagesOf({ search, since, until }: Alert, view?: string): string {
   return address('messages', '', { q: search, from: minute(since, 0), until: minute(until, 1), view });
 }
 
+const triageOf = (alert: Alert) => messagesOf(alert).replace(address('messages'), address('triage'));
+
 function What({ alert }: { alert: Alert }) {
   const { kind, count: n, watch } = alert;
   const title = sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : kind);
@@ -42,6 +44,7 @@ function What({ alert }: { alert: Alert }) {
       <div class="dim">
         {kind === 'web' ? t('n_web_requests', { n }) : t('n_messages', { n })}
         {facts.filter(Boolean).map(fact => [' · ', fact])}
+        {kind !== 'web' && kind !== 'account' && [' · ', <a href={triageOf(alert)}>{t('triage_this')}</a>]}
       </div>
     </td>
   );

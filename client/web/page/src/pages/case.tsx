@@ -25,6 +25,7 @@ import { caseFile } from '../wire/files';
 import { exists, mayCall } from '../wire/session';
 import type { Answer, Case, CaseObservable, Wave } from '../wire/types';
 import { actorName } from '../words/audit_text';
+import { outcomeText } from '../words/trouble';
 import { number, t } from '../words/words';
 import { Affected } from './affected';
 import { Handling } from './case_handling';
@@ -102,7 +103,7 @@ function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
     saved: of.saved ? t('saved_at', { time: moment(of.saved) }) : '',
     deleted: t('cloud_deleted'),
     foreign: t('cloud_foreign'),
-    failed: t('cloud_failed', { error: plain(of.error, 200) }),
+    failed: t('cloud_failed', { error: outcomeText(of.error) }),
   };
   const again = async () => {
     const change = await call('case.new', {

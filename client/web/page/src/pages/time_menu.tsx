@@ -11,8 +11,6 @@ import { CallError } from '../wire/call';
 import { code } from '../wire/types';
 import { t } from '../words/words';
 
-export { rangeOf as useRange } from '../show/range';
-
 const names = { 1: 'last_1', 24: 'last_24', 168: 'last_168', 720: 'last_720' } as const;
 
 const calendarName = (range: Range | undefined) =>

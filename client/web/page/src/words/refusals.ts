@@ -218,6 +218,29 @@ export const refusals = {
  * the source.
  */
 export const failures = {
+  'there is no key': ['この検索キーはありません。', '使えるキーは{@filter}で確認できます。'],
+  'not a valid {name}; for example: {value}': ['{name} の値が正しくありません。', '例: {value}'],
+  'a search has at most {value} criteria': ['検索条件は {value} 個までです。', '条件を減らしてください。'],
+  'a search has one period': [
+    '期間は 1 つだけ指定できます。',
+    'since: と until: は 1 回ずつ、「-」なしで書いてください。',
+  ],
+  "Outlook's .msg cannot be read": [
+    'Outlook の .msg ファイルは読み取れません。',
+    'メールのヘッダー (ファイル、プロパティ) を貼り付けるか、msgconvert で .eml に変換してください。',
+  ],
+  'this is not a mail': [
+    'これはメールではありません。',
+    '.eml ファイル、メールのヘッダー、または差出人と件名の行がある転送文を指定してください。',
+  ],
+  'the mail is too damaged or too complex': [
+    'メールが破損しているか複雑すぎるため、読み取れません。',
+    'ヘッダーだけを貼り付けてください。',
+  ],
+  'there is already an API token {name}': [
+    'API トークン {name} はすでにあります。',
+    '別の名前にするか、先に取り消してください。',
+  ],
   'region {region} is not supported for appliances': [
     '{region:region}のサーバでは、アプライアンスの統合はサポートされていません。',
     'アメリカまたはヨーロッパのサーバを選ぶか、{@through}を{@through_relay}にしてください。',
