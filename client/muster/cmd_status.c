@@ -370,17 +370,18 @@ static void print_failures_and_warnings(struct cli *cli, const struct codec_list
 }
 
 /* The exit code for a monitor, which is that of `muster doctor`. */
-static int judge(const struct rpc_cluster_status *status)
+static int judge(struct cli *cli, const struct rpc_cluster_status *status)
 {
-    const struct rpc_problem *items = status->problems.items;
+    const struct codec_list problems = cmd_problems_shown(cli, status);
+    const struct rpc_problem *items = problems.items;
     bool has_failure = !status->quorum || cmd_is_suspended(status);
-    for (size_t i = 0; i < status->problems.count; i++) {
+    for (size_t i = 0; i < problems.count; i++) {
         has_failure = has_failure || items[i].severe;
     }
     if (has_failure) {
         return CLI_EXIT_ERROR;
     }
-    return status->problems.count > 0 ? CLI_EXIT_WARNING : 0;
+    return problems.count > 0 ? CLI_EXIT_WARNING : 0;
 }
 
 /* ---- Catching up ---- */
@@ -535,7 +536,7 @@ static int run_cluster_status(struct cli *cli)
         return cli_usage(cli, "--watch does not end, so it takes no --exit-code");
     }
     const int exit_code = read_status(cli, &status);
-    return exit_code == 0 && cli_has(cli, CLI_EXIT_CODE) ? judge(&status) : exit_code;
+    return exit_code == 0 && cli_has(cli, CLI_EXIT_CODE) ? judge(cli, &status) : exit_code;
 }
 
 static int show_members(struct cli *cli, const void *result, bool compact)

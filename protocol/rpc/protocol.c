@@ -54,7 +54,7 @@ const struct rpc_method_row rpc_methods[RPC_METHOD_COUNT] = {
                        "the forwarded method's result.",
         },
 #define ROW(method, handler, name_, params_, result_, role_, routing_, web_, secrets, when,        \
-            summary_)                                                                              \
+            access, summary_)                                                                      \
     [method] = {                                                                                   \
         .name = (name_),                                                                           \
         .params = &(params_),                                                                      \

@@ -240,28 +240,32 @@ struct access_row {
     void (*describe)(struct note *note, const void *params);
 };
 
+/* The words of the column `access` in method_table.h. */
+#define ACCESS_UNLOGGED NULL, NULL
+#define ACCESS_SEARCH "search", describe_search
+#define ACCESS_QUARANTINE "search", describe_quarantine
+#define ACCESS_FETCH "download", describe_fetch
+#define ACCESS_MESSAGE "open", describe_message
+#define ACCESS_AFFECTED "report", describe_affected
+#define ACCESS_TRIAGE "report", describe_triage
+#define ACCESS_HELD "report", describe_held
+#define ACCESS_FLOW "report", describe_flow
+#define ACCESS_TOP "report", describe_top
+#define ACCESS_CASE_EXPORT NULL, describe_case
+#define ACCESS_ALERTS "report", describe_alerts
+#define ACCESS_ALERT "report", describe_alert
+#define ACCESS_WAVE "report", describe_wave
+#define ACCESS_CASE "report", describe_case
+#define ACCESS_CASE_FILE "download", describe_case
+#define ACCESS_INDICATORS "search", describe_indicators
+#define ACCESS_RELAY "relay", describe_relay
+#define ACCESS_REVIEW "review", describe_review
+
 static const struct access_row rows[RPC_METHOD_COUNT] = {
-    [RPC_RECORDS_SEARCH] = {"search", describe_search},
-    [RPC_RECORDS_EXPLAIN] = {"search", describe_search},
-    [RPC_REPORT_COUNT] = {"search", describe_search},
-    [RPC_QUARANTINE_SEARCH] = {"search", describe_quarantine},
-    [RPC_ARCHIVE_FETCH] = {"download", describe_fetch},
-    [RPC_RECORDS_SHOW] = {"open", describe_message},
-    [RPC_REPORT_AFFECTED] = {"report", describe_affected},
-    [RPC_REPORT_TRIAGE] = {"report", describe_triage},
-    [RPC_REPORT_HELD] = {"report", describe_held},
-    [RPC_REPORT_FLOW] = {"report", describe_flow},
-    [RPC_REPORT_TOP] = {"report", describe_top},
-    [RPC_CASE_SHOW] = {NULL, describe_case},
-    [RPC_ALERT_LIST] = {"report", describe_alerts},
-    [RPC_ALERT_SHOW] = {"report", describe_alert},
-    [RPC_CASE_PLAN] = {"report", describe_wave},
-    [RPC_CASE_CONTAIN] = {"report", describe_wave},
-    [RPC_CASE_WAVE] = {"report", describe_case},
-    [RPC_CASE_REPORT] = {"download", describe_case},
-    [RPC_REPORT_INDICATORS] = {"search", describe_indicators},
-    [RPC_RELAY_ASK] = {"relay", describe_relay},
-    [RPC_ACCESS_LIST] = {"review", describe_review},
+#define ROW(method, handler, name, params, result, role, routing, web, secrets, when, access, ...) \
+    [method] = {ACCESS_##access},
+    RPC_METHODS(ROW)
+#undef ROW
 };
 
 static void finish_target(struct note *note)
