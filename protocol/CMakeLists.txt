@@ -59,11 +59,11 @@ add_room(protocol
         ctim/ctim_report.c
         ctim/json_write.c
         ctim/markdown.c
-        extract/indicator_list.c
         ctim/sighting.c
         ctim/sighting_text.c
         ctim/withheld.c
         ecs/ecs.c
+        extract/indicator_list.c
         extract/mail_parts.c
         extract/pasted.c
         extract/search_terms.c
