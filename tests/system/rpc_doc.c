@@ -10,7 +10,7 @@
 
 #include "protocol/protocol.h"
 
-#define CODECS_MAX 256
+#define CODECS_MAX 1024
 
 /* Every message, in the order in which it is met. */
 struct codecs {
