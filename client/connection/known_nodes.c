@@ -71,7 +71,7 @@ static struct status read_listing(const struct connection_options *options,
         if (!is_text || !take_line(out, line, options->address, key)) {
             status = fail(STATUS_INVALID,
                           "line %u of %.100s is damaged\nCopy the file again, or create new files "
-                          "with `muster operator add`.",
+                          "with `muster user add`.",
                           number, path);
         }
     }
@@ -110,13 +110,13 @@ struct status known_nodes_check(const struct connection_options *options,
         return fail(
             STATUS_UNAUTHORIZED,
             "your certificate's file does not list %.60s\nUse an address from its " RPC_NODE_LINE
-            "lines, or create new files with `muster operator add`.",
+            "lines, or create new files with `muster user add`.",
             options->address);
     }
     if (!listing.names_key) {
         return fail(STATUS_UNAUTHORIZED,
                     "the node at %.50s does not have the key listed in your certificate's file\nIf "
-                    "that machine was replaced, create new files with `muster operator add`.",
+                    "that machine was replaced, create new files with `muster user add`.",
                     options->address);
     }
     return witnesses_confirm(&listing.others, options, key);

@@ -14,6 +14,8 @@ static const struct {
     const char *present;
 } aliases[] = {
     {"operator", "user"},
+    {"case new", "case create"},
+    {"case remove", "case delete"},
     {"appliance add", "appliance login add"},
     {"appliance access", "appliance login list"},
     {"appliance check", "appliance login check"},

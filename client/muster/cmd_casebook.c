@@ -259,9 +259,10 @@ static int run_case_list(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_cases_codec, &cases, &exit_code)) {
         return exit_code;
     }
-    exit_code = output_list(
-        cli, &rpc_case_brief_codec, &cases.cases, columns, sizeof columns / sizeof *columns,
-        query.text.size > 0 ? "No matching cases." : "There are no cases: muster case new TITLE");
+    exit_code = output_list(cli, &rpc_case_brief_codec, &cases.cases, columns,
+                            sizeof columns / sizeof *columns,
+                            query.text.size > 0 ? "No matching cases."
+                                                : "There are no cases: muster case create TITLE");
     if (cases.more) {
         const struct rpc_case_brief *all = cases.cases.items;
         (void)fprintf(stderr, "More results: --after %s\n",
@@ -554,7 +555,7 @@ const struct cli_command casebook_commands[] = {
     {"case list", "[TEXT]", 0, 1, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
      "List the cases, or those that have TEXT in the title or as an observable", run_case_list},
     {"case show", "[CASE]", 0, 1, 0, NULL, "Show a case, or the current one", run_case_show},
-    {"case new", "[TITLE]", 0, 1, 0, NULL, "Create a case and make it the current one",
+    {"case create", "[TITLE]", 0, 1, 0, NULL, "Create a case and make it the current one",
      run_case_new},
     {"case add", "[CASE] VALUE|- ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_TYPE), NULL,
      "Add observables to a case; - extracts them from text on stdin", run_case_add},
@@ -572,7 +573,7 @@ const struct cli_command casebook_commands[] = {
     {"case use", "CASE", 1, 1, 0, NULL, "Make a case your current one", run_case_use},
     {"case export", "[CASE]", 0, 1, CLI_TAKES(CLI_CSV), NULL,
      "Print a case as a file for other tools", run_case_export},
-    {"case remove", "CASE", 1, 1, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_IN_CLOUD), NULL,
+    {"case delete", "CASE", 1, 1, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_IN_CLOUD), NULL,
      "Delete a case", run_case_remove},
     {"case find", "TEXT", 1, 1, 0, NULL, "Find your organisation's casebooks in the cloud",
      run_case_find},

@@ -1,5 +1,5 @@
 /*
- * `muster appliance add`, `check` and the others about the appliances that muster logs in to.
+ * `muster appliance login add`, `check` and the others about the appliances that muster logs in to.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -55,7 +55,7 @@ static int show_entries(struct cli *cli, const void *result, bool compact)
         output_list(cli, &rpc_entry_codec, &(struct codec_list){rows, entries->entries.count},
                     columns, sizeof(columns) / sizeof(columns[0]),
                     "muster logs in to no appliance: registrations are recorded, not verified. See "
-                    "`muster appliance add`.");
+                    "`muster appliance login add`.");
     if (!compact && !cli->csv && entries->public_key.size > 0) {
         (void)printf("\nmuster's key:\n%s\n", output_safe(&cli->arena, entries->public_key));
     }
@@ -154,7 +154,7 @@ static void print_added(struct cli *cli, const struct rpc_entry_add *params,
                      params->rest_ca.size > 0 ? "your CA" : "the certificate ",
                      SLICE_ARG(params->certificate));
     }
-    (void)printf("Then run: muster appliance check %.*s%s\n", SLICE_ARG(params->name),
+    (void)printf("Then run: muster appliance login check %.*s%s\n", SLICE_ARG(params->name),
                  params->ssh.size > 0 ? "" : " --rest");
 }
 
@@ -226,8 +226,9 @@ static void explain_stop(const struct rpc_entry *entry)
 {
     if (entry->stopped) {
         (void)fflush(stdout);
-        (void)fprintf(stderr, "  how to fix: give the user the key that `muster appliance access` "
-                              "shows, then check again.\n");
+        (void)fprintf(stderr,
+                      "  how to fix: give the user the key that `muster appliance login list` "
+                      "shows, then check again.\n");
     }
 }
 

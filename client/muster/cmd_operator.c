@@ -101,7 +101,7 @@ static int write_identity(struct cli *cli, const struct rpc_operator_added *adde
     (void)printf("Wrote %s and %s, valid until %s. ", certificate_path, key_path,
                  output_time(added->not_after_ms, until));
     if (strcmp(cli->arguments[1], "helpdesk") == 0) {
-        (void)printf("The help desk uses the web page:\nmuster operator password %s\n",
+        (void)printf("The help desk uses the web page:\nmuster user password %s\n",
                      cli->arguments[0]);
     } else {
         (void)printf("With them, from anywhere:\n"
@@ -113,7 +113,7 @@ static int write_identity(struct cli *cli, const struct rpc_operator_added *adde
         (void)printf(
             "The certificate that %s had before is refused from now on.\n"
             "Unless the role changed, a password for the web page stays valid, even one that was\n"
-            "set with the old certificate. If that was stolen: `muster operator password %s`.\n",
+            "set with the old certificate. If that was stolen: `muster user password %s`.\n",
             cli->arguments[0], cli->arguments[0]);
     }
     return 0;

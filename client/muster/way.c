@@ -12,7 +12,7 @@ const struct way ways[WAY_COUNT] = {
      "registering in the appliance's own interface, then confirming it here",
      "deregister in the appliance, then `muster registration deregister`",
      "the vendor's manual and a simulated appliance only",
-     "its cloud menu, after `muster appliance add`"},
+     "its cloud menu, after `muster appliance login add`"},
     {"connector", "the machine in the organisation's list of devices",
      "the vendor's connector program on the machine, and a token from the portal",
      "`muster registration deregister`", "a simulated connector only",

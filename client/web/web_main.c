@@ -250,7 +250,7 @@ int main(int argc, char **argv)
         .options = options,
         .parser = parse,
         .doc = "Serve the web page of the cluster that the node on this machine belongs to.\v"
-               "Users sign in with the password that `muster operator password NAME` sets.",
+               "Users sign in with the password that `muster user password NAME` sets.",
     };
     struct web_options web = {.page.options.listen = LISTEN_DEFAULT,
                               .relay.options.for_programs = true};

@@ -10,7 +10,7 @@
  *   OK                   done
  *   STATUS_UNKNOWN       a change was sent, and its answer was lost or not understood
  *   STATUS_UNAUTHORIZED  not done: the login is refused, now or since an earlier call. The visit
- *                        stores that, and nothing is sent until `muster appliance check`
+ *                        stores that, and nothing is sent until `muster appliance login check`
  *   STATUS_NOT_FOUND     not done: there is no such dictionary at this level, or no such message
  *   any other            surely not done; a missing right is STATUS_REFUSED, and stops nothing
  * Calls that only read never give STATUS_UNKNOWN. Messages are printable, and speak of the appliance

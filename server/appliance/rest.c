@@ -175,7 +175,7 @@ struct status rest_check_allowed(const struct visit *visit)
     }
     if (visit->reply.is_stopped || (stored->is_stopped && !visit->is_retry)) {
         return fail(
-            STATUS_UNAUTHORIZED, "%.*s; logins are stopped until `muster appliance check %s`",
+            STATUS_UNAUTHORIZED, "%.*s; logins are stopped until `muster appliance login check %s`",
             SLICE_ARG(visit->reply.is_stopped ? visit->reply.error : stored->error), visit->name);
     }
     return visit_is_over(visit)

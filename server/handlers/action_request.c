@@ -219,10 +219,11 @@ static struct status find_gateways(struct call *call, enum action_target target,
         return fail(STATUS_NOT_FOUND, "a management appliance has no dictionaries\nThey are on the "
                                       "gateways, which need REST access of their own.");
     }
-    return name.size > 0 ? fail(STATUS_NOT_FOUND, "no appliance of this name has REST access\n"
-                                                  "`muster appliance access` lists them.")
-                         : fail(STATUS_NOT_FOUND, "no appliance has REST access\nGive it with "
-                                                  "`muster appliance add NAME --rest-url URL`.");
+    return name.size > 0
+               ? fail(STATUS_NOT_FOUND, "no appliance of this name has REST access\n"
+                                        "`muster appliance login list` lists them.")
+               : fail(STATUS_NOT_FOUND, "no appliance has REST access\nGive it with "
+                                        "`muster appliance login add NAME --rest-url URL`.");
 }
 
 bool action_gateways(struct call *call, enum action_target target, struct slice name,

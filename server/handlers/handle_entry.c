@@ -91,10 +91,8 @@ static const struct appliance_entry *find_entry(struct call *call, struct slice 
     }
     const struct appliance_entry *entry = entry_find(view, name);
     if (entry == NULL) {
-        call_fail(
-            call,
-            fail(STATUS_NOT_FOUND,
-                 "no appliance was added under this name\n`muster appliance access` lists them."));
+        call_fail(call, fail(STATUS_NOT_FOUND, "no appliance was added under this name\n`muster "
+                                               "appliance login list` lists them."));
     }
     return entry;
 }

@@ -228,7 +228,7 @@ PROBLEM(CA_CERTIFICATE,
     "cluster before then.")
 PROBLEM(USER_CERTIFICATE,
     "the certificate of user {name} {part}: {until}",
-    "Run `muster operator add` again to issue a new certificate; the old one is then refused.")
+    "Run `muster user add` again to issue a new certificate; the old one is then refused.")
 PHRASE(CALLER_UNKNOWN, "node {other}, which this node does not know")
 PHRASE(CALLER_REMOVED, "{other}, which this node knows as removed")
 PROBLEM(UNKNOWN_CALLER,
@@ -546,16 +546,16 @@ PROBLEM(FEED_LOST,
 /* ---- Appliances that muster logs in to ---- */
 
 ADVICE(INSTALL_KEY,
-    "muster has stopped logging in. Install the key that `muster appliance access` shows, then "
-    "run `muster appliance check {name}`.")
+    "muster has stopped logging in. Install the key that `muster appliance login list` shows, then "
+    "run `muster appliance login check {name}`.")
 ADVICE(SEE_TRANSCRIPT,
-    "See `muster appliance check {name} --transcript`. Pin a new host key with `muster "
+    "See `muster appliance login check {name} --transcript`. Pin a new host key with `muster "
     "appliance add --replace`.")
 ADVICE(CORRECT_LOGIN,
-    "muster has stopped logging in. Correct it there or with `muster appliance add --replace`, "
-    "then run `muster appliance check {name} --rest`.")
+    "muster has stopped logging in. Correct it there or with `muster appliance login add --replace`, "
+    "then run `muster appliance login check {name} --rest`.")
 ADVICE(CHECK_REST,
-    "Run `muster appliance check {name} --rest`. Pin a new certificate with `muster appliance "
+    "Run `muster appliance login check {name} --rest`. Pin a new certificate with `muster appliance "
     "add --replace`.")
 PHRASE(IS_REGISTERED, "is registered")
 PHRASE(MAY_BE_REGISTERED, "may or may not be registered")
@@ -564,7 +564,7 @@ PROBLEM(ACCEPTED,
     "Nothing needs to be done. The warning ends when muster sees something else.")
 PROBLEM(SECOND_REGISTRATION,
     "the appliance {name} is registered with the cloud: that is a second registration",
-    "Deregister it in its own interface. If that is not possible: `muster appliance accept "
+    "Deregister it in its own interface. If that is not possible: `muster appliance login accept "
     "{name} --reason TEXT`.")
 PROBLEM(UNRECORDED_REGISTRATION,
     "the appliance {name} is registered with the cloud, and the cluster has no record of it",
@@ -575,30 +575,30 @@ PROBLEM(REGISTRATION_GONE,
     "Register it again in its own interface, or run `muster registration deregister`.")
 PROBLEM(UNWATCHED,
     "the appliance {name} is not watched yet",
-    "Install the key that `muster appliance access` shows, then run `muster appliance check "
+    "Install the key that `muster appliance login list` shows, then run `muster appliance login check "
     "{name}`.")
 PROBLEM(UNSEEN,
     "the appliance {name} may or may not be registered ({state}): {reason}",
     "{advice}")
 PROBLEM(JOINED_REGISTERED,
     "the appliance {name} joined a cluster of appliances while it was registered",
-    "Deregister it in its own interface, or run `muster appliance accept {name} --reason TEXT`.")
+    "Deregister it in its own interface, or run `muster appliance login accept {name} --reason TEXT`.")
 PROBLEM(REST_FAILS,
     "the appliance {name} takes no REST calls: {reason}",
     "{advice}")
 PROBLEM(FILTER_FAULT,
     "the appliance {name} may let listed mail through: {reason}",
-    "Correct the filter there (`filters`, `commit`), then run `muster appliance check {name} "
+    "Correct the filter there (`filters`, `commit`), then run `muster appliance login check {name} "
     "--rest`.")
 PROBLEM(PASSWORD_EXPOSED,
     "the appliance {name} has a password that the former member {node} knew",
-    "Change it on the appliance, then run `muster appliance add --replace`.")
+    "Change it on the appliance, then run `muster appliance login add --replace`.")
 PROBLEM(MORE_WARNINGS,
     "there are warnings about {count} more appliance{count:|s}",
-    "`muster appliance access` lists them.")
+    "`muster appliance login list` lists them.")
 PROBLEM(APPLIANCE_KEY_EXPOSED,
     "the former member {node} knew the key for the appliances",
-    "Run `muster appliance add --replace --new-key` for one of them, and replace the key on "
+    "Run `muster appliance login add --replace --new-key` for one of them, and replace the key on "
     "all.")
 
 /* ---- Mail ---- */

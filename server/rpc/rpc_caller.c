@@ -139,7 +139,7 @@ static void refuse_expired(const struct operator_view *found, struct caller *cal
                    SLICE_ARG(found->name));
     (void)snprintf(caller->reason, sizeof caller->reason,
                    "the certificate of user %.*s expired %s\n"
-                   "ask for another: `muster operator add %.*s %s`",
+                   "ask for another: `muster user add %.*s %s`",
                    SLICE_ARG(found->name), clock_format(found->not_after_ms, ended),
                    SLICE_ARG(found->name), rpc_role_name((enum rpc_role)found->role));
 }
@@ -164,7 +164,7 @@ static void identify_operator(struct daemon *daemon, struct slice pem, struct ca
             daemon->store != NULL && status.code == STATUS_NOT_FOUND
                 ? "this node does not know the certificate: it was replaced or removed, or is very "
                   "new\n"
-                  "If it is new, try again. Otherwise ask for another: `muster operator add`."
+                  "If it is new, try again. Otherwise ask for another: `muster user add`."
                 : "this node cannot look up the certificate now\nAsk another member.");
     } else if (clock_now_ms() >= found.not_after_ms) {
         refuse_expired(&found, caller);

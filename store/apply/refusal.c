@@ -123,9 +123,9 @@ static const struct refusal_row {
                                      "There is no dead letter with this sequence number.",
                                      "List them: muster export dead-letters list."},
     [REFUSAL_OPERATOR_UNKNOWN] = {"operator_unknown", "There is no user with this name.",
-                                  "List them: muster operator list."},
+                                  "List them: muster user list."},
     [REFUSAL_OPERATORS_FULL] = {"operators_full", "The cluster has the maximum number of users.",
-                                "Remove one first: muster operator remove NAME."},
+                                "Remove one first: muster user remove NAME."},
     [REFUSAL_FIELD] = {"field", "A value in the request is not valid here.",
                        "Correct the value and repeat the command."},
     [REFUSAL_LAST_REPLICA] = {"last_replica", "No other member is known to have intact data.",
@@ -178,9 +178,9 @@ static const struct refusal_row {
     [REFUSAL_CASE_FULL] = {"case_full",
                            "The case has reached its limit of observables, notes or text.",
                            "Remove what it no longer needs (muster case drop), or create another "
-                           "case: muster case new."},
+                           "case: muster case create."},
     [REFUSAL_CASES_FULL] = {"cases_full", "The cluster has the maximum number of cases.",
-                            "Delete one that you no longer need: muster case remove CASE. Its copy "
+                            "Delete one that you no longer need: muster case delete CASE. Its copy "
                             "in the cloud stays."},
     [REFUSAL_REINDEXING] = {"reindexing",
                             "Dead letters cannot be retried while older records are indexed again "
@@ -194,17 +194,18 @@ static const struct refusal_row {
          "Register it in its own interface, then try again."},
     [REFUSAL_SECOND_REGISTRATION] =
         {"second_registration", "The menu of an appliance shows a registration of its own.",
-         "Find it: muster appliance access. Deregister it in its own interface, or accept it: "
-         "muster appliance accept NAME --reason TEXT."},
-    [REFUSAL_APPLIANCE_UNSEEN] =
-        {"appliance_unseen", "It could not be seen whether an appliance is registered.",
-         "See why: muster appliance check NAME. To go on anyway, join with --unchecked REASON; to "
-         "register or deregister, use muster appliance accept."},
+         "Find it: muster appliance login list. Deregister it in its own interface, or accept it: "
+         "muster appliance login accept NAME --reason TEXT."},
+    [REFUSAL_APPLIANCE_UNSEEN] = {"appliance_unseen",
+                                  "It could not be seen whether an appliance is registered.",
+                                  "See why: muster appliance login check NAME. To go on anyway, "
+                                  "join with --unchecked REASON; to "
+                                  "register or deregister, use muster appliance login accept."},
     [REFUSAL_APPLIANCE_CHANGED] = {"appliance_changed",
                                    "An appliance was added, changed or removed meanwhile.",
-                                   "Look at them, then try again: muster appliance access."},
+                                   "Look at them, then try again: muster appliance login list."},
     [REFUSAL_APPLIANCES_FULL] = {"appliances_full", "The maximum number of appliances was added.",
-                                 "Remove one: muster appliance remove NAME."},
+                                 "Remove one: muster appliance login remove NAME."},
     [REFUSAL_MESSAGE_TAKEN] = {"message_taken",
                                "This message is being released or deleted already.",
                                "See what became of it: muster pivot actions."},

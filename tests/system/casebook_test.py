@@ -36,7 +36,7 @@ def terminal(cluster):
     """Whichever node is asked, all see the same."""
     leader, other = cluster.leader(), cluster.followers()[0]
     text = leader.muster("case", "show", expect=REFUSED)
-    check("no current case" in text and "muster case new" in text, text)
+    check("no current case" in text and "muster case create" in text, text)
     new = shown(other, "new", "Invoice \x1b[31mphishing")
     number = new["case"]["id"]
     check(new["case"]["current"] and new["case"]["tlp"] == "amber", f"a new case: {new}")

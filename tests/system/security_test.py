@@ -69,7 +69,7 @@ def make_through(victim: Node, other: Node) -> tuple[list[str], list[str]]:
     revoked = token(victim)
     other.muster("cluster", "token", "revoke", revoked, "--yes")
     other.muster("operator", "remove", "o-ended", "--yes")
-    return (["o-planted", "muster operator remove", token(victim), "muster cluster token revoke"],
+    return (["o-planted", "muster user remove", token(victim), "muster cluster token revoke"],
             ["o-ended", "o-honest", revoked, token(other)])
 
 
@@ -199,7 +199,7 @@ def operators(cluster):
 
 
 def from_elsewhere(cluster):
-    """The tool with the two files that `operator add` wrote, and nothing else."""
+    """The tool with the two files that `user add` wrote, and nothing else."""
     node = cluster.leader()
     certificate, key = operator_files(cluster, "o-far", "viewer")
     far = ("--address", node.settings["rpc_listen"], "--certificate", certificate, "--key")

@@ -14,7 +14,7 @@ import { client } from './mock/world';
 
 test('who has no password is told how to get one, and a wrong one is refused without a reason', async () => {
   await stage.visit({ who: '' }, async page => {
-    await page.getByText('muster operator password').waitFor();
+    await page.getByText('muster user password').waitFor();
     await page.getByLabel('Name').fill('nobody');
     await page.getByLabel('Password').fill('guess');
     await page.keyboard.press('Enter');

@@ -256,7 +256,7 @@ static void check_told(const struct connection_error *error)
 {
     CHECK_U64(error->code, RPC_UNAUTHORIZED);
     CHECK(strstr(error->message, "the certificate of user anna expired 2") == error->message);
-    CHECK(strstr(error->message, "\nask for another: `muster operator add anna viewer`") != NULL);
+    CHECK(strstr(error->message, "\nask for another: `muster user add anna viewer`") != NULL);
 }
 
 /* On a connection that is open, and on a new one: TLS takes it, and the answer says what is wrong. */

@@ -59,7 +59,7 @@ export function SignIn() {
         <Button submit kind="primary">
           {t('sign_in')}
         </Button>
-        <p class="dim">{parts('no_password', { command: <span class="mono">muster operator password</span> })}</p>
+        <p class="dim">{parts('no_password', { command: <span class="mono">muster user password</span> })}</p>
       </form>
     </main>
   );

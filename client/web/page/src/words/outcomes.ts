@@ -27,6 +27,9 @@ export const outcomes = {
   'the leader changed while it was in progress: check': `${NEW_LEADER}モジュール側で結果を確認してください。`,
   'the leader changed while it was in progress: search': `${NEW_LEADER}隔離を検索して、メッセージが残っているか確認してください。`,
   'the leader changed while the action was in progress': `${NEW_LEADER}対応操作の一覧で結果を確認してください。`,
+  'it has a policy quarantine called':
+    '同じ名前のポリシー隔離があります。ポリシー隔離は policy: を前に付け、スパム隔離は spam と指定してください。',
+  'its serial number was not compared': 'アプライアンスのシリアル番号は照合していません。',
   'too many actions wait for the gateways': 'ゲートウェイへの対応操作が多数待機しています。',
   'listed, but without effect: {reason}': 'リストに追加しましたが、フィルタが無効のため効果がありません。{reason}',
   'listed, but {reason}': 'リストに追加しましたが、フィルタを確認してください。{reason}',

@@ -151,7 +151,7 @@ export const problems = {
   ],
   user_certificate: [
     'ユーザー {name} の証明書は{part} (有効期限 {until})。',
-    '`muster operator add` を再実行して新しい証明書を発行してください。古い証明書は使えなくなります。',
+    '`muster user add` を再実行して新しい証明書を発行してください。古い証明書は使えなくなります。',
   ],
   unknown_caller: [
     '定足数が不足しています。{part}から接続がありますが、その参加を確認できるメンバーがいません。',
@@ -411,7 +411,7 @@ export const problems = {
   ],
   appliance_key_exposed: [
     'アプライアンス用の鍵は、以前のメンバー {node} に知られています。',
-    'いずれか 1 台に `muster appliance add --replace --new-key` を実行し、すべてのアプライアンスで鍵を置き換えてください。',
+    'いずれか 1 台に `muster appliance login add --replace --new-key` を実行し、すべてのアプライアンスで鍵を置き換えてください。',
   ],
 
   malware: [
