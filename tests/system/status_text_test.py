@@ -59,7 +59,7 @@ def check_help(c) -> None:
         return re.findall(r"^  muster ([a-z-]+)", text, re.M)
 
     grouped = c.run("by task", ["help"], out=["\nInvestigate\n", "\nRepair\n"], not_out=["\nOther\n"]).stdout
-    listed = c.run("all commands", ["--help"], not_out=["muster operator", "muster appliance login add"]).stdout
+    listed = c.run("all commands", ["--help"], not_out=["muster operator", "muster appliance add"]).stdout
     c.equal("each group once", sorted(first_words(grouped)), sorted(set(first_words(listed))))
     for former, present in (("operator add", "user add"), ("operator password", "user password"),
                             ("appliance access", "appliance login list"), ("appliance add", "appliance login add"),
