@@ -465,7 +465,7 @@ static struct message_record *large_arrivals(size_t count)
     struct slice *recipients = arena_alloc(&arena, 100, sizeof *recipients);
     for (size_t i = 0; i < 100; i++) {
         char address[256];
-        (void)snprintf(address, sizeof address, "R%060zu@%060zu.%060zu.%060zu.test", i, i, i, i);
+        (void)snprintf(address, sizeof address, "R%060zu@%060d.%060d.%060d.test", i, 0, 0, 0);
         recipients[i] = arena_copy(&arena, slice_of(address));
     }
     for (size_t i = 0; i < count; i++) {

@@ -19,23 +19,29 @@ static bool gives_new_keys;
 
 __typeof__(store_find) __real_store_find, __wrap_store_find;
 __typeof__(store_find_newest) __real_store_find_newest, __wrap_store_find_newest;
-__typeof__(record_keys) __wrap_record_derived_keys;
+bool __wrap_record_derived_keys(const struct message_record *record,
+                                const struct codec_list *targets, uint64_t level,
+                                struct arena *arena, struct record_key_list *out);
 __typeof__(rekeyer_step) __real_rekeyer_step, __wrap_rekeyer_step;
 
-void __wrap_rekeyer_step(struct rekeyer *rekeyer, struct daemon *daemon)
+void __wrap_rekeyer_step(struct rekeyer *rekeyer, struct daemon *daemon,
+                         struct compressor *compressor)
 {
     if (gives_new_keys) {
-        __real_rekeyer_step(rekeyer, daemon);
+        __real_rekeyer_step(rekeyer, daemon, compressor);
     }
 }
 
-struct status __wrap_record_derived_keys(const struct message_record *record, struct arena *arena,
-                                         struct record_key_list *out)
+bool __wrap_record_derived_keys(const struct message_record *record,
+                                const struct codec_list *targets, uint64_t level,
+                                struct arena *arena, struct record_key_list *out)
 {
     (void)record;
+    (void)targets;
+    (void)level;
     (void)arena;
     (void)out;
-    return OK;
+    return true;
 }
 
 struct status __wrap_store_find(struct store *store, struct arena *arena,

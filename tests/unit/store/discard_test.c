@@ -72,7 +72,7 @@ static void test_beside_the_export(void **state)
 
 static void test_steps_are_bounded(void **state)
 {
-    static const uint8_t body[STORE_RECORD_SIZE_MAX];
+    static const uint8_t body[65536];
     static const struct {
         const char *name;
         size_t body_size;

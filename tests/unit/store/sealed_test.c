@@ -550,7 +550,8 @@ static void live_deletion(struct life *life)
     while (!failed(
         store_rekey_work(life->fixture.store, &life->arena, STORE_PAGE_MAX, SIZE_MAX, &work))) {
         STEP(life, INDEX_REKEY,
-             .index_rekey = {.after = work.after, .through = work.through, .steps = 1});
+             .index_rekey = {
+                 .after = work.after, .through = work.through, .steps = 1, .level = work.level});
         CHECK_OK(store_flush(life->fixture.store));
     }
     STEP(life, RECORDS_DELETE, .records_delete = {0});
