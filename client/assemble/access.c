@@ -1,9 +1,11 @@
 /*
- * From access lines to records.
+ * Reading access logs of web proxies: one line tells of one request.
+ *
+ * A request becomes a record of the kind RECORD_WEB. Its number is made of the line's text.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "access.h"
+#include "line_log.h"
 
 #include <string.h>
 

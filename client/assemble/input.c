@@ -8,11 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "access.h"
 #include "base/alloc.h"
-#include "cef.h"
+#include "line_log.h"
 #include "mail_context.h"
-#include "scanner.h"
 
 /* One of the two is set. */
 struct input {
@@ -20,16 +18,13 @@ struct input {
     struct line_log *lines;
 };
 
+#define FORMAT_ROW(kind, format, name, text) [format] = {#name, kind, &name##_format},
 static const struct {
     const char *name;
     enum log_kind kind;
     const struct line_format *lines; /* NULL: a record takes many lines. */
-} formats[INPUT_FORMAT_COUNT] = {
-    [INPUT_MAIL_LOGS] = {"mail_logs", LOG_KIND_MAIL, NULL},
-    [INPUT_CEF] = {"cef", LOG_KIND_CEF, &cef_format},
-    [INPUT_ACCESS] = {"access", LOG_KIND_ACCESS, &access_format},
-    [INPUT_SCANNER] = {"scanner", LOG_KIND_SCANNER, &scanner_format},
-};
+} formats[INPUT_FORMAT_COUNT] = {[INPUT_MAIL_LOGS] = {"mail_logs", LOG_KIND_MAIL, NULL},
+                                 LINE_FORMAT_TABLE(FORMAT_ROW)};
 
 const char *input_format_name(enum input_format format)
 {

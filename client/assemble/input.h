@@ -17,15 +17,16 @@
 #include "mail_logs.h"
 #include "parse/log_kind.h"
 
+/* clang-format off */
 enum input_format {
-    INPUT_MAIL_LOGS, /* Many lines a message. */
-    INPUT_CEF,       /* Consolidated event logs: one line a message. */
-    INPUT_ACCESS,    /* Access logs of web proxies: one line a request. */
-    INPUT_SCANNER,   /* AMP and anti-virus logs: one line a verdict. */
+#define INPUT_CONSTANT(kind, format, ...) format,
+    LOG_FORMAT_TABLE(INPUT_CONSTANT)
+#undef INPUT_CONSTANT
     INPUT_FORMAT_COUNT,
 };
+/* clang-format on */
 
-/* "mail_logs", "cef", "access", "scanner". Never NULL. */
+/* As in log_format_table.h. Never NULL. */
 const char *input_format_name(enum input_format format);
 
 /* The reverse; false for any other text. */

@@ -1,8 +1,8 @@
 /*
  * Logs in which one line makes one record.
  *
- * A kind of such a log is a struct line_format in a file of its own, and a row in input.c. Cutting lines, header
- * lines, telling appliances apart, counting and checkpoints are the same for all, and are done here.
+ * A kind of such a log is a struct line_format in a file of its own, and a row in parse/log_format_table.h.
+ * Cutting lines, header lines, telling appliances apart, counting and checkpoints are the same for all, and are done here.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,6 +11,7 @@
 
 #include "mail_logs.h"
 #include "parse/line_reader.h"
+#include "parse/log_format_table.h"
 
 struct line_log;
 
@@ -74,5 +75,9 @@ MUST_USE struct status line_log_give(struct line_log *log, struct message_record
 
 /* A header line of the appliance is obeyed; any other line is counted as not understood. */
 MUST_USE struct status line_log_other(struct line_log *log, struct slice line);
+
+#define LINE_FORMAT_DECLARATION(kind, format, name, text)                                          \
+    extern const struct line_format name##_format;
+LINE_FORMAT_TABLE(LINE_FORMAT_DECLARATION)
 
 #endif

@@ -24,24 +24,52 @@ static bool is_wrapped(struct slice line)
     return false;
 }
 
+bool mail_logs_has_line(struct slice line, const struct mail_event *event)
+{
+    (void)line;
+    return !event->by_scanner && event->kind >= MAIL_ICID_NEW;
+}
+
+/* A scanner's line may quote anything, as the name of a file. */
+bool cef_has_line(struct slice line, const struct mail_event *event)
+{
+    struct slice front;
+    return !event->by_scanner && cef_line_find(line, &front);
+}
+
+bool access_has_line(struct slice line, const struct mail_event *event)
+{
+    struct access_line access;
+    return !event->by_scanner &&
+           (scan_begins(line, "#Fields: ") || access_line_parse(line, &access));
+}
+
+bool scanner_has_line(struct slice line, const struct mail_event *event)
+{
+    (void)line;
+    return event->by_scanner;
+}
+
+#define FORMAT_ROW(kind, format, name, text) {kind, name##_has_line},
+static const struct {
+    enum log_kind kind;
+    bool (*has_line)(struct slice line, const struct mail_event *event);
+} formats[] = {LOG_FORMAT_TABLE(FORMAT_ROW)};
+
 struct line_kind line_kind_of(struct slice line)
 {
     struct line_kind found = {.kind = LOG_KIND_UNKNOWN};
-    struct access_line access;
-    struct slice front;
     found.has_frame = mail_frame_parse(line, &found.frame);
     if (found.has_frame) {
         found.event = mail_event_parse(found.frame.text);
     }
-    if (found.event.by_scanner) {
-        found.kind = LOG_KIND_SCANNER;
-    } else if (found.event.kind >= MAIL_ICID_NEW) {
-        found.kind = LOG_KIND_MAIL;
-    } else if (cef_line_find(line, &front)) {
-        found.kind = LOG_KIND_CEF;
-    } else if (scan_begins(line, "#Fields: ") || access_line_parse(line, &access)) {
-        found.kind = LOG_KIND_ACCESS;
-    } else if (!found.has_frame && is_wrapped(line)) {
+    for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
+        if (formats[i].has_line(line, &found.event)) {
+            found.kind = formats[i].kind;
+            return found;
+        }
+    }
+    if (!found.has_frame && is_wrapped(line)) {
         found.kind = LOG_KIND_WRAPPED;
     }
     return found;

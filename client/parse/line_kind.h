@@ -10,7 +10,7 @@
 #include "mail_logs_line.h"
 
 struct line_kind {
-    /* One of the four logs, LOG_KIND_WRAPPED, or LOG_KIND_UNKNOWN: also for the header lines, which all logs of an
+    /* That of a format, LOG_KIND_WRAPPED, or LOG_KIND_UNKNOWN: also for the header lines, which all logs of an
      * appliance share. */
     enum log_kind kind;
     bool has_frame;
@@ -19,5 +19,10 @@ struct line_kind {
 };
 
 struct line_kind line_kind_of(struct slice line);
+
+/* Whether the line is of that format. `event` is what it says as a line of an appliance, if it is one. */
+#define LINE_KIND_DECLARATION(kind, format, name, text)                                            \
+    bool name##_has_line(struct slice line, const struct mail_event *event);
+LOG_FORMAT_TABLE(LINE_KIND_DECLARATION)
 
 #endif

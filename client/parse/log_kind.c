@@ -22,16 +22,13 @@
 #define TITLE_LINES_MAX 10 /* Above the header of a table. */
 #define TABLE_ROWS_MIN 2
 
+#define KIND_ROW(kind, format, name, text) [kind] = {text, LOG_CLASS_LOG, NULL},
 static const struct {
     const char *name;
     enum log_kind_class class;
     const char *mark; /* Its first bytes, or NULL. */
 } kinds[LOG_KIND_COUNT] = {
     [LOG_KIND_UNKNOWN] = {"text of an unknown kind", LOG_CLASS_OTHER, NULL},
-    [LOG_KIND_MAIL] = {"a mail log", LOG_CLASS_LOG, NULL},
-    [LOG_KIND_CEF] = {"a consolidated event log (CEF)", LOG_CLASS_LOG, NULL},
-    [LOG_KIND_ACCESS] = {"an access log of a web proxy", LOG_CLASS_LOG, NULL},
-    [LOG_KIND_SCANNER] = {"an AMP or anti-virus log", LOG_CLASS_LOG, NULL},
     [LOG_KIND_GZIP] = {"compressed by gzip", LOG_CLASS_ENCODED, "\x1f\x8b"},
     [LOG_KIND_BZIP2] = {"compressed by bzip2", LOG_CLASS_ENCODED, "BZh"},
     [LOG_KIND_XZ] = {"compressed by xz", LOG_CLASS_ENCODED, "\xfd\x37zXZ"},
@@ -46,7 +43,7 @@ static const struct {
                           LOG_CLASS_OTHER, NULL},
     [LOG_KIND_BINARY] = {"no text", LOG_CLASS_OTHER, NULL},
     [LOG_KIND_CR] = {"text with carriage returns for line ends", LOG_CLASS_OTHER, NULL},
-};
+    LOG_FORMAT_TABLE(KIND_ROW)};
 
 const char *log_kind_name(enum log_kind kind)
 {

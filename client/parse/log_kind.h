@@ -7,13 +7,14 @@
 #define LOG_KIND_H
 
 #include "base/slice.h"
+#include "log_format_table.h"
 
+/* clang-format off */
 enum log_kind {
     LOG_KIND_UNKNOWN, /* Text of no kind that we know, or too little of it. */
-    LOG_KIND_MAIL,
-    LOG_KIND_CEF,     /* Consolidated event logs. */
-    LOG_KIND_ACCESS,  /* Access logs of a web proxy. */
-    LOG_KIND_SCANNER, /* Of the AMP or the anti-virus engine. */
+#define LOG_KIND_CONSTANT(kind, ...) kind,
+    LOG_FORMAT_TABLE(LOG_KIND_CONSTANT)
+#undef LOG_KIND_CONSTANT
     LOG_KIND_GZIP,
     LOG_KIND_BZIP2,
     LOG_KIND_XZ,
@@ -29,6 +30,7 @@ enum log_kind {
     LOG_KIND_CR, /* Its lines end with a carriage return only. */
     LOG_KIND_COUNT,
 };
+/* clang-format on */
 
 enum log_kind_class {
     LOG_CLASS_OTHER,
