@@ -62,9 +62,8 @@ const char *argp_program_version = "muster-feed " MUSTER_VERSION;
 
 static const struct argp_option options[] = {
     {"format", OPTION_FORMAT, "NAME", 0,
-     "Format of the log: mail_logs, cef (consolidated event logs), access (access logs of web "
-     "proxies) or scanner (AMP and anti-virus logs). By default, files are recognised, and syslog "
-     "is mail_logs",
+     "Format of the log:" LOG_FORMAT_HELP " by default, files are recognised, and syslog is "
+     "mail_logs",
      0},
     {"follow", 'f', NULL, 0, "Keep reading as the log grows and is rotated", 0},
     {"remove", OPTION_REMOVE, NULL, 0,
@@ -368,7 +367,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_FORMAT:
         out->format_is_given = true;
         if (!input_format_parse(text, &out->format)) {
-            argp_error(state, "--format must be mail_logs, cef, access or scanner, not '%s'", text);
+            argp_error(state, "--format must be one of" LOG_FORMAT_NAMES ", not '%s'", text);
         }
         return 0;
     case 'f': out->follow = true; return 0;

@@ -56,17 +56,35 @@ static bool read_value(struct cli *cli, size_t index, struct record_observable *
 
 /* ---- What `export omit` withholds ---- */
 
-/* 0 also for a node that cannot tell: the command itself then says what is wrong. */
+static bool is_restored(struct cli *cli)
+{
+    struct rpc_cluster_status status = {0};
+    struct connection_error error;
+    bool is_found = false;
+    if (failed(cli_try(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &status, &error))) {
+        return false;
+    }
+    for (size_t i = 0; i < status.problems.count; i++) {
+        const struct rpc_problem *problem = (const struct rpc_problem *)status.problems.items + i;
+        is_found = is_found || slice_equal(problem->topic, slice_of("restored"));
+    }
+    return is_found;
+}
+
+/* Everything in the pause after a restore, when the setting may be outdated. 0 also for a node that cannot tell: the command itself then says what is wrong. */
 static uint64_t read_omitted(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     struct rpc_export export = {0};
     struct connection_error error;
     uint64_t omitted = 0;
-    return !failed(cli_try(cli, RPC_EXPORT_STATUS, &empty, &export, &error)) &&
-                   sighting_omitted_parse(export.omitted, &omitted)
-               ? omitted
-               : 0;
+    if (failed(cli_try(cli, RPC_EXPORT_STATUS, &empty, &export, &error))) {
+        return 0;
+    }
+    if (export.paused && is_restored(cli)) {
+        export.omitted = slice_of("subjects,recipients,internal,web-urls");
+    }
+    return sighting_omitted_parse(export.omitted, &omitted) ? omitted : 0;
 }
 
 /* A person is asked. Scripts of earlier releases keep working, so a script is only told. */

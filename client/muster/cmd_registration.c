@@ -6,6 +6,7 @@
  */
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/secret.h"
@@ -265,11 +266,31 @@ static int register_confirmed(struct cli *cli, const char *what)
     return run(cli, RPC_REGISTRATION_REGISTER, &params);
 }
 
+/* After a restore or recovery the cloud may have a registration already. A script is only told. */
+static bool may_register(struct cli *cli, int *exit_code)
+{
+    struct rpc_registration registration = {0};
+    struct connection_error error;
+    if (failed(
+            cli_try(cli, RPC_REGISTRATION_STATUS, &(struct rpc_empty){0}, &registration, &error)) ||
+        !registration.outdated) {
+        return true;
+    }
+    (void)fputs("muster: warning: the cluster was recovered or restored, and may have missed a "
+                "registration. If the portal lists one, delete it first.\n",
+                stderr);
+    return isatty(STDIN_FILENO) == 0 ||
+           cli_confirm(cli, exit_code, "Otherwise this makes a second one.");
+}
+
 static int run_registration_register(struct cli *cli)
 {
     struct secret token = {0};
     int exit_code = 0;
     struct slice way = {0};
+    if (!may_register(cli, &exit_code)) {
+        return exit_code;
+    }
     /* With a token the way is known, and no leader is needed to ask for it. */
     if (!cli_has(cli, CLI_TOKEN_FILE)) {
         if (!read_way(cli, &way, &exit_code)) {

@@ -205,8 +205,9 @@ static void check_rows(struct cloud *cloud, uint64_t reserve_ms, struct verdicts
         reason_say(out->what, "verdicts are fetched only on request");
     } else if (is_sending_forbidden(cloud)) {
         out->why = "off";
-        reason_say(out->what,
-                   "the export is disabled, so the cloud is asked only on request (--again)");
+        reason_say(out->what, "%s, so the cloud is asked only on request (--again)",
+                   store_is_paused(cloud->context.store) ? "the cluster is paused since a restore"
+                                                         : "the export is disabled");
     } else if (reserve_ms != 0) {
         refuse_calls(out, reserve_ms, SCARCE);
     } else if (pivot->rows_until_ms > now_ms && pivot->rows_calls >= ROWS_CALLS_MAX) {

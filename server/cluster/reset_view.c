@@ -52,8 +52,11 @@ static struct status list_shared(struct daemon *daemon, struct discarded *list)
                         "certificate and the cluster's key",
                         credentials.count, operators.count));
     if (registration.device_id.size > 0) {
-        add(list, slice_of("what it knows of the cluster's registration, which stays with the "
-                           "cluster"));
+        add(list, view_text(list->arena,
+                            "what it knows of the cluster's registration, which stays in the "
+                            "cloud: device %.*s of %.*s. If `muster registration status` there "
+                            "names another, delete this one in the portal",
+                            SLICE_ARG(registration.device_id), SLICE_ARG(registration.serial)));
     }
     return OK;
 }

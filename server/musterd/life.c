@@ -87,6 +87,7 @@ static void on_check(uv_check_t *check)
     cloud_on_applied(daemon->cloud);
     membership_step(daemon->membership);
     joiner_on_applied(daemon->joiner);
+    arrivals_step(&life->arrivals, daemon, clock_monotonic_ms());
     compressor_step(&life->compressor, daemon);
     deleter_step(&life->deleter, daemon, life->compressor.is_proposing);
     review_callers(life);

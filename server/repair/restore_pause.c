@@ -8,16 +8,19 @@
 #include <assert.h>
 
 #include "base/clock.h"
+#include "node/names.h"
 #include "node/view_text.h"
 #include "protocol/withheld.h"
+#include "store/alerts.h"
 #include "store/archive.h"
 #include "store/entry.h"
 #include "store/retention_view.h"
 #include "store/web_access.h"
 
 static const enum rpc_method refused_methods[] = {
-    RPC_EXPORT_RESUME,  RPC_RELAY_ASK,         RPC_RELAY_TILE,        RPC_ARCHIVE_VERIFY,
-    RPC_DICTIONARY_ADD, RPC_DICTIONARY_REMOVE, RPC_QUARANTINE_DELETE, RPC_QUARANTINE_RELEASE,
+    RPC_EXPORT_RESUME,     RPC_RELAY_ASK,          RPC_RELAY_TILE,
+    RPC_ARCHIVE_VERIFY,    RPC_DICTIONARY_ADD,     RPC_DICTIONARY_REMOVE,
+    RPC_QUARANTINE_DELETE, RPC_QUARANTINE_RELEASE, RPC_PIVOT_ACT,
 };
 
 struct status restore_pause_check(struct store *store, enum rpc_method method)
@@ -156,6 +159,31 @@ static struct status add_tokens(struct settings *settings)
     return status;
 }
 
+/* They raise alerts at once, and notices go out. */
+static struct status add_watches(struct settings *settings)
+{
+    struct codec_list watches = {0};
+    struct slice names = {0};
+    const struct status status = store_watches(settings->store, settings->arena, &watches);
+    for (size_t i = 0; i < watches.count; i++) {
+        names = join_name(settings->arena, names, ((struct watch_view *)watches.items)[i].name);
+    }
+    add(settings, "watches", names);
+    return status;
+}
+
+/* Only one that is under way: resuming completes it. */
+static struct status add_registration(struct settings *settings)
+{
+    struct registration_view view;
+    const struct status status = store_registration(settings->store, settings->arena, &view);
+    if (!failed(status) &&
+        (view.state == REGISTRATION_REGISTERING || view.state == REGISTRATION_DEREGISTERING)) {
+        add(settings, "registration", slice_of(registration_state_name(view.state)));
+    }
+    return status;
+}
+
 /* New snapshots are sealed to these again, and not to keys that were saved since. */
 static struct status add_keys(struct settings *settings)
 {
@@ -173,7 +201,8 @@ struct status restore_pause_settings(struct store *store, struct arena *arena,
                                      struct codec_list *out)
 {
     static struct status (*const parts[])(struct settings *) = {
-        add_export, add_archive, add_retention, add_access, add_tokens, add_keys};
+        add_registration, add_export, add_archive, add_retention,
+        add_access,       add_tokens, add_watches, add_keys};
     struct settings settings = {.store = store, .arena = arena};
     settings.items = arena_alloc(arena, RPC_RESUMED_SETTINGS_MAX, sizeof *settings.items);
     struct status status = settings.items == NULL ? fail(STATUS_NO_MEMORY, "list settings") : OK;

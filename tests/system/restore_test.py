@@ -7,6 +7,7 @@ SPDX-License-Identifier: Apache-2.0
 import os
 import time
 
+from muster_cloud import SCOPES
 from muster_cluster import PASSING, Cluster, Node, World
 from muster_ledger import record
 from muster_rpc import RpcError
@@ -20,8 +21,9 @@ LINK = "https://app.example/reset?token=7"
 BACKLOG = 30
 OLD_MAIL = 600
 SETTINGS = (f"export_pending {BACKLOG + OLD_MAIL}", "export_omitted nothing", "mail_days 14", "appliances esa1",
-            "users former", "api_tokens soar")
+            "users former", "api_tokens soar", "watches payroll")
 LISTING = ("dictionary", "add", "bad@evil.example", "--reason", "phishing", "--yes")
+ACTING = ("pivot", "act", "evil.example", "instance-2/block", "--reason", "phishing", "--yes")
 
 
 def topics(node: Node) -> set[str]:
@@ -32,6 +34,7 @@ def save(cluster: Cluster, gateway: Appliance) -> tuple[str, str]:
     node = cluster.leader()
     path, key = (os.path.join(cluster.world.directory, name) for name in ("snapshot", "key"))
     node.muster("cluster", "recovery-key", key)
+    node.muster("watch", "add", "payroll", "subject:payroll")
     node.muster("export", "pause")
     node.muster("retention", "set", "mail", "14", "--yes")
     node.muster("operator", "add", "former", "viewer", "--directory", node.directory)
@@ -67,7 +70,7 @@ def restore(cluster: Cluster, path: str, key: str) -> Node:
 
 
 def check_refusals(node: Node) -> None:
-    for words in (("export", "resume"), LISTING):
+    for words in (("export", "resume"), LISTING, ACTING):
         check("muster cluster resume" in node.muster(*words, expect=EXIT_REFUSED), f"{words} names the way out")
     try:
         node.call("relay.ask", {})
@@ -135,7 +138,47 @@ def check_limit(cluster: Cluster) -> None:
     check_equal("what is kept", kept(node)["mail"], 3900)
 
 
+def check_pending_deregistration(world: World) -> None:
+    """It was completed after the snapshot, and the relay was registered again."""
+    cluster = Cluster(world, 1, sse_url="")
+    cluster.form()
+    node, cloud = cluster.nodes[0], cluster.cloud
+    path, key = (os.path.join(world.directory, name) for name in ("snapshot", "key"))
+    cloud.add_client("cid", "pw-123456", scopes=f"{SCOPES} integration")
+    node.muster("credentials", "add", "main", "--client-id", "cid", "--region", "AMERICAS", "--password-file", "-",
+                secret="pw-123456")
+    node.muster("registration", "enable", "AMERICAS", "--through", "relay", "--url",
+                f"https://127.0.0.1:{world.free_port()}")
+    node.muster("cluster", "recovery-key", key)
+    node.muster("registration", "register", "--yes")
+    cloud.fault(path="/iroh/iroh-int/module-instance", action="status", status=503, count=0)
+    world.muster(node, "--timeout", "1", "registration", "deregister", "--yes")
+    cluster.wait_registration("deregistering")
+    node.muster("snapshot", "save", path)
+    cloud.clear_faults()
+    cluster.wait_registration("enabled")
+    node.muster("registration", "register", "--yes")
+    node.kill()
+
+    heir = Node(world, "heir", cloud, sse_url="")
+    heir.start()
+    cluster.wait_standalone(heir)
+    heir.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")
+    cluster.nodes = [heir]
+    wait_for("it is paused", lambda: "restored" in topics(heir), 60, PASSING)
+    check("deregistering" in heir.muster("cluster", "resume", expect=EXIT_USAGE), "the question names it")
+    check("withholds" in world.muster(heir, "pivot", "menu", LINK)[2], "a link counts as withheld")
+    check_equal("the state", cluster.registration()["state"], "deregistering")
+    heir.muster("registration", "deregister", "--forget", "--yes")
+    heir.muster("cluster", "resume", "--yes")
+    check_equal("modules in the cloud", sum(one["enabled"] for one in cloud.json("/instances")["instances"].values()
+                                            if "url" in one.get("settings", {})), 1)
+    check("may have missed" in world.muster(heir, "registration", "register")[2], "registering warns first")
+
+
 def main() -> None:
+    with World("restore-relay") as world:
+        check_pending_deregistration(world)
     with World("paused-limit") as world:
         cluster = Cluster(world, 1)
         cluster.form()

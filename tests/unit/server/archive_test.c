@@ -280,7 +280,17 @@ static void test_expiry(void **state)
     const struct archive_view view = {.months = {months, 2}};
     struct fixture fixture;
     (void)state;
+    struct command commands[] = {
+        cluster_init_command(),
+        {.type = COMMAND_INDEX_CONVERT, .body.index_convert = {.seed = 7, .steps = 1}},
+        {.type = COMMAND_INDEX_REKEY, .body.index_rekey.steps = 1}};
+    commands[0].body.cluster_init.member.level = STORE_LEVEL;
     fixture_open(&fixture);
+    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+        check_row("until the records are counted, nobody knows how old they are");
+        CHECK_U64(archive_expiry_plan(fixture.store, &view, 10, MARCH_MS).command.count, 0);
+        CHECK_U64(fixture_apply(&fixture, commands[i]), REFUSAL_NONE);
+    }
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         const struct archive_expiry expiry =
             archive_expiry_plan(fixture.store, &view, 10, rows[i].now_ms);

@@ -104,7 +104,7 @@ static struct command remedy_command(const char *request_id, enum remedy_kind ki
     struct command command = ask_command(request_id);
     const struct action_ask ask = command.body.action_ask;
     command.type = COMMAND_REMEDY_ASK;
-    command.body.remedy_ask = (struct remedy_ask){ask, kind, {appliances, count}, {0}, 7, 0};
+    command.body.remedy_ask = (struct remedy_ask){ask, kind, {appliances, count}, {0}, 7, 0, 0};
     return command;
 }
 

@@ -497,6 +497,8 @@ function cloudMethods(world: World, confirmed: Set<string>) {
         appliances: '',
         users: 'enabled',
         api_tokens: '',
+        watches: '',
+        registration: 'deregistering',
         proxy: 'disabled',
         recovery_keys: '',
       };
