@@ -109,7 +109,6 @@ add_room(server
         cluster/saved.c
         cluster/saved_life.c
         cluster/standing.c
-        cluster/upkeep.c
         repair/comparer.c
         repair/damage.c
         repair/heir_restore.c
@@ -160,11 +159,12 @@ add_room(server
         retention/deletion_plan.c
         retention/deletion_rules.c
         retention/intake.c
+        upkeep/compressor.c
+        upkeep/rekeyer.c
+        upkeep/upkeep.c
         search/message_finder.c
-        search/compressor.c
         search/reads.c
         search/record_page.c
-        search/rekeyer.c
         search/search_archive.c
         search/search_plan.c
         reports/affected_links.c

@@ -40,7 +40,6 @@
 #include "cluster/neighbours.h"
 #include "cluster/renewal.h"
 #include "cluster/saved.h"
-#include "cluster/upkeep.h"
 #include "health/checkup.h"
 #include "node/call.h"
 #include "process.h"
@@ -88,8 +87,8 @@ static void on_check(uv_check_t *check)
     membership_step(daemon->membership);
     joiner_on_applied(daemon->joiner);
     arrivals_step(&life->arrivals, daemon, clock_monotonic_ms());
-    compressor_step(&life->compressor, daemon);
-    deleter_step(&life->deleter, daemon, life->compressor.is_proposing);
+    upkeep_step_chore(&life->upkeep, daemon, CHORE_COMPRESS);
+    deleter_step(&life->deleter, daemon, life->upkeep.chores[CHORE_COMPRESS].is_proposing);
     review_callers(life);
     dispatch_early(daemon);
 }
@@ -147,9 +146,7 @@ static void on_tick(uv_timer_t *timer)
         }
         membership_step(daemon->membership);
         upkeep_step(&life->upkeep, daemon);
-        rekeyer_step(&life->rekeyer, daemon, &life->compressor);
-        compressor_step(&life->compressor, daemon);
-        deleter_step(&life->deleter, daemon, life->compressor.is_proposing);
+        deleter_step(&life->deleter, daemon, life->upkeep.chores[CHORE_COMPRESS].is_proposing);
         step_outside(life);
         alerter_step(&life->alerter, daemon, now_ms);
         arrivals_step(&life->arrivals, daemon, now_ms);

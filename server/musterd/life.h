@@ -15,7 +15,6 @@
 #include "cluster/audit_journal.h"
 #include "cluster/key_rotation.h"
 #include "cluster/renewal.h"
-#include "cluster/upkeep.h"
 #include "handlers/directory_sessions.h"
 #include "handlers/session.h"
 #include "health/arrivals.h"
@@ -31,9 +30,8 @@
 #include "reports/reporter.h"
 #include "reports/summary_maker.h"
 #include "retention/deleter.h"
-#include "search/compressor.h"
 #include "search/reads.h"
-#include "search/rekeyer.h"
+#include "upkeep/upkeep.h"
 
 struct ask;
 struct probe;
@@ -43,8 +41,6 @@ struct life {
 
     struct upkeep upkeep;
     struct alerter alerter;
-    struct rekeyer rekeyer;
-    struct compressor compressor;
     struct audit_journal audit_journal;
     struct renewal renewal;
     struct reporter reporter;

@@ -23,7 +23,6 @@ OLD_MAIL = 600
 SETTINGS = (f"export_pending {BACKLOG + OLD_MAIL}", "export_omitted nothing", "mail_days 14", "appliances esa1",
             "users former", "api_tokens soar", "watches payroll")
 LISTING = ("dictionary", "add", "bad@evil.example", "--reason", "phishing", "--yes")
-ACTING = ("pivot", "act", "evil.example", "instance-2/block", "--reason", "phishing", "--yes")
 
 
 def topics(node: Node) -> set[str]:
@@ -70,14 +69,15 @@ def restore(cluster: Cluster, path: str, key: str) -> Node:
 
 
 def check_refusals(node: Node) -> None:
-    for words in (("export", "resume"), LISTING, ACTING):
+    for words in (("export", "resume"), LISTING):
         check("muster cluster resume" in node.muster(*words, expect=EXIT_REFUSED), f"{words} names the way out")
-    try:
-        node.call("relay.ask", {})
-        said = "nothing"
-    except RpcError as refusal:
-        said = refusal.message
-    check("[paused]" in said, f"the relay answers {said}")
+    for method in "relay.ask", "pivot.act":
+        try:
+            node.call(method, {})
+            said = "nothing"
+        except RpcError as refusal:
+            said = refusal.message
+        check("[paused]" in said, f"{method} answers {said}")
 
 
 def check_pause(cluster: Cluster, gateway: Appliance, node: Node) -> None:

@@ -71,7 +71,7 @@ target_link_options(certificates_test PRIVATE LINKER:--wrap=clock_now_ms)
 add_unit_test(server impostor_test NEEDS daemon_harness store_fixture)
 add_unit_test(server old_records_test NEEDS daemon_harness)
 target_link_options(old_records_test PRIVATE LINKER:--wrap=store_find LINKER:--wrap=store_find_newest
-                    LINKER:--wrap=record_derived_keys LINKER:--wrap=rekeyer_step)
+                    LINKER:--wrap=record_derived_keys LINKER:--wrap=rekeyer_next)
 add_unit_test(server work_test NEEDS daemon_harness OpenSSL::SSL PkgConfig::LMDB)
 target_link_options(work_test PRIVATE LINKER:--wrap=skim_continue LINKER:--wrap=PEM_read_bio_X509_REQ
                     LINKER:--wrap=PEM_read_bio_PUBKEY LINKER:--wrap=X509_REQ_verify LINKER:--wrap=txn_unseal

@@ -7,8 +7,8 @@
 #include "base/clock.h"
 #include "daemon_harness.h"
 #include "protocol/mail_report.h"
-#include "search/rekeyer.h"
 #include "store/store.h"
+#include "upkeep/rekeyer.h"
 
 #define RECORD_COUNT 300 /* More than one run of the index. */
 
@@ -22,14 +22,13 @@ __typeof__(store_find_newest) __real_store_find_newest, __wrap_store_find_newest
 bool __wrap_record_derived_keys(const struct message_record *record,
                                 const struct codec_list *targets, uint64_t level,
                                 struct arena *arena, struct record_key_list *out);
-__typeof__(rekeyer_step) __real_rekeyer_step, __wrap_rekeyer_step;
+__typeof__(rekeyer_next) __real_rekeyer_next, __wrap_rekeyer_next;
 
-void __wrap_rekeyer_step(struct rekeyer *rekeyer, struct daemon *daemon,
-                         struct compressor *compressor)
+struct status __wrap_rekeyer_next(struct rekeyer *rekeyer, struct store *store, struct arena *arena,
+                                  struct index_rekey *out)
 {
-    if (gives_new_keys) {
-        __real_rekeyer_step(rekeyer, daemon, compressor);
-    }
+    return gives_new_keys ? __real_rekeyer_next(rekeyer, store, arena, out)
+                          : fail(STATUS_NOT_FOUND, "not yet");
 }
 
 bool __wrap_record_derived_keys(const struct message_record *record,

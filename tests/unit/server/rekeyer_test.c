@@ -9,11 +9,11 @@
 
 #include <string.h>
 
-#include "compressor.h"
 #include "node/daemon.h"
 #include "reports/search_count.h"
 #include "search/message_finder.h"
 #include "store_fixture.h"
+#include "upkeep.h"
 
 /* Every third has the link with its port, every tenth a file that only a scanner's log tells of. */
 #define MESSAGES 2400U
@@ -180,7 +180,7 @@ static bool step(void)
     struct daemon daemon = {.store = fixture.store,
                             .event = {.role = CONSENSUS_LEADER, .ready = true}};
     proposed = 0;
-    rekeyer_step(&(struct rekeyer){0}, &daemon, &(struct compressor){0});
+    upkeep_step_chore(&(struct upkeep){0}, &daemon, CHORE_REKEY);
     return proposed > 0;
 }
 
@@ -191,7 +191,7 @@ static uint64_t compress(void)
                             .phase = DAEMON_RUNNING,
                             .event = {.role = CONSENSUS_LEADER, .ready = true}};
     proposed = 0;
-    compressor_step(&(struct compressor){0}, &daemon);
+    upkeep_step_chore(&(struct upkeep){0}, &daemon, CHORE_COMPRESS);
     return proposed > 0 ? fixture.outcome.value : 0;
 }
 

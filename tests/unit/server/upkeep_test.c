@@ -45,8 +45,8 @@ static void test_conversion_catches_up(void **state)
         while (number < step * 5000) {
             CHECK_U64(fixture_apply(&fixture, record_command(++number)), REFUSAL_NONE);
         }
-        upkeep.convert = (struct chore){0};
-        upkeep_step(&upkeep, &daemon);
+        upkeep.chores[CHORE_CONVERT] = (struct chore){0};
+        upkeep_step_chore(&upkeep, &daemon, CHORE_CONVERT);
         CHECK(store_convert_due(fixture.store) == (step == 1));
     }
     fixture_close(&fixture);

@@ -8,25 +8,22 @@
 #ifndef SERVER_REKEYER_H
 #define SERVER_REKEYER_H
 
-#include "compressor.h"
 #include "store/store.h"
-
-struct daemon;
 
 /* Zero-initialised is ready. */
 struct rekeyer {
-    struct compressor *compressor;
-    bool is_proposing;
     /* Each of these is logged once. */
     bool has_begun;
     bool lacks_space;
-    /* Monotonic; set after a failure. */
-    uint64_t next_at_ms;
     /* The last sequence at the previous command. */
     uint64_t last_sequence;
 };
 
-/* With every tick. The compressor is sent back to the records that have got other keys. */
-void rekeyer_step(struct rekeyer *rekeyer, struct daemon *daemon, struct compressor *compressor);
+/* The next command, in `arena`. STATUS_NOT_FOUND if none is due. */
+MUST_USE struct status rekeyer_next(struct rekeyer *rekeyer, struct store *store,
+                                    struct arena *arena, struct index_rekey *out);
+
+/* It was applied. `is_done`: it was the last. */
+void rekeyer_note(struct rekeyer *rekeyer, bool is_done);
 
 #endif

@@ -1,17 +1,13 @@
 /*
- * Which keys an older record gets, and proposing them.
+ * Which keys an older record gets.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "rekeyer.h"
 
-#include "base/clock.h"
 #include "base/log.h"
 #include "merge/message_story.h"
-#include "node/daemon.h"
 #include "retention/deletion_rules.h"
-
-#define REST_MS 1000
 
 /* This runs on the loop: bytes of records that one command reads, and of keys that it carries. */
 #define READ_SIZE_MAX ((size_t)2 << 20U)
@@ -268,32 +264,6 @@ static struct status make_command(struct store *store, struct arena *arena,
     return status;
 }
 
-/* ---- Proposing ---- */
-
-static void rest(struct rekeyer *rekeyer, const char *error)
-{
-    rekeyer->next_at_ms = clock_monotonic_ms() + REST_MS;
-    log_event(LOG_LEVEL_NOTICE, "upkeep failed, will be tried again", log_text("chore", "rekey"),
-              log_text("error", error));
-}
-
-static void on_done(void *argument, struct status status, struct apply_outcome outcome)
-{
-    struct rekeyer *rekeyer = argument;
-    rekeyer->is_proposing = false;
-    if (failed(status) || outcome.refusal != REFUSAL_NONE) {
-        rest(rekeyer,
-             failed(status) ? status.message : refusal_reason((enum refusal)outcome.refusal));
-        return;
-    }
-    /* Records that got other keys have left their blocks. */
-    rekeyer->compressor->position = (struct compress_position){0};
-    if (outcome.value == 1 && rekeyer->has_begun) {
-        rekeyer->has_begun = false;
-        log_event(LOG_LEVEL_INFO, "older records are indexed", log_u64("level", STORE_LEVEL));
-    }
-}
-
 /* Records grow by their new keys, so wait while retention is making space. */
 static bool has_space(struct rekeyer *rekeyer, struct store *store)
 {
@@ -308,19 +278,18 @@ static bool has_space(struct rekeyer *rekeyer, struct store *store)
     return !is_short;
 }
 
-static struct status propose(struct rekeyer *rekeyer, struct daemon *daemon, struct arena *arena)
+struct status rekeyer_next(struct rekeyer *rekeyer, struct store *store, struct arena *arena,
+                           struct index_rekey *out)
 {
-    struct command command = {.type = COMMAND_INDEX_REKEY};
     struct export_view export;
     struct rekey_work work;
-    struct status status = store_rekey_work(daemon->store, arena, 0, 0, &work);
-    if (failed(status) || !has_space(rekeyer, daemon->store)) {
-        return status;
+    struct status status = store_rekey_work(store, arena, 0, 0, &work);
+    if (failed(status) || !has_space(rekeyer, store)) {
+        return failed(status) ? status : (struct status){.code = STATUS_NOT_FOUND};
     }
-    status = store_rekey_work(daemon->store, arena, STORE_REKEY_MAX, READ_SIZE_MAX, &work);
-    status = failed(status) ? status : store_export(daemon->store, arena, &export);
-    status = failed(status) ? status
-                            : make_command(daemon->store, arena, &work, &command.body.index_rekey);
+    status = store_rekey_work(store, arena, STORE_REKEY_MAX, READ_SIZE_MAX, &work);
+    status = failed(status) ? status : store_export(store, arena, &export);
+    status = failed(status) ? status : make_command(store, arena, &work, out);
     if (failed(status)) {
         return status;
     }
@@ -332,25 +301,15 @@ static struct status propose(struct rekeyer *rekeyer, struct daemon *daemon, str
     uint64_t arrived =
         rekeyer->last_sequence == 0 ? 0 : export.last_sequence - rekeyer->last_sequence;
     uint64_t steps = STEPS + arrived / RECORDS_OF_STEP;
-    command.body.index_rekey.steps = steps < STORE_CONVERT_MAX ? steps : STORE_CONVERT_MAX;
+    out->steps = steps < STORE_CONVERT_MAX ? steps : STORE_CONVERT_MAX;
     rekeyer->last_sequence = export.last_sequence;
-    status = daemon_propose(daemon, &command, on_done, rekeyer);
-    rekeyer->is_proposing = !failed(status);
-    return status;
+    return OK;
 }
 
-void rekeyer_step(struct rekeyer *rekeyer, struct daemon *daemon, struct compressor *compressor)
+void rekeyer_note(struct rekeyer *rekeyer, bool is_done)
 {
-    struct arena arena = {0};
-    rekeyer->compressor = compressor;
-    if (!daemon_leads(daemon) || rekeyer->is_proposing ||
-        clock_monotonic_ms() < rekeyer->next_at_ms ||
-        !store_takes(daemon->store, COMMAND_INDEX_REKEY)) {
-        return;
+    if (is_done && rekeyer->has_begun) {
+        rekeyer->has_begun = false;
+        log_event(LOG_LEVEL_INFO, "older records are indexed", log_u64("level", STORE_LEVEL));
     }
-    struct status status = propose(rekeyer, daemon, &arena);
-    if (failed(status) && status.code != STATUS_NOT_FOUND) {
-        rest(rekeyer, status.message);
-    }
-    arena_release(&arena);
 }

@@ -8,22 +8,20 @@
 #ifndef SERVER_COMPRESSOR_H
 #define SERVER_COMPRESSOR_H
 
-#include <stdbool.h>
-
 #include "store/compress.h"
-
-struct daemon;
 
 /* Zero-initialised is ready. */
 struct compressor {
-    bool is_proposing;
     struct compress_position position;
-    /* Monotonic: nothing is proposed before the first, and the position is zero again at the second. */
-    uint64_t next_at_ms;
+    /* Monotonic. */
     uint64_t rewind_at_ms;
 };
 
-/* With every tick, and after entries were applied. */
-void compressor_step(struct compressor *compressor, struct daemon *daemon);
+/* The next command, in `arena`. STATUS_NOT_FOUND if none is due. */
+MUST_USE struct status compressor_next(struct compressor *compressor, struct store *store,
+                                       struct arena *arena, struct records_compress *out);
+
+/* Begin again with the oldest plain record. */
+void compressor_rewind(struct compressor *compressor);
 
 #endif

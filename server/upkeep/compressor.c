@@ -1,0 +1,29 @@
+/*
+ * Making records_compress. This runs on the loop, for some milliseconds a command.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "compressor.h"
+
+#include "base/clock.h"
+
+/* A block that loses a record to anything but records_delete is stored plain again. */
+#define REWIND_MS 600000
+
+struct status compressor_next(struct compressor *compressor, struct store *store,
+                              struct arena *arena, struct records_compress *out)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    if (now_ms >= compressor->rewind_at_ms) {
+        compressor_rewind(compressor);
+        compressor->rewind_at_ms = now_ms + REWIND_MS;
+    }
+    const struct status status = store_compress_work(store, arena, &compressor->position, out);
+    return failed(status) || out->blocks.count > 0 ? status
+                                                   : (struct status){.code = STATUS_NOT_FOUND};
+}
+
+void compressor_rewind(struct compressor *compressor)
+{
+    compressor->position = (struct compress_position){0};
+}
