@@ -12,12 +12,17 @@
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define BLANKS " \t\r\n\f"
 
+/* Each relative link repeats the base. A longer one counts as a link itself. */
+#define BASE_SIZE_MAX 256
+
 struct writer {
     struct buffer *out;
     /* Where the text of the open link begins; 0 if none is open. */
     size_t link_text_at;
     /* Inside <pre>. */
     bool keeps_lines;
+    /* The address of <base>, or NULL. */
+    char *base;
     bool no_memory;
 };
 
@@ -40,10 +45,15 @@ static bool is_one_of(struct slice name, const char *const *names)
 static const char *put_character(struct writer *writer, const char *at)
 {
     static const char *const names[][2] = {
-        {"&amp;", "&"},   {"&lt;", "<"},    {"&gt;", ">"},     {"&quot;", "\""},
-        {"&apos;", "'"},  {"&nbsp;", " "},  {"&auml;", "ä"},   {"&ouml;", "ö"},
-        {"&uuml;", "ü"},  {"&Auml;", "Ä"},  {"&Ouml;", "Ö"},   {"&Uuml;", "Ü"},
-        {"&szlig;", "ß"}, {"&colon;", ":"}, {"&period;", "."}, {"&sol;", "/"}};
+        {"&amp;", "&"},      {"&lt;", "<"},       {"&gt;", ">"},
+        {"&quot;", "\""},    {"&apos;", "'"},     {"&nbsp;", " "},
+        {"&auml;", "ä"},     {"&ouml;", "ö"},     {"&uuml;", "ü"},
+        {"&Auml;", "Ä"},     {"&Ouml;", "Ö"},     {"&Uuml;", "Ü"},
+        {"&szlig;", "ß"},    {"&colon;", ":"},    {"&period;", "."},
+        {"&sol;", "/"},      {"&bsol;", "\\"},    {"&equals;", "="},
+        {"&quest;", "?"},    {"&num;", "#"},      {"&commat;", "@"},
+        {"&percnt;", "%"},   {"&lowbar;", "_"},   {"&Tab;", "\t"},
+        {"&NewLine;", "\n"}, {"&shy;", "\u00AD"}, {"&ZeroWidthSpace;", "\u200B"}};
     for (size_t i = 0; *at == '&' && i < COUNT(names); i++) {
         if (strncmp(at, names[i][0], strlen(names[i][0])) == 0) {
             put(writer, names[i][1], strlen(names[i][1]));
@@ -64,36 +74,116 @@ static const char *put_character(struct writer *writer, const char *at)
     return at + 1;
 }
 
-/* A browser drops line ends in an address, and encodes blanks. */
-static void put_link(struct writer *writer, const char *at, const char *end)
+/* The value of an attribute as an address: a browser drops line ends and tabs, and takes a backslash
+ * before the query for a slash. The caller frees it. */
+static char *read_address(struct writer *writer, const char *at, const char *end)
 {
-    at += strspn(at, BLANKS);
-    while (end > at && strchr(BLANKS, end[-1]) != NULL) {
-        end--;
-    }
-    const size_t start = writer->out->size;
-    put(writer, " <", 2);
+    struct buffer decoded = {0};
+    struct writer decoder = {.out = &decoded};
+    GString *address = g_string_new("");
+    bool is_path = true;
     while (at < end) {
-        if (strchr(BLANKS, *at) != NULL) {
-            put(writer, "%20", *at == ' ' ? 3 : 0);
-            at++;
+        at = put_character(&decoder, at);
+    }
+    for (size_t i = 0; i < decoded.size; i++) {
+        const char byte = decoded.data[i];
+        is_path = is_path && byte != '?' && byte != '#';
+        if ((unsigned char)byte >= ' ') {
+            g_string_append(address, (char[]){(char)(is_path && byte == '\\' ? '/' : byte), '\0'});
+        }
+    }
+    writer->no_memory |= decoder.no_memory;
+    buffer_release(&decoded);
+    return g_strstrip(g_string_free(address, FALSE));
+}
+
+/* Where a browser goes for an address; NULL if that is no web page. The caller frees it. */
+static char *resolve(const char *base, const char *address)
+{
+    static const char *const schemes[] = {"http:", "https:"};
+    for (size_t i = 0; i < COUNT(schemes); i++) {
+        if (strncasecmp(address, schemes[i], strlen(schemes[i])) == 0) {
+            const char *rest = address + strlen(schemes[i]);
+            return g_strconcat(schemes[i], "//", rest + strspn(rest, "/"), NULL);
+        }
+    }
+    if (strncmp(address, "//", 2) == 0) {
+        return g_strconcat("https://", address + strspn(address, "/"), NULL);
+    }
+    if (base == NULL || address[strcspn(address, ":/?#")] == ':') {
+        return NULL;
+    }
+    char *link = g_uri_resolve_relative(base, address,
+                                        G_URI_FLAGS_PARSE_RELAXED | G_URI_FLAGS_ENCODED, NULL);
+    return link != NULL ? link : g_strdup(base);
+}
+
+/* What would end a link in plain text is encoded, as a browser does it. */
+static void put_link(struct writer *writer, const char *link)
+{
+    put(writer, " <", 2);
+    for (; *link != '\0'; link++) {
+        if (strchr(" \"<>", *link) != NULL) {
+            writer->no_memory |= !buffer_print(writer->out, "%%%02X", (unsigned)*link);
         } else {
-            at = put_character(writer, at);
+            put(writer, link, 1);
         }
     }
     put(writer, "> ", 2);
-    if (writer->out->size >= start + strlen(" <http") &&
-        strncasecmp(writer->out->data + start, " <http", strlen(" <http")) == 0) {
-        writer->link_text_at = writer->out->size;
-    } else {
-        writer->out->size = start;
+}
+
+/* The address in the `content` of a <meta> that redirects: 0; url='...'. It changes the text. */
+static const char *target_of_refresh(char *content)
+{
+    char *at = content + strspn(content, "0123456789.");
+    if (at == content) {
+        return "";
     }
+    at += strspn(at, ";, ");
+    if (strncasecmp(at, "url", strlen("url")) == 0) {
+        at += strlen("url") + strspn(at + strlen("url"), "= ");
+    }
+    if (*at == '\'' || *at == '"') {
+        *strchrnul(at + 1, *at) = '\0';
+        at++;
+    }
+    return at;
+}
+
+static bool is_named(struct slice name, const char *word)
+{
+    return is_one_of(name, (const char *const[]){word, NULL});
+}
+
+static void read_value(struct writer *writer, struct slice tag, struct slice name,
+                       struct slice value)
+{
+    static const char *const links[] = {"href", "xlink:href", "action", "formaction", NULL};
+    /* Any other element with such an attribute can be clicked, as Outlook's v:roundrect. */
+    static const char *const loaded[] = {"link", "image", "use", "v:imagedata", NULL};
+    const bool is_refresh = is_named(tag, "meta") && is_named(name, "content");
+    if (!is_refresh && (!is_one_of(name, links) || is_one_of(tag, loaded))) {
+        return;
+    }
+    char *address = read_address(writer, value.data, (const char *)value.data + value.size);
+    const char *target = is_refresh ? target_of_refresh(address) : address;
+    char *link = *target != '\0' ? resolve(writer->base, target) : NULL;
+    g_free(address);
+    if (is_named(tag, "base") && writer->base == NULL && link != NULL &&
+        strlen(link) <= BASE_SIZE_MAX) {
+        writer->base = link;
+        return;
+    }
+    if (link != NULL) {
+        put_link(writer, link);
+        writer->link_text_at = is_named(tag, "a") ? writer->out->size : 0;
+    }
+    g_free(link);
 }
 
 /* Returns the end of the attribute. */
-static const char *read_attribute(struct writer *writer, const char *at, bool may_link)
+static const char *read_attribute(struct writer *writer, const char *at, struct slice tag)
 {
-    static const char *const links[] = {"href", "action", NULL};
     const struct slice name = {at, 1 + strcspn(at + 1, BLANKS "=/>")};
     at += name.size + strspn(at + name.size, BLANKS);
     if (*at != '=') {
@@ -102,9 +192,7 @@ static const char *read_attribute(struct writer *writer, const char *at, bool ma
     at += 1 + strspn(at + 1, BLANKS);
     const bool is_quoted = *at == '"' || *at == '\'';
     const char *end = is_quoted ? strchrnul(at + 1, *at) : at + strcspn(at, BLANKS ">");
-    if (may_link && is_one_of(name, links)) {
-        put_link(writer, at + is_quoted, end);
-    }
+    read_value(writer, tag, name, (struct slice){at + is_quoted, (size_t)(end - at) - is_quoted});
     return end + (is_quoted && *end != '\0');
 }
 
@@ -130,26 +218,41 @@ static const char *read_tag(struct writer *writer, const char *at)
 {
     static const char *const lines[] = {"br", "p",  "div", "tr",  "li",         "hr", "h1",
                                         "h2", "h3", "h4",  "pre", "blockquote", NULL};
-    static const char *const links[] = {"a", "area", "form", NULL};
     const bool closes = *at == '/';
     const struct slice name = {at + closes, strcspn(at + closes, BLANKS "/>")};
     for (at += closes + name.size; *at != '\0' && *at != '>';) {
-        at = strchr(BLANKS "/", *at) != NULL ? at + 1
-                                             : read_attribute(writer, at, is_one_of(name, links));
+        at = strchr(BLANKS "/", *at) != NULL ? at + 1 : read_attribute(writer, at, name);
     }
     if (is_one_of(name, lines)) {
         put(writer, "\n", 1);
-    } else if (closes && is_one_of(name, (const char *const[]){"a", NULL})) {
+    } else if (closes && is_named(name, "a")) {
         close_link(writer);
     } else if (is_one_of(name, (const char *const[]){"td", "th", NULL})) {
         put(writer, " ", 1);
-    } else if (!closes && is_one_of(name, (const char *const[]){"style", NULL})) {
+    } else if (!closes && is_named(name, "style")) {
         return after_mark(at, "</style");
     }
-    if (is_one_of(name, (const char *const[]){"pre", NULL})) {
+    if (is_named(name, "pre")) {
         writer->keeps_lines = !closes;
     }
     return at + (*at == '>');
+}
+
+/* Programs disagree on what is a comment, and Outlook shows some. So its links count, though not its
+ * text. `at` is after the "<!". Returns the end of the comment. */
+static const char *read_comment(struct writer *writer, const char *at)
+{
+    const char *end = at;
+    while (*end != '\0' && strncmp(end, "-->", 3) != 0 && strncmp(end, "--!>", 4) != 0) {
+        end++;
+    }
+    char *comment = g_strndup(at, (size_t)(end - at));
+    for (const char *tag = comment; *(tag = strchrnul(tag, '<')) != '\0';) {
+        tag = g_ascii_isalpha(tag[1]) ? read_tag(writer, tag + 1) : tag + 1;
+    }
+    g_free(comment);
+    writer->link_text_at = 0;
+    return after_mark(end, ">");
 }
 
 bool mime_html_text(const char *html, struct buffer *out)
@@ -157,7 +260,7 @@ bool mime_html_text(const char *html, struct buffer *out)
     struct writer writer = {.out = out};
     for (const char *at = html; *at != '\0' && !writer.no_memory;) {
         if (strncmp(at, "<!--", 4) == 0) {
-            at = after_mark(at + 2, "-->");
+            at = read_comment(&writer, at + 2);
         } else if (*at == '<' && (g_ascii_isalpha(at[1]) || at[1] == '/' || at[1] == '!')) {
             at = read_tag(&writer, at + 1);
         } else if (strchr(BLANKS, *at) != NULL && !writer.keeps_lines) {
@@ -167,5 +270,6 @@ bool mime_html_text(const char *html, struct buffer *out)
             at = put_character(&writer, at);
         }
     }
+    g_free(writer.base);
     return !writer.no_memory;
 }

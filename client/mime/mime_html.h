@@ -1,7 +1,7 @@
 /*
  * The text that a reader of an HTML mail sees, with each link's destination in angle brackets.
  *
- * Images, namespaces, styles and comments are left out, since nobody clicks them. So is the text of a
+ * Images, namespaces, styles and the text of comments are left out, since nobody clicks them. So is the text of a
  * link that itself looks like one: it only claims to be the destination.
  *
  * SPDX-License-Identifier: Apache-2.0

@@ -213,18 +213,72 @@ static void add_file(struct body *body, const char *name, struct slice content)
     g_free(digest);
 }
 
-static void read_text(struct body *body, GMimeObject *part, bool is_file)
+/* In UTF-8, and without zero bytes, which would end it early. The caller frees it. */
+static char *decode_text(struct body *body, GMimeObject *part, struct slice content)
+{
+    const bool is_wide = content.size >= 2 && (memcmp(content.data, "\xFF\xFE", 2) == 0 ||
+                                               memcmp(content.data, "\xFE\xFF", 2) == 0);
+    const char *charset =
+        is_wide ? "UTF-16" : g_mime_object_get_content_type_parameter(part, "charset");
+    GMimeFilter *filter = charset != NULL ? g_mime_filter_charset_new(charset, "UTF-8") : NULL;
+    GMimeStream *memory = g_mime_stream_mem_new();
+    GMimeStream *stream = g_mime_stream_filter_new(memory);
+    if (filter != NULL) {
+        (void)g_mime_stream_filter_add(GMIME_STREAM_FILTER(stream), filter);
+        g_object_unref(filter);
+    }
+    (void)g_mime_stream_write(stream, content.data, content.size);
+    (void)g_mime_stream_flush(stream);
+    const GByteArray *bytes = g_mime_stream_mem_get_byte_array(GMIME_STREAM_MEM(memory));
+    char *text = g_malloc0((size_t)bytes->len + 1);
+    size_t size = 0;
+    for (size_t i = 0; i < bytes->len && size < MIME_TEXT_SIZE_MAX; i++) {
+        text[size] = (char)bytes->data[i];
+        size += text[size] != '\0';
+    }
+    body->mail->cut = body->mail->cut || size == MIME_TEXT_SIZE_MAX;
+    g_object_unref(stream);
+    g_object_unref(memory);
+    typed_text_blank(text, size);
+    return text;
+}
+
+/* It frees `text`, and the caller frees the result. */
+static char *replace_all(char *text, const char *pattern, const char *replacement)
+{
+    GRegex *regex = g_regex_new(pattern, G_REGEX_RAW, 0, NULL);
+    char *result = g_regex_replace_literal(regex, text, -1, 0, replacement, 0, NULL);
+    g_regex_unref(regex);
+    if (result == NULL) {
+        return text;
+    }
+    g_free(text);
+    return result;
+}
+
+/* A file is opened by its name, whatever type the mail gives it. */
+static bool is_page(GMimeObject *part)
+{
+    static const char *const endings[] = {".html", ".htm", ".shtml", ".xhtml", ".svg"};
+    bool found = has_type(part, "text", "html");
+    for (size_t i = 0; i < COUNT(endings) && !found; i++) {
+        found = has_ending(g_mime_part_get_filename(GMIME_PART(part)), endings[i]);
+    }
+    return found;
+}
+
+static bool is_calendar(GMimeObject *part)
+{
+    return has_type(part, "text", "calendar") ||
+           has_ending(g_mime_part_get_filename(GMIME_PART(part)), ".ics");
+}
+
+static void read_text(struct body *body, GMimeObject *part, struct slice content, bool is_file)
 {
     struct mime_reading *reading = &body->walk->reading;
-    char *text = g_mime_text_part_get_text(GMIME_TEXT_PART(part));
-    if (text == NULL) {
-        return;
-    }
-    const size_t size = strnlen(text, MIME_TEXT_SIZE_MAX);
-    body->mail->cut = body->mail->cut || text[size] != '\0';
-    text[size] = '\0';
-    typed_text_blank(text, size);
-    if (has_type(part, "text", "html")) {
+    const char *delsp = g_mime_object_get_content_type_parameter(part, "delsp");
+    char *text = decode_text(body, part, content);
+    if (is_page(part)) {
         struct buffer plain = {0};
         if (!mime_html_text(text, &plain)) {
             reading->status = fail(STATUS_NO_MEMORY, "read the mail");
@@ -232,6 +286,12 @@ static void read_text(struct body *body, GMimeObject *part, bool is_file)
         g_free(text);
         text = g_strndup(plain.size > 0 ? plain.data : "", plain.size);
         buffer_release(&plain);
+    } else if (is_calendar(part)) {
+        /* RFC 5545: folded lines (3.1), and escapes (3.3.11). */
+        text = replace_all(replace_all(text, "\\r?\\n[ \\t]|\\\\(?=[,;])", ""), "\\\\[nN]", "\n");
+    } else if (delsp != NULL && strcasecmp(delsp, "yes") == 0) {
+        /* RFC 3676: a line that ends with a blank goes on, even within a word. */
+        text = replace_all(text, " \\r?\\n>* ?", "");
     }
     mime_text_find_links(reading, body->mail, text);
     if (is_file) {
@@ -269,12 +329,14 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
     if (is_file && has_content) {
         add_file(body, name, content);
     }
+    if (message == NULL && content.size > 0 &&
+        (is_a(object, GMIME_TYPE_TEXT_PART) || is_page(object) || is_calendar(object))) {
+        read_text(body, object, content, is_file);
+    }
     g_object_unref(stream);
     if (message != NULL) {
         read_message(body->walk, message, body->mail, depth + 1);
         g_object_unref(message);
-    } else if (is_a(object, GMIME_TYPE_TEXT_PART)) {
-        read_text(body, object, is_file);
     }
 }
 
@@ -288,6 +350,11 @@ static void read_part(struct body *body, GMimeObject *part, unsigned depth)
     if (depth > MIME_DEPTH_MAX || ++walk->part_count > MIME_PARTS_MAX) {
         body->mail->cut = true;
     } else if (is_a(part, GMIME_TYPE_MULTIPART)) {
+        /* If the boundary never comes, mail programs show what stands before it. */
+        const char *prologue = g_mime_multipart_get_prologue(GMIME_MULTIPART(part));
+        if (prologue != NULL && g_mime_multipart_get_count(GMIME_MULTIPART(part)) == 0) {
+            mime_text_find_links(&walk->reading, body->mail, prologue);
+        }
         for (int i = 0; i < g_mime_multipart_get_count(GMIME_MULTIPART(part)); i++) {
             read_part(body, g_mime_multipart_get_part(GMIME_MULTIPART(part), i), depth + 1);
         }

@@ -6,6 +6,7 @@
 #include "mime_text.h"
 
 #include <ctype.h>
+#include <glib.h>
 #include <stdio.h>
 #include <strings.h>
 
@@ -147,6 +148,7 @@ void mime_text_add_link(struct mime_reading *reading, struct rpc_reported_mail *
     if (!link_unwrap(link, buffer, &url) &&
         !record_key_normalise(RECORD_KEY_URL, slice_cut(link, RECORD_KEY_SIZE_MAX - 1), buffer,
                               &url)) {
+        mail->cut = mail->cut || record_url_host(link).size > 0;
         return;
     }
     size_t size = url.size;
@@ -180,6 +182,35 @@ static bool begins_link(const char *text, const char *at)
     return found;
 }
 
+/* A browser decodes the percent signs of a host, folds its wide forms and drops what is invisible.
+ * The caller frees the result. */
+static char *with_plain_host(struct slice link)
+{
+    char *text = g_strndup(link.data, link.size);
+    const struct slice host = record_url_host(slice_of(text));
+    const char *first = host.data;
+    char *decoded =
+        host.size > 0 ? g_uri_unescape_segment(first, first + host.size, "/?#@:") : NULL;
+    char *folded = decoded != NULL && g_utf8_validate(decoded, -1, NULL)
+                       ? g_utf8_normalize(decoded, -1, G_NORMALIZE_NFKC)
+                       : NULL;
+    g_free(decoded);
+    if (folded == NULL) {
+        return text;
+    }
+    GString *plain = g_string_new_len(text, first - text);
+    for (const char *at = folded; *at != '\0'; at = g_utf8_find_next_char(at, NULL)) {
+        const gunichar character = g_utf8_get_char(at);
+        if (g_unichar_type(character) != G_UNICODE_FORMAT) {
+            g_string_append_unichar(plain, begins(at, "。") ? '.' : character);
+        }
+    }
+    g_string_append(plain, first + host.size);
+    g_free(folded);
+    g_free(text);
+    return g_string_free(plain, FALSE);
+}
+
 /* Returns its end. */
 static const char *read_link(struct mime_reading *reading, struct rpc_reported_mail *mail,
                              const char *first, bool is_enclosed)
@@ -202,7 +233,9 @@ static const char *read_link(struct mime_reading *reading, struct rpc_reported_m
     }
     (void)snprintf(link, sizeof link, "%s%.*s", begins(first, "www.") ? "http://" : "",
                    SLICE_ARG(slice_cut(between(first, last), sizeof link - sizeof "http://")));
-    mime_text_add_link(reading, mail, pivot_refang(slice_of(link), &arena));
+    char *plain = with_plain_host(pivot_refang(slice_of(link), &arena));
+    mime_text_add_link(reading, mail, slice_of(plain));
+    g_free(plain);
     arena_release(&arena);
     return end;
 }

@@ -31,7 +31,7 @@ struct slice mime_text_address(struct mime_reading *reading, struct slice text);
 bool mime_text_add(struct mime_reading *reading, struct codec_list *list, size_t count_max,
                    struct slice text);
 
-/* Add a link, without its wrappers, if it is one. */
+/* Add a link, without its wrappers, if it is one. One that cannot be read sets `cut`. */
 void mime_text_add_link(struct mime_reading *reading, struct rpc_reported_mail *mail,
                         struct slice link);
 
