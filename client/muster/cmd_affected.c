@@ -134,6 +134,12 @@ static int print_lists(struct cli *cli, const struct rpc_affected *affected)
 static int print_csv_rows(struct cli *cli, const struct rpc_affected_list *list)
 {
     struct buffer text = {0};
+    struct rpc_affected_row *rows = list->rows.items;
+    /* A subject can hold the control sequences of a terminal. */
+    for (size_t i = 0; i < list->rows.count; i++) {
+        rows[i].person = slice_of(output_safe(&cli->arena, rows[i].person));
+        rows[i].detail = slice_of(output_safe(&cli->arena, rows[i].detail));
+    }
     const bool done = affected_csv_rows(&text, list);
     if (done && text.size > 0) {
         (void)fwrite(text.data, 1, text.size, stdout);
