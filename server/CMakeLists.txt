@@ -181,6 +181,7 @@ add_room(server
         reports/summary_maker.c
         reports/tiles.c
         reports/triage_features.c
+        reports/triage_others.c
         reports/triage_identify.c
         reports/triage_wave.c
         reports/search_count.c

@@ -20,9 +20,6 @@
 /* Of the wave's messages; its search lists all. */
 #define MEMBERS_SHOWN_MAX 20
 
-/* As cmd_contain() takes them. */
-#define OBSERVABLES_MAX 100
-
 struct wording {
     const char *code;
     const char *text;
@@ -124,6 +121,8 @@ struct feature_row {
 static struct slice verdict_of(struct cli *cli, const struct rpc_triage_feature *feature)
 {
     static const struct wording reasons[] = {{"own", "an own address, which anybody can forge"},
+                                             {"shared", "also in other mail of a known sender"},
+                                             {"footer", "a page of a known sender's site"},
                                              {"weak", "says too little alone"},
                                              {"unknown", "not counted in time"},
                                              {0}};
@@ -205,7 +204,12 @@ static void print_guesses(const struct codec_list *guesses)
         {"holds_another", "the mail quotes or holds another, which was not examined"},
         {"short_history", "the logs begin less than a week earlier, so common things may seem new"},
         {"same_subject", "the wave rests on the subject of a familiar sender"},
-        {"no_links", "neither the headers nor the log have a link, so clicks may be missing"},
+        {"set_aside", "a new link or file seems harmless and is not used; --use takes it in"},
+        {"left_out", "known senders' other mail with the same link or file is left out"},
+        {"content_only",
+         "some messages share only a link or file with this mail, and may be harmless"},
+        {"began_earlier", "a familiar feature is only days old; try an earlier --since"},
+        {"no_links", "neither the file nor the log have a link, so clicks may be missing"},
         {"no_web", "no web request of the period is stored, so clicks are unknown"},
         {"wrapped", "who requested only a link's wrapper may have been warned off"},
         {"reply_to", "the other messages are assumed to have this mail's Reply-To"},
@@ -269,60 +273,16 @@ static int print_triage(struct cli *cli, struct rpc_triage_query *query,
 
 /* ---- Containing ---- */
 
-/* Its type follows from its form. A subject has none of these. */
-static void add_observable(struct codec_list *list, struct slice value)
-{
-    static const struct {
-        enum record_key_kind form;
-        const char *type;
-    } rows[] = {{RECORD_KEY_URL, "url"},
-                {RECORD_KEY_SENDER, "email"},
-                {RECORD_KEY_SHA256, "sha256"},
-                {RECORD_KEY_IP, "ip"},
-                {RECORD_KEY_DOMAIN, "domain"}};
-    struct record_observable *items = list->items;
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice unused;
-    size_t row = 0;
-    for (size_t i = 0; i < list->count; i++) {
-        if (slice_equal(items[i].value, value)) {
-            return;
-        }
-    }
-    while (row < COUNT(rows) && !record_key_normalise(rows[row].form, value, buffer, &unused)) {
-        row++;
-    }
-    if (row < COUNT(rows) && list->count < OBSERVABLES_MAX) {
-        const bool is_v6 =
-            rows[row].form == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
-        items[list->count++] = (struct record_observable){
-            .type = slice_of(is_v6 ? "ipv6" : rows[row].type), .value = value};
-    }
-}
-
 static int contain(struct cli *cli, const struct rpc_triage *triage)
 {
-    const struct rpc_triage_feature *features = triage->features.items;
-    const struct rpc_affected_link *links = triage->links.items;
-    struct record_observable items[OBSERVABLES_MAX];
-    struct codec_list observables = {.items = items};
     if (triage->limited) {
         return cli_explain_status(
             cli, fail(STATUS_REFUSED,
                       "the wave is not known in full, so nothing was done\n"
                       "Use fewer features, or give its search to `muster case contain`."));
     }
-    for (size_t i = 0; i < triage->features.count; i++) {
-        if (features[i].used && !slice_equal(features[i].kind, slice_of("subject")) &&
-            !slice_equal(features[i].kind, slice_of("sender_subject"))) {
-            add_observable(&observables, features[i].value);
-        }
-    }
-    for (size_t i = 0; i < triage->links.count; i++) {
-        add_observable(&observables, links[i].link);
-    }
     (void)fputs(cli->json ? "" : "\n", stdout);
-    return cmd_contain(cli, &triage->search, triage->message.subject, observables);
+    return cmd_contain(cli, &triage->search, triage->message.subject, triage->observables);
 }
 
 /* ---- The command ---- */

@@ -101,5 +101,7 @@ static const struct codec_field triage_fields[] = {
     CODEC_FIELD(struct rpc_triage, 17, complete, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_triage, 18, limited, CODEC_BOOL, 1),
     CODEC_NESTED(struct rpc_triage, 19, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_triage, 20, observables, CODEC_LIST, TRIAGE_OBSERVABLES_MAX,
+                          &record_observable_codec),
 };
 const struct codec rpc_triage_codec = CODEC(struct rpc_triage, "triage", triage_fields);

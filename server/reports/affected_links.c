@@ -5,6 +5,8 @@
  */
 #include "affected_links.h"
 
+#include <strings.h>
+
 #include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/link.h"
@@ -162,5 +164,34 @@ enum familiarity affected_probe_choices(struct report *report, struct search_cho
     }
     const enum familiarity found = affected_probe(report, &plan);
     arena_release(&arena);
+    return found;
+}
+
+bool affected_is_senders_page(struct report *report, struct slice url, struct period memory)
+{
+    static const char front[] = "www.";
+    struct search_choice domain = {RECORD_KEY_SENDER_DOMAIN, record_url_host(url)};
+    if (domain.text.size > strlen(front) && memcmp(domain.text.data, front, strlen(front)) == 0) {
+        domain.text = (struct slice){(const char *)domain.text.data + strlen(front),
+                                     domain.text.size - strlen(front)};
+    }
+    return search_choice_is_key(&domain) &&
+           affected_probe_choices(report, &domain, 1, memory) == FAMILIARITY_KNOWN;
+}
+
+bool affected_is_picture(struct slice url)
+{
+    /* Not SVG, which can be a page with scripts. */
+    static const char *const endings[] = {".png", ".gif", ".jpg", ".jpeg", ".webp", ".bmp", ".ico"};
+    const char *bytes = url.data;
+    size_t size = 0;
+    bool found = false;
+    while (size < url.size && bytes[size] != '?' && bytes[size] != '#') {
+        size++;
+    }
+    for (size_t i = 0; i < sizeof endings / sizeof endings[0] && !found; i++) {
+        const size_t length = strlen(endings[i]);
+        found = size > length && strncasecmp(bytes + size - length, endings[i], length) == 0;
+    }
     return found;
 }

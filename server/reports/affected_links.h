@@ -35,6 +35,8 @@ struct affected_link {
     uint64_t first_ms;
     enum familiarity familiarity;
     uint64_t requests;
+    /* Of a URL: some message has it without a link to a new host. */
+    bool stands_alone;
 };
 
 /* Begins as zero. It lies in the report's arena. */
@@ -77,5 +79,12 @@ enum familiarity affected_probe(struct report *report, const struct search_plan 
 /* The same for any one of the choices. */
 enum familiarity affected_probe_choices(struct report *report, struct search_choice *choices,
                                         size_t count, struct period period);
+
+/* Whether the link leads to the site of somebody whose mail came in this time: www.example.com, or
+ * example.com, after mail from example.com. Beside a new host, such a link is taken for a footer. */
+bool affected_is_senders_page(struct report *report, struct slice url, struct period memory);
+
+/* Whether its path ends as that of a picture, which a mail program loads without a click. */
+bool affected_is_picture(struct slice url);
 
 #endif

@@ -66,6 +66,13 @@ static enum message_disposition disposition_of(struct slice name)
 
 /* ---- Familiar links ---- */
 
+static struct period memory_of(const struct gathering *gathering, const struct affected_link *link)
+{
+    return gathering->wave != NULL && gathering->wave->link_memory.until_ms != 0
+               ? gathering->wave->link_memory
+               : affected_memory_before(before(link->first_ms, AFFECTED_LEAD_MS));
+}
+
 /* What cannot be judged in time is taken as telling, so that no click is hidden. */
 static bool tells(struct gathering *gathering, struct affected_link *link,
                   struct search_choice choice)
@@ -73,13 +80,13 @@ static bool tells(struct gathering *gathering, struct affected_link *link,
     if (link->familiarity == FAMILIARITY_UNKNOWN) {
         struct report *report = gathering->report;
         struct archive_reach *reach = report->reach;
-        const struct period memory =
-            gathering->wave != NULL && gathering->wave->link_memory.until_ms != 0
-                ? gathering->wave->link_memory
-                : affected_memory_before(before(link->first_ms, AFFECTED_LEAD_MS));
+        const struct period memory = memory_of(gathering, link);
         /* A search of recent mail must not come to depend on the archive. */
         report->reach = gathering->wave != NULL ? reach : NULL;
-        link->familiarity = affected_probe_choices(report, &choice, 1, memory);
+        const bool is_footer = choice.kind == RECORD_KEY_URL && !link->stands_alone &&
+                               affected_is_senders_page(report, link->value, memory);
+        link->familiarity =
+            is_footer ? FAMILIARITY_KNOWN : affected_probe_choices(report, &choice, 1, memory);
         report->reach = reach;
     }
     return link->familiarity == FAMILIARITY_NEW || link->familiarity == FAMILIARITY_UNKNOWN;
@@ -192,6 +199,10 @@ static struct status visit_connection(void *context, const struct message_story 
 static struct status visit_new_host(void *context, const struct message_story *story)
 {
     struct gathering *gathering = context;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    if (affected_is_picture(affected_link_target(story->whole.request.url, buffer))) {
+        return OK;
+    }
     gathering->link->requests++;
     return add_request(gathering, story,
                        has_url(&story->whole) ? AFFECTED_CLICKED : AFFECTED_SAME_HOST);
@@ -206,19 +217,49 @@ static struct affected_link *add_host(struct gathering *gathering, struct slice 
                               host, at_ms);
 }
 
-/* A new host stands for all its links, of which there may be one for each recipient. */
-static bool is_covered_by_host(struct gathering *gathering, struct slice name, uint64_t at_ms)
+/* The host of a link, or the domain above it that the wave has; judged. NULL if there is no space. */
+static const struct affected_link *judge_host(struct gathering *gathering, struct slice url,
+                                              uint64_t at_ms)
 {
-    struct affected_link *host =
-        affected_links_find_host(&gathering->hosts, gathering->wave->hosts.count, name);
+    const struct slice name = record_url_host(url);
+    const size_t given_count = gathering->wave != NULL ? gathering->wave->hosts.count : 0;
+    struct affected_link *host = affected_links_find_host(&gathering->hosts, given_count, name);
     if (host == NULL || host->familiarity == FAMILIARITY_KNOWN) {
         host = add_host(gathering, name, at_ms);
     }
-    return host != NULL && (tells(gathering, host, affected_host_choice(host->value)) ||
-                            host->familiarity == FAMILIARITY_IGNORED);
+    if (host != NULL) {
+        (void)tells(gathering, host, affected_host_choice(host->value));
+    }
+    return host;
 }
 
-static void add_links(struct gathering *gathering, const struct message_record *record)
+/* In a wave, a new host stands for all its links, of which there may be one for each recipient.
+ * It does not stand for pictures: those count only if they are links. */
+static bool is_covered_by_host(struct gathering *gathering, struct slice url, uint64_t at_ms)
+{
+    const struct affected_link *host = judge_host(gathering, url, at_ms);
+    return host != NULL && host->familiarity != FAMILIARITY_KNOWN &&
+           (host->familiarity == FAMILIARITY_IGNORED || !affected_is_picture(url));
+}
+
+static void add_link(struct gathering *gathering, struct slice link, uint64_t at_ms,
+                     bool stands_alone)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    const struct slice url = affected_link_target(link, buffer);
+    if (gathering->wave == NULL) {
+        (void)add_host(gathering, record_url_host(url), at_ms);
+    } else if (is_covered_by_host(gathering, url, at_ms)) {
+        return;
+    }
+    struct affected_link *added =
+        affected_links_add(&gathering->urls, gathering->report, RECORD_KEY_URL, url, at_ms);
+    if (added != NULL) {
+        added->stands_alone |= stands_alone;
+    }
+}
+
+static bool has_new_host(struct gathering *gathering, const struct message_record *record)
 {
     const struct record_observable *observables = record->observables.items;
     for (size_t i = 0; i < record->observables.count; i++) {
@@ -226,14 +267,23 @@ static void add_links(struct gathering *gathering, const struct message_record *
         if (!slice_equal(observables[i].type, slice_of("url"))) {
             continue;
         }
-        const struct slice url = affected_link_target(observables[i].value, buffer);
-        if (gathering->wave == NULL) {
-            (void)add_host(gathering, record_url_host(url), record->start_ms);
-        } else if (is_covered_by_host(gathering, record_url_host(url), record->start_ms)) {
-            continue;
+        const struct affected_link *host = judge_host(
+            gathering, affected_link_target(observables[i].value, buffer), record->start_ms);
+        if (host != NULL && host->familiarity == FAMILIARITY_NEW) {
+            return true;
         }
-        (void)affected_links_add(&gathering->urls, gathering->report, RECORD_KEY_URL, url,
-                                 record->start_ms);
+    }
+    return false;
+}
+
+static void add_links(struct gathering *gathering, const struct message_record *record)
+{
+    const struct record_observable *observables = record->observables.items;
+    const bool stands_alone = !has_new_host(gathering, record);
+    for (size_t i = 0; i < record->observables.count; i++) {
+        if (slice_equal(observables[i].type, slice_of("url"))) {
+            add_link(gathering, observables[i].value, record->start_ms, stands_alone);
+        }
     }
 }
 
@@ -606,6 +656,14 @@ void affected_people_of_wave(struct report *report, const struct search_plan *pl
                                   .urls = wave->urls,
                                   .hosts = wave->hosts,
                                   .addresses = wave->addresses};
+    for (size_t i = 0; i < wave->links.count; i++) {
+        char buffer[RECORD_KEY_SIZE_MAX + 1];
+        const struct slice url =
+            affected_link_target(((const struct slice *)wave->links.items)[i], buffer);
+        if (affected_is_picture(url)) {
+            add_link(&gathering, url, plan->period.from_ms, false);
+        }
+    }
     gather(&gathering, asked, out);
 }
 

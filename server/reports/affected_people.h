@@ -7,8 +7,8 @@
  *    familiar link go to a list of their own.
  * 3. For each host of a link, the connections to it in which the proxy saw no URL.
  *
- * The wave of a reported mail differs in three ways. Every request to a new host is a click,
- * familiar links are not looked up, and a fourth walk finds the replies.
+ * The wave of a reported mail differs in three ways. Every request to a new host is a click unless
+ * it is for a picture, familiar links are not looked up, and a fourth walk finds the replies.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -26,6 +26,8 @@ struct affected_wave {
     /* Those of the reported mail, which are judged already. The members' are added. */
     struct affected_links hosts;
     struct affected_links urls;
+    /* Texts: all links of the reported mail. */
+    struct codec_list links;
     /* To which people may have replied, beside those that the log has; added at UINT64_MAX. */
     struct affected_links addresses;
     /* What was seen in this time is familiar. Zero: as for a search. */

@@ -10,6 +10,7 @@
 
 #include "search_count.h"
 #include "triage_identify.h"
+#include "triage_others.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -25,6 +26,7 @@
 /* Of the search of a wave: what is kept for the classes, and for a pair of criteria. */
 #define CLASSES_SIZE 32
 #define PAIR_SIZE_MAX 700
+#define EXCLUSIONS_SIZE_MAX 600
 
 enum feature_kind {
     FEATURE_SENDER,
@@ -68,6 +70,15 @@ static bool says(struct slice text, const char *word)
 static bool is_kind(const struct rpc_triage_feature *feature, enum feature_kind kind)
 {
     return says(feature->kind, kinds[kind].name);
+}
+
+static bool is_content(const struct rpc_triage_feature *feature)
+{
+    bool found = false;
+    for (size_t kind = 0; kind < COUNT(kinds) && !found; kind++) {
+        found = kinds[kind].is_content && is_kind(feature, (enum feature_kind)kind);
+    }
+    return found;
 }
 
 /* ---- Texts of searches ---- */
@@ -134,6 +145,15 @@ static const char *classes_of(const struct triage_features *features)
 {
     return says(features->record->direction, "outgoing") ? "class:mail"
                                                          : "class:mail -class:outgoing";
+}
+
+/* The mail of a period that has a feature. */
+static bool plan_mail(const struct triage_features *features, struct slice query,
+                      struct period period, struct search_plan *out)
+{
+    struct report *report = features->report;
+    return plan_text(report, format_text(report, "%.*s %s", SLICE_ARG(query), classes_of(features)),
+                     period, out);
 }
 
 /* ---- One feature ---- */
@@ -252,6 +272,19 @@ static void judge_and_add(struct triage_features *features, struct candidate can
     }
 }
 
+/* See triage_others_vouch(). */
+static bool is_vouched_for(struct triage_features *features,
+                           const struct rpc_triage_feature *feature, uint64_t bit)
+{
+    struct search_plan plan;
+    const struct slice host =
+        is_kind(feature, FEATURE_HOST) ? feature->value : record_url_host(feature->value);
+    return is_content(feature) && (feature->messages > 0 || feature->at_least) &&
+           plan_mail(features, feature->query, (struct period){.from_ms = features->since_ms},
+                     &plan) &&
+           triage_others_vouch(features, &plan, host, bit);
+}
+
 /* ---- Domains ---- */
 
 static struct slice after(struct slice text, char mark)
@@ -276,7 +309,8 @@ static uint64_t total_of(const struct candidate *candidate)
     return candidate->view.messages + candidate->view.requests;
 }
 
-/* Senders vary the front of a name. Move up to the lowest new domain that finds the most. */
+/* Senders vary the front of a name. Move up to the lowest new domain that finds the most, but not
+ * to that of a provider, whose other customers are harmless. */
 static void widen(struct triage_features *features, struct candidate *candidate)
 {
     struct report *report = features->report;
@@ -287,7 +321,8 @@ static void widen(struct triage_features *features, struct candidate *candidate)
             wider.view.query =
                 criterion(report, "sender", format_text(report, "@%.*s", SLICE_ARG(domain)));
         }
-        if (!judge(features, &wider) || !wider.view.used) {
+        if (!judge(features, &wider) || !wider.view.used ||
+            is_vouched_for(features, &wider.view, 0)) {
             return;
         }
         if (total_of(&wider) > total_of(candidate)) {
@@ -342,8 +377,10 @@ static void add_header(struct triage_features *features, enum feature_kind kind,
     if (!judge_new(features, &header)) {
         return;
     }
-    if (header.view.used && (triage_is_own(address, &features->record->recipients) ||
-                             triage_is_own(address, &features->mail->recipients))) {
+    /* The sender writes the header To, often with the address of From. */
+    const struct codec_list *recipients =
+        features->record->mid != 0 ? &features->record->recipients : &features->mail->recipients;
+    if (header.view.used && triage_is_own(address, recipients)) {
         header.view.why = slice_of("own");
         header.view.used = false;
     }
@@ -425,33 +462,71 @@ static void add_links(struct triage_features *features, enum feature_kind kind)
     }
 }
 
-static bool finds_record(const struct triage_features *features)
+static void set_aside(struct rpc_triage_feature *feature, const char *why)
 {
-    bool found = false;
-    for (size_t i = 0; i < features->count && !found; i++) {
-        found =
-            features->items[i].used && search_terms_match(&features->terms[i], features->record);
-    }
-    return found;
+    feature->why = slice_of(why);
+    feature->used = false;
 }
 
-/* A partner's abused account has only its subject, if the gateway does not log links. */
+/* A mail has a bait. So if all its new links and files seem harmless, they are used nonetheless. */
+static void set_aside_shared(struct triage_features *features)
+{
+    bool is_shared[TRIAGE_FEATURES_MAX] = {0};
+    bool has_bait = false;
+    for (size_t i = 0; i < features->count; i++) {
+        const struct rpc_triage_feature *feature = &features->items[i];
+        if (feature->used && is_content(feature)) {
+            is_shared[i] = is_vouched_for(features, feature, UINT64_C(1) << i);
+            has_bait = has_bait || !is_shared[i];
+        }
+    }
+    for (size_t i = 0; i < features->count && has_bait; i++) {
+        if (is_shared[i]) {
+            set_aside(&features->items[i], "shared");
+        }
+    }
+}
+
+static void set_aside_footers(struct triage_features *features)
+{
+    const bool has_new_host = triage_features_use(features, kinds[FEATURE_HOST].name);
+    for (size_t i = 0; i < features->count && has_new_host; i++) {
+        struct rpc_triage_feature *feature = &features->items[i];
+        if (feature->used && is_kind(feature, FEATURE_LINK) &&
+            affected_is_senders_page(features->report, feature->value, features->link_memory)) {
+            set_aside(feature, "footer");
+        }
+    }
+}
+
+/* A partner's abused account, or a bulk mailer with an address and a link for each recipient: the
+ * copies may share only a new subject. It is used if it finds mail that nothing else does. */
 static void add_sender_subject(struct triage_features *features, struct slice sender)
 {
     struct report *report = features->report;
-    const struct slice by_sender = criterion(report, "sender", sender);
+    struct slice by_sender = criterion(report, "sender", sender);
     const struct rpc_triage_feature *known = find_feature(features, by_sender);
+    if (known != NULL && known->used) {
+        sender = after(sender, '@');
+        by_sender = criterion(report, kinds[FEATURE_SENDER_DOMAIN].key, sender);
+        known = find_feature(features, by_sender);
+    }
     struct candidate pair = candidate_of(report, FEATURE_SENDER_SUBJECT, features->record->subject);
+    struct search_plan plan;
     pair.view.label = sender;
     pair.view.query = pair.earlier =
         format_text(report, "%.*s %.*s", SLICE_ARG(by_sender), SLICE_ARG(pair.view.query));
     if (known == NULL || known->used || pair.view.query.size > PAIR_SIZE_MAX ||
-        !judge_new(features, &pair)) {
+        !judge_new(features, &pair) ||
+        !plan_mail(features, pair.view.query, (struct period){.from_ms = features->since_ms},
+                   &plan)) {
         return;
     }
-    if (pair.view.used && finds_record(features)) {
-        pair.view.why = slice_of("weak");
-        pair.view.used = false;
+    if (pair.view.used && triage_features_match(features, features->record)) {
+        const struct triage_others others = triage_others_compare(features, &plan);
+        if (others.is_complete && !others.finds_more) {
+            set_aside(&pair.view, "weak");
+        }
     }
     add(features, &pair);
 }
@@ -473,11 +548,48 @@ void triage_features_find(struct triage_features *features)
     add_files(features, &mail->files);
     add_files(features, &record->attachments);
     add_links(features, FEATURE_LINK);
+    set_aside_shared(features);
+    set_aside_footers(features);
     add_sender_subject(features, sender);
     judge_and_add(features, candidate_of(report, FEATURE_SUBJECT,
                                          record->mid != 0 ? record->subject : mail->subject));
     judge_and_add(features, candidate_of(report, FEATURE_IP, record->sender_ip));
     report->end_at_ms += PEOPLE_MS;
+}
+
+/* ---- When the wave began ---- */
+
+static void lower(uint64_t *first_ms, uint64_t at_ms)
+{
+    if (at_ms != 0 && (*first_ms == 0 || at_ms < *first_ms)) {
+        *first_ms = at_ms;
+    }
+}
+
+struct triage_onset triage_features_onset(const struct triage_features *features, uint64_t limit_ms)
+{
+    struct report *report = features->report;
+    struct triage_onset onset = {0};
+    report->end_at_ms -= PEOPLE_MS;
+    for (size_t i = 0; i < features->count && limit_ms < features->since_ms; i++) {
+        const struct rpc_triage_feature *feature = &features->items[i];
+        struct search_plan plan;
+        /* A familiar sender may have a subject twice. */
+        if (!says(feature->why, "familiar") || is_kind(feature, FEATURE_SENDER_SUBJECT) ||
+            !plan_text(report, feature->query, affected_memory_before(limit_ms), &plan) ||
+            affected_probe(report, &plan) != FAMILIARITY_NEW ||
+            !plan_mail(features, feature->query, (struct period){limit_ms, features->since_ms},
+                       &plan)) {
+            continue;
+        }
+        const struct triage_others earlier = triage_others_compare(features, &plan);
+        lower(&onset.any_ms, earlier.first_ms);
+        if (!earlier.has_other_subject) {
+            lower(&onset.copy_ms, earlier.first_ms);
+        }
+    }
+    report->end_at_ms += PEOPLE_MS;
+    return onset;
 }
 
 /* ---- The analyst's choice ---- */
@@ -490,6 +602,7 @@ static struct status switch_named(struct triage_features *features, struct slice
         if (slice_equal(name, feature->query) || slice_equal(name, feature->value) ||
             slice_equal(name, feature->kind)) {
             is_known = true;
+            features->asked |= (uint64_t)used << i;
             feature->used = used;
             feature->switched = used != says(feature->why, "new");
         }
@@ -531,7 +644,9 @@ static struct pair pair_of(const struct triage_features *features)
     for (size_t i = 0; i < features->count; i++) {
         const struct rpc_triage_feature *feature = &features->items[i];
         if (feature->used && is_kind(feature, FEATURE_SENDER_SUBJECT)) {
-            return (struct pair){criterion(report, "sender", feature->label),
+            const bool is_address = after(feature->label, '@').size > 0;
+            const char *key = kinds[is_address ? FEATURE_SENDER : FEATURE_SENDER_DOMAIN].key;
+            return (struct pair){criterion(report, key, feature->label),
                                  criterion(report, "subject", feature->value)};
         }
     }
@@ -545,9 +660,8 @@ static bool finds_more(const struct triage_features *features, size_t index, con
     struct search_choice choices[SEARCH_VALUES_MAX];
     struct report *report = features->report;
     struct search_plan plan;
-    const struct slice text = format_text(
-        report, "%.*s %s", SLICE_ARG(features->items[index].query), classes_of(features));
-    if (!plan_text(report, text, (struct period){.from_ms = features->since_ms}, &plan)) {
+    if (!plan_mail(features, features->items[index].query,
+                   (struct period){.from_ms = features->since_ms}, &plan)) {
         return true;
     }
     struct search_term *joined = &plan.terms.items[plan.terms.count++];
@@ -587,15 +701,39 @@ static struct slice join(struct triage_features *features, size_t size_max)
     return text;
 }
 
+/* The outsiders that the search would find, each after a blank. Whoever asks for a feature means
+ * all mail that has it. */
+static struct slice exclude_outsiders(struct triage_features *features)
+{
+    struct report *report = features->report;
+    struct slice text = slice_of("");
+    uint64_t used = 0;
+    for (size_t i = 0; i < features->count; i++) {
+        used |= (uint64_t)features->items[i].used << i;
+    }
+    for (size_t i = 0; i < features->outsider_count; i++) {
+        const struct triage_outsider *outsider = &features->outsiders[i];
+        const struct slice term = criterion(report, "sender", outsider->address);
+        if ((outsider->features & used) != 0 &&
+            (outsider->features & used & features->asked) == 0 &&
+            text.size + strlen(" -") + term.size <= EXCLUSIONS_SIZE_MAX) {
+            text = format_text(report, "%.*s -%.*s", SLICE_ARG(text), SLICE_ARG(term));
+            features->left_out_count++;
+        }
+    }
+    return text;
+}
+
 /* A search has no brackets, so "A or (x and y)" is written as "A or x  A or y". */
 struct rpc_search triage_features_search(struct triage_features *features)
 {
     struct report *report = features->report;
     const struct pair pair = pair_of(features);
-    const size_t size_max = RECORD_KEY_SIZE_MAX - CLASSES_SIZE;
+    const struct slice exclusions = exclude_outsiders(features);
+    const size_t size_max = RECORD_KEY_SIZE_MAX - CLASSES_SIZE - exclusions.size;
     struct slice any = {0};
     struct slice text;
-    if (finds_record(features) &&
+    if (triage_features_match(features, features->record) &&
         !triage_features_use(features, kinds[FEATURE_SENDER_SUBJECT].name)) {
         any = join(features, size_max);
     }
@@ -607,8 +745,25 @@ struct rpc_search triage_features_search(struct triage_features *features)
         text = format_text(report, "%.*s%.*s %.*s%.*s %s", SLICE_ARG(any), SLICE_ARG(pair.first),
                            SLICE_ARG(any), SLICE_ARG(pair.second), classes_of(features));
     }
+    text = format_text(report, "%.*s%.*s", SLICE_ARG(text), SLICE_ARG(exclusions));
     return (struct rpc_search){
         .key = slice_of(SEARCH_KEY_QUERY), .value = text, .since_ms = features->since_ms};
+}
+
+static bool is_aside(const struct rpc_triage_feature *feature)
+{
+    return !feature->used && (says(feature->why, "shared") || says(feature->why, "footer"));
+}
+
+size_t triage_features_count_aside(const struct triage_features *features)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < features->count; i++) {
+        const struct rpc_triage_feature *feature = &features->items[i];
+        count += is_aside(feature) &&
+                 (feature->messages > 1 || feature->requests > 0 || says(feature->why, "shared"));
+    }
+    return count;
 }
 
 void triage_features_links(const struct triage_features *features, struct affected_wave *wave)
@@ -625,7 +780,7 @@ void triage_features_links(const struct triage_features *features, struct affect
                                feature->value, features->since_ms);
         if (link != NULL && feature->used) {
             link->familiarity = FAMILIARITY_NEW;
-        } else if (link != NULL && feature->switched) {
+        } else if (link != NULL && (feature->switched || is_aside(feature))) {
             link->familiarity = FAMILIARITY_IGNORED;
         } else if (link != NULL && says(feature->why, "familiar")) {
             link->familiarity = FAMILIARITY_KNOWN;
@@ -649,6 +804,66 @@ bool triage_features_of(const struct triage_features *features,
         }
     }
     return names != NULL;
+}
+
+bool triage_features_match(const struct triage_features *features,
+                           const struct message_record *message)
+{
+    bool found = false;
+    for (size_t i = 0; i < features->count && !found; i++) {
+        found = features->items[i].used && search_terms_match(&features->terms[i], message);
+    }
+    return found;
+}
+
+bool triage_features_same_subject(const struct triage_features *features,
+                                  const struct message_record *message)
+{
+    return message->subject.size > 0 && slice_equal(message->subject, features->record->subject);
+}
+
+bool triage_features_relate(const struct triage_features *features,
+                            const struct message_record *message)
+{
+    const struct message_record *record = features->record;
+    bool found = triage_features_same_subject(features, message) ||
+                 (message->mid == record->mid && slice_equal(message->serial, record->serial));
+    for (size_t i = 0; i < features->count && !found; i++) {
+        const struct rpc_triage_feature *feature = &features->items[i];
+        found = (is_kind(feature, FEATURE_SENDER) || (feature->used && !is_content(feature))) &&
+                search_terms_match(&features->terms[i], message);
+    }
+    return found;
+}
+
+/* Whether somebody requested this domain or address, other than at the hosts that are used. */
+static bool has_other_requests(const struct triage_features *features, struct slice name)
+{
+    struct report *report = features->report;
+    struct slice text = format_text(report, "%.*s class:web",
+                                    SLICE_ARG(candidate_of(report, FEATURE_HOST, name).view.query));
+    struct search_plan plan;
+    size_t term_count = 2;
+    for (size_t i = 0; i < features->count && term_count < SEARCH_TERMS_MAX; i++) {
+        const struct rpc_triage_feature *host = &features->items[i];
+        if (host->used && is_kind(host, FEATURE_HOST)) {
+            text = format_text(report, "%.*s -%.*s", SLICE_ARG(text), SLICE_ARG(host->query));
+            term_count++;
+        }
+    }
+    return !plan_text(report, text, (struct period){.from_ms = features->since_ms}, &plan) ||
+           affected_probe(report, &plan) != FAMILIARITY_NEW;
+}
+
+bool triage_features_is_observable(const struct triage_features *features,
+                                   const struct rpc_triage_feature *feature)
+{
+    if (!feature->used || is_kind(feature, FEATURE_SUBJECT) ||
+        is_kind(feature, FEATURE_SENDER_SUBJECT)) {
+        return false;
+    }
+    return is_content(feature) || after(feature->value, '@').size > 0 ||
+           !has_other_requests(features, feature->value);
 }
 
 bool triage_features_use(const struct triage_features *features, const char *kind)

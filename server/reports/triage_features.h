@@ -12,6 +12,17 @@
 #include "affected_people.h"
 #include "protocol/triage.h"
 
+/* Each takes a term of the wave's search. The mail of further ones stays in the wave. */
+#define TRIAGE_OUTSIDERS_MAX 10
+
+/* A known sender whose mail shares only links or files with the reported one. */
+struct triage_outsider {
+    struct slice address;
+    /* A bit for each of those features, by its index. */
+    uint64_t features;
+};
+_Static_assert(TRIAGE_FEATURES_MAX <= 64, "each feature has a bit");
+
 /* It lies in the report's arena. */
 struct triage_features {
     /* The caller sets these, and zeroes the rest. The record is zero if the logs lack the mail. */
@@ -30,12 +41,27 @@ struct triage_features {
     /* Some could not be judged, or the search of the wave lacks some. */
     bool is_limited;
 
-    /* Private: the terms of each one's `query`. */
+    struct triage_outsider outsiders[TRIAGE_OUTSIDERS_MAX];
+    size_t outsider_count;
+    /* So many of them the search of the wave excludes. */
+    size_t left_out_count;
+
+    /* Private: a bit for each one that the analyst asked for, and the terms of each one's `query`. */
+    uint64_t asked;
     struct search_terms terms[TRIAGE_FEATURES_MAX];
 };
 
 /* List, judge and count them. A failure becomes the report's. */
 void triage_features_find(struct triage_features *features);
+
+/* Of the familiar features that the site has known only since `limit_ms`: when one first came, and
+ * when one first came that all earlier mail had with the reported subject. 0 for none. */
+struct triage_onset {
+    uint64_t any_ms;
+    uint64_t copy_ms;
+};
+struct triage_onset triage_features_onset(const struct triage_features *features,
+                                          uint64_t limit_ms);
 
 /* Apply the analyst's choice. STATUS_INVALID names a feature that the mail does not have. */
 MUST_USE struct status triage_features_switch(struct triage_features *features,
@@ -50,6 +76,25 @@ void triage_features_links(const struct triage_features *features, struct affect
 /* The kinds of the used features that a message has, each once: texts. False when memory runs out. */
 bool triage_features_of(const struct triage_features *features,
                         const struct message_record *message, struct codec_list *out);
+
+/* Whether a message has a feature that is used. */
+bool triage_features_match(const struct triage_features *features,
+                           const struct message_record *message);
+
+bool triage_features_same_subject(const struct triage_features *features,
+                                  const struct message_record *message);
+
+/* Whether it shares more than links and files: the sender, the subject, or an address that is used. */
+bool triage_features_relate(const struct triage_features *features,
+                            const struct message_record *message);
+
+/* New links and files that are not used, and that other mail or a web request has. */
+size_t triage_features_count_aside(const struct triage_features *features);
+
+/* Whether a case is to get a feature. A case takes each domain and IP address for the host of a link,
+ * so it does not get that of a sender if that would add clicks. */
+bool triage_features_is_observable(const struct triage_features *features,
+                                   const struct rpc_triage_feature *feature);
 
 /* Whether a feature of this kind is used. */
 bool triage_features_use(const struct triage_features *features, const char *kind);

@@ -10,6 +10,8 @@
 #include "triage_features.h"
 #include "triage_identify.h"
 
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
 /* With fewer days of logs before the period, even weekly mail seems new. */
 #define HISTORY_DAYS_MIN 7
 
@@ -17,14 +19,20 @@
  * message of the mail's sender. */
 #define SHORT_LEAD_MS (3 * REPORT_HOUR_MS)
 
+/* So long before the mail, the start of a wave is looked for. */
+#define ONSET_MS (7 * REPORT_DAY_MS)
+
 struct triage {
     struct report *report;
     struct triage_features features;
     struct rpc_triage *out;
     struct rpc_triage_member members[TRIAGE_MEMBERS_MAX];
     struct rpc_triage_guess guesses[TRIAGE_GUESSES_MAX];
+    struct record_observable observables[TRIAGE_OBSERVABLES_MAX];
     /* The log of some member has a link. */
     bool has_links;
+    /* Members that share only links or files with the mail. */
+    uint64_t content_only_count;
 };
 
 static uint64_t before(uint64_t at_ms, uint64_t span_ms)
@@ -85,14 +93,13 @@ static uint64_t find_first_of_sender(const struct triage_features *features, uin
     return first_ms;
 }
 
-static void choose_periods(struct triage *triage, uint64_t asked_since_ms)
+/* Judge the features for a period; 0: from a day before `at_ms`. Returns the days of history. */
+static uint64_t find_features(struct triage *triage, uint64_t at_ms, uint64_t asked_since_ms)
 {
     struct triage_features *features = &triage->features;
-    uint64_t at_ms =
-        triage->out->found ? features->record->start_ms : triage_time_of(features->mail);
-    if (at_ms == 0) {
-        at_ms = clock_now_ms();
-    }
+    features->count = features->outsider_count = 0;
+    features->is_cut = features->is_limited = false;
+    memset(features->outsiders, 0, sizeof features->outsiders);
     features->since_ms = before(at_ms, AFFECTED_LEAD_MS);
     if (asked_since_ms != 0) {
         features->since_ms = asked_since_ms < at_ms ? asked_since_ms : at_ms;
@@ -104,7 +111,34 @@ static void choose_periods(struct triage *triage, uint64_t asked_since_ms)
         until_ms = lead_ms > until_ms ? lead_ms : until_ms;
     }
     features->link_memory = affected_memory_before(until_ms);
+    triage_features_find(features);
+    return days;
+}
+
+/* Where the logs begin, everything appears for the first time. */
+static bool is_onset(struct report *report, uint64_t at_ms)
+{
+    return at_ms != 0 && count_history_days(report, before(at_ms, AFFECTED_LEAD_MS)) > 0;
+}
+
+/* The earlier copies of a wave must not make its features familiar. */
+static void choose_period(struct triage *triage, uint64_t asked_since_ms)
+{
+    struct triage_features *features = &triage->features;
+    const bool found = triage->out->found;
+    uint64_t at_ms = found ? features->record->start_ms : triage_time_of(features->mail);
+    if (at_ms == 0) {
+        at_ms = clock_now_ms();
+    }
+    const uint64_t limit_ms = found ? before(at_ms, ONSET_MS) : UINT64_MAX;
+    uint64_t days = find_features(triage, at_ms, asked_since_ms);
+    struct triage_onset onset = triage_features_onset(features, limit_ms);
+    if (asked_since_ms == 0 && is_onset(triage->report, onset.copy_ms)) {
+        days = find_features(triage, onset.copy_ms, 0);
+        onset = triage_features_onset(features, before(onset.copy_ms, ONSET_MS));
+    }
     guess_if(triage, days < HISTORY_DAYS_MIN, "short_history", days);
+    guess_if(triage, is_onset(triage->report, onset.any_ms), "began_earlier", 0);
 }
 
 /* ---- The wave ---- */
@@ -145,6 +179,7 @@ static void on_member(void *context, const struct message_record *member)
     for (size_t i = 0; i < member->observables.count && !triage->has_links; i++) {
         triage->has_links = slice_equal(observables[i].type, slice_of("url"));
     }
+    triage->content_only_count += !triage_features_relate(&triage->features, member);
     if (out->members.count < TRIAGE_MEMBERS_MAX) {
         view_member(triage, member, &triage->members[out->members.count++]);
     }
@@ -155,8 +190,10 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     struct report *report = triage->report;
     struct triage_features *features = &triage->features;
     struct rpc_triage *out = triage->out;
-    struct affected_wave wave = {
-        .link_memory = features->link_memory, .context = triage, .on_member = on_member};
+    struct affected_wave wave = {.links = features->mail->links,
+                                 .link_memory = features->link_memory,
+                                 .context = triage,
+                                 .on_member = on_member};
     const struct rpc_affected_query page = {.list = asked->list, .after = asked->after};
     struct rpc_affected people = {0};
     struct search_plan plan;
@@ -180,6 +217,67 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     out->limited = people.limited;
 }
 
+/* ---- What a case gets ---- */
+
+/* Its type follows from its form. */
+static void add_observable(struct triage *triage, struct slice value)
+{
+    static const struct {
+        enum record_key_kind form;
+        const char *type;
+    } rows[] = {{RECORD_KEY_URL, "url"},
+                {RECORD_KEY_SENDER, "email"},
+                {RECORD_KEY_SHA256, "sha256"},
+                {RECORD_KEY_IP, "ip"},
+                {RECORD_KEY_DOMAIN, "domain"}};
+    struct codec_list *list = &triage->out->observables;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice unused;
+    size_t row = 0;
+    for (size_t i = 0; i < list->count; i++) {
+        if (slice_equal(triage->observables[i].value, value)) {
+            return;
+        }
+    }
+    while (row < COUNT(rows) && !record_key_normalise(rows[row].form, value, buffer, &unused)) {
+        row++;
+    }
+    if (row < COUNT(rows) && list->count < TRIAGE_OBSERVABLES_MAX) {
+        const bool is_v6 =
+            rows[row].form == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
+        triage->observables[list->count++] = (struct record_observable){
+            .type = slice_of(is_v6 ? "ipv6" : rows[row].type), .value = value};
+    }
+}
+
+/* A case proposes its observables for the block list. So beside the features that are used, it gets
+ * only what its people depend on; and that first, in case there is no space for all. */
+static void list_observables(struct triage *triage)
+{
+    const struct rpc_triage *out = triage->out;
+    const struct triage_features *features = &triage->features;
+    const struct rpc_affected_link *links = out->links.items;
+    const struct rpc_affected_list *lists = out->lists.items;
+    for (size_t i = 0; i < out->links.count; i++) {
+        if (links[i].requests > 0) {
+            add_observable(triage, links[i].link);
+        }
+    }
+    if (lists[AFFECTED_REPLIED].people > 0) {
+        add_observable(triage, features->mail->reply_to);
+    }
+    for (size_t i = 0; i < features->count; i++) {
+        if (triage_features_is_observable(features, &features->items[i])) {
+            add_observable(triage, features->items[i].value);
+        }
+    }
+    for (size_t i = 0; i < out->links.count && lists[AFFECTED_SAME_HOST].people > 0; i++) {
+        if (record_url_host(links[i].link).size > 0) {
+            add_observable(triage, links[i].link);
+        }
+    }
+}
+
 /* ---- Guesses ---- */
 
 static uint64_t count_wrapped(const struct rpc_affected_list *list)
@@ -200,13 +298,16 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     const struct rpc_affected_list *lists = out->lists.items;
     const uint64_t wrapped = count_wrapped(&lists[AFFECTED_CLICKED]);
     const uint64_t replied = lists[AFFECTED_REPLIED].people;
+    const uint64_t aside = triage_features_count_aside(features);
     const struct period period = {.from_ms = features->since_ms};
     guess_if(triage, identity->key == TRIAGE_BY_SUBJECT, "by_subject", 0);
     guess_if(triage, identity->equal_count > 1, "several", identity->equal_count);
     guess_if(triage, identity->index + 1 < out->mails.count, "holds_another", 0);
     guess_if(triage, triage_features_use(features, "sender_subject"), "same_subject", 0);
-    guess_if(triage, slice_equal(mail->form, slice_of(TRIAGE_FORM_HEADERS)) && !triage->has_links,
-             "no_links", 0);
+    guess_if(triage, aside > 0, "set_aside", aside);
+    guess_if(triage, features->left_out_count > 0, "left_out", features->left_out_count);
+    guess_if(triage, triage->content_only_count > 0, "content_only", triage->content_only_count);
+    guess_if(triage, mail->links.count == 0 && !triage->has_links, "no_links", 0);
     guess_if(triage,
              out->links.count > 0 && lacks_class(triage->report, RECORD_DIRECTION_WEB, period),
              "no_web", 0);
@@ -228,8 +329,7 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
     struct triage_features *features = &triage->features;
     struct rpc_triage *out = triage->out;
     out->identified_by = slice_of(keys[identity->key]);
-    choose_periods(triage, asked->since_ms);
-    triage_features_find(features);
+    choose_period(triage, asked->since_ms);
     out->features = (struct codec_list){features->items, features->count};
     guess_if(triage, features->is_cut || features->mail->cut, "cut", 0);
     if (!out->found) {
@@ -249,6 +349,7 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
     find_people(triage, asked);
     if (!failed(report->status)) {
         guess_about_wave(triage, identity);
+        list_observables(triage);
     }
 }
 
@@ -265,7 +366,8 @@ void triage_mail(struct report *report, const struct rpc_triage_query *asked,
                                .mails = asked->mails,
                                .reported = identity.index,
                                .members.items = triage->members,
-                               .guesses.items = triage->guesses};
+                               .guesses.items = triage->guesses,
+                               .observables.items = triage->observables};
     triage->report = report;
     triage->out = out;
     triage->features.report = report;

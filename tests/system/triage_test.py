@@ -98,6 +98,67 @@ LOGS.mail(NOON + MINUTE, "z@three.test", at_home("zoe"), "Unrelated", message_id
 LOGS.mail(NOON - 4 * DAY, "slow@drip.test", at_home("gil"), "One")
 SLOW = LOGS.mail(NOON, "slow@drip.test", at_home("hal"), "Two")
 
+# Reported mails, by the name of their recipient: the MID, the sender and the links.
+STAGED: dict[str, tuple[int, str, tuple[str, ...]]] = {}
+
+
+def stage(name: str, sender: str, *links: str, **fields) -> None:
+    STAGED[name] = (LOGS.mail(NOON, sender, at_home(name), f"About {name}", *links, **fields), sender, links)
+
+
+def staged(name: str, to: str = "", body: str = "", **headers: str) -> str:
+    number, sender, links = STAGED[name]
+    return source(headers.pop("From", sender), to or f"{name}@home.example", f"About {name}", body or " ".join(links),
+                  Message_ID=f"<{number}@mail.test>", **headers)
+
+
+for known in ("office@law.example", "billing@law.example", "bounce-0@bulk.example"):
+    LOGS.mail(NOON - 9 * DAY, known, at_home("zoe"), "Earlier", "https://www.law.example/", "https://go.bulk.example/0")
+
+# Beside its bait, each has something new that is harmless.
+stage("shared", "a@shared.test", "https://bait1.test/", "https://fair.example/hall")
+LOGS.mail(NOON + HOUR, "office@law.example", at_home("zoe"), "Meet us", "https://fair.example/map")
+stage("brand", "a@brand.test", "https://bait2.test/", "https://www.bank.example/privacy")
+LOGS.mail(NOON + HOUR, "service@bank.example", at_home("zoe"), "Welcome", "https://www.bank.example/hello")
+stage("footer", "a@footer.test", "https://bait3.test/", "https://www.law.example/imprint")
+BANNER = [{"name": "image2.png", "sha256": hashlib.sha256(b"banner").hexdigest()}]
+stage("banner", "office@law.example", "https://bait4.test/", attachments=BANNER)
+LOGS.mail(NOON + HOUR, "billing@law.example", at_home("zoe"), "Contract", attachments=BANNER)
+stage("hoster", "a@hoster.test", "https://bait5.pages.example/")
+LOGS.mail(NOON + HOUR, "billing@law.example", at_home("zoe"), "Catalogue", "https://law.pages.example/")
+for url in ("https://fair.example/map", "https://www.bank.example/", "https://www.law.example/imprint",
+            "https://school.pages.example/", "https://portal.cert.example/5", "https://bait7.test/logo.png?u=zoe"):
+    LOGS.visit(NOON + 3 * HOUR, "zoe", url)
+# The answer to a report quotes the bait.
+stage("ticket", "a@ticket.test", "https://bait6.test/")
+LOGS.mail(NOON + HOUR, "ticket@home.example", ["abuse@cert.example"], "FW", "https://bait6.test/")
+LOGS.mail(NOON + 2 * HOUR, "abuse@cert.example", at_home("zoe"), "Thanks", "https://bait6.test/",
+          "https://portal.cert.example/5")
+LOGS.mail(NOON + 3 * HOUR, "zoe@home.example", ["abuse@cert.example"], "RE: Thanks")
+stage("pixel", "a@pixel.test", "https://bait7.test/scan.png")
+BAITED = "shared brand footer banner hoster ticket pixel".split()
+for baited in BAITED:
+    LOGS.visit(NOON + HOUR, baited, STAGED[baited][2][0])
+
+LOGS.mail(NOON - 26 * HOUR, "a@days.test", at_home("ida"), "About days", "https://bait8.test/")
+stage("days", "a@days.test", "https://bait8.test/")
+LOGS.visit(NOON - 25 * HOUR, "ida", "https://bait8.test/")
+
+# A bulk mailer gives each recipient an envelope sender and a link.
+stage("bulk", "bounce-1@bulk.example", "https://go.bulk.example/1")
+LOGS.mail(NOON, "bounce-2@bulk.example", at_home("jon"), "About bulk", "https://go.bulk.example/2")
+LOGS.mail(NOON, "bounce-3@bulk.example", at_home("zoe"), "News", "https://go.bulk.example/3")
+LOGS.visit(NOON + HOUR, "jon", "https://go.bulk.example/2")
+LOGS.visit(NOON + HOUR, "zoe", "https://go.bulk.example/3")
+
+stage("bcc", "a@bcc1.test", **{"from": "boss@gift.test"})
+LOGS.mail(NOON, "b@bcc2.test", at_home("kai"), "A\x1b]0;title\x07", **{"from": "boss@gift.test"})
+
+# The wave comes from a domain that somebody visits. Its second message has a link that nobody opens.
+stage("domain", "a@visited.test", "https://bait9.test/")
+LOGS.mail(NOON, "b@visited.test", at_home("lea"), "About domain", "https://unopened.test/")
+LOGS.visit(NOON + HOUR, "zoe", "https://www.visited.test/")
+
 
 def source(sender: str, to: str, subject: str, body: str = "", at: int = NOON, **headers: str) -> str:
     encoded = f"=?iso-2022-jp?B?{base64.b64encode(subject.encode('iso-2022-jp')).decode()}?="
@@ -163,7 +224,8 @@ def wave(analyst: Analyst) -> None:
     clicked = next(one for one in answer["lists"] if one["list"] == "clicked")
     check_equal("recipients and wrappers", [(row["recipient"], row["wrapped"]) for row in clicked["rows"]],
                 [(True, True), (True, False), (False, False)])
-    check_equal("the guesses", (guesses(answer), answer["complete"]), ({"wrapped", "reply_to", "automatic"}, True))
+    check_equal("the guesses", (guesses(answer), answer["complete"]),
+                ({"wrapped", "reply_to", "automatic", "content_only"}, True))
     search = {"key": "query", "value": answer["search"]["value"], "since_ms": 1000 * (NOON - DAY)}
     check_equal("its search", analyst.node.call("report.count", search)["count"], 3)
     text = analyst.run(REPORTED)
@@ -183,8 +245,61 @@ def choices(analyst: Analyst) -> None:
     check("no feature nonsense" in analyst.run(REPORTED, "--use", "nonsense", expect=2), "a feature that it lacks")
     slow = source("slow@drip.test", "hal@home.example", "Two", Message_ID=f"<{SLOW}@mail.test>")
     check_equal("a slow wave", people(analyst.ask(slow)), {"received": {"hal"}})
+    check("began_earlier" in guesses(analyst.ask(slow)), "a sender who is only days old is a guess")
     check_equal("from its start", people(analyst.ask(slow, "--since", "8d")), {"received": {"gil", "hal"}})
     check("short_history" in guesses(analyst.ask(slow, "--since", "8d")), "few days of logs are a guess")
+
+
+def harmless_features(analyst: Analyst) -> None:
+    doubts = {"shared": "set_aside", "brand": "set_aside", "footer": "set_aside", "banner": "set_aside",
+              "ticket": "left_out"}
+    for name in BAITED:
+        answer = analyst.ask(staged(name))
+        check_equal(f"the people of {name}", people(answer), {"received": {name}, "clicked": {name}})
+        check_equal(f"the guesses of {name}", guesses(answer), {doubts[name]} if name in doubts else set())
+        given = [one["value"] for one in answer["observables"]]
+        check(all("bait" in value or value == STAGED[name][1] for value in given), f"a case of {name} gets {given}")
+    for name, feature in (("shared", "fair.example"), ("ticket", "host")):
+        check_equal(f"{name} with {feature}", people(analyst.ask(staged(name), "--use", feature))["received"],
+                    {name, "zoe"})
+    check("zoe" in people(analyst.ask(staged("footer"), "--use", "link"))["clicked"], "a footer that is asked for")
+    searched = json.loads(analyst.node.muster("report", "affected", "sender:a@footer.test", "-o", "json"))
+    check_equal("a footer in a search", people(searched),
+                {"received": {"footer"}, "clicked": {"footer"}, "familiar": {"zoe"}})
+
+
+def hidden_members(analyst: Analyst) -> None:
+    check_equal("a second day", people(analyst.ask(staged("days"))), {"received": {"ida", "days"}, "clicked": {"ida"}})
+    answer = analyst.ask(staged("bulk"))
+    check_equal("a bulk mailer", (people(answer), guesses(answer)),
+                ({"received": {"bulk", "jon"}, "clicked": {"jon"}}, {"same_subject"}))
+    bcc = staged("bcc", "boss@gift.test", "Answer me.", From="boss@gift.test")
+    answer = analyst.ask(bcc)
+    check_equal("To is From", (people(answer), guesses(answer)), ({"received": {"bcc", "kai"}}, {"no_links"}))
+    check("A?]0;title?" in analyst.run(bcc, "-o", "csv"), "CSV has no control characters")
+
+
+def hidden_links(analyst: Analyst) -> None:
+    link = "https://evil.test/x"
+    anchor, page = f'<a href="{link}">pay</a>', "text/html"
+    spellings = ("https:\\\\evil.test\\x", "https:/evil.test/x", "//evil.test/x", "ht&#9;tps://evil.test/x",
+                 "https://%65vil.test/x", "https://evil。test/x", "https://ev&shy;il.test/x", "https://ｅvil.test/x")
+    for kind, content in (
+            *((page, anchor.replace(link, spelling)) for spelling in spellings),
+            *((page, front + anchor) for front in ("Hello\0", "<!-- a --!>", "<title><!--</title>")),
+            (page, anchor.replace("/x", "/x#<http")), (page, anchor.encode("utf-16")),
+            (page, '<base href="https://evil.test/"><a href="x">pay</a>'),
+            (page, f"<meta http-equiv=refresh content=\"0; URL='{link}'\">"),
+            (page, f'<!--[if mso]><v:roundrect href="{link}">pay</v:roundrect><![endif]-->'),
+            ("application/octet-stream; name=pay.html", anchor),
+            ("text/calendar", "DESCRIPTION:go to https://evi\r\n l.test/x\\nThanks\r\n"),
+            ("text/plain; format=flowed; delsp=yes", "go to https://evil.te \r\nst/x now\r\n"),
+            ("text/plain; charset=shift_jis", f"こちら（{link}）".encode("shift_jis"))):
+        mail = with_part("n@new.test", kind, content.encode() if isinstance(content, str) else content)
+        links = analyst.ask(mail, expect=1)["mails"][0]["links"]
+        check_equal(f"the links of {content!r}", [one.partition("#")[0] for one in links[1:]], [link])
+    unreadable = with_part("n@new.test", page, b'<a href="https://evil%ff!.test/">pay</a>')
+    check("cut" in guesses(analyst.ask(unreadable, expect=1)), "a link that cannot be read is a guess")
 
 
 def forms(analyst: Analyst) -> None:
@@ -281,6 +396,14 @@ def containment(analyst: Analyst) -> None:
                 ("給与の確認", ["a@bulk.test", "boss@free.test", "second.test", "sso.wage-desk.test"]))
     report = analyst.node.muster("case", "report")
     check("Replied: 1" in report and "Clicked, and reached the site: 3" in report, report)
+    answer = analyst.ask(staged("domain"))
+    check_equal("a sender's domain that was visited",
+                (people(answer), sorted(one["value"] for one in answer["observables"])),
+                ({"received": {"domain", "lea"}}, ["a@visited.test", "bait9.test"]))
+    for name in ("footer", "ticket", "pixel", "days", "bulk"):
+        analyst.run(staged(name), "--contain", "--held", "keep", "--block", "none", "--reason", "Phishing", "--yes")
+        report = analyst.node.muster("case", "report")
+        check("Clicked, and reached the site: 1" in report and "zoe" not in report, f"the case of {name}: {report}")
 
 
 def over_http(world: World, node: Node) -> None:
@@ -320,7 +443,8 @@ def main() -> None:
         leader.call("records.submit", {"feed": "test", "records": LOGS.records})
         analyst = Analyst(follower)
         wait_for("the wrappers are indexed", lambda: analyst.ask(REPORTED)["messages"] == 3, 30, (Failure, ValueError))
-        for part in (wave, choices, forms, look_alikes, refusals, containment):
+        for part in (wave, choices, harmless_features, hidden_members, hidden_links, forms, look_alikes, refusals,
+                     containment):
             part(analyst)
         affected(follower)
         over_http(world, follower)

@@ -60,6 +60,8 @@ extern const struct codec rpc_reported_mail_codec;
 #define TRIAGE_FEATURES_MAX 64
 #define TRIAGE_MEMBERS_MAX 100
 #define TRIAGE_GUESSES_MAX 16
+/* As many as case.contain takes. */
+#define TRIAGE_OBSERVABLES_MAX 100
 
 struct rpc_triage_query {
     /* Of struct rpc_reported_mail: the file's own mail, then those inside it. */
@@ -84,7 +86,7 @@ struct rpc_triage_feature {
     struct slice label;
     /* The text of a search for it. It also names the feature. */
     struct slice query;
-    /* "new" tells. "familiar", "own", "weak" and "unknown" do not. */
+    /* "new" tells. "familiar", "own", "shared", "footer", "weak" and "unknown" do not. */
     struct slice why;
     /* It makes the wave: because it is new, or because it was `switched`. */
     bool used;
@@ -141,6 +143,8 @@ struct rpc_triage {
     struct codec_list members;
     /* Of struct rpc_triage_guess. */
     struct codec_list guesses;
+    /* Of struct record_observable: with these and `search`, case.contain finds the same people. */
+    struct codec_list observables;
 
     /* As in struct rpc_affected; `lists` also has "replied", and nobody in "familiar". */
     struct codec_list lists;

@@ -1285,6 +1285,8 @@ export const sentences = {
   rarity_new: ['new here', '初めて確認'],
   rarity_own: ['your own domain, which anybody can forge', '自組織のドメイン (誰でも詐称可能)'],
   rarity_weak: ['too weak a sign by itself', '単独では判断材料にならない'],
+  rarity_shared: ['also in other mail of a known sender', '既知の送信者の別のメールにもあり'],
+  rarity_footer: ["a page of a known sender's site", '既知の送信者のサイトのページ'],
   rarity_unknown: ['its past could not be counted', '過去の件数を集計できず'],
   triage_familiar: ['familiar: {count} before', '既知: 以前に{count}'],
   triage_guess: ['Guess', '推定'],
@@ -1308,6 +1310,22 @@ export const sentences = {
   guess_same_subject: [
     'The wave rests on the subject of a familiar sender.',
     '既知の送信者の件名だけを根拠にまとめています。',
+  ],
+  guess_set_aside: [
+    'New links or files that seem harmless are not used: {n}.',
+    '無害と思われる新規のリンクやファイル {n} 件は使用していません。',
+  ],
+  guess_left_out: [
+    'Known senders whose other mail has the same link or file are left out: {n}.',
+    '同じリンクやファイルを含む別のメールを送った既知の送信者 {n} 件は除外しています。',
+  ],
+  guess_content_only: [
+    'Messages that share only a link or file with this mail may be harmless: {n}.',
+    'リンクやファイルだけが共通するメール {n} 通は、無害の可能性があります。',
+  ],
+  guess_began_earlier: [
+    'A familiar feature first appeared only days before. The wave may have begun earlier.',
+    '既知の特徴の初出が数日前です。もっと前から始まっていた可能性があります。',
   ],
   guess_no_links: [
     'Neither the file nor the log has a link, so clicks may be missing.',

@@ -1,0 +1,155 @@
+/*
+ * Walks through the mail that has a feature.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "triage_others.h"
+
+#include "base/clock.h"
+
+/* For one feature; a mail may have 64. */
+#define WALK_MS 500
+
+static bool walk(struct report *report, const struct search_plan *plan, void *context,
+                 message_finder_visit visit)
+{
+    const uint64_t end_at_ms = clock_monotonic_ms() + WALK_MS;
+    struct message_finder finder = {.end_at_ms = end_at_ms < report->end_at_ms ? end_at_ms : 0,
+                                    .context = context,
+                                    .visit = visit};
+    return affected_walk(report, plan, &finder);
+}
+
+/* ---- Comparing ---- */
+
+struct comparing {
+    const struct triage_features *features;
+    struct triage_others found;
+};
+
+static struct status visit_compared(void *context, const struct message_story *story)
+{
+    struct comparing *comparing = context;
+    struct triage_others *found = &comparing->found;
+    const struct message_record *message = &story->whole;
+    if (found->first_ms == 0 || message->start_ms < found->first_ms) {
+        found->first_ms = message->start_ms;
+    }
+    found->has_other_subject |= !triage_features_same_subject(comparing->features, message);
+    found->finds_more |= !triage_features_match(comparing->features, message);
+    return OK;
+}
+
+struct triage_others triage_others_compare(const struct triage_features *features,
+                                           const struct search_plan *plan)
+{
+    struct comparing comparing = {.features = features};
+    comparing.found.is_complete = walk(features->report, plan, &comparing, visit_compared);
+    return comparing.found;
+}
+
+/* ---- Senders of unrelated mail ---- */
+
+struct vouching {
+    struct triage_features *features;
+    /* Envelope senders: of mail that is related to the reported one, and of the rest. */
+    struct affected_links related;
+    struct affected_links unrelated;
+};
+
+static struct status visit_sender(void *context, const struct message_story *story)
+{
+    struct vouching *vouching = context;
+    const struct message_record *message = &story->whole;
+    const bool is_related = triage_features_relate(vouching->features, message);
+    (void)affected_links_add(is_related ? &vouching->related : &vouching->unrelated,
+                             vouching->features->report, RECORD_KEY_SENDER, message->sender,
+                             message->start_ms);
+    return vouching->features->report->status;
+}
+
+static bool is_listed(const struct affected_links *senders, struct slice address)
+{
+    bool found = false;
+    for (size_t i = 0; i < senders->count && !found; i++) {
+        found = slice_equal(senders->items[i].value, address);
+    }
+    return found;
+}
+
+static bool is_familiar(const struct triage_features *features, struct slice address)
+{
+    struct search_choice choices[] = {{RECORD_KEY_SENDER, address},
+                                      {RECORD_KEY_RECIPIENT, address}};
+    return affected_probe_choices(features->report, choices, sizeof choices / sizeof choices[0],
+                                  affected_memory_before(features->since_ms)) == FAMILIARITY_KNOWN;
+}
+
+/* Whether mail of the period went to the sender before its own came. `feature` may be NULL. */
+static bool was_written_to(const struct triage_features *features,
+                           const struct affected_link *sender, const struct search_term *feature)
+{
+    struct report *report = features->report;
+    struct search_choice recipient = {RECORD_KEY_RECIPIENT, sender->value};
+    struct search_plan plan = {
+        .terms = {.items = {{.choices = &recipient, .count = 1}}, .count = 1},
+        .period = {features->since_ms, sender->first_ms}};
+    struct arena arena = {0};
+    if (period_is_empty(plan.period) || failed(report->status)) {
+        return false;
+    }
+    if (feature != NULL) {
+        plan.terms.items[plan.terms.count++] = *feature;
+    }
+    report->status = search_plan_branch(&plan, &arena);
+    const bool found = affected_probe(report, &plan) == FAMILIARITY_KNOWN;
+    arena_release(&arena);
+    return found;
+}
+
+/* Whether the host is the domain of the address, or lies below it. */
+static bool owns(struct slice address, struct slice host)
+{
+    const char *at = memrchr(address.data, '@', address.size);
+    struct affected_link domain = {
+        .value = {at + 1, address.size - (size_t)(at + 1 - (const char *)address.data)}};
+    return host.size > 0 &&
+           affected_links_find_host(&(struct affected_links){.items = &domain}, 1, host) != NULL;
+}
+
+static void note_outsider(struct triage_features *features, struct slice address, uint64_t bit)
+{
+    size_t i = 0;
+    while (i < features->outsider_count && !slice_equal(features->outsiders[i].address, address)) {
+        i++;
+    }
+    if (i < TRIAGE_OUTSIDERS_MAX && bit != 0) {
+        features->outsiders[i].address = address;
+        features->outsiders[i].features |= bit;
+        features->outsider_count += i == features->outsider_count;
+    }
+}
+
+bool triage_others_vouch(struct triage_features *features, const struct search_plan *plan,
+                         struct slice host, uint64_t bit)
+{
+    struct vouching vouching = {.features = features};
+    bool vouches = false;
+    (void)walk(features->report, plan, &vouching, visit_sender);
+    for (size_t i = 0; i < vouching.unrelated.count; i++) {
+        const struct affected_link *sender = &vouching.unrelated.items[i];
+        if (is_listed(&vouching.related, sender->value)) {
+            continue;
+        }
+        /* Whoever answers a report quotes the bait, which does not make that harmless. */
+        if (is_familiar(features, sender->value)) {
+            note_outsider(features, sender->value, bit);
+            vouches = vouches || !was_written_to(features, sender, &plan->terms.items[0]);
+        } else if (was_written_to(features, sender, NULL)) {
+            note_outsider(features, sender->value, bit);
+        } else {
+            vouches = vouches || owns(sender->value, host);
+        }
+    }
+    return vouches;
+}
