@@ -115,6 +115,7 @@ export function triage(world: World, { mails, use = [], ignore = [], since, afte
     guesses: [...(mail.message_id ? [] : [{ code: 'by_subject' }]), { code: 'short_history', count: 5 }],
     lists: [...(affected(members).lists ?? []).slice(0, 2), clicks(), replies(after)],
     links: [{ link: wave.domain, requests: 2 }],
+    observables: used.map(({ kind, value }) => ({ type: kind === 'sender' ? 'email' : 'domain', value })),
     messages: members.length,
     requests: 2,
   };

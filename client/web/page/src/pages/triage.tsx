@@ -65,23 +65,10 @@ function questionOf(first: Triage, { switched, days }: Choices): TriageQuery {
   };
 }
 
-const types: Record<string, string> = {
-  sender: 'email',
-  sender_domain: 'domain',
-  host: 'domain',
-  link: 'url',
-  file: 'sha256',
-  ip: 'ip',
-};
-
-/* Only what makes the wave goes into its case. */
-const observablesOf = ({ features = [] }: Triage) =>
-  features.flatMap(({ kind, value, used }) => (used && types[kind] ? [{ type: types[kind], value }] : []));
-
 const messageAddress = ({ mid, serial }: TriageMember) => address('messages', '', { mid: String(mid), serial });
 
 /* These say what is missing; the others, what was assumed. */
-const gaps = ['holds_another', 'no_links', 'no_web', 'cut'];
+const gaps = ['holds_another', 'began_earlier', 'no_links', 'no_web', 'cut'];
 
 function Guesses({ of: { guesses = [] } }: { of: Triage }) {
   return (
@@ -242,7 +229,7 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
             search={triage.search.value}
             since={triage.search.since}
             title={triage.message?.subject ?? ''}
-            observables={observablesOf(triage)}
+            observables={triage.observables ?? []}
           />
         )}
       </div>
