@@ -35,7 +35,7 @@ struct affected_link {
     uint64_t first_ms;
     enum familiarity familiarity;
     uint64_t requests;
-    /* Of a URL: some message has it without a link to a new host. */
+    /* Of a URL: its host is new, or some message has it without a link to a new host. */
     bool stands_alone;
 };
 

@@ -255,7 +255,9 @@ static void add_link(struct gathering *gathering, struct slice link, uint64_t at
     struct affected_link *added =
         affected_links_add(&gathering->urls, gathering->report, RECORD_KEY_URL, url, at_ms);
     if (added != NULL) {
-        added->stands_alone |= stands_alone;
+        /* A link is no footer beside itself. */
+        const struct affected_link *host = stands_alone ? NULL : judge_host(gathering, url, at_ms);
+        added->stands_alone |= host == NULL || host->familiarity != FAMILIARITY_KNOWN;
     }
 }
 

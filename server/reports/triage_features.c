@@ -766,6 +766,17 @@ size_t triage_features_count_aside(const struct triage_features *features)
     return count;
 }
 
+static enum familiarity familiarity_of(const struct rpc_triage_feature *feature)
+{
+    if (feature->used) {
+        return FAMILIARITY_NEW;
+    }
+    if (feature->switched || is_aside(feature)) {
+        return FAMILIARITY_IGNORED;
+    }
+    return says(feature->why, "familiar") ? FAMILIARITY_KNOWN : FAMILIARITY_UNKNOWN;
+}
+
 void triage_features_links(const struct triage_features *features, struct affected_wave *wave)
 {
     for (size_t i = 0; i < features->count; i++) {
@@ -778,12 +789,8 @@ void triage_features_links(const struct triage_features *features, struct affect
             affected_links_add(is_host ? &wave->hosts : &wave->urls, features->report,
                                is_host ? affected_host_choice(feature->value).kind : RECORD_KEY_URL,
                                feature->value, features->since_ms);
-        if (link != NULL && feature->used) {
-            link->familiarity = FAMILIARITY_NEW;
-        } else if (link != NULL && (feature->switched || is_aside(feature))) {
-            link->familiarity = FAMILIARITY_IGNORED;
-        } else if (link != NULL && says(feature->why, "familiar")) {
-            link->familiarity = FAMILIARITY_KNOWN;
+        if (link != NULL) {
+            link->familiarity = familiarity_of(feature);
         }
     }
 }

@@ -135,6 +135,8 @@ LOGS.mail(NOON + HOUR, "ticket@home.example", ["abuse@cert.example"], "FW", "htt
 LOGS.mail(NOON + 2 * HOUR, "abuse@cert.example", at_home("zoe"), "Thanks", "https://bait6.test/",
           "https://portal.cert.example/5")
 LOGS.mail(NOON + 3 * HOUR, "zoe@home.example", ["abuse@cert.example"], "RE: Thanks")
+stage("hacked", "a@hacked.test", "https://www.bulk.example/kit")
+LOGS.visit(NOON + HOUR, "hacked", "https://www.bulk.example/kit")
 stage("pixel", "a@pixel.test", "https://bait7.test/scan.png")
 BAITED = "shared brand footer banner hoster ticket pixel".split()
 for baited in BAITED:
@@ -266,6 +268,8 @@ def harmless_features(analyst: Analyst) -> None:
     searched = json.loads(analyst.node.muster("report", "affected", "sender:a@footer.test", "-o", "json"))
     check_equal("a footer in a search", people(searched),
                 {"received": {"footer"}, "clicked": {"footer"}, "familiar": {"zoe"}})
+    searched = json.loads(analyst.node.muster("report", "affected", "sender:a@hacked.test", "-o", "json"))
+    check_equal("the only link, on a sender's site", people(searched), {"received": {"hacked"}, "clicked": {"hacked"}})
 
 
 def hidden_members(analyst: Analyst) -> None:
