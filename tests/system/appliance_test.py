@@ -187,7 +187,7 @@ class Test:
             check(wait_for(topic, lambda: self.problems().get(topic))["severe"], f"{topic} is a failure")
         notices = self.a.muster("notify", "once", "--delay=0", f"--state-file={self.world.directory}/notices")
         contains(notices, "a second registration", "no longer shows the cluster's registration")
-        contains(str(self.problems()["second_registration:esa-d"]), "appliance accept esa-d --reason")
+        contains(str(self.problems()["second_registration:esa-d"]), "appliance login accept esa-d --reason")
 
         self.second.state(user_key="")
         wait_for("the login is refused", lambda: "appliance_unseen:esa-d" in self.problems())

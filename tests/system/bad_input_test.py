@@ -90,6 +90,7 @@ def local_garbage(cluster, rng):
 
 
 WRONG = [None, True, -1, 1 << 63, 1.5, "x" * 70000, "\0", b"\xff\xfe", [], [1, 2], {}, {"a": 1}, [[[[[[]]]]]]]
+LONG_TEXTS = {("report.indicators", "text"), ("watch.add", "indicators")}
 
 
 def wrong_types(cluster, rng):
@@ -106,7 +107,8 @@ def wrong_types(cluster, rng):
             name, kind = re.match(r"(\w+): (number|boolean|text|bytes|map|list)", field).groups()
             for value in WRONG if name != "reserved" else ():  # Of messages without fields; ignored.
                 fits = kind == "list" and isinstance(value, list) or type(value) in kinds.get(kind, ())
-                if fits and not (isinstance(value, str) and len(value) > 60000):
+                is_too_long = isinstance(value, str) and len(value) > 60000
+                if fits and (not is_too_long or (method["method"], name) in LONG_TEXTS):
                     continue
                 expect_refusal(rng.choice(cluster.nodes), method["method"], [{name: value}])
                 asked += 1

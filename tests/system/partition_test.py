@@ -155,13 +155,14 @@ def check_stale(alone):
     reads = [row["method"] for row in alone.call("rpc.describe")["methods"] if row["routing"] == "read"]
     check(len(reads) > 10, f"the reads that the node describes: {reads}")
     for method in reads:
-        # Between nodes, and never stale; there is no case; and what the cloud says.
-        if method in ("cluster.standing", "case.show", "case.refresh", "case.wave", "case.report") \
+        # Between nodes, and never stale; there is no case or alert; and what the cloud says.
+        if method in ("cluster.standing", "case.show", "case.refresh", "case.wave", "case.report", "alert.show") \
                 or method.startswith("pivot."):
             continue
         day = {"from_ms": 1767225600000, "until_ms": 1767312000000}
         params = {"records.search": {"key": "mid", "value": "1"}, "records.show": {"mid": 1}, "report.flow": day,
                   "records.explain": {"key": "query", "value": "mid:1"},
+                  "report.indicators": {"text": "example.org"},
                   "report.triage": {"mails": [{"message_id": "1@example.org"}]},
                   "report.affected": {"search": {"key": "mid", "value": "1"}},
                   "report.top": {**day, "kind": "sender"}}.get(method, {})
