@@ -49,7 +49,7 @@ struct status case_find(struct call *call, struct slice name, uint64_t *out)
         store_case_current(call->daemon->store, &call->arena, slice_of(call->caller.actor), out);
     return status.code == STATUS_NOT_FOUND ? fail(STATUS_NOT_FOUND,
                                                   "%s has no current case\nCreate one (muster case "
-                                                  "new), or choose one: muster case use CASE.",
+                                                  "create), or choose one: muster case use CASE.",
                                                   call->caller.actor)
                                            : status;
 }

@@ -83,7 +83,7 @@ static struct slice name_operators(const struct inquiry *inquiry, struct codec_l
             add_name(inquiry->arena, &list, all[i].name);
         }
     }
-    return sentence(inquiry->arena, "Users or passwords", list, "operator remove NAME");
+    return sentence(inquiry->arena, "Users or passwords", list, "user remove NAME");
 }
 
 static struct slice name_tokens(const struct inquiry *inquiry, struct codec_list tokens)

@@ -550,13 +550,13 @@ ADVICE(INSTALL_KEY,
     "run `muster appliance login check {name}`.")
 ADVICE(SEE_TRANSCRIPT,
     "See `muster appliance login check {name} --transcript`. Pin a new host key with `muster "
-    "appliance add --replace`.")
+    "appliance login add --replace`.")
 ADVICE(CORRECT_LOGIN,
     "muster has stopped logging in. Correct it there or with `muster appliance login add --replace`, "
     "then run `muster appliance login check {name} --rest`.")
 ADVICE(CHECK_REST,
     "Run `muster appliance login check {name} --rest`. Pin a new certificate with `muster appliance "
-    "add --replace`.")
+    "login add --replace`.")
 PHRASE(IS_REGISTERED, "is registered")
 PHRASE(MAY_BE_REGISTERED, "may or may not be registered")
 PROBLEM(ACCEPTED,
