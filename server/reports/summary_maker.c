@@ -197,7 +197,7 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
         maker->remake_at_ms = now_ms;
     }
     /* The sequence goes back when a backup is restored; the difference is then large. */
-    maker->summarises = !is_importing && has_keys &&
+    maker->summarises = !is_importing && has_keys && export.last_sequence > NEW_RECORDS_MAX &&
                         ((maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
                          export.last_sequence - maker->sequence > NEW_RECORDS_MAX);
     if (maker->summarises) {

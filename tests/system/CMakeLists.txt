@@ -28,6 +28,8 @@ add_test(NAME system.refusal_doc
 add_test(NAME system.muster
     COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/muster_test.py $<TARGET_FILE:muster>)
 set_tests_properties(system.muster PROPERTIES TIMEOUT 1200 COST 10)
+add_test(NAME system.status_text COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/status_text_test.py)
+set_tests_properties(system.status_text PROPERTIES TIMEOUT 480 ENVIRONMENT MUSTER_BUILD=${PROJECT_BINARY_DIR})
 add_test(NAME system.notify
     COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/notify_test.py $<TARGET_FILE:muster>)
 set_tests_properties(system.notify PROPERTIES TIMEOUT 600)
@@ -132,7 +134,6 @@ add_system_test(twenty 600 RELEASED COST 100)
 add_system_test(forged_join 120 QUICK COST 10)
 add_system_test(join_addresses 180 COST 25)
 add_system_test(setup 180 RELEASED COST 20)
-add_system_test(status_text 120 COST 5)
 add_system_test(canary 180 RELEASED COST 40)
 add_system_test(bad_input 240 COST 60)
 add_system_test(flood 180 RELEASED COST 20)
