@@ -8,7 +8,8 @@ copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 words=client/web/page/src/words
 table=server/health/problem_table.h
-tar -C "$root" -c server store/apply/refusal.c protocol/include/protocol/protocol.h $words | tar -C "$copy" -x
+tar -C "$root" -c server client/mime client/connection protocol/extract store/apply/refusal.c protocol/include/protocol/protocol.h \
+    $words | tar -C "$copy" -x
 "$node" "$checker" "$copy"
 
 fails() { # FILE SED_SCRIPT COMPLAINT
