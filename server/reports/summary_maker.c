@@ -17,8 +17,9 @@
 /* So many turns do not suffice only if the cache is too small. It is tried again after an hour. */
 #define TURNS_MAX 300U
 
-/* So many new records are left to the first report that wants them. */
-#define NEW_RECORDS_MAX 32768U
+/* A turn is due whenever the sequence passes a multiple of this, which is the size of a segment. The records after it
+ * are left to the first report that wants them. */
+#define NEW_RECORDS_MAX 16384U
 
 /* Records a second. While more arrive, as in an import, the processor is left to storing them. */
 #define IMPORT_RATE_MIN 2000U
@@ -196,10 +197,11 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
     if (maker->status.code == STATUS_BUSY || !has_keys) {
         maker->remake_at_ms = now_ms;
     }
-    /* The sequence goes back when a backup is restored; the difference is then large. */
-    maker->summarises = !is_importing && has_keys && export.last_sequence > NEW_RECORDS_MAX &&
-                        ((maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
-                         export.last_sequence - maker->sequence > NEW_RECORDS_MAX);
+    maker->summarises =
+        !is_importing && has_keys && export.last_sequence > NEW_RECORDS_MAX &&
+        ((maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
+         export.last_sequence / NEW_RECORDS_MAX != maker->sequence / NEW_RECORDS_MAX) &&
+        !failed(store_flush(store));
     if (maker->summarises) {
         struct store_size size;
         store_size(store, &size);
