@@ -7,10 +7,10 @@
 
 #include <stdlib.h>
 
-#include "protocol/pivot.h"
+#include "protocol/indicators.h"
 #include "reports/case_trend.h"
 
-/* With comments, and those that name nothing. */
+/* Of a list's lines, with comments; and of its indicators, with repeated ones. */
 #define LINES_MAX ((size_t)2 * STORE_INDICATORS_MAX)
 
 struct watch_entry {
@@ -55,6 +55,14 @@ static struct status add_entry(struct watch_set *set, struct watch_entry entry, 
     return status;
 }
 
+/* A case holds no network, but a list may. */
+static bool choice_of(const struct observable *observable, struct search_choice *out)
+{
+    *out = (struct search_choice){RECORD_KEY_NETWORK, observable->value};
+    return slice_equal(observable->type, slice_of("network")) ||
+           case_choice_of(observable->type, observable->value, out);
+}
+
 /* An address is that of the envelope or of the From header. */
 static struct status add_entries(struct watch_set *set, size_t watch, struct arena *arena)
 {
@@ -63,7 +71,7 @@ static struct status add_entries(struct watch_set *set, size_t watch, struct are
     for (size_t i = 0; !failed(status) && i < list->count; i++) {
         const struct case_observable *one = (const struct case_observable *)list->items + i;
         struct watch_entry entry = {.watch = watch, .added_ms = one->at_ms};
-        if (!case_choice_of(one->observable.type, one->observable.value, &entry.choice)) {
+        if (!choice_of(&one->observable, &entry.choice)) {
             continue;
         }
         status = add_entry(set, entry, arena);
@@ -108,7 +116,8 @@ struct status watch_set_init(struct watch_set *set, struct codec_list watched, s
 static size_t rank_of(enum record_key_kind kind)
 {
     static const enum record_key_kind kinds[] = {RECORD_KEY_PARENT_DOMAIN, RECORD_KEY_SHA256,
-                                                 RECORD_KEY_IP, RECORD_KEY_SENDER, RECORD_KEY_FROM};
+                                                 RECORD_KEY_NETWORK,       RECORD_KEY_IP,
+                                                 RECORD_KEY_SENDER,        RECORD_KEY_FROM};
     size_t rank = 0;
     while (rank < sizeof kinds / sizeof kinds[0] && kinds[rank] != kind) {
         rank++;
@@ -244,97 +253,60 @@ static size_t sort_unique(struct observable *all, size_t count)
     return kept;
 }
 
-/* Without the blanks at its beginning. */
-static struct slice take_line(struct slice *text)
+static struct status too_long(void)
 {
-    const char *begin = text->data;
-    const char *end = memchr(begin, '\n', text->size);
-    const size_t size = end != NULL ? (size_t)(end - begin) + 1 : text->size;
-    size_t blanks = 0;
-    while (blanks < size && strchr(" \t\r\n", begin[blanks]) != NULL) {
-        blanks++;
-    }
-    *text = (struct slice){begin + size, text->size - size};
-    return (struct slice){begin + blanks, size - blanks};
+    return fail(STATUS_INVALID, "a list has at most %d indicators and %zu lines",
+                STORE_INDICATORS_MAX, LINES_MAX);
 }
 
-/* pivot_find() gives only the domain of a mail address, which may be that of a provider with millions. Empty
- * unless the line's first address is of this domain. */
-static struct slice find_address(struct slice line, struct slice domain, struct arena *arena)
+/* `out` has room for LINES_MAX. */
+static struct status keep_entry(const struct indicator_entry *entry, struct arena *arena,
+                                struct codec_list *out, struct watch_skipped *skipped)
 {
-    static const char ends[] = " \t\r\n,;:|\"<>()";
-    char room[RECORD_KEY_SIZE_MAX + 1];
-    struct slice address;
-    line = pivot_refang(line, arena);
-    const char *text = line.data;
-    const char *at = memchr(text, '@', line.size);
-    const char *begin = at;
-    const char *end = at;
-    while (at != NULL && begin > text && strchr(ends, begin[-1]) == NULL) {
-        begin--;
+    const struct record_observable *found = entry->indicators.items;
+    if (entry->unread.size > 0 && skipped->count++ == 0) {
+        skipped->first = arena_copy(arena, slice_cut(entry->unread, INDICATOR_UNREAD_SIZE_MAX));
     }
-    while (at != NULL && end < text + line.size && strchr(ends, *end) == NULL) {
-        end++;
+    if (out->count + entry->indicators.count > LINES_MAX) {
+        return too_long();
     }
-    if (begin == at ||
-        !record_key_normalise(RECORD_KEY_SENDER, (struct slice){begin, (size_t)(end - begin)}, room,
-                              &address) ||
-        address.size <= domain.size ||
-        memcmp((const char *)address.data + address.size - domain.size, domain.data, domain.size) !=
-            0) {
-        return (struct slice){0};
+    for (size_t i = 0; i < entry->indicators.count; i++) {
+        struct observable *kept = (struct observable *)out->items + out->count++;
+        *kept = (struct observable){found[i].type, arena_copy(arena, found[i].value)};
+        if (kept->value.data == NULL) {
+            return no_memory();
+        }
     }
-    return arena_copy(arena, address);
-}
-
-/* `out` stays empty if the line names nothing that messages are found by. */
-static struct status read_line(struct slice line, struct arena *arena, struct observable *out)
-{
-    struct arena scratch = {0};
-    struct rpc_pivot_found found = {0};
-    struct search_choice choice;
-    struct status status = pivot_find(slice_cut(line, PIVOT_TEXT_SIZE_MAX), &scratch, &found);
-    struct observable first = {0};
-    if (!failed(status) && found.found.count > 0) {
-        const struct rpc_found *all = found.found.items;
-        first = (struct observable){all[0].type, all[0].value};
-    }
-    if (slice_equal(first.type, slice_of("domain"))) {
-        const struct slice address = find_address(line, first.value, &scratch);
-        first = address.size > 0 ? (struct observable){slice_of("email"), address} : first;
-    }
-    if (first.value.size > 0 && case_choice_of(first.type, first.value, &choice)) {
-        *out = (struct observable){arena_copy(arena, first.type), arena_copy(arena, first.value)};
-        status = out->type.data != NULL && out->value.data != NULL ? OK : no_memory();
-    }
-    arena_release(&scratch);
-    return status;
+    return OK;
 }
 
 struct status watch_read_indicators(struct slice text, struct arena *arena, struct codec_list *out,
-                                    size_t *skipped)
+                                    struct watch_skipped *skipped)
 {
-    struct observable *all = arena_alloc(arena, LINES_MAX, sizeof *all);
-    struct status status = all != NULL ? OK : no_memory();
-    size_t count = 0;
-    *skipped = 0;
-    for (size_t lines = 0; !failed(status) && text.size > 0 && lines < LINES_MAX; lines++) {
-        const struct slice line = take_line(&text);
-        if (line.size > 0 && *(const char *)line.data != '#') {
-            status = read_line(line, arena, &all[count]);
-            *skipped += all[count].value.size == 0;
-            count += all[count].value.size > 0;
+    struct indicator_list list = {.text = text};
+    *out = (struct codec_list){.items = arena_alloc(arena, LINES_MAX, sizeof(struct observable))};
+    *skipped = (struct watch_skipped){0};
+    struct status status = out->items != NULL ? OK : no_memory();
+    for (size_t lines = 0; !failed(status) && list.text.size > 0;) {
+        struct arena scratch = {0};
+        struct indicator_entry entry = {0};
+        /* The line feed after a carriage return is an entry, but no line. */
+        lines += *(const char *)list.text.data != '\n';
+        status = lines > LINES_MAX ? too_long() : indicator_list_next(&list, &scratch, &entry);
+        if (!failed(status)) {
+            status = keep_entry(&entry, arena, out, skipped);
         }
+        arena_release(&scratch);
     }
     if (failed(status)) {
         return status;
     }
-    *out = (struct codec_list){all, sort_unique(all, count)};
-    if (text.size > 0 || out->count > STORE_INDICATORS_MAX) {
-        return fail(STATUS_INVALID, "a list has at most %d indicators and %zu lines",
-                    STORE_INDICATORS_MAX, LINES_MAX);
+    out->count = sort_unique(out->items, out->count);
+    if (out->count > STORE_INDICATORS_MAX) {
+        return too_long();
     }
-    return count > 0 ? OK
-                     : fail(STATUS_INVALID, "the list has no indicator\nGive a domain, link, IP "
-                                            "address, mail address or SHA-256 on each line.");
+    return out->count > 0
+               ? OK
+               : fail(STATUS_INVALID, "the list has no indicator\nGive a domain, link, IP "
+                                      "address, mail address or SHA-256 on each line.");
 }

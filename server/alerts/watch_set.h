@@ -48,10 +48,16 @@ bool watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit
 /* Whether this text can be watched. STATUS_INVALID says why not. STATUS_NO_MEMORY. */
 MUST_USE struct status watch_check_search(struct slice text, struct arena *arena);
 
-/* The first indicator of each line, each once: a list of struct observable. A line that begins with # is a
- * comment. `*skipped` counts the other lines that have text, but no indicator. STATUS_INVALID if there are
- * none, or too many. STATUS_NO_MEMORY. */
+/* The lines of a list that have text, but nothing that can be watched. */
+struct watch_skipped {
+    size_t count;
+    /* The beginning of the first. */
+    struct slice first;
+};
+
+/* The indicators as indicator_list_next() reads them, each once: a list of struct observable. STATUS_INVALID
+ * if there are none, or too many. STATUS_NO_MEMORY. */
 MUST_USE struct status watch_read_indicators(struct slice text, struct arena *arena,
-                                             struct codec_list *out, size_t *skipped);
+                                             struct codec_list *out, struct watch_skipped *skipped);
 
 #endif

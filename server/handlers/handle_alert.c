@@ -203,7 +203,7 @@ static struct status check_space(struct call *call, const struct watch_add *add)
 }
 
 static struct status read_watch(struct call *call, const struct rpc_watch_add *params,
-                                struct watch_add *out, size_t *skipped)
+                                struct watch_add *out, struct watch_skipped *skipped)
 {
     *out = (struct watch_add){
         .name = params->name, .search = params->search, .casebook = params->case_id};
@@ -226,7 +226,7 @@ void handle_watch_add(struct call *call)
 {
     struct rpc_watch_add params;
     struct command command = {.type = COMMAND_WATCH_ADD};
-    size_t skipped = 0;
+    struct watch_skipped skipped = {0};
     if (!call_params(call, &params) || !has_alerts(call)) {
         return;
     }
@@ -244,9 +244,10 @@ void handle_watch_add(struct call *call)
         message =
             view_text(&call->arena, "added with %zu indicator%s", count, count == 1 ? "" : "s");
     }
-    if (skipped > 0) {
-        message = view_text(&call->arena, "%.*s; %zu %s none", SLICE_ARG(message), skipped,
-                            skipped == 1 ? "line has" : "lines have");
+    if (skipped.count > 0) {
+        message = view_text(&call->arena, "%.*s; %zu line%s cannot be watched, such as: %.*s",
+                            SLICE_ARG(message), skipped.count, skipped.count == 1 ? "" : "s",
+                            SLICE_ARG(skipped.first));
     }
     propose(call, &command, message);
 }

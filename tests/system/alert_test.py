@@ -136,11 +136,35 @@ def test_search(cluster: Cluster) -> None:
     close_all(cluster)
 
 
+def test_table(cluster: Cluster) -> None:
+    """Only its column of indicators counts; a range is a range, and a link is not its whole domain."""
+    node, path = cluster.leader(), pathlib.Path(cluster.world.directory, "table")
+    path.write_text("reference,ioc,seen\r\nhttps://cert.example/1,https://bad.example/a,today\r\n"
+                    "https://cert.example/2,198.51.100.0/25,today\r\n,share.example/s/bad,\r\n,10.0.0.0/8,\r\n")
+    said = node.muster("watch", "add", "table", "--indicators", str(path))
+    check("4 indicators; 1 line cannot be watched, such as: ,10.0.0.0/8," in said, said)
+    seen = {"ann": ("url", "https://bad.example/a"), "ben": ("ip", "198.51.100.77"),
+            "cat": ("url", "http://share.example/s/bad"), "dan": ("url", "https://share.example/s/good"),
+            "eve": ("url", "https://cert.example/1"), "fay": ("ip", "198.51.100.200"), "gus": ("ip", "10.0.0.0")}
+    submit(cluster, [mail(f"{name}@example.com", observables=[{"type": kind, "value": value}],
+                          **({"sender_ip": value} if kind == "ip" else {})) for name, (kind, value) in seen.items()])
+    found = alerts(cluster)
+    check_equal("the hits", sorted(alert["people"] for alert in found),
+                [[f"{name}@example.com"] for name in ("ann", "ben", "cat")])
+    check_equal("what their searches find",
+                [cluster.call("report.count", {"key": "query", "value": one["search"]})["count"] for one in found],
+                [1, 1, 1])
+    close_all(cluster)
+    node.muster("watch", "remove", "table")
+    path.write_text("10.0.0.0/8\n")
+    node.muster("watch", "add", "table", "--indicators", str(path), expect=EXIT_USAGE)
+
+
 def test_indicators_and_case(cluster: Cluster) -> None:
     node, path = cluster.leader(), pathlib.Path(cluster.world.directory, "indicators")
     path.write_text("# A bulletin\nvalue,seen\nboss[@]lure[.]example,today\nhxxps://files[.]example/a\n"
                     + "".join(f"d{i}[.]example\n" for i in range(9998)))
-    check("10000 indicators; 1 line has none" in node.muster("watch", "add", "list", "--indicators", str(path)), "read")
+    check(node.muster("watch", "add", "list", "--indicators", str(path)).endswith("10000 indicators\n"), "read")
     node.muster("watch", "add", "more", "--indicators", str(path), expect=EXIT_REFUSED)
     case = cluster.call("case.new", {"title": "t", "observables": [{"type": "domain", "value": "case.example"}]})
     number = case["case"]["id"]
@@ -214,7 +238,7 @@ def main() -> None:
         cluster = Cluster(world, 3, web_user="nobody")
         cluster.form()
         for test in (test_malware, test_roles, test_search, test_account, test_leader_change, test_restore,
-                     test_indicators_and_case):
+                     test_table, test_indicators_and_case):
             test(cluster)
 
 
