@@ -5,6 +5,7 @@
  */
 #include "notice_channel.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
@@ -222,6 +223,39 @@ static struct status send_by_program(struct cli *cli, bool mail, struct slice no
 
 /* ---- Webhooks ---- */
 
+/* Chat services make a link of a bare domain, too, and fetch it for a preview. */
+static bool defang(struct arena *arena, struct slice *text)
+{
+    const unsigned char *bytes = text->data;
+    struct buffer out = {0};
+    bool done = true;
+    for (size_t at = 0; done && at < text->size; at++) {
+        const unsigned char next = at + 1 < text->size ? bytes[at + 1] : '\0';
+        const bool is_joint = (bytes[at] == '.' && (isalnum(next) || next >= 0x80)) ||
+                              (bytes[at] == ':' && next == '/');
+        done =
+            is_joint ? buffer_print(&out, "[%c]", bytes[at]) : buffer_append(&out, &bytes[at], 1);
+    }
+    *text = arena_copy(arena, buffer_slice(&out));
+    buffer_release(&out);
+    return done && text->data != NULL;
+}
+
+/* A copy in which the alerts are defanged. Its `items` is NULL when memory runs out. */
+static struct codec_list defang_alerts(struct arena *arena, const struct codec_list *notices)
+{
+    const struct slice topic = slice_of("alert:");
+    struct notice *items = arena_alloc(arena, notices->count, sizeof *items);
+    for (size_t i = 0; items != NULL && i < notices->count; i++) {
+        items[i] = ((const struct notice *)notices->items)[i];
+        if (slice_equal(slice_cut(items[i].problem.topic, topic.size), topic) &&
+            !defang(arena, &items[i].problem.what)) {
+            return (struct codec_list){0};
+        }
+    }
+    return (struct codec_list){items, notices->count};
+}
+
 /* Chat services read markup in it, so a sender's subject could otherwise mention everybody or hide a link. */
 static void put_chat_text(struct cli *cli, const struct codec_list *notices,
                           struct json_writer *json)
@@ -230,7 +264,9 @@ static void put_chat_text(struct cli *cli, const struct codec_list *notices,
     size_t size = 0;
     struct buffer text = {0};
     FILE *stream = open_memstream(&body, &size);
-    bool done = stream != NULL && !failed(write_body(cli, notices, stream));
+    const struct codec_list defanged = defang_alerts(&cli->arena, notices);
+    bool done =
+        stream != NULL && defanged.items != NULL && !failed(write_body(cli, &defanged, stream));
     for (size_t at = 0; done && at + 2 < size; at++) {
         const char *entity = strchr("&<>", body[at]);
         static const char *const entities[] = {['&'] = "&amp;", ['<'] = "&lt;", ['>'] = "&gt;"};

@@ -197,6 +197,16 @@ def check_webhook(c: Checker, folder: pathlib.Path) -> None:
         c.equal("the URL is in no error", "hunter2" in ran.stderr + ran.stdout + a.state.read_text(), False)
     c.run("the URL as an argument", ["notify", "send", "x", f"--webhook-file={url}/200"], code=2, err=["a secret"])
     c.equal("no redirection is followed", len(Webhook.posts), 3)
+    file.write_text(f"{url}/204\n")
+    now_ms = int(datetime.datetime.now().timestamp() * 1000)
+    alert = {"number": 1, "kind": "mail", "what": 'mail "See https://evil.example/a or 悪.example." came', "count": 1,
+             "search": "class:mail", "raised_ms": now_ms, "changed_ms": now_ms, "since_ms": now_ms, "until_ms": now_ms}
+    c.run("an alert", ["notify", "once", "--delay=0", "--alone", f"--state-file={Notifier(c, 'a').state}", *a.options],
+          answers={"cluster.status": {**STATUS, "level": 4, "problems": [], "open_alerts": 1, "alert_changes": 1},
+                   "alert.list": {"alerts": [alert], "open": 1, "freshness": STATUS["freshness"]}})
+    body = Webhook.posts[-1][1]
+    c.equal("is defanged in the text only", (body["text"].splitlines()[0], body["notices"][0]["what"]),
+            ('WARNING: mail "See https[:]//evil[.]example/a or 悪[.]example." came', alert["what"]))
     server.shutdown()
 
 
