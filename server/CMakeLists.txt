@@ -172,6 +172,7 @@ add_room(server
         reports/affected_tally.c
         reports/case_trend.c
         reports/wave_blocks.c
+        reports/wave_likeness.c
         reports/wave_reading.c
         reports/held_mail.c
         reports/report.c

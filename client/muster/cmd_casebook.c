@@ -14,6 +14,7 @@
 #include "protocol/cases.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/pivot.h"
+#include "protocol/wave.h"
 
 /* ---- Arguments ---- */
 
@@ -164,7 +165,7 @@ static void tell_withheld(const struct rpc_case *casebook)
     }
 }
 
-/* An older node has no such list. */
+/* An older node knows only the actions on the case's observables, or has no such list. */
 static void show_actions(struct cli *cli, struct slice id)
 {
     static const struct column columns[] = {
@@ -173,10 +174,16 @@ static void show_actions(struct cli *cli, struct slice id)
         {"VALUE", "value", COLUMN_TEXT},   {"STATE", "state", COLUMN_TEXT},
     };
     struct rpc_pivot_answers history = {0};
+    struct rpc_case_wave kept = {0};
     struct connection_error error;
-    if (!failed(cli_try(cli, RPC_PIVOT_HISTORY, &(struct rpc_pivot_history){.casebook = id},
-                        &history, &error)) &&
-        history.actions.count > 0) {
+    if (!failed(
+            cli_try(cli, RPC_CASE_WAVE, &(struct rpc_case_id){.casebook = id}, &kept, &error))) {
+        history = (struct rpc_pivot_answers){.actions = kept.actions, .more = kept.more_actions};
+    } else if (failed(cli_try(cli, RPC_PIVOT_HISTORY, &(struct rpc_pivot_history){.casebook = id},
+                              &history, &error))) {
+        return;
+    }
+    if (history.actions.count > 0) {
         (void)printf("\n%s\n", history.more ? "The newest response actions" : "Response actions");
         (void)output_list(cli, &rpc_pivot_answer_codec, &history.actions, columns,
                           sizeof columns / sizeof *columns, "");

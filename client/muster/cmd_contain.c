@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "base/clock.h"
 #include "base/random.h"
 #include "cli_output.h"
 #include "cmd.h"
@@ -15,6 +16,7 @@
 
 /* A gateway may take 25 s, and a remedy may need it twice. */
 #define PATIENCE_MS 65000U
+#define RETRY_PAUSE_MS 250U
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -131,11 +133,23 @@ static struct item choose_block(struct cli *cli, const struct rpc_wave_block *bl
             block->earlier == UINT64_MAX
                 ? slice_of("an unknown number")
                 : record_text(cli, "%llu", (unsigned long long)block->earlier);
-        item.detail = record_text(cli, "messages: %llu of the wave, %.*s before it%s",
-                                  (unsigned long long)block->messages, SLICE_ARG(earlier),
-                                  block->familiar_host ? "; its host was known before" : "");
+        item.detail =
+            record_text(cli, "messages: %llu of the wave, %.*s before it%s%s",
+                        (unsigned long long)block->messages, SLICE_ARG(earlier),
+                        block->familiar_host ? "; its host was known before" : "",
+                        block->unlike ? "; mail with another sender and subject has it" : "");
     }
     return item;
+}
+
+static const char *explain_guess(const struct rpc_held_copy *copy, bool is_chosen)
+{
+    if (copy->unlike) {
+        return is_chosen ? "a guess: it has another sender and subject"
+                         : "it has another sender and subject; --guessed includes it";
+    }
+    return is_chosen ? "a guess: it only looks the same"
+                     : "one there looks the same; --guessed includes it";
 }
 
 static struct item choose_copy(struct cli *cli, const struct rpc_held_copy *copy, struct slice held)
@@ -154,8 +168,7 @@ static struct item choose_copy(struct cli *cli, const struct rpc_held_copy *copy
         .copy = copy,
     };
     if (is_guess) {
-        item.detail = slice_of(is_chosen ? "a guess: it only looks the same"
-                                         : "one there looks the same; --guessed includes it");
+        item.detail = slice_of(explain_guess(copy, is_chosen));
     } else if (is(copy->state, "gone")) {
         item.detail = slice_of("the quarantine no longer shows it");
     } else if (is(copy->state, "no_access")) {
@@ -194,6 +207,37 @@ static size_t count_planned(const struct containment *containment, struct slice 
 
 /* ---- Showing ---- */
 
+static void print_item(struct cli *cli, const struct item *item)
+{
+    (void)fprintf(
+        stderr, "  %-7s %s%s%s\n", is(item->state, "planned") ? safe(cli, item->what) : "leave",
+        safe(cli, item->target), item->detail.size > 0 ? ": " : "", safe(cli, item->detail));
+}
+
+static bool is_same_mail(const struct item *one, const struct item *other)
+{
+    return one->copy != NULL && slice_equal(one->copy->sender, other->copy->sender) &&
+           slice_equal(one->copy->subject, other->copy->subject);
+}
+
+/* The copies with the sender and subject of this one, unless an earlier one has printed them. */
+static void print_group(struct cli *cli, const struct codec_list *list, const struct item *first)
+{
+    const struct item *items = list->items;
+    for (const struct item *item = items; item < first; item++) {
+        if (is_same_mail(item, first)) {
+            return;
+        }
+    }
+    (void)fprintf(stderr, "Held, from <%s> with the subject \"%s\":\n",
+                  safe(cli, first->copy->sender), safe(cli, first->copy->subject));
+    for (const struct item *item = first; item < items + list->count; item++) {
+        if (is_same_mail(item, first)) {
+            print_item(cli, item);
+        }
+    }
+}
+
 /* On stderr, as the question that follows it. */
 static void print_plan(struct cli *cli, const struct containment *containment)
 {
@@ -212,10 +256,11 @@ static void print_plan(struct cli *cli, const struct containment *containment)
                       (unsigned long long)lists[i].people);
     }
     for (size_t i = 0; i < containment->items.count; i++) {
-        (void)fprintf(stderr, "  %-7s %s%s%s\n",
-                      is(items[i].state, "planned") ? safe(cli, items[i].what) : "leave",
-                      safe(cli, items[i].target), items[i].detail.size > 0 ? ": " : "",
-                      safe(cli, items[i].detail));
+        if (items[i].copy == NULL) {
+            print_item(cli, &items[i]);
+        } else {
+            print_group(cli, &containment->items, &items[i]);
+        }
     }
     if (plan->more_copies) {
         (void)fprintf(stderr, "More copies are held than one step takes. Run it again once the "
@@ -289,51 +334,87 @@ static struct slice detail_of(struct cli *cli, const struct rpc_pivot_answer *an
     return text;
 }
 
-/* The failure of the call, if it brought no answer. */
-static enum status_code carry_out(struct cli *cli, const struct containment *containment,
-                                  struct item *item)
+static struct status send_item(struct cli *cli, const struct containment *containment,
+                               const struct item *item, struct slice request_id,
+                               struct rpc_pivot_answer *answer, struct connection_error *error)
 {
-    struct rpc_pivot_answer answer = {0};
-    struct connection_error error = {0};
-    struct status status;
     if (item->block != NULL) {
         const struct rpc_dictionary_change change = {
             .observable = {.type = item->block->type, .value = item->block->value},
             .reason = containment->reason,
-            .request_id = new_request_id(cli),
+            .request_id = request_id,
             .casebook = containment->casebook};
-        status = cli_try_patiently(cli, RPC_DICTIONARY_ADD, &change, &answer, &error);
-    } else {
-        const struct rpc_quarantine_act act = {.search = item->copy->search,
-                                               .id = item->copy->id,
-                                               .generation = item->copy->generation,
-                                               .reason = containment->reason,
-                                               .request_id = new_request_id(cli),
-                                               .casebook = containment->casebook};
-        status = cli_try_patiently(
-            cli, is(item->what, "release") ? RPC_QUARANTINE_RELEASE : RPC_QUARANTINE_DELETE, &act,
-            &answer, &error);
+        return cli_try_patiently(cli, RPC_DICTIONARY_ADD, &change, answer, error);
     }
-    if (failed(status)) {
-        item->state = slice_of(status.code == STATUS_UNKNOWN ? "unknown" : "failed");
-        item->detail = record_text(cli, "%.*s", (int)strcspn(error.message, "\n"), error.message);
-        return status.code;
-    }
-    item->action = answer.id;
-    item->state = is(answer.state, "asked") ? slice_of("unknown") : answer.state;
-    item->detail = detail_of(cli, &answer);
-    return STATUS_OK;
+    const struct rpc_quarantine_act act = {.search = item->copy->search,
+                                           .id = item->copy->id,
+                                           .generation = item->copy->generation,
+                                           .reason = containment->reason,
+                                           .request_id = request_id,
+                                           .casebook = containment->casebook};
+    return cli_try_patiently(
+        cli, is(item->what, "release") ? RPC_QUARANTINE_RELEASE : RPC_QUARANTINE_DELETE, &act,
+        answer, error);
 }
 
-/* Each further copy would wait for the silent appliance again. */
-static void leave_others(struct containment *containment, const struct item *failed_item)
+/* Who did not answer. */
+enum silence { SILENCE_NONE, SILENCE_APPLIANCE, SILENCE_CLUSTER };
+
+/* The error of an appliance begins with its name. */
+static enum silence silence_of(const struct item *item, enum status_code code, const char *message)
+{
+    if (code != STATUS_UNREACHABLE && code != STATUS_UNKNOWN && code != STATUS_NO_QUORUM) {
+        return SILENCE_NONE;
+    }
+    const struct slice start = {message, strcspn(message, ":")};
+    return item->copy != NULL && slice_equal(start, item->copy->search.appliance)
+               ? SILENCE_APPLIANCE
+               : SILENCE_CLUSTER;
+}
+
+/* A change of leader is waited out. The request keeps its id, so nothing is done twice. */
+static enum silence carry_out(struct cli *cli, const struct containment *containment,
+                              struct item *item)
+{
+    const struct slice request_id = new_request_id(cli);
+    const uint64_t deadline_ms = clock_monotonic_ms() + cli->timeout_ms;
+    bool may_be_done = false;
+    for (;;) {
+        struct rpc_pivot_answer answer = {0};
+        struct connection_error error = {0};
+        const struct status status = send_item(cli, containment, item, request_id, &answer, &error);
+        if (!failed(status)) {
+            item->action = answer.id;
+            item->state = is(answer.state, "asked") ? slice_of("unknown") : answer.state;
+            item->detail = detail_of(cli, &answer);
+            return SILENCE_NONE;
+        }
+        const enum silence silence = silence_of(item, status.code, error.message);
+        may_be_done = may_be_done || status.code == STATUS_UNKNOWN;
+        if (silence != SILENCE_CLUSTER || clock_monotonic_ms() >= deadline_ms) {
+            item->state = slice_of(may_be_done ? "unknown" : "failed");
+            item->detail =
+                record_text(cli, "%.*s", (int)strcspn(error.message, "\n"), error.message);
+            return silence;
+        }
+        cmd_pause(RETRY_PAUSE_MS);
+    }
+}
+
+/* Each further item would wait for the silent appliance or cluster again. */
+static void leave_others(struct containment *containment, const struct item *failed_item,
+                         enum silence silence)
 {
     struct item *items = containment->items.items;
     for (size_t i = 0; i < containment->items.count; i++) {
-        if (items[i].copy != NULL && is(items[i].state, "planned") &&
-            slice_equal(items[i].copy->search.appliance, failed_item->copy->search.appliance)) {
+        if (is(items[i].state, "planned") &&
+            (silence == SILENCE_CLUSTER ||
+             (items[i].copy != NULL &&
+              slice_equal(items[i].copy->search.appliance, failed_item->copy->search.appliance)))) {
             items[i].state = slice_of("failed");
-            items[i].detail = slice_of("not sent, because an earlier copy was not reached");
+            items[i].detail = slice_of(silence == SILENCE_CLUSTER
+                                           ? "not sent, because the cluster did not answer"
+                                           : "not sent, because an earlier copy was not reached");
         }
     }
 }
@@ -349,8 +430,9 @@ static void act(struct cli *cli, struct containment *containment)
         if (cli->terminal) {
             cmd_progress(last, "item %zu of %zu", i + 1, containment->items.count);
         }
-        if (carry_out(cli, containment, &items[i]) == STATUS_UNREACHABLE && items[i].copy != NULL) {
-            leave_others(containment, &items[i]);
+        const enum silence silence = carry_out(cli, containment, &items[i]);
+        if (silence != SILENCE_NONE) {
+            leave_others(containment, &items[i], silence);
         }
     }
     cmd_progress_end(last);
@@ -399,14 +481,14 @@ static int read_options(struct cli *cli, struct containment *containment, unsign
                : cli_usage(cli, "--reason has at most %d bytes", RPC_TEXT_SIZE_MAX);
 }
 
-int cmd_contain(struct cli *cli, const struct rpc_search *search, struct slice title,
+int cmd_contain(struct cli *cli, const struct rpc_search *search, struct slice subject,
                 struct codec_list observables)
 {
     struct containment containment = {0};
     struct rpc_wave_query query = {
         .search = *search,
-        .title = cli_has(cli, CLI_TITLE) ? cli_value(cli, CLI_TITLE) : title,
-        .keep_title = cli_has(cli, CLI_TITLE),
+        .title = cli_value(cli, CLI_TITLE),
+        .subject = subject,
         .observables = observables,
     };
     struct rpc_case_change change = {0};

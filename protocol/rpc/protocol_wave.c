@@ -92,7 +92,7 @@ struct slice wave_list_title(struct slice list)
 static const struct codec_field query_fields[] = {
     CODEC_NESTED(struct rpc_wave_query, 1, search, CODEC_MESSAGE, 0, &rpc_search_codec),
     CODEC_OPTIONAL(struct rpc_wave_query, 2, title, CODEC_TEXT, RPC_TITLE_SIZE_MAX),
-    CODEC_OPTIONAL(struct rpc_wave_query, 3, keep_title, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave_query, 3, subject, CODEC_TEXT, RPC_TITLE_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_wave_query, 4, observables, CODEC_LIST, RPC_CASE_CHANGE_MAX,
                           &record_observable_codec),
     CODEC_OPTIONAL(struct rpc_wave_query, 5, request_id, CODEC_BYTES, RPC_REQUEST_ID_SIZE_MAX),
@@ -109,6 +109,9 @@ static const struct codec_field copy_fields[] = {
     CODEC_NESTED(struct rpc_held_copy, 7, search, CODEC_MESSAGE, 0, &rpc_quarantine_search_codec),
     CODEC_OPTIONAL(struct rpc_held_copy, 8, id, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 9, generation, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 10, sender, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 11, subject, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 12, unlike, CODEC_BOOL, 1),
 };
 const struct codec rpc_held_copy_codec = CODEC(struct rpc_held_copy, "held_copy", copy_fields);
 
@@ -120,6 +123,7 @@ static const struct codec_field block_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_block, 5, suggested, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_wave_block, 6, refusal, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_wave_block, 7, familiar_host, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave_block, 8, unlike, CODEC_BOOL, 1),
 };
 const struct codec rpc_wave_block_codec = CODEC(struct rpc_wave_block, "wave_block", block_fields);
 

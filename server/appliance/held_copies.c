@@ -294,12 +294,18 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
             finding = best->findings[index];
         }
     }
+    if (held->is_unlike && finding.state == COPY_FOUND) {
+        finding.state = COPY_GUESSED;
+    }
     *out = (struct rpc_held_copy){
         .state = slice_of(names[finding.state]),
         .appliance = held->message->appliance,
         .mid = held->message->mid,
         .quarantine = held->quarantine,
         .recipient = held->recipient,
+        .sender = held->message->sender,
+        .subject = held->message->subject,
+        .unlike = held->is_unlike,
     };
     if (best != NULL && finding.state == COPY_UNREAD) {
         out->error = explain_unread(&lookup->call->arena, best, &finding);

@@ -28,6 +28,8 @@ struct held_message {
     /* If the name is in capitals, as CEF logs write every name: its likely spelling. Otherwise empty. */
     struct slice respelt;
     struct slice recipient;
+    /* See wave_likeness.h. Then its copy is at best a guess. */
+    bool is_unlike;
 };
 
 bool held_message_is_spam(const struct held_message *held);

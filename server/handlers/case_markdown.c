@@ -289,6 +289,18 @@ static size_t deed_of(const struct rpc_pivot_answer *action)
     return i;
 }
 
+/* A lower bound: a message in the spam quarantine may take an action for each recipient. */
+static uint64_t count_left(const struct rpc_case_wave *kept)
+{
+    const struct rpc_pivot_answer *actions = kept->actions.items;
+    uint64_t count = kept->more_actions ? 0 : kept->wave.held_count;
+    for (size_t i = 0; i < kept->actions.count && count > 0; i++) {
+        count -= is(actions[i].state, "done") &&
+                 (is(actions[i].action, "delete") || is(actions[i].action, "release"));
+    }
+    return count;
+}
+
 static void put_totals(struct writer *writer, const struct rpc_case_wave *kept)
 {
     const struct rpc_pivot_answer *actions = kept->actions.items;
@@ -315,6 +327,11 @@ static void put_totals(struct writer *writer, const struct rpc_case_wave *kept)
         put(writer, "\nAt first the logs showed ");
         put_count(writer, kept->wave.held_count, "message", "messages");
         put(writer, " as held.\n");
+    }
+    if (count_left(kept) > 0) {
+        put(writer, "**At least ");
+        put_count(writer, count_left(kept), "of them was", "of them were");
+        put(writer, " not deleted or released in this case.**\n");
     }
     if (wave_people(&kept->wave, "received") > 0) {
         put(writer, "\nmuster does not remove delivered mail from mailboxes.\n");

@@ -23,9 +23,9 @@
 #include "protocol/record_result.h"
 #include "repair/restore_pause.h"
 #include "reports/wave_blocks.h"
+#include "reports/wave_likeness.h"
 #include "search/reads.h"
 #include "store/entry.h"
-#include "withheld_view.h"
 
 /* Of the copies in one answer, with their searches. */
 #define COPIES_SIZE_MAX (700U << 10)
@@ -152,16 +152,12 @@ static struct status read_question(struct call *call, struct containing *contain
 static struct slice choose_title(struct call *call, const struct rpc_wave *wave)
 {
     const struct rpc_wave_query *query = &((struct containing *)call->state)->query;
-    const struct rpc_wave_message *first = wave->messages.items;
-    const struct slice proposed = query->title.size > 0 ? query->title : first->subject;
     char time[CLOCK_TEXT_SIZE];
-    if (query->keep_title && query->title.size > 0) {
+    if (query->title.size > 0) {
         return query->title;
     }
-    if (proposed.size > 0 && withheld_view_omitted(call) == 0) {
-        return arena_copy(&call->arena, proposed);
-    }
-    return view_text(&call->arena, "Wave of mail, %.10s", clock_format(wave->first_ms, time));
+    (void)clock_format(wave->first_ms, time);
+    return view_text(&call->arena, "Wave of mail, %.10s %.5s UTC", time, time + 11);
 }
 
 static bool print_criterion(struct buffer *out, struct slice key, struct slice value)
@@ -309,7 +305,8 @@ static void add_held(struct holding *holding, struct held_message held, struct c
         if (i < names.count) {
             held.recipient = copy_text(holding, ((const struct slice *)names.items)[i]);
         }
-        holding->size += COPY_SIZE + 2 * (held.recipient.size + held.message->sender.size);
+        holding->size += COPY_SIZE + 2 * held.recipient.size + 3 * held.message->sender.size +
+                         held.message->subject.size;
         if (containing->held.count == WAVE_COPIES_MAX || holding->size > COPIES_SIZE_MAX) {
             containing->plan.more_copies = true;
             return;
@@ -353,6 +350,7 @@ static void add_member(struct holding *holding, const struct wave_member *member
     for (size_t i = 0; i < member->holds.count; i++) {
         struct held_message held = {.message = message,
                                     .last_ms = member->last_ms,
+                                    .is_unlike = member->is_unlike,
                                     .from = copy_text(holding, member->from),
                                     .quarantine = name_quarantine(holding, &holds[i])};
         respell(holding, &held);
@@ -441,12 +439,16 @@ static void run_job(struct read_job *read)
     arena_release(&job->report.arena);
     job->report.end_at_ms = job->end_at_ms;
     job->report.status = OK;
+    const struct containing *containing = job->containing;
     /* A search may name a familiar domain, whose visitors have not clicked. */
-    const bool is_told = job->containing->query.observables.count > 0;
-    wave_read(&job->report, &job->containing->search,
-              is_told ? job->containing->observables : (struct codec_list){0}, &job->reading);
+    const bool is_told =
+        containing->query.observables.count > 0 || containing->query.subject.size > 0;
+    wave_read(&job->report, &containing->search, is_told ? &containing->observables : NULL,
+              &job->reading);
     if (job->is_plan && !failed(job->report.status)) {
-        job->blocks = wave_blocks(&job->report, &job->reading, job->containing->observables);
+        wave_likeness_mark(&job->report, &job->reading, containing->query.subject,
+                           containing->observables);
+        job->blocks = wave_blocks(&job->report, &job->reading, containing->observables);
     }
     read->status = job->report.status;
 }

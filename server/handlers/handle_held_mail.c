@@ -269,6 +269,11 @@ static void pick_message(struct held_search *search)
 {
     const struct act_state *state = search->call->state;
     const struct held_visit *own = &search->visits[0];
+    /* Without the appliance's name, which tells callers that the appliance is silent. */
+    if (own->visit.status.code == STATUS_UNREACHABLE) {
+        call_fail_unchanged(search->call, own->visit.status);
+        return;
+    }
     if (own->visit.has_run && own->visit.entry.generation != state->params.generation) {
         call_refuse(search->call, REFUSAL_APPLIANCE_CHANGED);
         return;

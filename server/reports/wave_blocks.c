@@ -95,15 +95,23 @@ static void count_message(struct choosing *choosing, enum block_kind kind, struc
     }
 }
 
+/* Empty if the address has none. */
+static struct slice domain_of(struct slice address)
+{
+    const char *at = address.size > 0 ? memrchr(address.data, '@', address.size) : NULL;
+    if (at == NULL) {
+        return (struct slice){0};
+    }
+    return (struct slice){at + 1, address.size - (size_t)(at + 1 - (const char *)address.data)};
+}
+
 static void add_member(struct choosing *choosing, const struct wave_member *member)
 {
     const struct slice sender = member->message.sender;
-    const char *at = sender.size > 0 ? memrchr(sender.data, '@', sender.size) : NULL;
+    const struct slice domain = domain_of(sender);
     const bool is_sender_named = is_named(choosing, BLOCK_SENDER, sender);
     const bool is_from_named = is_named(choosing, BLOCK_SENDER, member->from);
-    if (at != NULL) {
-        const struct slice domain = {at + 1,
-                                     sender.size - (size_t)(at + 1 - (const char *)sender.data)};
+    if (domain.size > 0) {
         count_message(choosing, BLOCK_SENDER, sender, is_sender_named || is_from_named);
         count_message(choosing, BLOCK_DOMAIN, domain, is_named(choosing, BLOCK_DOMAIN, domain));
     }
@@ -118,6 +126,41 @@ static void add_member(struct choosing *choosing, const struct wave_member *memb
             count_message(choosing, BLOCK_LINK, link, true);
         }
     }
+}
+
+static bool is_within(struct slice name, struct slice domain)
+{
+    return slice_equal(name, domain) || is_below(name, domain);
+}
+
+/* A site's own mail has other paths on the same host, and comes from its domain. */
+static bool has_block(const struct wave_member *member, enum block_kind kind, struct slice value)
+{
+    const struct slice *links = member->links.items;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice sender = {0};
+    const bool has_sender =
+        record_key_normalise(RECORD_KEY_SENDER, member->message.sender, buffer, &sender);
+    if (kind != BLOCK_LINK) {
+        return has_sender && (slice_equal(sender, value) || is_within(domain_of(sender), value));
+    }
+    const struct slice host = record_url_host(value);
+    bool found = has_sender && is_within(host, domain_of(sender));
+    for (size_t i = 0; i < member->links.count && !found; i++) {
+        found = slice_equal(record_url_host(affected_link_target(links[i], buffer)), host);
+    }
+    return found;
+}
+
+static bool is_in_unlike_mail(const struct wave_reading *reading, enum block_kind kind,
+                              struct slice value)
+{
+    for (size_t i = 0; i < reading->member_count; i++) {
+        if (reading->members[i].is_unlike && has_block(&reading->members[i], kind, value)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static uint64_t count_earlier(struct report *report, struct search_choice choice,
@@ -150,7 +193,8 @@ static void judge(struct report *report, enum block_kind kind, uint64_t first_ms
         host = affected_probe_choices(report, &choice, 1, affected_memory_before(lead_ms));
     }
     block->familiar_host = host == FAMILIARITY_KNOWN;
-    block->suggested = block->suggested && block->earlier == 0 && host == FAMILIARITY_NEW;
+    block->suggested =
+        block->suggested && !block->unlike && block->earlier == 0 && host == FAMILIARITY_NEW;
 }
 
 static void add_named_links(struct choosing *choosing)
@@ -179,12 +223,18 @@ struct codec_list wave_blocks(struct report *report, const struct wave_reading *
     }
     /* A gateway need not log links, so these come whether a message has them or not. */
     add_named_links(&choosing);
-    for (size_t i = 0; i < reading->member_count; i++) {
-        add_member(&choosing, &reading->members[i]);
+    /* Unlike messages come last, so that they do not take the room of the others. */
+    for (size_t i = 0; i < 2 * reading->member_count; i++) {
+        const struct wave_member *member = &reading->members[i % reading->member_count];
+        if (member->is_unlike == (i >= reading->member_count)) {
+            add_member(&choosing, member);
+        }
     }
     for (size_t kind = 0; kind < BLOCK_KIND_COUNT; kind++) {
         for (size_t i = 0; i < choosing.counts[kind]; i++) {
             blocks[count] = choosing.blocks[kind][i];
+            blocks[count].unlike =
+                is_in_unlike_mail(reading, (enum block_kind)kind, blocks[count].value);
             judge(report, (enum block_kind)kind, reading->wave.first_ms, &blocks[count++]);
         }
     }

@@ -7,7 +7,8 @@
  *   url      an observable, and each logged link on a host that is one
  *
  * Listing a familiar sender stops good mail. So one is suggested only if an observable names it, and no
- * stored mail from before the wave has it. A link's host must be new, too.
+ * stored mail from before the wave has it. A link's host must be new, too. Nothing is suggested that an
+ * unlike message (wave_likeness.h) has.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

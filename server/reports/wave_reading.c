@@ -22,7 +22,9 @@
 struct walk {
     struct report *report;
     const struct search_plan *plan;
-    struct codec_list telling;
+    /* If the caller says what tells: that, and the other hosts of the messages, which are ignored. */
+    bool is_told;
+    struct affected_wave told;
     struct message_finder finder;
     /* Of struct wave_member. One may be there several times. */
     struct buffer members;
@@ -53,6 +55,47 @@ static struct codec_list keep_addresses(struct walk *walk, struct codec_list tex
         copies[i] = keep(walk, ((const struct slice *)texts.items)[i], WAVE_TEXT_SIZE_MAX);
     }
     return (struct codec_list){copies, copies != NULL ? count : 0};
+}
+
+/* ---- What tells ---- */
+
+static void add_telling(struct walk *walk, const struct observable *observable)
+{
+    struct affected_wave *told = &walk->told;
+    struct affected_link *link = NULL;
+    enum record_key_kind kind;
+    if (slice_equal(observable->type, slice_of("email"))) {
+        (void)affected_links_add(&told->addresses, walk->report, RECORD_KEY_RECIPIENT,
+                                 observable->value, UINT64_MAX);
+    } else if (record_key_kind_parse(observable->type, &kind) && kind != RECORD_KEY_SHA256) {
+        link = affected_links_add(kind == RECORD_KEY_URL ? &told->urls : &told->hosts, walk->report,
+                                  kind, observable->value, UINT64_MAX);
+    }
+    if (link != NULL) {
+        link->familiarity = FAMILIARITY_NEW;
+    }
+}
+
+/* Otherwise a link that the analyst has switched off would count again. */
+static void ignore_other_hosts(struct walk *walk, const struct message_record *record)
+{
+    const struct record_observable *all = record->observables.items;
+    struct affected_links *hosts = &walk->told.hosts;
+    for (size_t i = 0; i < record->observables.count; i++) {
+        char buffer[RECORD_KEY_SIZE_MAX + 1];
+        if (!slice_equal(all[i].type, slice_of("url"))) {
+            continue;
+        }
+        const struct slice host = record_url_host(affected_link_target(all[i].value, buffer));
+        struct affected_link *link = NULL;
+        if (affected_links_find_host(hosts, hosts->count, host) == NULL) {
+            link = affected_links_add(hosts, walk->report, affected_host_choice(host).kind, host,
+                                      record->start_ms);
+        }
+        if (link != NULL && link->familiarity == FAMILIARITY_UNKNOWN) {
+            link->familiarity = FAMILIARITY_IGNORED;
+        }
+    }
 }
 
 /* ---- Messages ---- */
@@ -176,6 +219,9 @@ static struct status add_with_copies(struct walk *walk, const struct message_sto
             family->members[family->count++] = copy;
         }
     }
+    if (walk->is_told) {
+        ignore_other_hosts(walk, &story->whole);
+    }
     if (!has_copy || !record_is_replaced(&story->whole)) {
         add_member(walk, story);
     }
@@ -265,8 +311,8 @@ static struct rpc_affected find_people(struct walk *walk, struct slice list)
     struct rpc_affected affected = {0};
     report->end_at_ms = end_of_step(end_at_ms);
     const struct rpc_affected_query asked = {.list = list};
-    if (walk->telling.count > 0) {
-        affected_people_of_observables(report, walk->plan, &asked, walk->telling, &affected);
+    if (walk->is_told) {
+        affected_people_of_wave(report, walk->plan, &asked, &walk->told, &affected);
     } else {
         affected_people(report, walk->plan, &asked, &affected);
     }
@@ -319,16 +365,21 @@ static void list_people(struct walk *walk, struct rpc_wave *wave)
     for (size_t i = 0; lists != NULL && i < first.lists.count; i++) {
         const struct rpc_affected_list *list = (struct rpc_affected_list *)first.lists.items + i;
         if (list->people > 0 && i != AFFECTED_FAMILIAR) {
-            lists[wave->lists.count++] = keep_list(walk, read_on(walk, list, i),
-                                                   affected_list_is_web((enum affected_list)i));
+            const bool is_web = affected_list_is_web((enum affected_list)i);
+            lists[wave->lists.count++] = keep_list(walk, read_on(walk, list, i), is_web);
+            wave->has_web |= is_web;
         }
     }
 }
 
-void wave_read(struct report *report, const struct search_plan *plan, struct codec_list telling,
-               struct wave_reading *out)
+void wave_read(struct report *report, const struct search_plan *plan,
+               const struct codec_list *telling, struct wave_reading *out)
 {
-    struct walk walk = {.report = report, .plan = plan, .telling = telling, .is_complete = true};
+    struct walk walk = {
+        .report = report, .plan = plan, .is_told = telling != NULL, .is_complete = true};
+    for (size_t i = 0; telling != NULL && i < telling->count; i++) {
+        add_telling(&walk, (const struct observable *)telling->items + i);
+    }
     *out = (struct wave_reading){.wave.at_ms = clock_now_ms()};
     walk.finder = (struct message_finder){
         .end_at_ms = end_of_step(report->end_at_ms), .context = &walk, .visit = visit_message};
@@ -339,7 +390,7 @@ void wave_read(struct report *report, const struct search_plan *plan, struct cod
     buffer_release(&walk.members);
     if (out->member_count > 0 && !failed(report->status)) {
         list_people(&walk, &out->wave);
-        out->wave.has_web = has_requests(report, out->wave.first_ms);
+        out->wave.has_web = out->wave.has_web || has_requests(report, out->wave.first_ms);
     }
     if (walk.has_no_memory) {
         report->status = fail(STATUS_NO_MEMORY, "read a wave");

@@ -23,6 +23,8 @@ struct wave_member {
     struct codec_list links;
     /* Of struct record_result: those that are quarantined. */
     struct codec_list holds;
+    /* Set by wave_likeness_mark(). */
+    bool is_unlike;
 };
 
 struct wave_reading {
@@ -35,9 +37,10 @@ struct wave_reading {
 
 /* All lies in the report's arena. It takes up to REPORT_MS_MAX for the messages, and as long for each list,
  * but ends at the report's `end_at_ms`. Lack of time is no failure, but an incomplete wave.
- * With `telling`, a list of struct observable, the people are those of a triage; otherwise those of the search. */
-void wave_read(struct report *report, const struct search_plan *plan, struct codec_list telling,
-               struct wave_reading *out);
+ * With `telling`, a list of struct observable, the people are those of a triage, and only its links and hosts
+ * count as clicks. With NULL, they are those of the search. */
+void wave_read(struct report *report, const struct search_plan *plan,
+               const struct codec_list *telling, struct wave_reading *out);
 
 /* Encode it for a case. Rows are left out at the end of its lists until it has at most `size_max` bytes. */
 MUST_USE struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer *out);

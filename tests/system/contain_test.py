@@ -4,6 +4,7 @@ written to say, and what the simulated appliances hold.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import concurrent.futures
 import json
 import os
 import pathlib
@@ -30,11 +31,11 @@ def contains(text: str, *parts: str) -> None:
     check(all(part in text for part in parts), f"{parts} are not all in: {text}")
 
 
-def lines(mid: int, name: str, end: str, sender: str = SENDER, link: str = LINK) -> str:
+def lines(mid: int, name: str, end: str, sender: str = SENDER, link: str = LINK, subject: str = SUBJECT) -> str:
     return f"""Start MID {mid} ICID {mid}
 MID {mid} ICID {mid} From: <{sender}>
 MID {mid} ICID {mid} RID 0 To: <{name}@corp.example>
-MID {mid} Subject '{SUBJECT}'
+MID {mid} Subject '{subject}'
 MID {mid} URL {link} has reputation 0.0 matched Condition: URL Reputation Rule
 {end.format(mid=mid)}
 Message finished MID {mid} done
@@ -49,6 +50,14 @@ def request(link: str, name: str) -> str:
 def held(number: int, mid: int, name: str, **more: object) -> dict:
     return {"quarantine": "Policy", "mid": number, "esa_mid": mid, "sender": SENDER, "subject": SUBJECT,
             "recipients": [f"{name}@corp.example"], "received": START_S, **more}
+
+
+def feed(world: World, node: Node, serial: str, text: str, at_s: int) -> None:
+    stamp = time.strftime("%a %b %e %T %Y Info: ", time.gmtime(at_s))
+    log = pathlib.Path(world.directory, f"{serial}-{time.monotonic_ns()}")
+    log.write_text(text if serial == "WEB" else "".join(f"{stamp}{line}\n" for line in text.splitlines()))
+    subprocess.run([world.program("muster-feed"), "--socket", node.socket, "--serial", serial, "--timezone", "UTC",
+                    log], check=True, capture_output=True, timeout=120, env=world.environment())
 
 
 class Test:
@@ -67,12 +76,7 @@ class Test:
         self.report = ""
 
     def feed(self, serial: str, text: str, at_s: int = START_S) -> None:
-        stamp = time.strftime("%a %b %e %T %Y Info: ", time.gmtime(at_s))
-        log = pathlib.Path(self.world.directory, f"{serial}-{time.monotonic_ns()}")
-        log.write_text(text if serial == "WEB" else "".join(f"{stamp}{line}\n" for line in text.splitlines()))
-        subprocess.run([self.world.program("muster-feed"), "--socket", self.node.socket, "--serial", serial,
-                        "--timezone", "UTC", log], check=True, capture_output=True, timeout=120,
-                       env=self.world.environment())
+        feed(self.world, self.node, serial, text, at_s)
 
     def contain(self, *arguments: str, expect: int = 0) -> dict:
         code, out, err = self.world.muster(self.node, "-o", "json", "case", "contain", *arguments)
@@ -129,7 +133,8 @@ class Test:
         self.report = self.node.muster("case", "report")
         contains(self.report, "7 messages arrived", "2 people received the mail", "quarantine for 5", "1 user clicked",
                  "3 held copies were deleted", "2 entries were added", r"`CORP\ann@AD`", "`gus@corp.example`",
-                 "| mx2 | 12 |", r"`` Confirm \| <b>your</b> `pay` ``", "> &nbsp;===")
+                 "At least 2 of them were not deleted or released", "| mx2 | 12 |",
+                 r"`` Confirm \| <b>your</b> `pay` ``", "> &nbsp;===")
         outside_code = re.sub(r"(`+)(?!`).*?(?<!`)\1(?!`)", "", self.report)
         check(not re.search(r"<|evil\.|\*Ann|^> [#1=]", outside_code, re.M), f"text became markup: {outside_code}")
 
@@ -171,6 +176,50 @@ class Test:
         lists = {one["list"]: one["rows"] for one in self.node.call("case.wave", {"case": case})["wave"]["lists"]}
         check_equal("who clicked", [(one["person"], one.get("recipient", False)) for one in lists["clicked"]],
                     [("CORP\\kim@AD", True), ("CORP\\lee@AD", False)])
+
+    def strangers(self) -> None:
+        """A bank's own mail is in the wave because the phishing mail links to the bank, too."""
+        bank, bait = "https://www.bank.example/terms", "https://bait.example/a"
+        both = f"MID {{mid}} URL {bank} has reputation 0.0 matched Condition: URL Reputation Rule\n{HELD}"
+        mails = {70: ("a@bait.example", "Pay now"), 71: ("b@bait.example", "Pay now"),
+                 72: ("a@bait.example", "Pay today"), 73: ("news@bank.example", "Your statement")}
+        self.feed("MX2", "".join(lines(mid, "ned", both, sender, bank if mid == 73 else bait, subject)
+                                 for mid, (sender, subject) in mails.items()))
+        self.two.state(deleted=[], quarantined=[held(mid + 100, mid, "ned", sender=sender, subject=subject)
+                                                for mid, (sender, subject) in mails.items()])
+        search = "domain:bait.example or domain:bank.example"
+
+        def guessed(text: str, **more: str) -> list[int]:
+            copies = self.node.call("case.plan", {"search": {"key": "query", "value": text}, **more}, 60)["copies"]
+            return sorted(one["mid"] for one in copies if one["state"] == "guessed")
+
+        check_equal("beside the main part", guessed(search), [73])
+        check_equal("beside a reported mail", guessed(search, subject="Your statement"), [70, 71, 72])
+        check_equal("without a main part", guessed(f"{search} -sender:a@bait.example"), [71, 73])
+        check_equal("senders that are named", guessed("sender:b@bait.example or sender:news@bank.example"), [])
+        contains(self.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE),
+                 'from <news@bank.example> with the subject "Your statement":\n  leave   MID 73 ',
+                 'from <a@bait.example> with the subject "Pay now":\n  delete  MID 70 ')
+        done = self.contain(search, *ACT, expect=EXIT_LEFT)
+        check_equal("deleted", sorted(self.two.state()["deleted"]), [170, 171, 172])
+        check_equal("suggested", [one["value"] for one in done["plan"]["blocks"] if one["suggested"]],
+                    ["bait.example", bait])
+        check_equal("actions in `case show`", self.node.muster("case", "show").count(" completed\n"), 5)
+        self.contain(search, "--guessed", "--block", "none", *ACT)
+        check_equal("deleted by choice", sorted(self.two.state()["deleted"]), [170, 171, 172, 173])
+
+        self.feed("WEB", request(bait, "ned") + request(bank, "oda"))
+        for told in ({"type": "domain", "value": "bait.example"}, {"type": "url", "value": bait}):
+            wave = self.node.call("case.plan", {"search": {"key": "query", "value": search + " class:mail"},
+                                                "observables": [told]}, 60)["wave"]
+            check_equal(f"clicks on {told}", [one["people"] for one in wave["lists"] if one["list"] == "clicked"], [1])
+
+    def click_before_the_mail(self) -> None:
+        """The proxy's clock is behind, and it has logged nothing since."""
+        self.feed("MX1", lines(80, "pam", DELIVERED, "a@soon.example", "https://soon.example/"), START_S + 320)
+        self.feed("WEB", request("https://soon.example/", "pam"))
+        case = self.contain("sender:a@soon.example", "--block", "none", *ACT)["case"]
+        contains(self.node.muster("case", "report", case), "1 user clicked")
 
     def guesses_and_faults(self) -> None:
         done = self.contain(f"sender:{SENDER} to:dan@corp.example", "--held", "release", "--guessed", *ACT)
@@ -227,13 +276,15 @@ class Test:
                  "The case keeps only the first")
 
     def nothing_leaves(self) -> None:
-        self.cluster.add_credentials()
+        """Nor from the cases that were made before something was withheld."""
         self.node.muster("export", "omit", "subjects,recipients")
+        self.cluster.add_credentials()
         done = self.contain(SEARCH, "--held", "keep", "--block", "none", *ACT)
-        check(done["plan"]["title"].startswith("Wave of mail"), f"the title: {done['plan']['title']}")
+        check_equal("the title", done["plan"]["title"],
+                    time.strftime("Wave of mail, %Y-%m-%d %H:%M UTC", time.gmtime(START_S)))
         wait_for("it is saved", lambda: self.node.call("case.show", {"case": done["case"]})["cloud"] == "saved", 60)
-        sent = [json.dumps(one) for one in self.cluster.cloud.json("/casebooks") if "Wave of mail" in one["title"]]
-        check(len(sent) == 1 and not re.search("corp.example|Confirm|CORP", sent[0]), f"in the cloud: {sent}")
+        sent = [json.dumps(one) for one in self.cluster.cloud.json("/casebooks")]
+        check(bool(sent) and not re.search(r"(?<!boss)@corp.example|Confirm|CORP", "".join(sent)), f"sent: {sent}")
 
     def after_retention(self) -> None:
         for kind in ("mail", "web"):
@@ -261,14 +312,42 @@ class Test:
         check_equal("calls while paused", self.two.state()["requests"], [])
 
 
+def change_of_leader(world: World) -> None:
+    """The step goes on, and no copy is deleted twice. One that was with the gateway may stay unknown."""
+    gateway, cluster = Appliance(world, "mx9", "MX9"), Cluster(world, 3)
+    cluster.form()
+    wait_for("it knows the commands", lambda: cluster.leader().status()["level"] >= 4, 30, PASSING)
+    gateway.add_rest(cluster.leader())
+    for first, is_killed in ((100, False), (200, True)):
+        leader, node, mids = cluster.leader(), cluster.followers()[0], range(first, first + 30)
+        sender = f"bulk{first}@many.example"
+        feed(world, node, "MX9", "".join(lines(mid, f"user{mid}", HELD, sender) for mid in mids), START_S)
+        gateway.state(deleted=[], requests=[],
+                      quarantined=[held(mid, mid, f"user{mid}", sender=sender) for mid in mids])
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            step = pool.submit(world.muster, node, "-o", "json", "case", "contain", f"sender:{sender}", *ACT)
+            wait_for("it has begun", lambda: gateway.state()["deleted"], 60)
+            if is_killed:
+                leader.kill()
+            else:
+                leader.muster("cluster", "transfer")
+            items = [one for one in json.loads(step.result()[1])["items"] if one["what"] == "delete"]
+        check(len(items) == 30 and sum(one["state"] != "done" for one in items) <= 1, f"the outcomes: {items}")
+        state = gateway.state()
+        check(29 <= len(state["deleted"]) == state["requests"].count("DELETE quarantine/messages"), str(state))
+
+
 def main() -> None:
     with World("contain") as world:
         test = Test(world)
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
-                     test.roles, test.unlogged_link, test.guesses_and_faults, test.names_in_capitals, test.many_copies,
+                     test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers,
+                     test.click_before_the_mail, test.names_in_capitals, test.many_copies,
                      test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):
             print(step.__name__, flush=True)
             step()
+    with World("contain-leader") as world:
+        change_of_leader(world)
 
 
 if __name__ == "__main__":

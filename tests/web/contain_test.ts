@@ -54,6 +54,7 @@ for (const { name: by, press } of hands) {
       await press(dialog.getByRole('link', { name: 'Report' }));
       await page.getByRole('region', { name: 'Clicked, and reached the site' }).getByText('CORP\\bob').waitFor();
       await page.getByRole('region', { name: 'What happened' }).getByText('<b>Confirm</b> your details').waitFor();
+      await page.getByText(/^At least \d held messages? w\w+ not deleted or released/).waitFor();
       const download = page.waitForEvent('download');
       await press(page.getByRole('button', { name: 'Download as Markdown' }));
       assert.equal(readFileSync(await (await download).path(), 'utf8'), `# Case ${id}\n`);
@@ -69,6 +70,21 @@ test('contain: a release blocks nothing, and a guess is taken only if it is tick
     await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
     await dialog.getByText('3 of 3 actions completed.').waitFor();
     assert.deepEqual([sent('dictionary.add'), sent('quarantine.release')], [[], [11, 13, 22]]);
+  });
+});
+
+test('contain: the plan names sender and subject, and a copy with others is a choice of its own', async () => {
+  await stage.visit(HELD, async page => {
+    const dialog = await openPlan(page);
+    const text = await dialog.innerText();
+    assert.match(text, /2 × billing@evil.example: <b>Confirm<\/b> your details/);
+    assert.match(text, /another subject \(a guess\)\s+1 × books@partner.example: Invoice 7/);
+    await dialog.getByLabel('Include 1 with another sender').check();
+    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
+    await dialog.getByText(/of 4 actions completed/).waitFor();
+    await dialog.locator('li .tag.warn').waitFor({ state: 'detached' });
+    assert.deepEqual(sent('quarantine.delete'), [11, 13, 12]);
+    assert.ok(stage.calls('case.contain').every(one => one.subject && !one.title));
   });
 });
 

@@ -80,7 +80,7 @@ struct rpc_wave {
     uint64_t last_ms;
     struct codec_list messages; /* struct rpc_wave_message, the oldest first. */
     struct codec_list lists;    /* struct rpc_wave_list; none is empty. */
-    /* Web requests since its first message are stored. Otherwise nothing is known of clicks. */
+    /* Web requests since its first message are stored, or a list has some. Otherwise nothing is known of clicks. */
     bool has_web;
     /* If false, the counts are too low. */
     bool complete;
@@ -97,11 +97,12 @@ struct slice wave_list_title(struct slice list);
 
 struct rpc_wave_query {
     struct rpc_search search;
-    /* A proposal. The cloud gets titles as they are, so it is not used while `export omit` withholds
-     * anything, unless `keep_title` says that a person has chosen it. */
+    /* Of the case. The cloud and viewers get titles as they are, so the default names only a time. */
     struct slice title;
-    bool keep_title;
-    /* Of struct record_observable: what tells the wave from other mail. None: those of the search. */
+    /* Of the reported mail, if there is one. The other messages are compared with that mail. */
+    struct slice subject;
+    /* Of struct record_observable: what tells the wave from other mail. No other link counts as a click.
+     * None: those of the search. */
     struct codec_list observables;
     struct slice request_id;
 };
@@ -110,7 +111,7 @@ extern const struct codec rpc_wave_query_codec;
 /* A message that the logs call held, and what the appliances say of it now. */
 struct rpc_held_copy {
     /* found      it has the logged gateway, MID and envelope sender
-     * guessed    it only looks the same: it is spam, or its gateway is not named
+     * guessed    it only looks the same: it is spam, or its gateway is not named. Or it is `unlike`
      * gone       no appliance shows it
      * unread     an appliance did not answer, or has too many similar messages; see `error`
      * no_access  muster cannot ask its gateway, or the log names no quarantine */
@@ -126,6 +127,11 @@ struct rpc_held_copy {
     struct rpc_quarantine_search search;
     uint64_t id;
     uint64_t generation;
+    /* As in struct rpc_wave_message. */
+    struct slice sender;
+    struct slice subject;
+    /* It shares neither with the reported mail, or without one with most of the wave. */
+    bool unlike;
 };
 extern const struct codec rpc_held_copy_codec;
 
@@ -138,10 +144,12 @@ struct rpc_wave_block {
     uint64_t messages;
     /* Stored mail from before the wave that has it, too. UINT64_MAX: not counted. */
     uint64_t earlier;
-    /* It tells the wave, no earlier mail has it, and it has no familiar host. */
+    /* It tells the wave, no earlier or unlike mail has it, and it has no familiar host. */
     bool suggested;
     /* Of a link: mail or web requests had its host before. A sender can put any link into a mail. */
     bool familiar_host;
+    /* An unlike message (see struct rpc_held_copy) has it, or the link's host. */
+    bool unlike;
     /* Why it cannot be listed. */
     struct slice refusal;
 };

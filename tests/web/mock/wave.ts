@@ -8,6 +8,7 @@ import { makeMethods } from './methods';
 import { ago, type Person, type World } from './world';
 
 const SENDER = 'billing@evil.example';
+const TITLE = 'Wave of mail, 2026-05-03 08:12 UTC';
 const ANN = 'ann@corp.test';
 /* The mock's node reads so many lines in one call. */
 const LINES_MAX = 700;
@@ -54,6 +55,8 @@ const copy = (state: HeldCopy['state'], mid: number, id: number, quarantine = 'P
   search: { quarantine, appliance: 'esa1' },
   id,
   generation: 3,
+  sender: SENDER,
+  subject: '<b>Confirm</b> your details',
 });
 
 function lookUp({ text, more }: Params<'report.indicators'>): Result<'report.indicators'> {
@@ -73,11 +76,17 @@ function lookUp({ text, more }: Params<'report.indicators'>): Result<'report.ind
 export function waveMethods(world: World) {
   const kept = new Map<string | undefined, Wave>();
   return {
-    'case.plan': ({ search, title = '' }: Params<'case.plan'>): Result<'case.plan'> => ({
+    'case.plan': ({ search, title = TITLE }: Params<'case.plan'>): Result<'case.plan'> => ({
       wave: wave(search.value),
       until: ago(0),
       title,
-      copies: [copy('found', 501, 11), copy('found', 504, 13), copy('guessed', 505, 22, 'spam'), copy('gone', 506, 0)],
+      copies: [
+        copy('found', 501, 11),
+        copy('found', 504, 13),
+        copy('guessed', 505, 22, 'spam'),
+        copy('gone', 506, 0),
+        { ...copy('guessed', 507, 12), sender: 'books@partner.example', subject: 'Invoice 7', unlike: true },
+      ],
       blocks: [
         { type: 'email', value: SENDER, messages: 4, earlier: 0, suggested: true },
         { type: 'from', value: 'payroll@corp.test', messages: 4, earlier: 9, refusal: 'corp.test is your own domain' },
@@ -85,7 +94,7 @@ export function waveMethods(world: World) {
       ],
       gateways: world.entries.filter(entry => entry.rest).map(entry => entry.name),
     }),
-    'case.contain': ({ search, title = '', observables = [] }: Params<'case.contain'>, who: Person) => {
+    'case.contain': ({ search, title = TITLE, observables = [] }: Params<'case.contain'>, who: Person) => {
       const change: Result<'case.new'> = makeMethods(world)['case.new']({ title, observables, current: true }, who);
       kept.set(change.case.id, wave(search.value));
       return change;

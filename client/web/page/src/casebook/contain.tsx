@@ -22,7 +22,7 @@ interface ContainProps {
   search: string;
   since?: string | null | undefined;
   until?: string | null | undefined;
-  /* A proposal for the case, such as the subject. */
+  /* The subject of the reported mail, with which the others are compared. */
   title: string;
   /* What tells the wave from other mail: of the types email, domain, url, sha256 and ip. */
   observables: Observable[];
@@ -32,7 +32,9 @@ type Held = 'delete' | 'release' | 'keep';
 
 interface Choices {
   held: Held;
+  /* Copies that only look the same, and those with another sender and subject. */
   guessed: boolean;
+  unlike: boolean;
   blocks: WaveBlock[];
 }
 
@@ -49,10 +51,16 @@ interface Item {
 const copyName = ({ mid, appliance, quarantine = '', recipient = '' }: HeldCopy) =>
   plain(`${recipient} (${appliance}, ${quarantine}, MID ${mid})`, 200);
 
-const isTaken = ({ state }: HeldCopy, guessed: boolean) => state === 'found' || (guessed && state === 'guessed');
+const guessOf = ({ state, unlike }: HeldCopy) => state === 'guessed' && (unlike ? 'unlike' : 'guessed');
+
+function isTaken(copy: HeldCopy, choices: Choices): boolean {
+  const guess = guessOf(copy);
+  return guess ? choices[guess] : copy.state === 'found';
+}
 
 /* The block list comes first: it stops what is still arriving. */
-function itemsOf({ copies = [] }: WavePlan, { held, guessed, blocks }: Choices): Item[] {
+function itemsOf({ copies = [] }: WavePlan, choices: Choices): Item[] {
+  const { held, blocks } = choices;
   const listings = blocks.map<Item>(({ type, value }) => ({
     name: `${t('remedy_list')}: ${plain(value, 200)}`,
     state: 'unsent',
@@ -62,7 +70,7 @@ function itemsOf({ copies = [] }: WavePlan, { held, guessed, blocks }: Choices):
     return listings;
   }
   const acts = copies
-    .filter(one => isTaken(one, guessed))
+    .filter(one => isTaken(one, choices))
     .map<Item>(one => ({
       name: `${word('remedy', held)}: ${copyName(one)}`,
       at: one.search.appliance,
@@ -135,10 +143,28 @@ interface ChoiceProps {
   choose: (change: Partial<Choices>) => void;
 }
 
-function Copies({ plan: { copies = [], more_copies }, choices: { held, guessed }, choose }: ChoiceProps) {
-  const left = copies.filter(one => !isTaken(one, guessed));
+/* How many copies have each sender and subject. */
+function Groups({ of }: { of: HeldCopy[] }) {
+  const groups = new Map<string, [HeldCopy, number]>();
+  for (const one of of) {
+    const key = JSON.stringify([one.sender, one.subject]);
+    groups.set(key, [one, (groups.get(key)?.[1] ?? 0) + 1]);
+  }
+  return (
+    <>
+      {[...groups.values()].map(([{ sender, subject }, n]) => (
+        <p>
+          {number(n)} × <Foreign text={sender || '<>'} max={320} />: <Foreign text={subject} max={320} />
+        </p>
+      ))}
+    </>
+  );
+}
+
+function Copies({ plan: { copies = [], more_copies }, choices, choose }: ChoiceProps) {
+  const { held } = choices;
+  const left = copies.filter(one => !isTaken(one, choices));
   const n = copies.length - left.length;
-  const guesses = copies.filter(one => one.state === 'guessed').length;
   const names = { delete: t('contain_delete', { n }), release: t('contain_release', { n }), keep: t('contain_keep') };
   return (
     <fieldset class="choice">
@@ -154,12 +180,21 @@ function Copies({ plan: { copies = [], more_copies }, choices: { held, guessed }
           {names[one]}
         </label>
       ))}
-      {guesses > 0 && (
-        <label class="tick">
-          <input type="checkbox" checked={guessed} onChange={() => choose({ guessed: !guessed })} />
-          {t('contain_guessed', { n: guesses })}
-        </label>
-      )}
+      <Groups of={copies.filter(one => one.state === 'found')} />
+      {(['guessed', 'unlike'] as const).map(guess => {
+        const all = copies.filter(one => guessOf(one) === guess);
+        return (
+          all.length > 0 && (
+            <>
+              <label class="tick">
+                <input type="checkbox" checked={choices[guess]} onChange={() => choose({ [guess]: !choices[guess] })} />
+                {t(`contain_${guess}`, { n: all.length })}
+              </label>
+              <Groups of={all} />
+            </>
+          )
+        );
+      })}
       {n > 0 && held !== 'keep' && <p class="dim">{t('contain_final')}</p>}
       {more_copies && <p class="danger">{t('contain_more')}</p>}
       {left.length > 0 && (
@@ -167,7 +202,8 @@ function Copies({ plan: { copies = [], more_copies }, choices: { held, guessed }
           <summary>{t('contain_left', { n: left.length })}</summary>
           {left.map(one => (
             <p class="dim foreign">
-              {copyName(one)}: {word('copy', one.state)} <Foreign text={one.error} max={256} />
+              {copyName(one)}: {guessOf(one) === 'unlike' ? t('triage_guess') : word('copy', one.state)}{' '}
+              <Foreign text={one.error} max={256} />
             </p>
           ))}
         </details>
@@ -191,11 +227,12 @@ function Blocks({ plan: { blocks = [], gateways = [] }, choices, choose }: Choic
           />
           <span>
             {kindName(one.type)}: <Foreign text={one.value} max={200} />
-            <div class={(one.earlier === 0 && !one.familiar_host) || one.refusal ? 'dim' : 'danger'}>
+            <div class={(one.earlier === 0 && !one.familiar_host && !one.unlike) || one.refusal ? 'dim' : 'danger'}>
               {one.refusal
                 ? failure(new CallError(code.refused, one.refusal, '', '', 409))?.text
                 : t('contain_block', { n: one.messages, earlier: one.earlier === null ? '?' : number(one.earlier) })}
               {one.familiar_host && <div>{t('contain_familiar')}</div>}
+              {one.unlike && <div>{t('contain_block_unlike')}</div>}
             </div>
           </span>
         </label>
@@ -226,7 +263,7 @@ function Plan(props: ChoiceProps) {
 function Containing({ search, since, until, title, observables, onClose }: ContainProps & { onClose: () => void }) {
   const [plan, setPlan] = useState<WavePlan>();
   const [problem, setProblem] = useState<Notice | null>(null);
-  const [choices, setChoices] = useState<Choices>({ held: 'delete', guessed: false, blocks: [] });
+  const [choices, setChoices] = useState<Choices>({ held: 'delete', guessed: false, unlike: false, blocks: [] });
   const [reason, setReason] = useState('');
   const [made, setMade] = useState<{ id: string; items: Item[] }>();
   /* Also by a link: the outcome is then told as a notice. */
@@ -234,7 +271,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
   /* As it was when the dialog opened. */
   const [queryUntil] = useState(() => (end: string | null | undefined) => ({
     search: { key: 'query', value: search, ...(since ? { since } : {}), ...(end ? { until: end } : {}) },
-    title,
+    subject: title,
     observables: observables.slice(0, 100).map(({ type, value }) => ({ type, value })),
   }));
   useEffect(() => {

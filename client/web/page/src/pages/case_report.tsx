@@ -92,6 +92,8 @@ function Done({ actions, more, wave }: { actions: Answer[]; more: boolean | unde
     const name = isAboutMessage(one) ? word('remedy', one.action) : actionName(one);
     totals.set(name, [...(totals.get(name) ?? []), one]);
   }
+  const gone = actions.filter(one => isAboutMessage(one) && one.state === 'done').length;
+  const left = more ? 0 : (wave.held_count ?? 0) - gone;
   return (
     <Section title={t('case_report_done')}>
       <div class="body">
@@ -101,6 +103,7 @@ function Done({ actions, more, wave }: { actions: Answer[]; more: boolean | unde
             {name}: {t('contain_summary', { done: all.filter(one => one.state === 'done').length, n: all.length })}
           </p>
         ))}
+        {left > 0 && <p class="danger">{t('case_report_left', { n: left })}</p>}
         {wave.lists?.some(one => one.list === 'received') && <p class="dim">{t('case_report_mailboxes')}</p>}
         {more && <p class="danger">{t('case_report_older')}</p>}
       </div>

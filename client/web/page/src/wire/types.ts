@@ -909,6 +909,9 @@ export interface HeldCopy {
   search: HeldSearch;
   id: number;
   generation: number;
+  sender?: string;
+  subject?: string;
+  unlike?: boolean;
 }
 
 export interface WaveBlock {
@@ -918,13 +921,14 @@ export interface WaveBlock {
   earlier: number | null;
   suggested?: boolean;
   familiar_host?: boolean;
+  unlike?: boolean;
   refusal?: string;
 }
 
 export interface WaveQuery {
   search: Search;
   title?: string;
-  keep_title?: boolean;
+  subject?: string;
   observables?: Observable[];
 }
 

@@ -1420,6 +1420,14 @@ export const sentences = {
     'Include {n} that only {n:looks|look} the same (a guess)',
     '内容が一致するだけの {n} 件も含める（推測）',
   ],
+  contain_unlike: [
+    'Include {n} with another sender and another subject (a guess)',
+    '送信者も件名も異なる {n} 件も含める（推測）',
+  ],
+  contain_block_unlike: [
+    'Mail with another sender and another subject has it.',
+    '送信者も件名も異なるメールに含まれています。',
+  ],
   contain_left: ['{n} other held {n:copy is|copies are} left alone', 'ほかの {n} 件は操作しません'],
   contain_more: [
     'More copies are held than one step takes.',
@@ -1449,6 +1457,10 @@ export const sentences = {
   case_report_mailboxes: [
     'muster does not remove delivered mail from mailboxes.',
     'muster は配信済みのメールをメールボックスから削除しません。',
+  ],
+  case_report_left: [
+    'At least {n} held {n:message was|messages were} not deleted or released in this case.',
+    '隔離中のメッセージのうち少なくとも {n} 件は、このケースで削除も解放もされていません。',
   ],
   case_report_older: ['Older actions are only in the audit log.', 'これより古い操作は監査ログにのみ記録されています。'],
   wave_arrived: ['{n} {n:message|messages} arrived: {period}.', 'メッセージ {n} 件を受信しました（{period}）。'],

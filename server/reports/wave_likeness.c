@@ -1,0 +1,123 @@
+/*
+ * Comparing the messages of a wave with its model.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "wave_likeness.h"
+
+#include <stdlib.h>
+
+enum trait { TRAIT_SENDER, TRAIT_SUBJECT, TRAIT_COUNT };
+
+struct candidate {
+    struct wave_member *member;
+    struct slice traits[TRAIT_COUNT];
+    bool is_named;
+    /* The messages with its sender, plus those with its subject. */
+    size_t shared_count;
+};
+
+static bool is_named(struct codec_list observables, struct slice address)
+{
+    const struct observable *all = observables.items;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    if (!record_key_normalise(RECORD_KEY_SENDER, address, buffer, &address)) {
+        return false;
+    }
+    for (size_t i = 0; i < observables.count; i++) {
+        if (slice_equal(all[i].type, slice_of("email")) && slice_equal(all[i].value, address)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Two messages without a subject do not share one. */
+static bool shares(struct slice one, struct slice other)
+{
+    return one.size > 0 && slice_equal(one, other);
+}
+
+static bool resembles(const struct candidate *one, const struct candidate *model)
+{
+    return one == model || shares(one->traits[TRAIT_SENDER], model->traits[TRAIT_SENDER]) ||
+           shares(one->traits[TRAIT_SUBJECT], model->traits[TRAIT_SUBJECT]);
+}
+
+static int compare_senders(const void *left, const void *right)
+{
+    return slice_compare(((const struct candidate *)left)->traits[TRAIT_SENDER],
+                         ((const struct candidate *)right)->traits[TRAIT_SENDER]);
+}
+
+static int compare_subjects(const void *left, const void *right)
+{
+    return slice_compare(((const struct candidate *)left)->traits[TRAIT_SUBJECT],
+                         ((const struct candidate *)right)->traits[TRAIT_SUBJECT]);
+}
+
+static void count_shared(struct candidate *all, size_t count, enum trait trait)
+{
+    qsort(all, count, sizeof *all, trait == TRAIT_SENDER ? compare_senders : compare_subjects);
+    for (size_t begin = 0; begin < count;) {
+        size_t end = begin + 1;
+        while (end < count && shares(all[begin].traits[trait], all[end].traits[trait])) {
+            end++;
+        }
+        for (size_t i = begin; i < end; i++) {
+            all[i].shared_count += end - begin;
+        }
+        begin = end;
+    }
+}
+
+static bool is_better(const struct candidate *one, const struct candidate *best)
+{
+    return one->is_named != best->is_named ? one->is_named : one->shared_count > best->shared_count;
+}
+
+/* NULL if there is none. */
+static const struct candidate *find_model(const struct candidate *all, size_t count,
+                                          struct slice subject)
+{
+    const struct candidate *best = NULL;
+    size_t like_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        if ((subject.size == 0 || slice_equal(all[i].traits[TRAIT_SUBJECT], subject)) &&
+            (best == NULL || is_better(&all[i], best))) {
+            best = &all[i];
+        }
+    }
+    if (best == NULL || subject.size > 0 || best->is_named) {
+        return best;
+    }
+    for (size_t i = 0; i < count; i++) {
+        like_count += resembles(&all[i], best);
+    }
+    return like_count > count / 2 ? best : NULL;
+}
+
+void wave_likeness_mark(struct report *report, struct wave_reading *reading, struct slice subject,
+                        struct codec_list observables)
+{
+    const size_t count = reading->member_count;
+    struct candidate *all = arena_alloc(&report->arena, count, sizeof *all);
+    if (all == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "read a wave");
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        struct wave_member *member = &reading->members[i];
+        all[i] = (struct candidate){.member = member,
+                                    .traits = {member->message.sender, member->message.subject},
+                                    .is_named = is_named(observables, member->message.sender) ||
+                                                is_named(observables, member->from)};
+    }
+    count_shared(all, count, TRAIT_SENDER);
+    count_shared(all, count, TRAIT_SUBJECT);
+    const struct candidate *model = find_model(all, count, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
+    for (size_t i = 0; i < count; i++) {
+        all[i].member->is_unlike =
+            !all[i].is_named && (model == NULL || !resembles(&all[i], model));
+    }
+}

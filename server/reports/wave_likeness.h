@@ -1,0 +1,21 @@
+/*
+ * Which messages of a wave are unlike the rest. A harmless link or image can draw a stranger's mail into a
+ * wave, and deleting is final, so containment takes such a message only if a person chooses it.
+ *
+ * The model is the reported mail, known by its subject. Without one, it is the message that shares its
+ * envelope sender or subject with most others, if these are more than half of the wave. A message is unlike
+ * if it shares neither with the model, and no observable names its sender or From address.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_WAVE_LIKENESS_H
+#define SERVER_WAVE_LIKENESS_H
+
+#include "wave_reading.h"
+
+/* Set `is_unlike` of each member. `subject` is that of the reported mail, or empty. `observables` is a list
+ * of struct observable in their one form. A failure is the report's. */
+void wave_likeness_mark(struct report *report, struct wave_reading *reading, struct slice subject,
+                        struct codec_list observables);
+
+#endif
