@@ -668,27 +668,3 @@ void affected_people_of_wave(struct report *report, const struct search_plan *pl
     }
     gather(&gathering, asked, out);
 }
-
-void affected_people_of_observables(struct report *report, const struct search_plan *plan,
-                                    const struct rpc_affected_query *asked,
-                                    struct codec_list observables, struct rpc_affected *out)
-{
-    const struct observable *items = observables.items;
-    struct affected_wave wave = {0};
-    for (size_t i = 0; i < observables.count; i++) {
-        const struct slice value = items[i].value;
-        enum record_key_kind kind;
-        struct affected_link *link = NULL;
-        if (slice_equal(items[i].type, slice_of("email"))) {
-            (void)affected_links_add(&wave.addresses, report, RECORD_KEY_RECIPIENT, value,
-                                     UINT64_MAX);
-        } else if (record_key_kind_parse(items[i].type, &kind) && kind != RECORD_KEY_SHA256) {
-            link = affected_links_add(kind == RECORD_KEY_URL ? &wave.urls : &wave.hosts, report,
-                                      kind, value, UINT64_MAX);
-        }
-        if (link != NULL) {
-            link->familiarity = FAMILIARITY_NEW;
-        }
-    }
-    affected_people_of_wave(report, plan, asked, &wave, out);
-}

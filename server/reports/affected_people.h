@@ -42,10 +42,4 @@ void affected_people_of_wave(struct report *report, const struct search_plan *pl
                              const struct rpc_affected_query *asked,
                              const struct affected_wave *wave, struct rpc_affected *out);
 
-/* The same for a wave that is told by a list of struct observable, so that a case has the people of its
- * triage: also those who opened a link that no gateway has logged. */
-void affected_people_of_observables(struct report *report, const struct search_plan *plan,
-                                    const struct rpc_affected_query *asked,
-                                    struct codec_list observables, struct rpc_affected *out);
-
 #endif

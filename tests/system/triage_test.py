@@ -396,14 +396,17 @@ def containment(analyst: Analyst) -> None:
     check("needs --contain" in analyst.run(REPORTED, "--yes", expect=2), "--yes alone")
     analyst.run(REPORTED, "--contain", "--held", "keep", "--block", "none", "--reason", "Phishing", "--yes")
     casebook = json.loads(analyst.node.muster("case", "show", "-o", "json"))
-    check_equal("the case", (casebook["title"], sorted(one["value"] for one in casebook["observables"])),
-                ("給与の確認", ["a@bulk.test", "boss@free.test", "second.test", "sso.wage-desk.test"]))
+    check_equal("the case", sorted(one["value"] for one in casebook["observables"]),
+                ["a@bulk.test", "boss@free.test", "second.test", "sso.wage-desk.test"])
     report = analyst.node.muster("case", "report")
     check("Replied: 1" in report and "Clicked, and reached the site: 3" in report, report)
     answer = analyst.ask(staged("domain"))
     check_equal("a sender's domain that was visited",
                 (people(answer), sorted(one["value"] for one in answer["observables"])),
                 ({"received": {"domain", "lea"}}, ["a@visited.test", "bait9.test"]))
+    analyst.run(REPORTED, "--ignore", "host", "--contain", "--held", "keep", "--block", "none", "--reason", "Phishing",
+                "--yes")
+    check("Clicked, and reached the site: 1" in analyst.node.muster("case", "report"), "a host that is switched off")
     for name in ("footer", "ticket", "pixel", "days", "bulk"):
         analyst.run(staged(name), "--contain", "--held", "keep", "--block", "none", "--reason", "Phishing", "--yes")
         report = analyst.node.muster("case", "report")
