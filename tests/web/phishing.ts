@@ -29,7 +29,10 @@ try {
   await page.getByLabel('Password').fill(process.env.MUSTER_PASSWORD ?? '');
   await page.keyboard.press('Enter');
 
-  await page.locator('.pages').waitFor();
+  await page.locator('.pages').getByRole('link', { name: 'Reports' }).click();
+  await page.getByRole('main').locator('table').first().waitFor();
+  await shown('the reports show the mail flow');
+
   await dropFile(page, readFileSync(`${folder}/reported.eml`, 'utf8'));
   await page.getByRole('region', { name: 'Wave of 12 messages' }).waitFor();
   await shown('the mail is dropped: its wave, who received it, and who clicked');
@@ -55,6 +58,9 @@ try {
     .getByRole('button', { name: `Pivot menu for ${domain}` })
     .first()
     .click();
+  await page.getByRole('button', { name: /Block this domain/ }).waitFor();
+  await shown('the pivot menu has the verdict and the actions');
+
   await page.getByRole('button', { name: /Block this domain/ }).click();
   await page.getByRole('button', { name: 'Block this domain', exact: true }).click();
   await page.getByText('Umbrella: “Block this domain” completed.').waitFor();

@@ -540,6 +540,7 @@ export interface Triage extends Affected {
   search?: Search;
   members?: TriageMember[];
   guesses?: { code: string; count?: number }[];
+  observables?: Observable[];
 }
 
 /* A quarantine, or a domain that mail is waiting to go to. */
