@@ -3,7 +3,8 @@
  *
  * A line says in one what mail_logs say in many, so it is taken apart into the same events, and the
  * record is made of them in the same way. Names of fields changed between releases; both are known.
- * Lines may be cut anywhere on their way: what is there counts.
+ * Lines may be cut anywhere on their way: what is there counts. Of a line that is known to be
+ * cut, the record says that recipients and the outcome may be missing.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -25,11 +26,19 @@
 
 #define EPOCH_MS_DIGITS 13
 
+/* A cut line may also have lost the beginning of a character, or what looked like a written line end. */
+#define CUT_SIZE_MIN (LINE_SIZE_MAX - 4)
+
+#define VERDICT_CUT "The log's line was cut: recipients and the outcome may be missing"
+
 struct cef {
     struct cef_line line;
     struct mail_facts facts;
     struct buffer texts; /* Room for an unescaped value. */
     uint64_t at_ms;      /* Of the facts being added. */
+    uint64_t lines_cut;  /* The reader's count at the last line. */
+    /* The end of the line, if it was cut; else NULL. */
+    const char *cut_at;
     bool no_memory;
     struct mail_draft draft;
 };
@@ -117,14 +126,27 @@ static void add_origin(struct cef *cef)
                                  .text = plain(cef, cef_value(line, "suser", NULL))});
 }
 
-/* How many there are. */
+/* Whether the line was cut before the end of this value. */
+static bool is_cut(const struct cef *cef, struct slice value)
+{
+    if (cef->cut_at == NULL || value.size == 0) {
+        return cef->cut_at != NULL;
+    }
+    const char *end = (const char *)value.data + value.size;
+    return scan_trim((struct slice){end, (size_t)(cef->cut_at - end)}).size == 0;
+}
+
+/* How many are named. What is left of a cut address is nobody's, but counts as one more recipient. */
 static size_t add_recipients(struct cef *cef)
 {
-    struct slice rest = plain(cef, cef_value(&cef->line, "duser", NULL));
+    const struct slice logged = cef_value(&cef->line, "duser", NULL);
+    const bool lacks_some = is_cut(cef, logged);
+    struct slice rest = plain(cef, logged);
     size_t count = 0;
     while (rest.size > 0) {
         struct slice address = rest;
         if (!scan_until(&rest, ";", &address)) {
+            address.size = lacks_some ? 0 : rest.size;
             rest.size = 0;
         }
         address = scan_trim(address);
@@ -132,6 +154,9 @@ static size_t add_recipients(struct cef *cef)
             add(cef, (struct mail_event){.kind = MAIL_TO, .text = address, .number = count});
             count++;
         }
+    }
+    if (lacks_some) {
+        cef->facts.recipient_count = cef->facts.rid_end = count + 1;
     }
     return count;
 }
@@ -390,7 +415,8 @@ static void add_outcome(struct cef *cef, size_t recipients)
             add(cef, (struct mail_event){.kind = kind, .text = why});
         }
     }
-    if (act.size > 0) { /* Without one it is still in the queue. */
+    /* Without an action it is still in the queue, unless the action was cut off. */
+    if (act.size > 0 || cef->cut_at != NULL) {
         add(cef, (struct mail_event){.kind = MAIL_FINISHED});
     }
 }
@@ -485,6 +511,9 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     struct cef *cef = state;
     uint64_t start_ms = 0;
     uint64_t end_ms = 0;
+    const bool was_cut = line.size >= CUT_SIZE_MIN || log->reader.lines_cut != cef->lines_cut;
+    cef->lines_cut = log->reader.lines_cut;
+    cef->cut_at = was_cut ? (const char *)line.data + line.size : NULL;
     struct status status = line_log_from(log, (struct slice){0}); /* Each line has its serial. */
     if (failed(status)) {
         return status;
@@ -498,16 +527,15 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
         return line_log_other(log, line);
     }
     buffer_clear(&cef->facts.bytes);
-    cef->facts.recipient_count = 0;
-    cef->facts.rid_end = 0;
-    cef->facts.extra_size = 0;
-    cef->facts.is_large = false;
-    cef->facts.cut = false;
+    cef->facts = (struct mail_facts){.bytes = cef->facts.bytes, .cut = was_cut};
     cef->no_memory = false;
     cef->at_ms = start_ms;
     add_origin(cef);
     if (cef_value(&cef->line, "startTime", "start").size > 0) {
         add(cef, (struct mail_event){.kind = MAIL_START, .icid = number_of(cef, "ESAICID")});
+    }
+    if (was_cut) {
+        add(cef, (struct mail_event){.kind = MAIL_VERDICT, .text = slice_of(VERDICT_CUT)});
     }
     add_texts(cef);
     size_t recipients = add_recipients(cef);

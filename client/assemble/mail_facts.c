@@ -24,6 +24,10 @@
 #define OTHERS_SIZE_MAX ((size_t)24 << 10)
 #define ENDS_SIZE_MAX ((size_t)28 << 10)
 
+/* Of a large mailing. Its roster has every delivery but no text of a failure, so failures get the rest. */
+#define DELIVERY_DETAILS_SIZE_MAX ((size_t)16 << 10)
+#define DELIVERIES_SIZE_MAX ((size_t)22 << 10)
+
 /* Of the extra facts: an address and a delivery of its own for each recipient that a roster holds. */
 #define EXTRA_SIZE_MAX ((size_t)1 << 20)
 
@@ -69,8 +73,15 @@ const char *mail_fact_finding(const struct mail_fact *fact)
                       (struct slice[]){fact->text, fact->more, fact->third, fact->fourth});
 }
 
-static size_t facts_size_max(enum mail_event_kind kind, bool is_finding)
+static size_t facts_size_max(const struct mail_facts *facts, enum mail_event_kind kind,
+                             bool is_finding)
 {
+    if (facts->is_large && (kind == MAIL_DELIVERY_START || kind == MAIL_RESPONSE)) {
+        return DELIVERY_DETAILS_SIZE_MAX;
+    }
+    if (facts->is_large && kind == MAIL_DELIVERED) {
+        return DELIVERIES_SIZE_MAX;
+    }
     if (kind == MAIL_TO_REJECTED) {
         return REJECTIONS_SIZE_MAX;
     }
@@ -109,9 +120,9 @@ static bool has_room(const struct mail_facts *facts, const struct fact_header *h
     }
     enum mail_event_kind kind = (enum mail_event_kind)header->kind;
     const char *finding = finding_of(kind, texts);
-    return size <=
-               (header->is_inherited ? OTHERS_SIZE_MAX : facts_size_max(kind, finding != NULL)) ||
-           is_first_of_sort(facts, header, finding);
+    const size_t size_max =
+        header->is_inherited ? OTHERS_SIZE_MAX : facts_size_max(facts, kind, finding != NULL);
+    return size <= size_max || is_first_of_sort(facts, header, finding);
 }
 
 /* The longest text of an event that a record can hold. */
@@ -135,18 +146,22 @@ static bool has_escapes(enum mail_event_kind kind)
            kind == MAIL_RESPONSE || kind == MAIL_DELIVERED;
 }
 
-/* False when memory runs out. */
-static bool pack(struct mail_facts *facts, struct fact_header *header,
-                 const struct slice texts[TEXTS])
+static size_t packed_size(const struct slice texts[TEXTS])
 {
-    size_t total = sizeof(*header);
+    size_t size = sizeof(struct fact_header);
+    for (size_t i = 0; i < TEXTS; i++) {
+        size += texts[i].size;
+    }
+    return size;
+}
+
+/* False when memory runs out. */
+static bool append(struct mail_facts *facts, struct fact_header *header,
+                   const struct slice texts[TEXTS])
+{
+    const size_t total = packed_size(texts);
     for (size_t i = 0; i < TEXTS; i++) {
         header->sizes[i] = (uint16_t)texts[i].size;
-        total += texts[i].size;
-    }
-    if (!has_room(facts, header, texts, total)) {
-        facts->cut = true;
-        return true;
     }
     if (!buffer_reserve(&facts->bytes, total)) {
         return false;
@@ -157,6 +172,22 @@ static bool pack(struct mail_facts *facts, struct fact_header *header,
         packed = texts[i].size == 0 || buffer_append(&facts->bytes, texts[i].data, texts[i].size);
     }
     return packed;
+}
+
+/* Append the fact if it has room. False when memory runs out. */
+static bool pack(struct mail_facts *facts, struct fact_header *header,
+                 const struct slice texts[TEXTS])
+{
+    if (has_room(facts, header, texts, packed_size(texts))) {
+        return append(facts, header, texts);
+    }
+    facts->cut = true;
+    if (facts->lacks_remediations || header->kind != MAIL_VERDICT ||
+        !slice_equal(texts[1], slice_of(MAIL_REMEDIATION))) {
+        return true;
+    }
+    facts->lacks_remediations = true;
+    return append(facts, header, (struct slice[TEXTS]){slice_of(MESSAGE_REMEDIATIONS_CUT)});
 }
 
 static bool has_rids(enum mail_event_kind kind)

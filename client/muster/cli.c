@@ -249,9 +249,13 @@ static void note_gaps(struct cli *cli, struct rpc_freshness freshness)
     if (freshness.missing.until_ms != 0 && cli->freshness.missing.until_ms == 0) {
         (void)fprintf(stderr, "archive: %s\n", output_safe(&cli->arena, freshness.missing.reason));
     }
-    if (!cli->freshness.reindexing && answer_gap_text(&(struct answer_gaps){.freshness = freshness},
-                                                      GAP_REINDEXING, output_time, text)) {
-        (void)fprintf(stderr, "note: %s\n", text);
+    const struct answer_gaps said = {.freshness = cli->freshness};
+    const struct answer_gaps gaps = {.freshness = freshness};
+    for (enum answer_gap gap = GAP_REINDEXING; gap <= GAP_RECIPIENTS_CUT; gap++) {
+        if (!answer_gap_text(&said, gap, output_time, text) &&
+            answer_gap_text(&gaps, gap, output_time, text)) {
+            (void)fprintf(stderr, "note: %s\n", text);
+        }
     }
     freshness.missing.reason = (struct slice){0};
     rpc_freshness_merge(&cli->freshness, freshness);

@@ -173,7 +173,7 @@ void cli_note_gaps(const struct cli *cli, const struct answer_gaps *gaps)
     for (int i = 0; i < GAP_COUNT; i++) {
         const enum answer_gap gap = (enum answer_gap)i;
         char text[ANSWER_GAP_TEXT_SIZE];
-        if (gap == GAP_ARCHIVE || gap == GAP_REINDEXING ||
+        if (gap == GAP_ARCHIVE || gap == GAP_REINDEXING || gap == GAP_RECIPIENTS_CUT ||
             !answer_gap_text(gaps, gap, output_time, text)) {
             continue;
         }

@@ -26,6 +26,7 @@ struct slice result_cause_text(struct cli *cli, struct slice cause, struct slice
         {"deleted", "it was deleted from a quarantine"},
         {"expired", "it was held in a quarantine, and expired there"},
         {"removed", "it was then removed from the mailbox"},
+        {"maybe_removed", "it may have been removed since, as further removals are not listed"},
         {"category", "the site's category is not allowed"},
         {"reputation", "the site has a bad reputation"},
         {"application", "the application is not allowed"},

@@ -16,6 +16,7 @@
 #include "network.h"
 #include "protocol/link.h"
 #include "protocol/record_names.h"
+#include "protocol/record_outcome.h"
 #include "record_reason.h"
 #include "unicode_fold.h"
 
@@ -483,9 +484,26 @@ static void collect_tls(struct collector *to, enum record_key_kind kind, struct 
     collect(to, kind, slice_of(row < COUNT(rows) ? rows[row][1] : "other"));
 }
 
-static void collect_reason(struct collector *to, struct slice disposition, struct slice response)
+/* A roster keeps no answers, so the reason of a bounce that only the roster has is not known. */
+static void collect_reason(struct collector *to, const struct message_record *record,
+                           struct slice disposition, struct slice response)
 {
-    collect(to, RECORD_KEY_REASON, slice_of(record_reason(disposition, response)));
+    if (record->roster.size > 0 && response.size == 0 &&
+        message_disposition_is(disposition, MESSAGE_BOUNCED) &&
+        !message_disposition_is(record->overall.disposition, MESSAGE_BOUNCED)) {
+        to->overflow |= UINT64_C(1) << RECORD_KEY_REASON;
+    } else {
+        collect(to, RECORD_KEY_REASON, slice_of(record_reason(disposition, response)));
+    }
+}
+
+/* Whether the roster was full, or the log's line was cut. The earlier releases kept a full list and
+ * no roster of every large mailing: to mark those would put a note under most searches. */
+static bool lacks_recipients(const struct message_record *record)
+{
+    return record->cut && !message_disposition_is(record->disposition, MESSAGE_REJECTED) &&
+           (record->roster.size > 0 || record->recipients.count < MESSAGE_RECIPIENTS_MAX) &&
+           message_listed_count(record) < record->recipient_count;
 }
 
 /* The kinds of MESSAGE_ROUTE_LEVEL that few bytes hold. A message came without TLS only if its
@@ -502,9 +520,13 @@ static void collect_route(struct collector *to, const struct message_record *rec
     for (size_t i = 0; i < record->tls_out.count; i++) {
         collect_tls(to, RECORD_KEY_TLS_OUT, protocols[i]);
     }
-    collect_reason(to, record->disposition, record->response);
+    collect_reason(to, record, record->disposition, record->response);
     for (size_t i = 0; i < record->outcomes.count; i++) {
-        collect_reason(to, outcomes[i].disposition, outcomes[i].response);
+        collect_reason(to, record, outcomes[i].disposition, outcomes[i].response);
+    }
+    if (lacks_recipients(record)) {
+        to->overflow |= UINT64_C(1) << RECORD_KEY_RECIPIENT;
+        to->overflow |= UINT64_C(1) << RECORD_KEY_RECIPIENT_DOMAIN;
     }
     if (record->reply_to.size > 0) {
         collect_reply_to(to, record->reply_to);

@@ -199,6 +199,18 @@ static bool was_removed(const struct message_record *record, struct slice recipi
     return found;
 }
 
+/* A full list of verdicts drops the later remediations. So does a feed without room, and says so. */
+static bool may_lack_removals(const struct message_record *record)
+{
+    const struct slice *verdicts = record->verdicts.items;
+    const bool is_full = record->verdicts.count == MESSAGE_VERDICTS_MAX;
+    bool found = false;
+    for (size_t i = 0; record->cut && !found && i < record->verdicts.count; i++) {
+        found = begins(verdicts[i], is_full ? "Mailbox remediation:" : MESSAGE_REMEDIATIONS_CUT);
+    }
+    return found;
+}
+
 static void explain_delivery(const struct message_record *record, struct slice recipient,
                              struct record_result *result)
 {
@@ -208,6 +220,8 @@ static void explain_delivery(const struct message_record *record, struct slice r
     result->response = (struct slice){0};
     if (was_removed(record, recipient)) {
         result->cause = slice_of("removed");
+    } else if (may_lack_removals(record)) {
+        result->cause = slice_of("maybe_removed");
     } else if (count > 0 && is(events[count - 1].action, "released") &&
                events[count - 1].at_ms <= result->at_ms) {
         const struct message_record alone = {.response = events[count - 1].text};

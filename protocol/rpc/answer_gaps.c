@@ -24,6 +24,7 @@ void rpc_freshness_merge(struct rpc_freshness *all, struct rpc_freshness one)
 {
     one.missing = join_missing(all->missing, one.missing);
     one.reindexing = one.reindexing || all->reindexing;
+    one.recipients_cut = one.recipients_cut || all->recipients_cut;
     rpc_deleted_add(&one.deleted, all->deleted);
     *all = one;
 }
@@ -78,8 +79,9 @@ bool answer_gap_text(const struct answer_gaps *gaps, enum answer_gap gap,
                    "the search finds too much; narrow it, or choose a shorter period", out);
     case GAP_UNNAMED:
         (void)snprintf(out, ANSWER_GAP_TEXT_SIZE,
-                       "the addresses of %llu recipients are not stored, so no list has them",
-                       (unsigned long long)gaps->unnamed);
+                       "the addresses of at least %llu %s are not stored, so no list has them",
+                       (unsigned long long)gaps->unnamed,
+                       gaps->unnamed == 1 ? "recipient" : "recipients");
         return gaps->unnamed > 0;
     case GAP_ARCHIVE: return say_missing(gaps->freshness.missing, format_time, out);
     case GAP_DELETED: return say_deleted(gaps->freshness.deleted, format_time, out);
@@ -91,6 +93,11 @@ bool answer_gap_text(const struct answer_gaps *gaps, enum answer_gap gap,
     case GAP_REINDEXING:
         return say(gaps->freshness.reindexing,
                    "the upgrade has not indexed all older records yet, so some may be missing",
+                   out);
+    case GAP_RECIPIENTS_CUT:
+        return say(gaps->freshness.recipients_cut,
+                   "a message of this period has more recipients than are stored, so this answer "
+                   "may lack them",
                    out);
     case GAP_COUNT: break;
     }

@@ -63,6 +63,7 @@ static const struct codec_field freshness_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_freshness, 4, missing, CODEC_MESSAGE, 0, &rpc_missing_codec),
     CODEC_NESTED_OPTIONAL(struct rpc_freshness, 5, deleted, CODEC_MESSAGE, 0, &rpc_deleted_codec),
     CODEC_OPTIONAL(struct rpc_freshness, 6, reindexing, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_freshness, 7, recipients_cut, CODEC_BOOL, 1),
 };
 const struct codec rpc_freshness_codec = CODEC(struct rpc_freshness, "freshness", freshness_fields);
 

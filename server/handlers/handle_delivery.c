@@ -313,7 +313,8 @@ static void reply(struct call *call, const struct rpc_records *found)
         .more = found->more,
         .next = found->next,
         .next_time_ms = found->next_time_ms,
-        .incomplete = found->freshness.missing.until_ms != 0 || found->freshness.reindexing,
+        .incomplete = found->freshness.missing.until_ms != 0 || found->freshness.reindexing ||
+                      found->freshness.recipients_cut,
         .deleted_before_ms = found->freshness.deleted.mail_before_ms,
     };
     bool done = shown != NULL;

@@ -51,6 +51,8 @@ struct job {
     /* The view before the first run. */
     union view blank;
     struct rpc_freshness *freshness; /* In `view`. */
+    /* Of search_plan_note_gaps(). */
+    struct rpc_freshness gaps;
 };
 
 /* ---- Beginning and ending ---- */
@@ -92,8 +94,13 @@ static void run_job(struct read_job *read)
     job->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
     job->report.status = OK;
     job->view = job->blank;
-    job->run(job);
-    read->status = job->report.status;
+    job->gaps = (struct rpc_freshness){0};
+    read->status =
+        search_plan_note_gaps(&job->plan, job->ranking.key, job->report.store, &job->gaps);
+    if (!failed(read->status)) {
+        job->run(job);
+        read->status = job->report.status;
+    }
 }
 
 static void on_done(struct read_job *read)
@@ -103,6 +110,7 @@ static void on_done(struct read_job *read)
     if (!call->answered && failed(read->status)) {
         call_fail(call, read->status);
     } else if (!call->answered) {
+        rpc_freshness_merge(job->freshness, job->gaps);
         rpc_freshness_merge(job->freshness, reads_freshness(read));
         call_reply(call, &job->view);
     }
@@ -376,6 +384,9 @@ static struct status plan_top(struct job *job)
 static void run_top(struct job *job)
 {
     report_top(&job->report, &job->plan, job->ranking, &job->view.top);
+    if (job->gaps.reindexing || job->gaps.recipients_cut) {
+        job->view.top.exact = false;
+    }
 }
 
 void handle_report_top(struct call *call)

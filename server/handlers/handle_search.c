@@ -130,7 +130,10 @@ static struct status find_messages(struct record_page *page)
     page->view.next = position->sequence;
     page->view.next_time_ms = position->time_ms;
     page->view.more = page->view.next != 0;
-    return status;
+    if (failed(status)) {
+        return status;
+    }
+    return search_plan_note_gaps(&search->plan, NULL, page->store, &page->view.freshness);
 }
 
 void handle_records_search(struct call *call)

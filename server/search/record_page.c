@@ -11,6 +11,7 @@
 #include "base/alloc.h"
 #include "base/skim.h"
 #include "node/daemon.h"
+#include "protocol/answer_gaps.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "protocol/sighting.h"
@@ -215,7 +216,7 @@ static void on_read(struct read_job *job)
     if (!call->answered && failed(job->status)) {
         call_fail(call, job->status);
     } else if (!call->answered) {
-        page->view.freshness = reads_freshness(job);
+        rpc_freshness_merge(&page->view.freshness, reads_freshness(job));
         call_reply(call, &page->view);
     }
     destroy(page);

@@ -1,5 +1,5 @@
 /*
- * Branches of a search.
+ * Branches of a search, and what its keys cannot find.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -187,4 +187,81 @@ bool search_plan_answers(const struct search_plan *plan, const struct search_bra
 uint64_t search_plan_key_level(const struct search_plan *plan)
 {
     return search_terms_key_level(&plan->terms);
+}
+
+/* ---- What keys cannot find ---- */
+
+static bool is_key_of_link(enum record_key_kind kind)
+{
+    return kind == RECORD_KEY_URL || kind == RECORD_KEY_DOMAIN ||
+           kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_IP;
+}
+
+static bool is_key_of_recipient(enum record_key_kind kind)
+{
+    return kind == RECORD_KEY_RECIPIENT || kind == RECORD_KEY_RECIPIENT_DOMAIN ||
+           kind == RECORD_KEY_MAILBOX || kind == RECORD_KEY_PARENT_DOMAIN;
+}
+
+static bool asks_for(const struct search_plan *plan, const struct key_row *ranked,
+                     bool (*is_meant)(enum record_key_kind kind))
+{
+    bool found = ranked != NULL && is_meant(ranked->kind);
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        const struct search_term *term = &plan->terms.items[i];
+        for (size_t k = 0; k < term->count; k++) {
+            found = found || is_meant(term->choices[k].kind);
+        }
+    }
+    return found;
+}
+
+/* Whether a message with an overflow of recipients has those keys of the branch that no recipient
+ * could have given it. `branch` may be NULL. */
+static struct status find_overflow(const struct search_plan *plan,
+                                   const struct search_branch *branch, struct store *store,
+                                   bool *out)
+{
+    struct record_query query = search_plan_query(plan, NULL);
+    struct arena arena = {0};
+    struct codec_list found = {0};
+    struct status status = OK;
+    query.newest_only = true;
+    query.keys[query.key_count++] =
+        (struct index_key){.kind = RECORD_KEY_RECIPIENT, .value = slice_of(RECORD_KEY_OVERFLOW)};
+    for (size_t i = 0; branch != NULL && i < branch->keys.key_count; i++) {
+        const struct record_key key = {.kind = (enum record_key_kind)branch->keys.keys[i].kind,
+                                       .value = branch->keys.keys[i].value,
+                                       .older = branch->keys.older[i]};
+        if (!is_key_of_recipient(key.kind)) {
+            search_query_add_key(&query, &key);
+        }
+    }
+    do {
+        status = store_find(store, &arena, &query, 1, &found, &query.before_sequence);
+    } while (!failed(status) && found.count == 0 && query.before_sequence != 0);
+    *out = !failed(status) && found.count > 0;
+    arena_release(&arena);
+    return status;
+}
+
+struct status search_plan_note_gaps(const struct search_plan *plan, const struct key_row *ranked,
+                                    struct store *store, struct rpc_freshness *freshness)
+{
+    if (asks_for(plan, ranked, is_key_of_link)) {
+        /* With 0, store_is_reindexing() tells whether there are records at all. */
+        const uint64_t level = store_key_level(store);
+        freshness->reindexing = freshness->reindexing || (level != 0 && level < RECORD_LINKS_LEVEL);
+    }
+    if (search_plan_is_web(plan) || !asks_for(plan, ranked, is_key_of_recipient)) {
+        return OK;
+    }
+    /* Most periods have no such message, which one look shows for all branches. */
+    bool has_any = false;
+    struct status status = find_overflow(plan, NULL, store, &has_any);
+    for (size_t i = 0;
+         has_any && !failed(status) && !freshness->recipients_cut && i < plan->branch_count; i++) {
+        status = find_overflow(plan, &plan->branches[i], store, &freshness->recipients_cut);
+    }
+    return status;
 }

@@ -84,6 +84,15 @@ bool search_plan_answers(const struct search_plan *plan, const struct search_bra
 /* As search_terms_key_level(). */
 uint64_t search_plan_key_level(const struct search_plan *plan);
 
+/*
+ * Add to `freshness` what the stored keys cannot find for this plan: the targets of wrapped links
+ * below RECORD_LINKS_LEVEL, and recipients that a message had no room for. `ranked` is the key of a
+ * top list, or NULL. From any thread.
+ */
+MUST_USE struct status search_plan_note_gaps(const struct search_plan *plan,
+                                             const struct key_row *ranked, struct store *store,
+                                             struct rpc_freshness *freshness);
+
 /* Whether one key says all that the choice asks for. */
 bool search_choice_is_key(const struct search_choice *choice);
 

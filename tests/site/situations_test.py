@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import argparse
 import collections
 import contextlib
 import datetime
@@ -17,7 +18,7 @@ from collections.abc import Callable
 from typing import Any
 
 from answers import csv_cells
-from installation import Installation, World, check, wait_for
+from installation import PASSING, Cluster, Installation, World, check, wait_for
 
 JUNE = datetime.datetime(2025, 6, 3, 10, tzinfo=datetime.timezone.utc).timestamp()
 DAY = 86400
@@ -102,11 +103,16 @@ class Gateway:
     def finds(self, text: str, *mids: int) -> None:
         self.same(text, [row["record"]["mid"] for row in self.rows(text)], list(mids))
 
-    def top(self, key: str, text: str = "") -> dict[str, int]:
+    def ranking(self, key: str, text: str = "") -> Row:
         search = {"search": {"key": "query", "value": text}} if text else {}
-        top = self.site.node.call("report.top", {"kind": key, "from_ms": 1, "until_ms": round(JUNE + 99 * DAY) * 1000,
-                                                 "serial": self.serial, **search})
-        return {row["value"]: row["messages"] for row in top.get("values", [])}
+        return self.site.node.call("report.top", {"kind": key, "from_ms": 1, "until_ms": round(JUNE + 99 * DAY) * 1000,
+                                                  "serial": self.serial, **search})
+
+    def top(self, key: str, text: str = "") -> dict[str, int]:
+        return {row["value"]: row["messages"] for row in self.ranking(key, text).get("values", [])}
+
+    def is_proven(self, key: str, text: str = "") -> bool:
+        return self.ranking(key, text).get("exact", False)
 
     def offers(self, text: str, change: str) -> dict[str, int]:
         """Each offer's text finds as many as it says."""
@@ -292,6 +298,97 @@ def large_mailing(one: Gateway) -> None:
             check_mailing(gateway, mid, truth)
 
 
+def people(count: int) -> list[str]:
+    return [f"person.number{rid}@d{rid % 7}.corp.example" for rid in range(count)]
+
+
+def lacks_recipients(one: Gateway, text: str) -> bool:
+    """A list, a count and the affected people say it alike."""
+    search = {"key": "query", "value": text, "serial": one.serial}
+    answers = [one.call("report.count", text), one.call("records.search", text),
+               one.site.node.call("report.affected", {"search": search})]
+    told = {answer["freshness"].get("recipients_cut", False) for answer in answers}
+    one.same(f"the answers to {text}", len(told), 1)
+    return told.pop()
+
+
+def cut_cef_line(one: Gateway) -> None:
+    head = ("CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID=1 ESAICID=101 "
+            "start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025")
+    everyone = people(3000)
+    duser = f"duser={';'.join(everyone)}"
+    for result, line in (("received", f"{head} act=DELIVERED {duser}"), ("unknown", f"{head} {duser} act=DELIVERED")):
+        gateway = Gateway(one.site, f"cut-{result}")
+        gateway.feed([line])
+        whole = everyone[:line[:64 << 10].count(";")]
+        answer = one.site.node.call("report.affected", {"search": {"key": "mid", "value": "1",
+                                                                   "serial": gateway.serial}})
+        gateway.same("what is lacking", (answer["complete"], answer["unnamed"]), (False, 1))
+        (row,) = gateway.rows(f"to:{whole[-1]}")
+        gateway.same("the results", [(told["disposition"], len(told["recipients"]) + told["unlisted"])
+                                     for told in row["results"]],
+                     [("delivered" if result == "received" else "finished", len(whole))])
+        check(lacks_recipients(gateway, f"to:{everyone[-1]}"), "the last recipient is missed without a note")
+        gateway.feed(at(0, *arrives(1, "News", *everyone), *mailing(1, dict.fromkeys(everyone, "delivered"))))
+        gateway.finds(f"to:{everyone[-1]} result:delivered", 1)
+        check(not lacks_recipients(gateway, f"to:{ANN}"), "the mail log has named everyone")
+
+
+def one_by_one(count: int) -> list[str]:
+    return [line for rid in range(count) for line in (
+        f"Delivery start DCID {rid + 1} MID 1 to RID [{rid}]", f"Message done DCID {rid + 1} MID 1 to RID [{rid}]",
+        f"MID 1 RID [{rid}] Response 'ok'")]
+
+
+def bounces_come_last(one: Gateway) -> None:
+    ways = {"two": (["5.1.1", "5.2.2"], {"recipient": 1, "full": 1}, True),
+            "many": (["5.2.2"] * 150, {"full": 1}, False)}
+    for name, (codes, reasons, is_exact) in ways.items():
+        gateway = Gateway(one.site, f"bounces-{name}")
+        gateway.feed(at(0, *arrives(1, "News", *people(200 + len(codes))), *one_by_one(200), *(
+            f"Bounced: DCID 999 MID 1 to RID {rid} - 5.1.0 - Unknown address error ('550', ['{code} No'])"
+            for rid, code in enumerate(codes, 200)), finishes(1)))
+        gateway.same("the reasons", (gateway.top("reason"), gateway.is_proven("reason")), (reasons, is_exact))
+        gateway.finds("reason:full", 1)
+        gateway.finds("reason:other")
+
+
+def removed_for_many(one: Gateway) -> None:
+    everyone = people(300)
+    removals = [f"Message 1 was processed with 'Delete' remedial action for recipient '{to}' in batch 'june'. "
+                "Remediation status: Remediated." for to in everyone]
+    deliveries = {"at-once": mailing(1, dict.fromkeys(everyone, "delivered")), "one-by-one": one_by_one(300)}
+    for name, lines in deliveries.items():
+        sent = at(0, *arrives(1, "Pay", *everyone), *lines, finishes(1))
+        for gateway, files in ((Gateway(one.site, name), [sent + at(99, *removals)]),
+                               (Gateway(one.site, f"{name}-later"), [sent, at(99, *removals)])):
+            for file in files:
+                gateway.feed(file)
+            causes = {result.get("cause") for result in gateway.rows()[0]["results"]}
+            gateway.same("the causes beside removals", causes - {"removed"}, {"maybe_removed"})
+            seen = one.site.run("muster", "records", "show", "1", "--serial", gateway.serial)
+            check("further removals are not listed" in seen, seen)
+    one.feed(at(0, *arrives(1, "Pay", *everyone), *deliveries["at-once"], finishes(1)) + at(99, removals[0]))
+    one.same("one removal", [result.get("cause") for result in one.rows()[0]["results"]], ["removed", None])
+
+
+def beyond_the_roster(one: Gateway) -> None:
+    everyone = people(9000)
+    one.feed(at(0, *arrives(1, "News", *everyone), *mailing(1, dict.fromkeys(everyone, "delivered")), finishes(1)) +
+             at(2 * DAY, *arrives(2, "Order", ANN, sender="kim@other.test"), *leaves(2)))
+    last = f"to:{everyone[-1]}"
+    one.finds(last)
+    for text, lacks in ((last, True), (f"{last} from:mia", True), ("recipient_domain:far.test", True),
+                        (f"{last} mid:2", False), (f"{last} since:2025-06-05", False), ("from:mia", False)):
+        one.same(f"the note of {text}", lacks_recipients(one, text), lacks)
+    seen = one.on_terminal("report", "affected", last)
+    one.same("the notes", seen.count("more recipients than are stored"), 1)
+    for key in ("recipient", "recipient_domain"):
+        one.same(f"the ranking of {key} is proven", [one.is_proven(key, f"mid:{mid}") for mid in (1, 2)],
+                 [False, True])
+    one.same("the domains", one.top("recipient_domain", "mid:1"), {f"d{n}.corp.example": 1 for n in range(7)})
+
+
 # ---- Keys ----
 
 def the_way_of_mail(one: Gateway) -> None:
@@ -367,15 +464,63 @@ def delivered_then_removed(one: Gateway) -> None:
 SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     reset_then_copy, copy_then_reset, reset_and_end_first, spam_released_by_some, two_quarantines, cef_says_less,
     host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
-    rewritten_with_unknown_recipient, alias_after_rotation, large_mailing, the_way_of_mail, wrapped_links, a_name,
-    no_dead_end, delivered_then_removed)
+    rewritten_with_unknown_recipient, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
+    removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed)
+
+
+def wrapped_links_while_held(world: World, previous: str) -> None:
+    """At the level of the previous release no record has the keys of a link's target."""
+    link = "https://login.pay.test/sso"
+    current, world.build = world.build, previous
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node, log = cluster.nodes[0], pathlib.Path(world.directory, "wrapped.log")
+    wait_for("the previous release has its level", lambda: node.status()["level"] == 3, 30, PASSING)
+    log.write_text("".join(f"{line}\n" for line in at(
+        0, *arrives(1, "Pay", ANN), f"MID 1 URL https://secure-web.cisco.com/1aBc/{urllib.parse.quote(link, '')} has "
+        "reputation 0.0 matched Condition: URL Reputation Rule", *leaves(1))))
+    subprocess.run([world.program("muster-feed"), "--socket", node.socket, "--serial", "held", log],
+                   env=world.environment(), capture_output=True, check=True)
+    world.build = current
+
+    def restart(**environment: str) -> None:
+        node.stop()
+        node.binary, node.environment = world.program("musterd"), environment
+        node.start()
+        cluster.leader()
+
+    def ask(text: str) -> tuple[int, set[bool]]:
+        """How many are found, and whether the answers say that some may be missing."""
+        search = {"key": "query", "value": text}
+        count = node.call("report.count", search)
+        answers = [count, node.call("records.search", search), node.call("report.affected", {"search": search})]
+        return count["count"], {one["freshness"].get("reindexing", False) for one in answers} | {
+            not is_proven("sender", search=search)}
+
+    def is_proven(kind: str, **more: Row) -> bool:
+        return node.call("report.top", {"kind": kind, "from_ms": 1, "until_ms": round(JUNE + DAY) * 1000,
+                                        **more}).get("exact", False)
+
+    restart(MUSTER_HOLD_LEVEL="1")
+    wait_for("a plain search has no note", lambda: ask("from:mia") == (1, {False}), 30, PASSING)
+    for text in (link, "domain:pay.test", "exact_domain:login.pay.test", "ip:192.0.2.99"):
+        check(ask(text) == (0, {True}), f"{text} at the held level: {ask(text)}")
+    check(is_proven("sender") and not is_proven("url"), "only the top list of links is not proven")
+    restart()
+    wait_for("the link is found, without a note", lambda: ask(link) == (1, {False}) and is_proven("url"), 60, PASSING)
 
 
 def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__.partition("SPDX")[0], allow_abbrev=False)
+    parser.add_argument("--previous", type=os.path.abspath, metavar="BUILD", help="a build of 0.3.0")
+    options = parser.parse_args()
     with World("situations") as world:
         site = Installation(world)
         for situation in SITUATIONS:
             situation(Gateway(site, situation.__name__))
+    if options.previous:
+        with World("situations") as world:
+            wrapped_links_while_held(world, options.previous)
 
 
 if __name__ == "__main__":

@@ -19,12 +19,13 @@ enum answer_gap {
     GAP_DELETED,
     GAP_UNPROVEN,
     GAP_REINDEXING,
+    GAP_RECIPIENTS_CUT,
     GAP_COUNT,
 };
 
 /* Of one answer, or of all that make one result. Zero has none. */
 struct answer_gaps {
-    /* Its `missing`, `deleted` and `reindexing`. */
+    /* Its `missing`, `deleted`, `reindexing` and `recipients_cut`. */
     struct rpc_freshness freshness;
     /* The node stopped reading before the end. */
     bool is_limited;

@@ -155,6 +155,8 @@ struct rpc_freshness {
     struct rpc_deleted deleted;
     /* Of searches and reports: records of an earlier release did not all have their new keys. */
     bool reindexing;
+    /* Of a question about recipients: a message that fits the rest of it has more than are stored. */
+    bool recipients_cut;
 };
 extern const struct codec rpc_freshness_codec;
 

@@ -172,6 +172,10 @@ struct message_outcome {
     uint64_t at_ms;           /* UTC, of the line that says so. */
     struct slice host;        /* Address that it was given to. */
 };
+
+/* The verdict that stands for remediations for which a feed had no room. */
+#define MESSAGE_REMEDIATIONS_CUT "Mailbox remediation: further actions are not listed"
+
 #define MESSAGE_OUTCOMES_MAX MESSAGE_RECIPIENTS_MAX
 
 /* Of a roster (roster.h): its recipients, its bytes, and the bytes of its addresses with their domains. */

@@ -37,7 +37,7 @@ extern const struct codec record_result_codec;
 #define RECORD_CAUSES                                                                              \
     "filter, spam, virus, malware, outbreak, dlp, analysis, sender_group, sender, recipient, "     \
     "released, deleted, expired, category, reputation, application, warning, rule, login, "        \
-    "unopened, unreachable, removed"
+    "unopened, unreachable, removed, maybe_removed"
 
 /* A list of struct record_result, never empty, and at most one for each outcome. Texts borrow from the
  * record. False when memory runs out. */

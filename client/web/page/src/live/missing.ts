@@ -9,22 +9,24 @@ import type { Deleted, Freshness, Missing } from '../wire/types';
 /* By question. Another address asks its own. */
 export const missing = signal<Record<string, Missing>>({});
 export const deleted = signal<Record<string, Deleted>>({});
-/* The questions whose last answer came while an upgrade was indexing older records. */
-export const reindexing = signal<string[]>([]);
+/* Flags of an answer that are said in the sentence of the same name. */
+export const FLAGS = ['reindexing', 'recipients_cut'] as const;
+type Flag = (typeof FLAGS)[number];
+/* By question: those of its last answer. */
+export const flagged = signal<Record<string, Flag[]>>({});
 
 /* A search without a period asks for what is kept, and the page says below it how far back that is. */
 const WITH_PERIOD = /^(report\.(flow|top|affected|triage|held) |records\.search .*"since":)/;
 
 export function noteMissing(question: string, answer: unknown): void {
-  const freshness = (answer as { freshness?: Freshness } | null)?.freshness;
+  const freshness = (answer as { freshness?: Freshness & { [flag in Flag]?: boolean } } | null)?.freshness;
   const gone = freshness?.deleted;
   if (WITH_PERIOD.test(question) && (gone?.mail_before || gone?.web_before)) {
     deleted.value = { ...deleted.value, [question]: gone };
   }
-  if (Boolean(freshness?.reindexing) !== reindexing.value.includes(question)) {
-    reindexing.value = freshness?.reindexing
-      ? [...reindexing.value, question]
-      : reindexing.value.filter(one => one !== question);
+  const flags = FLAGS.filter(flag => freshness?.[flag]);
+  if (flags.join() !== (flagged.value[question] ?? []).join()) {
+    flagged.value = { ...flagged.value, [question]: flags };
   }
   const found = freshness?.missing;
   const { [question]: before, ...others } = missing.value;

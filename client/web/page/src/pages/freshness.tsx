@@ -5,7 +5,7 @@
  */
 import { useEffect } from 'preact/hooks';
 import { knownUntil, silent } from '../live/events';
-import { deleted, missing, reindexing } from '../live/missing';
+import { deleted, FLAGS, flagged, missing } from '../live/missing';
 import type { Reply } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
@@ -54,9 +54,8 @@ function Notes() {
     const time = times.sort().at(-1);
     return time ? [t(`deleted_${kind}`, { time: moment(time) })] : [];
   });
-  if (reindexing.value.length > 0) {
-    sentences.push(t('reindexing'));
-  }
+  const flags = Object.values(flagged.value).flat();
+  sentences.push(...FLAGS.filter(flag => flags.includes(flag)).map(flag => t(flag)));
   return sentences.length > 0 ? (
     <div class="note" role="status">
       <Icon name="warn" />
@@ -73,7 +72,7 @@ export function Incomplete() {
   useEffect(() => {
     missing.value = {};
     deleted.value = {};
-    reindexing.value = [];
+    flagged.value = {};
   }, [asked]);
   const periods = Object.values(missing.value);
   const since = periods.map(one => one.since ?? '').sort()[0];

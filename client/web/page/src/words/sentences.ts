@@ -962,6 +962,10 @@ export const sentences = {
     'Incomplete: the archive’s records until {until} are missing.',
     '不完全な結果です: {until} までのアーカイブのレコードが含まれていません。',
   ],
+  recipients_cut: [
+    'A message of this period has more recipients than are stored, so this answer may lack them.',
+    'この期間には、保存できる数を超える受信者を持つメッセージがあるため、一部の受信者が表示されないことがあります。',
+  ],
   reindexing: [
     'The upgrade has not indexed all older records yet, so some may be missing.',
     'アップグレードによる古いレコードの索引付けが終わっていないため、一部が表示されないことがあります。',
@@ -1160,6 +1164,10 @@ export const sentences = {
   cause_released: ['it was released from a quarantine', '隔離から解放'],
   cause_deleted: ['it was deleted from a quarantine', '隔離から削除'],
   cause_removed: ['it was then removed from the mailbox', 'その後メールボックスから削除されました'],
+  cause_maybe_removed: [
+    'it may have been removed since, as further removals are not listed',
+    '削除の記録をすべては表示できないため、その後削除された可能性があります',
+  ],
   cause_expired: ['it was held in a quarantine, and expired there', '隔離されたまま保持期限切れ'],
   cause_category: ['the site’s category is not allowed', 'サイトのカテゴリが許可されていない'],
   cause_reputation: ['the site has a bad reputation', 'サイトのレピュテーションが低い'],
