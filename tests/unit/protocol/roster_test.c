@@ -68,6 +68,7 @@ static size_t keep(int digits, int domain_digits, bool has_one_domain)
     struct record_key_list keys;
     struct buffer body = {0};
     size_t found = 0;
+    size_t overflows = 0;
     for (unsigned i = 0; i < RECIPIENTS; i++) {
         char text[MESSAGE_ADDRESS_SIZE_MAX];
         (void)snprintf(text, sizeof text, "%0*u@%0*u.test", digits, i, domain_digits,
@@ -84,8 +85,11 @@ static size_t keep(int digits, int domain_digits, bool has_one_domain)
     CHECK_OK(record_keys(&record, &arena, &keys));
     CHECK(keys.count <= RECORD_KEYS_MAX);
     for (size_t i = 0; i < keys.count; i++) {
-        found += keys.items[i].kind == RECORD_KEY_RECIPIENT;
+        const bool is_overflow = slice_equal(keys.items[i].value, slice_of(RECORD_KEY_OVERFLOW));
+        found += keys.items[i].kind == RECORD_KEY_RECIPIENT && !is_overflow;
+        overflows += keys.items[i].kind == RECORD_KEY_RECIPIENT && is_overflow;
     }
+    CHECK_U64(overflows, 1);
     CHECK(roster_expand(&record, &arena) && roster_expand(&record, &arena));
     CHECK_U64(record.outcomes.count, found);
     message_record_reduce(&record, MESSAGE_ROUTE_LEVEL - 1);
