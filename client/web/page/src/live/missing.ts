@@ -19,7 +19,7 @@ export const flagged = signal<Record<string, Flag[]>>({});
 const WITH_PERIOD = /^(report\.(flow|top|affected|triage|held) |records\.search .*"since":)/;
 
 export function noteMissing(question: string, answer: unknown): void {
-  const freshness = (answer as { freshness?: Freshness & { [flag in Flag]?: boolean } } | null)?.freshness;
+  const freshness = (answer as { freshness?: Freshness } | null)?.freshness;
   const gone = freshness?.deleted;
   if (WITH_PERIOD.test(question) && (gone?.mail_before || gone?.web_before)) {
     deleted.value = { ...deleted.value, [question]: gone };

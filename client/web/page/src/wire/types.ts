@@ -15,6 +15,7 @@ export interface Freshness {
   missing?: Missing;
   deleted?: Deleted;
   reindexing?: boolean;
+  recipients_cut?: boolean;
 }
 
 /* The period begins before these times, and no archive has the records that were deleted. */

@@ -1235,8 +1235,8 @@ export const sentences = {
     'プロキシのログがないため、クリックの有無は不明です。',
   ],
   affected_unnamed: [
-    'These lists are incomplete: the addresses of {n} more recipients are not stored.',
-    '一覧は不完全です。ほかに、アドレスが保存されていない受信者が {n} 件あります。',
+    'These lists are incomplete: the addresses of at least {n} more recipients are not stored.',
+    '一覧は不完全です。ほかに、アドレスが保存されていない受信者が少なくとも {n} 件あります。',
   ],
   affected_incomplete: [
     'These lists are incomplete: the search finds too much. Narrow it, or choose a shorter period.',
