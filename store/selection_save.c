@@ -63,9 +63,8 @@ static void read_segment(struct saving *saving, struct txn *txn, size_t index)
         saving->column.cover[word] = 0;
         while (left != 0) {
             const unsigned bit = bit_take(&left);
-            if (add_record(saving, txn, saving->summary.first + word * 64 + bit)) {
-                bit_set(saving->column.cover, word * 64 + bit);
-            }
+            const bool exists = add_record(saving, txn, saving->summary.first + word * 64 + bit);
+            saving->column.cover[word] |= (uint64_t)exists << bit;
         }
     }
 }

@@ -212,14 +212,18 @@ static bool is_listed(const struct top_values *list, struct slice value)
     return false;
 }
 
+static size_t extra_counts_of(const struct ranking *ranking)
+{
+    const bool is_wider = ranking->basis == BASIS_WIDER_SUMMARIES && ranking->has_wider_summary;
+    return is_wider ? WIDER_EXTRA_COUNTS_MAX : EXTRA_COUNTS_MAX;
+}
+
 /* False if a value that might enter the list was not counted. */
 static bool count_candidates(struct ranking *ranking, struct top_values *list)
 {
     struct selection *selection = ranking->selection;
     const struct top_question *asked = &ranking->asked;
-    const bool is_wider = ranking->basis == BASIS_WIDER_SUMMARIES && ranking->has_wider_summary;
-    const size_t counted_max =
-        asked->limit + (is_wider ? WIDER_EXTRA_COUNTS_MAX : EXTRA_COUNTS_MAX);
+    const size_t counted_max = asked->limit + extra_counts_of(ranking);
     size_t counted = 0;
     for (size_t i = 0; i < ranking->bounds.count && !failed(selection->status); i++) {
         const struct value_entry *entry = &ranking->bounds.entries[i];

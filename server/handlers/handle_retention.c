@@ -336,7 +336,7 @@ static void on_planned_to_confirm(struct retention_job *job)
 static void count_confirmed(struct read_job *read)
 {
     struct retention_job *job = (struct retention_job *)read;
-    const struct due_query query = deletion_plan_query(&job->confirm, job->rules.now_ms);
+    const struct due_query query = deletion_plan_query(&job->confirm, &job->rules);
     const struct class_rules *rules = &job->rules.classes[query.retention_class];
     struct due_tally tally = {0};
     if (job->rules.can_delete && job->confirm.days == rules->days &&

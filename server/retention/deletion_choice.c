@@ -308,7 +308,7 @@ static struct status choose_aged(struct store *store, const struct deletion_rule
     const uint64_t grace_days = kept->days < GRACE_DAYS ? kept->days : GRACE_DAYS;
     bounds.sequence = bounds.sequence < released_last ? bounds.sequence : released_last;
     struct choice choice = {.store = store,
-                            .query = deletion_plan_query(&bounds, rules->now_ms),
+                            .query = deletion_plan_query(&bounds, rules),
                             .count_max = BATCH_COUNT,
                             .size_max = BATCH_SIZE,
                             .grace_ms = out->is_confirmed ? 0 : grace_days * RETENTION_DAY_MS};

@@ -25,12 +25,14 @@ const struct deletion_plan *deletion_plans_find(const struct deletion_plans *pla
     return NULL;
 }
 
-struct due_query deletion_plan_query(const struct deletion_confirm *confirm, uint64_t now_ms)
+struct due_query deletion_plan_query(const struct deletion_confirm *confirm,
+                                     const struct deletion_rules *rules)
 {
     return (struct due_query){.retention_class = (enum retention_class)confirm->retention_class,
                               .before_ms = confirm->before_ms,
                               .sequence_max = confirm->sequence,
-                              .now_ms = now_ms,
+                              .now_ms = rules->now_ms,
+                              .latest_ms = rules->limits.clock_ms,
                               .doubts_future = true};
 }
 
@@ -91,7 +93,7 @@ static struct status plan_age(struct store *store, const struct deletion_rules *
                                              .before_ms = rules->cutoff_ms,
                                              .sequence = all->last_sequence,
                                              .days = rules->days};
-    const struct due_query due = deletion_plan_query(&confirm, all->now_ms);
+    const struct due_query due = deletion_plan_query(&confirm, all);
     struct due_query unconfirmed = due;
     struct due_tally tally;
     unconfirmed.except_before_ms = rules->confirmed_before_ms;

@@ -54,6 +54,7 @@ const struct deletion_plan *deletion_plans_find(const struct deletion_plans *pla
                                                 enum retention_class retention_class);
 
 /* The records that a confirmation of a plan by age lets go. */
-struct due_query deletion_plan_query(const struct deletion_confirm *confirm, uint64_t now_ms);
+struct due_query deletion_plan_query(const struct deletion_confirm *confirm,
+                                     const struct deletion_rules *rules);
 
 #endif

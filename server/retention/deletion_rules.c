@@ -114,7 +114,10 @@ static void find_limits(const struct deletion_view *state, const struct store_si
                               state->by_space.figures.limit == out->space.in_force;
     out->limits.records_max = out->records.in_force;
     out->limits.size_max = out->space.in_force;
-    out->has_new_limits = out->limits.records_max != stored->records_max ||
+    const uint64_t today_ms = out->now_ms - out->now_ms % RETENTION_DAY_MS;
+    out->limits.clock_ms = today_ms > stored->clock_ms ? today_ms : stored->clock_ms;
+    out->has_new_limits = out->limits.clock_ms != stored->clock_ms ||
+                          out->limits.records_max != stored->records_max ||
                           out->limits.size_max != stored->size_max ||
                           out->limits.holds != stored->holds ||
                           out->limits.outbox_max != stored->outbox_max;

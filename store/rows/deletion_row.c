@@ -33,10 +33,9 @@ const struct codec deletion_confirm_codec =
     CODEC(struct deletion_confirm, "deletion_confirm", confirm_fields);
 
 static const struct codec_field limits_fields[] = {
-    NUMBER(limits_set, 1, records_max),
-    NUMBER(limits_set, 2, size_max),
-    NUMBER(limits_set, 3, holds),
-    NUMBER(limits_set, 4, outbox_max),
+    NUMBER(limits_set, 1, records_max), NUMBER(limits_set, 2, size_max),
+    NUMBER(limits_set, 3, holds),       NUMBER(limits_set, 4, outbox_max),
+    NUMBER(limits_set, 5, clock_ms),
 };
 const struct codec limits_set_codec = CODEC(struct limits_set, "limits_set", limits_fields);
 

@@ -126,22 +126,28 @@ static void remove_entry(struct summary_draft *draft, uint32_t index)
     }
 }
 
+/* The number of entries if there is no column. */
+static uint32_t find_largest_column(const struct summary_file_head *head)
+{
+    uint32_t largest = head->entry_count;
+    uint32_t size = 0;
+    for (uint32_t i = 0; i < head->entry_count; i++) {
+        if ((head->entries[i].kind & SUMMARY_KIND_COLUMN) != 0 && head->entries[i].size > size) {
+            largest = i;
+            size = head->entries[i].size;
+        }
+    }
+    return largest;
+}
+
 void summary_draft_shrink(struct summary_draft *draft, size_t size_max)
 {
-    const struct summary_file_head *head = &draft->head;
-    while (size_of(head) + draft->contents.size > size_max) {
-        const struct summary_file_entry *largest = NULL;
-        for (uint32_t i = 0; i < head->entry_count; i++) {
-            const struct summary_file_entry *entry = &head->entries[i];
-            if ((entry->kind & SUMMARY_KIND_COLUMN) != 0 &&
-                (largest == NULL || entry->size > largest->size)) {
-                largest = entry;
-            }
-        }
-        if (largest == NULL) {
+    while (size_of(&draft->head) + draft->contents.size > size_max) {
+        const uint32_t largest = find_largest_column(&draft->head);
+        if (largest == draft->head.entry_count) {
             return;
         }
-        remove_entry(draft, (uint32_t)(largest - head->entries));
+        remove_entry(draft, largest);
     }
 }
 

@@ -438,7 +438,8 @@ class Model:
                      "space": self.size_at_most(rest) >= FULL_SHARE * self.store_size_max}
         if not any(is_needed[limit] for limit in self.limits_met):
             yield f"a limit has deleted more than it needs, and left {len(rest)} items: {some(displaced)}"
-        if self.lowered >= self.limits_met and len(displaced) > self.arrived + LIMIT_SLACK * len(self.state.stored):
+        waiting = self.lowered & self.far_limits(self.records_max, self.store_size_max)
+        if waiting >= self.limits_met and len(displaced) > self.arrived + LIMIT_SLACK * len(self.state.stored):
             yield f"a lowered limit has deleted, unconfirmed, more than {self.arrived} arrivals: {some(displaced)}"
 
     def judge(self, left: set[Item]) -> Iterator[str]:

@@ -76,7 +76,9 @@ struct due_query {
     uint64_t before_ms;
     uint64_t sequence_max;
     uint64_t now_ms;
-    /* A record that is dated more than a day after now, and after its storing, has the time of its storing. */
+    /* As `clock_ms` of struct limits_set; may be 0. */
+    uint64_t latest_ms;
+    /* A record that is dated more than a day after both, and after its storing, has the time of its storing. */
     bool doubts_future;
     /* Records before this time are left out if they are at or below this sequence. */
     uint64_t except_before_ms;

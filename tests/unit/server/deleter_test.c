@@ -330,6 +330,24 @@ static void test_wrong_dates(void **state)
     }
 }
 
+/* The leader was a year behind when it stored the mail. Then it was right, and now it is 20 days behind. */
+static void test_clock_is_set_back_twice(void **state)
+{
+    (void)state;
+    begin((struct config){0});
+    APPLY(RETENTION_SET, .retention_set = {RETENTION_MAIL, 52});
+    fixture.at_ms = START_MS - 365 * DAY_MS;
+    add_mail(100, START_MS + 5 * DAY_MS);
+    fixture.at_ms = START_MS + 10 * DAY_MS;
+    keep_up();
+    fixture.at_ms -= 20 * DAY_MS;
+    add_mail(600, START_MS + 10 * DAY_MS);
+    keep_up();
+    CHECK_U64(export_now().retained, 700);
+    CHECK_U64(deleter.plans.count, 0);
+    end();
+}
+
 /* ---- records_max ---- */
 
 static void test_export_and_records_max(void **state)
@@ -716,6 +734,7 @@ int main(void)
         cmocka_unit_test(test_only_confirmed_figures_go),
         cmocka_unit_test(test_expired_arrivals_stay_a_week),
         cmocka_unit_test(test_wrong_dates),
+        cmocka_unit_test(test_clock_is_set_back_twice),
         cmocka_unit_test(test_export_and_records_max),
         cmocka_unit_test(test_oldest_by_own_time_go_first),
         cmocka_unit_test(test_messages_go_whole),
