@@ -73,7 +73,7 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
                                "Read the recovery key from FILE, or from stdin if it is -"},
     [CLI_CONFIG] = {"config", "FILE", "Configuration of musterd, checked if it is not running"},
     [CLI_EXIT_CODE] = {"exit-code", NULL,
-                       "For a monitor: exit with 1 if there is a failure, and 7 for warnings"},
+                       "For a monitor: a failure is never exit code 0, and a warning is 7"},
     [CLI_SETUP_JOIN] = {"join", "-|FILE|TOKEN",
                         "Join a cluster; with -, the token is asked for or read from stdin"},
     [CLI_SETUP_CLUSTER] = {"cluster", "NAME", "Form a cluster, with this host as its first member"},

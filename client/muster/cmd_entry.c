@@ -273,12 +273,15 @@ static const char *rest_in_words(const struct rpc_entry_checked *checked)
                                      : "ok; no serial number was compared";
 }
 
-static int rest_exit_code(const struct rpc_entry_checked *checked, int of_output)
+/* A gateway that works is unsure while a quarantine is empty, so a doubt counts only on request. */
+static int rest_exit_code(const struct cli *cli, const struct rpc_entry_checked *checked,
+                          int of_output)
 {
     if (!slice_equal(checked->entry.rest, slice_of("ok")) || has_need(&checked->needs, "failed")) {
         return CLI_EXIT_UNREACHABLE;
     }
-    return has_need(&checked->needs, "unsure") ? CLI_EXIT_WARNING : of_output;
+    return cli_has(cli, CLI_EXIT_CODE) && has_need(&checked->needs, "unsure") ? CLI_EXIT_WARNING
+                                                                              : of_output;
 }
 
 static int run_check(struct cli *cli)
@@ -317,7 +320,7 @@ static int run_check(struct cli *cli)
         explain_stop(&checked.entry);
     }
     if (cli_has(cli, CLI_REST)) {
-        return rest_exit_code(&checked, exit_code);
+        return rest_exit_code(cli, &checked, exit_code);
     }
     if (is_unregistered(&checked.entry)) {
         return exit_code;
@@ -353,7 +356,8 @@ const struct cli_command entry_commands[] = {
      "a password", "Let muster log in to an appliance, by SSH or through its REST API", run_add},
     {"appliance login list", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
      "List the appliances that muster logs in to, what it saw, and its key", run_access},
-    {"appliance login check", "NAME", 1, 1, CLI_TAKES(CLI_TRANSCRIPT) | CLI_TAKES(CLI_REST), NULL,
+    {"appliance login check", "NAME", 1, 1,
+     CLI_TAKES(CLI_TRANSCRIPT) | CLI_TAKES(CLI_REST) | CLI_TAKES(CLI_EXIT_CODE), NULL,
      "Look at an appliance now; exit with 0 only if it is not registered", run_check},
     {"appliance login accept", "NAME", 1, 1, CLI_TAKES(CLI_REASON), NULL,
      "Accept a registration that cannot be ended, or a menu that cannot be read", run_accept},

@@ -16,7 +16,6 @@ from muster_wait import check, check_equal, wait_for
 from simulated_appliance import PASSWORD, Appliance
 
 EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 2, 3, 4
-EXIT_UNSURE = 7  # Of a check, as the quarantines are empty.
 NOON = 1714737600  # 2024-05-03T12:00:00Z
 ODD = 'a+b&c="d"\\ü%41@example.org'
 # As on a machine that was made to speak with old equipment.
@@ -201,7 +200,7 @@ class Access:
 
     def check(self, expected: str) -> dict[str, Any]:
         text = self.a.muster("appliance", "check", self.appliance.name, "--rest", "-o", "json",
-                             expect=EXIT_UNSURE if expected == "ok" else EXIT_UNREACHABLE)
+                             expect=0 if expected == "ok" else EXIT_UNREACHABLE)
         answer = json.JSONDecoder().raw_decode(text)[0]
         check_equal(f"the REST API in {answer}", answer["entry"]["rest"], expected)
         return answer

@@ -92,7 +92,7 @@ class Test:
 
     def needs(self, expect: int, name: str = "esa") -> dict[str, str]:
         """Those that are not ok."""
-        needs = self.told("appliance", "check", name, "--rest", expect=expect)["needs"]
+        needs = self.told("appliance", "check", name, "--rest", "--exit-code", expect=expect)["needs"]
         return {one["name"]: f"{one['state']}: {one['detail']}" for one in needs if one["state"] != "ok"}
 
     def problem(self) -> str:
@@ -221,7 +221,7 @@ class Test:
         self.reset(absent=[""], quarantined=[])
         check_equal("quarantines that show nothing", [one[:6] for one in self.needs(EXIT_UNSURE).values()],
                     ["unsure"] * 2)
-        contains(self.muster("appliance", "check", "esa", "--rest", expect=EXIT_UNSURE), "unsure: the login works")
+        contains(self.muster("appliance", "check", "esa", "--rest", expect=0), "unsure: the login works")
         self.reset(dictionaries={"machine": {}}, filters=[])
         self.needs(EXIT_UNREACHABLE)
         check_equal("the problem of a site that lists nothing", self.problem(), "")
@@ -251,7 +251,7 @@ class Test:
         for own, exit_code in [("mx1", 0), ("mx-1.corp.example", 0), ("564D0A1B2C3D-EEEE", EXIT_UNREACHABLE)]:
             self.reset("--serial", own, serial="564D0A1B2C3D-FFFF")
             self.muster("quarantine", "search", "Policy", expect=exit_code)
-            self.muster("appliance", "check", "esa", "--rest", expect=exit_code or EXIT_UNSURE)
+            self.muster("appliance", "check", "esa", "--rest", "--exit-code", expect=exit_code or EXIT_UNSURE)
         self.reset()
         self.needs(0)
         check("compared" not in self.muster("dictionary", "add", "evil.example", *ACT), "a needless warning")
