@@ -384,7 +384,7 @@ static struct status plan_top(struct job *job)
 static void run_top(struct job *job)
 {
     report_top(&job->report, &job->plan, job->ranking, &job->view.top);
-    if (job->gaps.reindexing || job->gaps.recipients_cut) {
+    if (job->gaps.recipients_cut) {
         job->view.top.exact = false;
     }
 }

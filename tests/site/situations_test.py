@@ -495,19 +495,22 @@ def wrapped_links_while_held(world: World, previous: str) -> None:
         count = node.call("report.count", search)
         answers = [count, node.call("records.search", search), node.call("report.affected", {"search": search})]
         return count["count"], {one["freshness"].get("reindexing", False) for one in answers} | {
-            not is_proven("sender", search=search)}
+            has_note("sender", search=search)}
 
-    def is_proven(kind: str, **more: Row) -> bool:
-        return node.call("report.top", {"kind": kind, "from_ms": 1, "until_ms": round(JUNE + DAY) * 1000,
-                                        **more}).get("exact", False)
+    def top(kind: str, **more: Row) -> Row:
+        return node.call("report.top", {"kind": kind, "from_ms": 1, "until_ms": round(JUNE + DAY) * 1000, **more})
+
+    def has_note(kind: str, **more: Row) -> bool:
+        return top(kind, **more)["freshness"].get("reindexing", False)
 
     restart(MUSTER_HOLD_LEVEL="1")
     wait_for("a plain search has no note", lambda: ask("from:mia") == (1, {False}), 30, PASSING)
     for text in (link, "domain:pay.test", "exact_domain:login.pay.test", "ip:192.0.2.99"):
         check(ask(text) == (0, {True}), f"{text} at the held level: {ask(text)}")
-    check(is_proven("sender") and not is_proven("url"), "only the top list of links is not proven")
+    check(not has_note("sender") and has_note("url"), "only the top list of links has a note")
+    check(top("url").get("exact", False), "the links as they were logged are ranked exactly, as by 0.3.0")
     restart()
-    wait_for("the link is found, without a note", lambda: ask(link) == (1, {False}) and is_proven("url"), 60, PASSING)
+    wait_for("the link is found, without a note", lambda: ask(link) == (1, {False}) and not has_note("url"), 60, PASSING)
 
 
 def main() -> None:
