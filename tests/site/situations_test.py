@@ -510,7 +510,7 @@ def wrapped_links_while_held(world: World, previous: str) -> None:
     check(not has_note("sender") and has_note("url"), "only the top list of links has a note")
     check(top("url").get("exact", False), "the links as they were logged are ranked exactly, as by 0.3.0")
     restart()
-    wait_for("the link is found, without a note", lambda: ask(link) == (1, {False}) and not has_note("url"), 60, PASSING)
+    wait_for("the link is found without a note", lambda: ask(link) == (1, {False}) and not has_note("url"), 60, PASSING)
 
 
 def main() -> None:

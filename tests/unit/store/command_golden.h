@@ -318,7 +318,7 @@
     "019784010102a26d6503a56c6f63616c04a37768798301a16e0203038201c302a165"},
 {{.type = COMMAND_REMEDY_ASK,
   .body.remedy_ask = {{TEXT("i"), TEXT("t"), TEXT("v"), TEXT("m"), TEXT("a"), TEXT("l"), TEXT("r")},
-                      REMEDY_RELEASE, {(struct slice[]){TEXT("n")}, 1}, TEXT("q"), 7, 3}},
+                      REMEDY_RELEASE, {(struct slice[]){TEXT("n")}, 1}, TEXT("q"), 7, 3, 0}},
     "018c84010102a26d6503a56c6f63616c04a377687986018701c4016902a17403a17604a16d05a16106a16c07a172"
     "02030391a16e04a17105070603"},
 {{.type = COMMAND_REMEDY_SETTLE, .body.remedy_settle = {7, {TEXT("n"), ACTION_UNKNOWN, TEXT("e")}}},
