@@ -191,17 +191,18 @@ def wait_delivered(cluster, deadline_s=120):
 
 
 QUIET_S = 12  # Two checkpoints follow the last change, at most five seconds apart: then nothing is written any more.
+ALERT_MARK_S = 60  # So long after records that raise no alert, the leader saves that it has looked at them.
 
 
-def wait_quiet(cluster, deadline_s=60):
+def wait_quiet(cluster, deadline_s=150):
     """Until no replica's state has moved for so long that it will not by itself."""
-    seen = {"digests": None, "since": time.monotonic()}
+    seen = {"digests": None, "since": time.monotonic() + ALERT_MARK_S}
 
     def quiet():
         cluster.check_alive()
         digests = [node.call("node.digest") for node in cluster.running()]
         if digests != seen["digests"]:
-            seen.update(digests=digests, since=time.monotonic())
+            seen.update(digests=digests, since=max(seen["since"], time.monotonic()))
         return digests if time.monotonic() - seen["since"] > QUIET_S else None
     return wait_for("the replicas are quiet", quiet, deadline_s, PASSING)
 
