@@ -268,6 +268,8 @@ def upgrade(site: Site, _chance: random.Random) -> str:
         site.model.is_mixed = False
         site.model.allow()
     site.restart([last])
+    # Until the last member has announced its new level, the cluster already has the level of its members.
+    wait_for("the level has risen", site.has_gate)
     site.wait_level()
     return f"with mail {days}"
 
