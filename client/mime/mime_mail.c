@@ -290,7 +290,7 @@ static void read_text(struct body *body, GMimeObject *part, struct slice content
         /* RFC 5545: folded lines (3.1), and escapes (3.3.11). */
         text = replace_all(replace_all(text, "\\r?\\n[ \\t]|\\\\(?=[,;])", ""), "\\\\[nN]", "\n");
     } else if (delsp != NULL && strcasecmp(delsp, "yes") == 0) {
-        /* RFC 3676: a line that ends with a blank goes on, even within a word. */
+        /* RFC 3676: a line that ends with a space continues on the next line, even in mid-word. */
         text = replace_all(text, " \\r?\\n>* ?", "");
     }
     mime_text_find_links(reading, body->mail, text);

@@ -321,7 +321,7 @@ static struct line read_line(const char *at)
     return line;
 }
 
-/* Read the lines of a block. A value includes the lines in which it goes on. Returns their end. */
+/* Read a block of headers, each with its continuation lines. Returns the end of the block. */
 static const char *read_block(const char *at, struct slice values[FIELD_COUNT])
 {
     enum field open = FIELD_COUNT;
@@ -388,7 +388,7 @@ void mime_text_find_quoted(struct mime_reading *reading, const char *text, struc
         add_recipients(reading, mail, values[FIELD_TO]);
         add_recipients(reading, mail, values[FIELD_CC]);
         mime_text_find_links(reading, mail, at);
-        /* Whoever wrote this one has received the next. */
+        /* The sender of this mail received the next quoted mail. */
         reporter = mail->from;
     }
 }

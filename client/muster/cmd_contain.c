@@ -501,7 +501,7 @@ int cmd_contain(struct cli *cli, const struct rpc_search *search, struct slice s
     if (exit_code != 0) {
         return exit_code;
     }
-    /* Whoever releases the mail does not want its sender blocked. */
+    /* Released mail is wanted, so suggest no block for it. */
     for (size_t i = 0; is(containment.held, "release") && i < containment.plan.blocks.count; i++) {
         ((struct rpc_wave_block *)containment.plan.blocks.items)[i].suggested = false;
     }

@@ -84,7 +84,7 @@ int setup_syslog(struct setup *setup)
 
 /* ---- The page ---- */
 
-/* By its file, whoever wrote that. */
+/* The address in the page's options file, which an administrator may have edited. */
 static const char *find_listen(struct setup *setup, const struct setup_file *file)
 {
     const char *options = setup_file_value(setup, file->text, "OPTIONS");

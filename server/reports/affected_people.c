@@ -107,7 +107,7 @@ static bool has_telling_url(struct gathering *gathering, struct slice host)
     return found;
 }
 
-/* Whoever searches for a link or its domain means its visitors, however familiar it is. */
+/* A search for a link or its domain asks for its visitors, even if the link is familiar. */
 static bool is_asked_for(const struct gathering *gathering, const struct message_record *request)
 {
     const struct search_terms *terms = &gathering->plan->terms;

@@ -701,7 +701,7 @@ static struct slice join(struct triage_features *features, size_t size_max)
     return text;
 }
 
-/* The outsiders that the search would find, each after a blank. Whoever asks for a feature means
+/* The outsiders that the search would find, each after a blank. A chosen feature stands for
  * all mail that has it. */
 static struct slice exclude_outsiders(struct triage_features *features)
 {

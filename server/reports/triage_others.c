@@ -141,7 +141,7 @@ bool triage_others_vouch(struct triage_features *features, const struct search_p
         if (is_listed(&vouching.related, sender->value)) {
             continue;
         }
-        /* Whoever answers a report quotes the bait, which does not make that harmless. */
+        /* A reply to a report quotes the phishing mail, which does not make it harmless. */
         if (is_familiar(features, sender->value)) {
             note_outsider(features, sender->value, bit);
             vouches = vouches || !was_written_to(features, sender, &plan->terms.items[0]);

@@ -8,7 +8,7 @@
  *     bbob@                number 1, bounced; the domain is that of the last address
  *     250?                 number 250: no end and no address are known
  *
- * Whoever reads a message expands it: `outcomes` then has every recipient. Before it is encoded, it
+ * A message is expanded when read: `outcomes` then has every recipient. Before it is encoded, it
  * is folded again. Answers and times are known only of the listed outcomes.
  *
  * SPDX-License-Identifier: Apache-2.0

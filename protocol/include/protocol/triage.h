@@ -39,7 +39,7 @@ struct rpc_reported_mail {
     struct slice sender;
     struct slice from;
     struct slice reply_to;
-    /* Texts: whoever reported it, then To and Cc. */
+    /* Texts: the reporter, then To and Cc. */
     struct codec_list recipients;
     struct slice subject;
     /* Of an inline mail, in the zone of the report. */

@@ -187,7 +187,7 @@ async function textWithout(q: string, keys: string[]): Promise<string> {
 /* A field's name in the address. There, `from` is the start of the period. */
 const inAddress = (key: string) => (key === 'from' ? '' : addressKeyOfText(key));
 
-/* It changes the text of the search box, so whoever uses it learns the keys. */
+/* The form changes the text of the search box, so that its users learn the keys. */
 export function SearchForm({ onClose }: { onClose: () => void }) {
   const { query } = route.value;
   const terms = useReply('records.explain', query.q ? textSearch(query.q) : null).value?.terms;
