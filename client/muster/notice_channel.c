@@ -32,6 +32,10 @@
 #define ENCODED_WORD_SIZE_MAX 18U
 #define ADDRESSES_SIZE_MAX 900 /* A line of a mail has at most 998 bytes (RFC 5322). */
 
+/* Teams takes a message of about 28 KB, and may count two bytes for a letter. */
+#define CARD_SIZE_MAX 10000U
+#define CARD_LINE_SIZE_MAX 2000U
+
 /* Every mail server has this program (LSB), in a folder that is not in the PATH of ordinary users. */
 #define SENDMAIL "PATH=\"$PATH:/usr/sbin\"; exec sendmail -i -t"
 
@@ -256,18 +260,32 @@ static struct codec_list defang_alerts(struct arena *arena, const struct codec_l
     return (struct codec_list){items, notices->count};
 }
 
-/* Chat services read markup in it, so a sender's subject could otherwise mention everybody or hide a link. */
-static void put_chat_text(struct cli *cli, const struct codec_list *notices,
-                          struct json_writer *json)
+/* The text of the notices with their alerts defanged, in the arena. Its `data` is NULL after a failure. */
+static struct slice make_chat_text(struct cli *cli, const struct codec_list *notices)
 {
     char *body = NULL;
     size_t size = 0;
-    struct buffer text = {0};
+    struct slice text = {0};
     FILE *stream = open_memstream(&body, &size);
     const struct codec_list defanged = defang_alerts(&cli->arena, notices);
-    bool done =
-        stream != NULL && defanged.items != NULL && !failed(write_body(cli, &defanged, stream));
-    for (size_t at = 0; done && at + 2 < size; at++) {
+    if (stream != NULL && defanged.items != NULL && !failed(write_body(cli, &defanged, stream))) {
+        /* Without the blank line at its end. */
+        text = arena_copy(&cli->arena, (struct slice){body, size > 2 ? size - 2 : 0});
+    }
+    if (stream != NULL) {
+        (void)fclose(stream);
+    }
+    free(body);
+    return text;
+}
+
+/* Chat services read markup in it, so a sender's subject could otherwise mention everybody or hide a link. */
+static void put_chat_text(struct slice plain, struct json_writer *json)
+{
+    const char *body = plain.data;
+    struct buffer text = {0};
+    bool done = true;
+    for (size_t at = 0; done && at < plain.size; at++) {
         const char *entity = strchr("&<>", body[at]);
         static const char *const entities[] = {['&'] = "&amp;", ['<'] = "&lt;", ['>'] = "&gt;"};
         done = entity != NULL && *entity != '\0'
@@ -276,11 +294,61 @@ static void put_chat_text(struct cli *cli, const struct codec_list *notices,
     }
     json_member(json, "text", buffer_slice(&text));
     json->failed |= !done;
-    if (stream != NULL) {
-        (void)fclose(stream);
-    }
-    free(body);
     buffer_release(&text);
+}
+
+/* Unlike a TextBlock, a TextRun is not read as Markdown. */
+static void put_card_line(struct slice line, struct json_writer *json)
+{
+    json_open(json, '{');
+    json_member(json, "type", slice_of("RichTextBlock"));
+    json_key(json, "inlines");
+    json_open(json, '[');
+    json_open(json, '{');
+    json_member(json, "type", slice_of("TextRun"));
+    json_member(json, "text", line);
+    json_close(json, '}');
+    json_close(json, ']');
+    json_close(json, '}');
+}
+
+static void put_card_lines(struct slice text, struct json_writer *json)
+{
+    const size_t size_max = json->out->size + CARD_SIZE_MAX;
+    const char *at = text.data;
+    const char *end = at + text.size;
+    while (at < end && json->out->size < size_max) {
+        const char *line_end = memchr(at, '\n', (size_t)(end - at));
+        const struct slice line = {at, (size_t)((line_end != NULL ? line_end : end) - at)};
+        if (line.size > 0) {
+            put_card_line(slice_cut(line, CARD_LINE_SIZE_MAX), json);
+        }
+        at = line_end != NULL ? line_end + 1 : end;
+    }
+    if (at < end) {
+        put_card_line(slice_of("... and more: see `muster status` and `muster alert list`."), json);
+    }
+}
+
+/* The workflows that Teams offers post only an Adaptive Card, and answer 202 without one, too. */
+static void put_card(struct slice text, struct json_writer *json)
+{
+    json_member(json, "type", slice_of("message"));
+    json_key(json, "attachments");
+    json_open(json, '[');
+    json_open(json, '{');
+    json_member(json, "contentType", slice_of("application/vnd.microsoft.card.adaptive"));
+    json_key(json, "content");
+    json_open(json, '{');
+    json_member(json, "type", slice_of("AdaptiveCard"));
+    json_member(json, "version", slice_of("1.2"));
+    json_key(json, "body");
+    json_open(json, '[');
+    put_card_lines(text, json);
+    json_close(json, ']');
+    json_close(json, '}');
+    json_close(json, '}');
+    json_close(json, ']');
 }
 
 static void put_notice(struct cli *cli, const struct notice *notice, struct json_writer *json)
@@ -299,15 +367,19 @@ static void put_notice(struct cli *cli, const struct notice *notice, struct json
     json_close(json, '}');
 }
 
-static struct status send_by_webhook(struct cli *cli, struct slice node,
-                                     const struct codec_list *notices)
+/* False when memory runs out. */
+static bool write_json(struct cli *cli, struct slice node, const struct codec_list *notices,
+                       bool has_card, struct buffer *out)
 {
     char subject[SUBJECT_SIZE];
-    struct buffer body = {0};
-    struct json_writer json = {.out = &body};
+    struct json_writer json = {.out = out};
+    const struct slice text = make_chat_text(cli, notices);
+    if (text.data == NULL) {
+        return false;
+    }
     make_subject(cli, node, notices, subject);
     json_open(&json, '{');
-    put_chat_text(cli, notices, &json);
+    put_chat_text(text, &json);
     json_member(&json, "subject", slice_of(subject));
     json_member(&json, "level", slice_of(level_of(worst_of(notices))));
     json_member(&json, "node", slice_of(output_safe(&cli->arena, node)));
@@ -317,12 +389,26 @@ static struct status send_by_webhook(struct cli *cli, struct slice node,
         put_notice(cli, (const struct notice *)notices->items + i, &json);
     }
     json_close(&json, ']');
+    if (has_card) {
+        put_card(text, &json);
+    }
     json_close(&json, '}');
-    const struct status status =
-        json.failed ? fail(STATUS_NO_MEMORY, "write it")
-                    : notice_webhook_post(cli->values[CLI_WEBHOOK_FILE], buffer_slice(&body),
-                                          patience_ms_of(cli));
-    buffer_release(&body);
+    return !json.failed;
+}
+
+static struct status send_by_webhook(struct cli *cli, struct slice node,
+                                     const struct codec_list *notices)
+{
+    struct buffer plain = {0};
+    struct buffer with_card = {0};
+    struct status status = fail(STATUS_NO_MEMORY, "write it");
+    if (write_json(cli, node, notices, false, &plain) &&
+        write_json(cli, node, notices, true, &with_card)) {
+        status = notice_webhook_post(cli->values[CLI_WEBHOOK_FILE], buffer_slice(&plain),
+                                     buffer_slice(&with_card), patience_ms_of(cli));
+    }
+    buffer_release(&plain);
+    buffer_release(&with_card);
     return failed(status) ? wrap(status, "send a notice to the webhook") : OK;
 }
 

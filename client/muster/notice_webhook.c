@@ -8,11 +8,15 @@
 
 #include <curl/curl.h>
 #include <dlfcn.h>
+#include <stdlib.h>
 
 #include "base/secret.h"
 #include "base/typed_text.h"
 
 #define URL_SIZE_MAX 4096U
+
+/* In the URL of a workflow of Teams, whose hosts differ by cloud and by age. */
+#define WORKFLOW_PATH "/triggers/manual/paths/invoke"
 
 #define CURL_FUNCTIONS(ROW)                                                                        \
     ROW(easy_init)                                                                                 \
@@ -95,17 +99,21 @@ static size_t discard(char *bytes, size_t size, size_t count, void *context)
     return size * count;
 }
 
-/* The proxy is that of the environment, as for curl. libcurl's words for a code name no URL. */
+/* The proxy and further CAs are those of the environment, as for curl.
+ * libcurl's words for a code name no URL. */
 static struct status post(const struct curl_library *curl, const char *url, struct slice json,
                           uint64_t patience_ms)
 {
     char content_type[] = "Content-Type: application/json";
     struct curl_slist headers = {.data = content_type};
+    const char *ca_file = getenv("SSL_CERT_FILE");
     long answer = 0;
     CURL *easy = curl->easy_init();
     const bool is_ready =
         easy != NULL && curl->easy_setopt(easy, CURLOPT_URL, url) == CURLE_OK &&
         (!is_local(url) || curl->easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK) &&
+        (ca_file == NULL || *ca_file == '\0' ||
+         curl->easy_setopt(easy, CURLOPT_CAINFO, ca_file) == CURLE_OK) &&
         curl->easy_setopt(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2) == CURLE_OK &&
         curl->easy_setopt(easy, CURLOPT_HTTPHEADER, &headers) == CURLE_OK &&
         curl->easy_setopt(easy, CURLOPT_USERAGENT, "muster") == CURLE_OK &&
@@ -124,7 +132,8 @@ static struct status post(const struct curl_library *curl, const char *url, stru
     return answer / 100 == 2 ? OK : fail(STATUS_IO, "it answered with HTTP status %ld", answer);
 }
 
-struct status notice_webhook_post(const char *path, struct slice json, uint64_t patience_ms)
+struct status notice_webhook_post(const char *path, struct slice json, struct slice json_with_card,
+                                  uint64_t patience_ms)
 {
     struct curl_library curl;
     struct buffer url = {0};
@@ -133,7 +142,8 @@ struct status notice_webhook_post(const char *path, struct slice json, uint64_t 
         status = load_curl(&curl);
     }
     if (!failed(status)) {
-        status = post(&curl, url.data, json, patience_ms);
+        const bool is_workflow = strstr(url.data, WORKFLOW_PATH) != NULL;
+        status = post(&curl, url.data, is_workflow ? json_with_card : json, patience_ms);
     }
     secret_wipe_buffer(&url);
     return status;

@@ -10,9 +10,10 @@
 #include "base/slice.h"
 #include "base/status.h"
 
-/* Post `json` to the URL in the file, which must be https, or http to this machine. Only an answer of 2xx is
- * a success, and no redirection is followed. */
+/* Post `json` to the URL in the file, which must be https, or http to this machine. A workflow of Teams gets
+ * `json_with_card` instead. Only an answer of 2xx is a success, and no redirection is followed. The CAs in
+ * $SSL_CERT_FILE are trusted. */
 MUST_USE struct status notice_webhook_post(const char *path, struct slice json,
-                                           uint64_t patience_ms);
+                                           struct slice json_with_card, uint64_t patience_ms);
 
 #endif

@@ -13,6 +13,8 @@ import json
 import os
 import pathlib
 import re
+import ssl
+import subprocess
 import sys
 import tempfile
 import threading
@@ -210,6 +212,55 @@ def check_webhook(c: Checker, folder: pathlib.Path) -> None:
     server.shutdown()
 
 
+def serve_tls(folder: pathlib.Path, name: str) -> http.server.HTTPServer:
+    """With a certificate for the name, from the CA in ca.pem."""
+    new = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"]
+    if not (folder / "ca.pem").exists():
+        subprocess.run([*new, "-subj", "/CN=CA", "-keyout", "ca.key", "-out", "ca.pem"], cwd=folder, check=True,
+                       capture_output=True)
+    subprocess.run([*new, "-subj", "/CN=hook", "-CA", "ca.pem", "-CAkey", "ca.key", "-keyout", "hook.key", "-out",
+                    "hook.pem", "-addext", f"subjectAltName={name}"], cwd=folder, check=True, capture_output=True)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(folder / "hook.pem", folder / "hook.key")
+    server = http.server.HTTPServer(("127.0.0.1", 0), Webhook)
+    server.socket = context.wrap_socket(server.socket, server_side=True)
+    server.handle_error = lambda *_: None  # A client that refuses the name leaves without a word.
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    return server
+
+
+def check_webhook_over_tls(c: Checker, folder: pathlib.Path) -> None:
+    file = folder / "webhook"
+    right, wrong = serve_tls(folder, "IP:127.0.0.1"), serve_tls(folder, "DNS:other.example")
+    trusting = {"no_proxy": "*", "SSL_CERT_FILE": str(folder / "ca.pem")}
+    Webhook.posts.clear()
+    for name, server, environment in (("an unknown CA", right, {**trusting, "SSL_CERT_FILE": ""}),
+                                      ("another name", wrong, trusting)):
+        file.write_text(f"https://127.0.0.1:{server.server_port}/hunter2/200")
+        c.run(name, ["notify", "send", "x", f"--webhook-file={file}"], code=1, err=["certificate"],
+              not_out=["hunter2"], environment=environment)
+    c.equal("nothing is sent to them", Webhook.posts, [])
+    file.write_text(f"https://127.0.0.1:{right.server_port}/hunter2/200")
+    c.run("an own CA", ["notify", "send", "給与", f"--webhook-file={file}"], environment=trusting)
+    c.equal("Slack gets no card", sorted(Webhook.posts[-1][1]), ["level", "node", "notices", "subject", "text"])
+
+    file.write_text(f"https://127.0.0.1:{right.server_port}/workflows/1/triggers/manual/paths/invoke?sig=202")
+    for count, last in ((1, "  Look at d."), (50, "... and more: see `muster status` and `muster alert list`.")):
+        problems = [{**GONE, "what": "給与 <b> & [x](y) " + "z" * 200, "topic": f"member:{n}"} for n in range(count)]
+        c.run("Teams", ["notify", "once", "--delay=0", "--alone", f"--state-file={Notifier(c, 'a').state}",
+                        f"--webhook-file={file}"], environment=trusting,
+              answers={"cluster.status": {**STATUS, "problems": problems}})
+        body = Webhook.posts[-1][1]
+        card = body["attachments"][0]["content"]
+        lines = [block["inlines"][0]["text"] for block in card["body"]]
+        c.equal("a card", (body["type"], body["attachments"][0]["contentType"], card["type"]),
+                ("message", "application/vnd.microsoft.card.adaptive", "AdaptiveCard"))
+        c.equal("its lines", (lines[0], lines[-1]), (f"FAILURE: {problems[0]['what']}", last))
+        c.equal("it fits", len(json.dumps(card, ensure_ascii=False).encode("utf-16")) < 28_000, True)
+    right.shutdown()
+    wrong.shutdown()
+
+
 def main() -> bool:
     with tempfile.TemporaryDirectory(prefix="muster-notify-") as folder:
         checker = Checker(sys.argv[1], Node(folder))
@@ -220,6 +271,7 @@ def main() -> bool:
         check_channels(checker, pathlib.Path(folder))
         check_alerts(checker)
         check_webhook(checker, pathlib.Path(folder))
+        check_webhook_over_tls(checker, pathlib.Path(folder))
         print(f"{checker.checks} checks, {checker.failures} failed")
         return checker.failures > 0
 
