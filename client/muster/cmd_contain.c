@@ -18,6 +18,10 @@
 #define PATIENCE_MS 65000U
 #define RETRY_PAUSE_MS 250U
 
+/* A former leader's request may still be with the gateway. */
+#define GATEWAY_PATIENCE_MS 10000U
+#define LOOK_PAUSE_MS 500U
+
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* Something that is to be done, or is left alone. */
@@ -372,6 +376,52 @@ static enum silence silence_of(const struct item *item, enum status_code code, c
                : SILENCE_CLUSTER;
 }
 
+enum presence { PRESENCE_UNKNOWN, PRESENCE_HELD, PRESENCE_GONE };
+
+static enum presence presence_of(struct cli *cli, const struct rpc_held_copy *copy)
+{
+    struct rpc_quarantine_messages found = {0};
+    struct connection_error error = {0};
+    if (failed(cli_try_patiently(cli, RPC_QUARANTINE_SEARCH, &copy->search, &found, &error))) {
+        return PRESENCE_UNKNOWN;
+    }
+    const struct rpc_quarantine_message *messages = found.messages.items;
+    for (size_t i = 0; i < found.messages.count; i++) {
+        if (messages[i].id == copy->id) {
+            return PRESENCE_HELD;
+        }
+    }
+    return found.more || found.faults.count > 0 ? PRESENCE_UNKNOWN : PRESENCE_GONE;
+}
+
+/* The cluster does not know whether the gateway took the request, and never sends it again. */
+static void look_for_copy(struct cli *cli, struct item *item)
+{
+    const uint64_t deadline_ms = clock_monotonic_ms() + GATEWAY_PATIENCE_MS;
+    enum presence presence = presence_of(cli, item->copy);
+    while (presence == PRESENCE_HELD && clock_monotonic_ms() < deadline_ms) {
+        cmd_pause(LOOK_PAUSE_MS);
+        presence = presence_of(cli, item->copy);
+    }
+    if (presence == PRESENCE_GONE) {
+        item->state = slice_of("done");
+        item->detail = slice_of("the answer was lost, but the quarantine no longer has it");
+    } else if (presence == PRESENCE_HELD) {
+        item->state = slice_of("failed");
+        item->detail = slice_of("the answer was lost, and the quarantine still has it");
+    }
+}
+
+static void take_answer(struct cli *cli, const struct rpc_pivot_answer *answer, struct item *item)
+{
+    item->action = answer->id;
+    item->state = is(answer->state, "asked") ? slice_of("unknown") : answer->state;
+    item->detail = detail_of(cli, answer);
+    if (item->copy != NULL && is(answer->state, "unknown")) {
+        look_for_copy(cli, item);
+    }
+}
+
 /* A change of leader is waited out. The request keeps its id, so nothing is done twice. */
 static enum silence carry_out(struct cli *cli, const struct containment *containment,
                               struct item *item)
@@ -383,15 +433,15 @@ static enum silence carry_out(struct cli *cli, const struct containment *contain
         struct rpc_pivot_answer answer = {0};
         struct connection_error error = {0};
         const struct status status = send_item(cli, containment, item, request_id, &answer, &error);
-        if (!failed(status)) {
-            item->action = answer.id;
-            item->state = is(answer.state, "asked") ? slice_of("unknown") : answer.state;
-            item->detail = detail_of(cli, &answer);
+        const bool is_late = clock_monotonic_ms() >= deadline_ms;
+        /* A repeated request is answered at once, also while the new leader is still at work. */
+        if (!failed(status) && (is_late || !is(answer.state, "asked"))) {
+            take_answer(cli, &answer, item);
             return SILENCE_NONE;
         }
         const enum silence silence = silence_of(item, status.code, error.message);
-        may_be_done = may_be_done || status.code == STATUS_UNKNOWN;
-        if (silence != SILENCE_CLUSTER || clock_monotonic_ms() >= deadline_ms) {
+        may_be_done = may_be_done || !failed(status) || status.code == STATUS_UNKNOWN;
+        if (failed(status) && (silence != SILENCE_CLUSTER || is_late)) {
             item->state = slice_of(may_be_done ? "unknown" : "failed");
             item->detail =
                 record_text(cli, "%.*s", (int)strcspn(error.message, "\n"), error.message);
