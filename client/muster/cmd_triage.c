@@ -204,6 +204,8 @@ static void print_guesses(const struct codec_list *guesses)
         {"holds_another", "the mail quotes or holds another, which was not examined"},
         {"short_history", "the logs begin less than a week earlier, so common things may seem new"},
         {"same_subject", "the wave rests on the subject of a familiar sender"},
+        {"same_sender", "the log lacks this mail's link or file, so other mail of its sender may "
+                        "have it too; --use sender takes that in"},
         {"set_aside", "a new link or file seems harmless and is not used; --use takes it in"},
         {"left_out", "known senders' other mail with the same link or file is left out"},
         {"content_only",

@@ -380,6 +380,7 @@ static const struct {
     [WEB_FILE_REPORT] = {FILES "report/top.csv", "report.csv", CSV_TYPE, RPC_REPORT_TOP},
     [WEB_FILE_AFFECTED] = {FILES "report/affected.csv", "affected.csv", CSV_TYPE,
                            RPC_REPORT_AFFECTED},
+    [WEB_FILE_TRIAGE] = {FILES "report/triage.csv", "triage.csv", CSV_TYPE, RPC_REPORT_TRIAGE},
     [WEB_FILE_CASE_CSV] = {FILES "case/case.csv", "case.csv", CSV_TYPE, RPC_CASE_SHOW},
     [WEB_FILE_CASE_JSON] = {FILES "case/case.json", "case.json", JSON_TYPE, RPC_CASE_SHOW},
 };
@@ -533,6 +534,9 @@ static void route(struct web_api *api, const struct web_request *request, struct
         handle_call(api, request, answer);
     } else if (strcmp(path, WEB_UPLOAD_PATH) == 0) {
         handle_triage(api, request, answer);
+    } else if (strcmp(path, downloads[WEB_FILE_TRIAGE].path) == 0 &&
+               strcmp(request->verb, "POST") == 0) {
+        handle_download(api, request, WEB_FILE_TRIAGE, answer);
     } else if (!reads) {
         say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "only GET and HEAD are allowed here");
     } else if (strcmp(path, "/api/v1/openapi.json") == 0) {

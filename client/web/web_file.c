@@ -16,6 +16,7 @@
 #include "protocol/csv.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/mail_report.h"
+#include "protocol/triage.h"
 #include "web_params.h"
 
 /* The node shortens a page that would not fit into one answer. */
@@ -301,6 +302,72 @@ static struct status write_affected(struct web_node *node, const struct web_requ
     return status;
 }
 
+struct triage_file {
+    struct web_node *node;
+    struct rpc_triage_query query;
+    struct rpc_options options;
+    struct arena arena;
+    struct answer_gaps gaps;
+};
+
+static struct status ask_triage(struct triage_file *file, struct rpc_triage *out,
+                                struct connection_error *error)
+{
+    const struct connection_request ask = {
+        .method = RPC_REPORT_TRIAGE, .params = &file->query, .options = file->options};
+    *out = (struct rpc_triage){0};
+    const struct status status = web_node_call(file->node, &ask, &file->arena, out, error);
+    answer_gaps_add_affected(&file->gaps, &(struct rpc_affected){.unnamed = out->unnamed,
+                                                                 .complete = out->complete,
+                                                                 .limited = out->limited,
+                                                                 .freshness = out->freshness});
+    return failed(status) || out->found
+               ? status
+               : fail(STATUS_NOT_FOUND, "the stored logs do not have this mail");
+}
+
+/* One list of the first answer, and its further pages. */
+static struct status add_triage_list(struct triage_file *file, struct rpc_triage page, size_t index,
+                                     struct buffer *out, struct connection_error *error)
+{
+    struct status status = OK;
+    while (!failed(status) && index < page.lists.count) {
+        const struct rpc_affected_list *list = (struct rpc_affected_list *)page.lists.items + index;
+        if (!affected_csv_rows(out, list)) {
+            return fail(STATUS_NO_MEMORY, "write a file");
+        }
+        if (list->next.size == 0) {
+            break;
+        }
+        file->query.list = list->list;
+        file->query.after = list->next;
+        status = ask_triage(file, &page, error);
+    }
+    return status;
+}
+
+static struct status write_triage(struct web_node *node, const struct web_request *request,
+                                  struct buffer *out, struct connection_error *error)
+{
+    static const char titles[] = CSV_MARK AFFECTED_CSV_TITLES;
+    const struct slice params =
+        strcmp(request->verb, "POST") == 0 ? request->body : request->params;
+    struct triage_file file = {.node = node, .options = options_of(request)};
+    struct rpc_triage first = {0};
+    struct status status = json_params(&rpc_triage_query_codec, params, &file.arena, &file.query);
+    file.query.list = file.query.after = (struct slice){0};
+    if (!failed(status)) {
+        status = ask_triage(&file, &first, error);
+    }
+    bool done = buffer_append(out, titles, sizeof titles - 1);
+    for (size_t i = 0; i < first.lists.count && !failed(status); i++) {
+        status = add_triage_list(&file, first, i, out, error);
+    }
+    done = done && answer_gaps_csv(&file.gaps, out);
+    arena_release(&file.arena);
+    return done ? status : fail(STATUS_NO_MEMORY, "write a file");
+}
+
 struct status web_file_write(struct web_node *node, enum web_file file,
                              const struct web_request *request, struct web_answer *answer,
                              struct connection_error *error)
@@ -309,6 +376,7 @@ struct status web_file_write(struct web_node *node, enum web_file file,
     case WEB_FILE_MESSAGES: return open_download(node, request, &answer->stream, error);
     case WEB_FILE_REPORT: return write_report(node, request, &answer->body, error);
     case WEB_FILE_AFFECTED: return write_affected(node, request, &answer->body, error);
+    case WEB_FILE_TRIAGE: return write_triage(node, request, &answer->body, error);
     case WEB_FILE_CASE_CSV:
     case WEB_FILE_CASE_JSON: break;
     }

@@ -14,13 +14,14 @@ enum web_file {
     WEB_FILE_MESSAGES, /* All that a search finds, newest first. */
     WEB_FILE_REPORT,
     WEB_FILE_AFFECTED,
+    WEB_FILE_TRIAGE, /* All its lists. The params may also be the body of a POST. */
     WEB_FILE_CASE_CSV,
     WEB_FILE_CASE_JSON,
 };
 
 /* Fill the answer's body, or for messages its stream. The request's `params` are those of
- * records.search, report.top, report.affected or case.show, as JSON. Fails as web_node_call() does, and then sets no
- * stream. */
+ * records.search, report.top, report.affected, report.triage or case.show, as JSON. Fails as
+ * web_node_call() does, and then sets no stream. */
 MUST_USE struct status web_file_write(struct web_node *node, enum web_file file,
                                       const struct web_request *request, struct web_answer *answer,
                                       struct connection_error *error);

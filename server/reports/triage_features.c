@@ -524,7 +524,7 @@ static void add_sender_subject(struct triage_features *features, struct slice se
     }
     if (pair.view.used && triage_features_match(features, features->record)) {
         const struct triage_others others = triage_others_compare(features, &plan);
-        if (others.is_complete && !others.finds_more) {
+        if (others.is_complete && others.unmatched_count == 0) {
             set_aside(&pair.view, "weak");
         }
     }
@@ -829,12 +829,41 @@ bool triage_features_same_subject(const struct triage_features *features,
     return message->subject.size > 0 && slice_equal(message->subject, features->record->subject);
 }
 
+bool triage_features_is_reported(const struct triage_features *features,
+                                 const struct message_record *message)
+{
+    const struct message_record *record = features->record;
+    return message->mid == record->mid && slice_equal(message->serial, record->serial);
+}
+
+uint64_t triage_features_count_doubtful(const struct triage_features *features)
+{
+    const struct rpc_triage_feature *sender = NULL;
+    bool has_bait = false;
+    bool is_logged = false;
+    struct search_plan plan;
+    for (size_t i = 0; i < features->count; i++) {
+        const struct rpc_triage_feature *feature = &features->items[i];
+        if (is_kind(feature, FEATURE_SENDER) && !feature->used && !feature->switched) {
+            sender = feature;
+        } else if (feature->used && is_content(feature)) {
+            has_bait = true;
+            is_logged = is_logged || search_terms_match(&features->terms[i], features->record);
+        }
+    }
+    if (sender == NULL || !has_bait || is_logged ||
+        !plan_mail(features, sender->query, (struct period){.from_ms = features->since_ms},
+                   &plan)) {
+        return 0;
+    }
+    return triage_others_compare(features, &plan).unmatched_count;
+}
+
 bool triage_features_relate(const struct triage_features *features,
                             const struct message_record *message)
 {
-    const struct message_record *record = features->record;
     bool found = triage_features_same_subject(features, message) ||
-                 (message->mid == record->mid && slice_equal(message->serial, record->serial));
+                 triage_features_is_reported(features, message);
     for (size_t i = 0; i < features->count && !found; i++) {
         const struct rpc_triage_feature *feature = &features->items[i];
         found = (is_kind(feature, FEATURE_SENDER) || (feature->used && !is_content(feature))) &&

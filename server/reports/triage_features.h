@@ -84,6 +84,13 @@ bool triage_features_match(const struct triage_features *features,
 bool triage_features_same_subject(const struct triage_features *features,
                                   const struct message_record *message);
 
+bool triage_features_is_reported(const struct triage_features *features,
+                                 const struct message_record *message);
+
+/* A partner's abused account answers old threads, so its copies share only a link or file. If the log
+ * lacks that, it cannot tell them from honest mail: count the sender's messages outside the wave. */
+uint64_t triage_features_count_doubtful(const struct triage_features *features);
+
 /* Whether it shares more than links and files: the sender, the subject, or an address that is used. */
 bool triage_features_relate(const struct triage_features *features,
                             const struct message_record *message);

@@ -36,7 +36,8 @@ static struct status visit_compared(void *context, const struct message_story *s
         found->first_ms = message->start_ms;
     }
     found->has_other_subject |= !triage_features_same_subject(comparing->features, message);
-    found->finds_more |= !triage_features_match(comparing->features, message);
+    found->unmatched_count += !triage_features_match(comparing->features, message) &&
+                              !triage_features_is_reported(comparing->features, message);
     return OK;
 }
 

@@ -16,8 +16,8 @@ struct triage_others {
     uint64_t first_ms;
     /* One lacks the reported mail's subject. */
     bool has_other_subject;
-    /* One has none of the features that are used. */
-    bool finds_more;
+    /* So many have none of the features that are used, and are not the reported one. */
+    uint64_t unmatched_count;
     /* If false, not all were read. */
     bool is_complete;
 };

@@ -153,6 +153,13 @@ LOGS.mail(NOON, "bounce-3@bulk.example", at_home("zoe"), "News", "https://go.bul
 LOGS.visit(NOON + HOUR, "jon", "https://go.bulk.example/2")
 LOGS.visit(NOON + HOUR, "zoe", "https://go.bulk.example/3")
 
+# A partner's abused account answers old threads, and the gateway logs no link.
+LOGS.mail(NOON - 9 * DAY, "sales@paper.example", at_home("zoe"), "Order 1")
+stage("thread", "sales@paper.example")
+LOGS.mail(NOON + MINUTE, "sales@paper.example", at_home("max"), "=RE: Order 2")
+LOGS.mail(NOON + MINUTE, "sales@paper.example", at_home("ned"), "RE: Order 3", disposition="quarantined")
+LOGS.visit(NOON + HOUR, "max", "https://bait10.test/v")
+
 stage("bcc", "a@bcc1.test", **{"from": "boss@gift.test"})
 LOGS.mail(NOON, "b@bcc2.test", at_home("kai"), "A\x1b]0;title\x07", **{"from": "boss@gift.test"})
 
@@ -277,6 +284,14 @@ def hidden_members(analyst: Analyst) -> None:
     answer = analyst.ask(staged("bulk"))
     check_equal("a bulk mailer", (people(answer), guesses(answer)),
                 ({"received": {"bulk", "jon"}, "clicked": {"jon"}}, {"same_subject"}))
+    thread = staged("thread", body="https://bait10.test/v")
+    answer = analyst.ask(thread)
+    check_equal("old threads", (people(answer), answer["guesses"]),
+                ({"received": {"thread"}, "clicked": {"max"}},
+                 [{"code": "same_subject", "count": 0}, {"code": "same_sender", "count": 2}]))
+    answer = analyst.ask(thread, "--use", "sender")
+    check_equal("with their sender", (people(answer), guesses(answer)),
+                ({"received": {"thread", "max"}, "held": {"ned"}, "clicked": {"max"}}, {"same_subject"}))
     bcc = staged("bcc", "boss@gift.test", "Answer me.", From="boss@gift.test")
     answer = analyst.ask(bcc)
     check_equal("To is From", (people(answer), guesses(answer)), ({"received": {"bcc", "kai"}}, {"no_links"}))
@@ -413,6 +428,29 @@ def containment(analyst: Analyst) -> None:
         check("Clicked, and reached the site: 1" in report and "zoe" not in report, f"the case of {name}: {report}")
 
 
+def as_file(viewer: Script, helpdesk: Script) -> None:
+    def ask(client: Script, mail: str, **more: object) -> tuple[int, str]:
+        mails = viewer.ask("POST", "/api/v1/triage", mail.encode(), {"Content-Type": "message/rfc822"})[2]["mails"]
+        status, _, text = client.ask("POST", "/api/v1/file/report/triage.csv",
+                                     json.dumps({"mails": mails, **more}).encode())
+        return status, text
+
+    def rows(mail: str, **more: object) -> list[tuple[str, str, str]]:
+        status, text = ask(viewer, mail, **more)
+        check_equal(f"the status of {text}", status, 200)
+        return [(row["list"], row["person"], row["subject or url"])
+                for row in csv.DictReader(io.StringIO(text.removeprefix("\ufeff"), newline=""))]
+    check_equal("all lists in one file",
+                sorted((name, person.lower().removeprefix("home\\").partition("@")[0])
+                       for name, person, _ in rows(REPORTED)),
+                sorted((name, person) for name, all_of in {**WAVE, "replied": {"ben"}}.items() for person in all_of))
+    filed = with_part("x@one.test", "application/vnd.ms-excel; name=c.xlsm", SHEET, Message_ID="<same@mail.test>")
+    check_equal("more than a page", sorted(row[1] for row in rows(filed)), sorted(MANY[0] + MANY[1]))
+    check(("received", "max@home.example", "'=RE: Order 2") in rows(staged("thread"), use=["sender"]), "no formula")
+    check_equal("no file of a mail that is not found", ask(viewer, source("n@new.test", "a@b.test", "Hi"))[0], 404)
+    check_equal("no file for the help desk", ask(helpdesk, REPORTED)[0], 403)
+
+
 def over_http(world: World, node: Node) -> None:
     address = begin(world, node).address
     viewer, helpdesk = (new_script(node, address, role, role) for role in ("viewer", "helpdesk"))
@@ -438,6 +476,7 @@ def over_http(world: World, node: Node) -> None:
     check_equal("too much for a call", viewer.ask("POST", "/api/v1/call/report.count", large.encode())[0], 413)
     status, answer = send(viewer, OUTLOOK)
     check(status == 400 and "msgconvert" in answer["helps"], f"a .msg: {status} {answer}")
+    as_file(viewer, helpdesk)
 
 
 def main() -> None:

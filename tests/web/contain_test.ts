@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
+import { until } from './browser';
 import { dropFile } from './dropping';
 import { atRest, hands, stage } from './harness';
 import { reportedMail } from './mock/triage';
@@ -97,6 +98,74 @@ test('contain: without the password no copy is deleted, and the dialog says so',
     await page.getByLabel('Password for').press('Escape');
     await dialog.getByText('not sent').nth(1).waitFor();
     assert.equal(stage.mock.world.held?.length, held);
+  });
+});
+
+/* The first requests to delete a copy get these answers, and reach no gateway. */
+async function answerDeletions(page: Page, times: number, answer: () => { status?: number; json: object }) {
+  const ids: string[] = [];
+  await page.route(
+    '**/call/quarantine.delete',
+    async route => {
+      ids.push(route.request().postDataJSON().request_id);
+      await route.fulfill(answer());
+    },
+    { times },
+  );
+  return ids;
+}
+
+const passTime = (page: Page, ms: number) => page.evaluate(by => (still.at += by), ms);
+
+test('contain: a change of leader is waited out, under the same request id', async () => {
+  await stage.visit(HELD, async page => {
+    const dialog = await openPlan(page);
+    const answers = [
+      { status: 503, json: { code: 7, message: 'the leader changed' } },
+      { status: 503, json: { code: 5, message: 'too few voters are reachable' } },
+      { json: { id: '1', state: 'asked' } },
+    ];
+    const ids = await answerDeletions(page, answers.length, () => answers.shift() ?? { json: {} });
+    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
+    await dialog.getByText('2 of 3 actions completed.').waitFor();
+    assert.deepEqual(sent('quarantine.delete'), [11, 13]);
+    assert.deepEqual(ids, Array(3).fill(stage.calls('quarantine.delete')[0]?.request_id));
+  });
+});
+
+test('contain: after a minute without a leader it stops, and goes on when asked', async () => {
+  await stage.visit(HELD, async page => {
+    const dialog = await openPlan(page);
+    const ids = await answerDeletions(page, 1000, () => ({ status: 503, json: { code: 6, message: 'no leader' } }));
+    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
+    await until('it has asked twice', () => ids.length > 1);
+    await passTime(page, 70_000);
+    await dialog.getByText('outcome unknown').waitFor();
+    await dialog.getByText('not sent').waitFor();
+    await page.unroute('**/call/quarantine.delete');
+    await dialog.getByRole('button', { name: 'Try again' }).click();
+    await dialog.getByText('2 of 3 actions completed.').waitFor();
+    assert.deepEqual(sent('quarantine.delete'), [11, 13]);
+    assert.deepEqual(new Set(ids), new Set([stage.calls('quarantine.delete')[0]?.request_id]));
+    assert.equal(stage.calls('case.contain').length, 1);
+  });
+});
+
+test('contain: what the cluster does not know, the quarantine tells, and nothing is sent twice', async () => {
+  await stage.visit(HELD, async page => {
+    const dialog = await openPlan(page);
+    const { world } = stage.mock;
+    world.held = world.held?.filter(one => one.id !== 11) ?? [];
+    await answerDeletions(page, 2, () => ({ json: { id: '1', state: 'unknown' } }));
+    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
+    await until('it looks for the second copy', () => stage.calls('quarantine.search').length > 1);
+    await passTime(page, 11_000);
+    await dialog.getByText('the quarantine still has the message').waitFor();
+    assert.match(await dialog.innerText(), /MID 501\)\s+completed\s+.*no longer has.*\s+.*MID 504\)\s+failed/);
+    assert.deepEqual(sent('quarantine.delete'), []);
+    await dialog.getByRole('button', { name: 'Try again' }).click();
+    await dialog.getByText('2 of 3 actions completed.').waitFor();
+    assert.deepEqual(sent('quarantine.delete'), [13]);
   });
 });
 

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { isMailSource } from '../../client/web/page/src/pages/search_key';
@@ -86,6 +87,19 @@ test('triage: a mail pasted into the search box or the casebook opens it', async
       assert.deepEqual(stage.calls('pivot.find'), []);
     });
   }
+});
+
+test('triage: the lists are saved as CSV, with the analyst’s choices', async () => {
+  await stage.visit({ who: 'analyst', at: `triage?q=${wave.domain}` }, async page => {
+    await page.getByRole('checkbox', { name: FOOTER_HOST }).check();
+    await page.getByText('your choice').waitFor();
+    const asked = page.waitForRequest('**/file/report/triage.csv');
+    const download = page.waitForEvent('download');
+    await page.getByRole('button', { name: 'Export CSV' }).click();
+    assert.deepEqual((await asked).postDataJSON().use, [`domain:${FOOTER_HOST}`]);
+    assert.equal((await download).suggestedFilename(), 'triage.csv');
+    assert.equal(readFileSync(await (await download).path(), 'utf8'), 'value,messages\n');
+  });
 });
 
 test('triage: a stored message and a search lead to it', async () => {

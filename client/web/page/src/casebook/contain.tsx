@@ -9,10 +9,11 @@ import { Button, Dialog, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { failure, type Notice, tell } from '../show/notice';
 import { address } from '../show/route';
-import { CallError, call } from '../wire/call';
+import { CallError, call, randomId } from '../wire/call';
 import { exists } from '../wire/session';
-import { type Answer, code, type HeldCopy, type Observable, type WaveBlock, type WavePlan } from '../wire/types';
+import { code, type HeldCopy, type Observable, type WaveBlock, type WavePlan } from '../wire/types';
 import { number, t, word } from '../words/words';
+import { carryOut, type Item, persist } from './contain_items';
 import { took } from './current';
 import { kindName, Outcomes, ReasonField } from './remedy';
 import { WaveFacts } from './wave_facts';
@@ -38,16 +39,6 @@ interface Choices {
   blocks: WaveBlock[];
 }
 
-interface Item {
-  name: string;
-  /* The appliance that holds a copy. */
-  at?: string | undefined;
-  send: (to: { case: string; reason: string }) => Promise<Answer>;
-  state: Answer['state'] | 'unsent';
-  answer?: Answer;
-  error?: string;
-}
-
 const copyName = ({ mid, appliance, quarantine = '', recipient = '' }: HeldCopy) =>
   plain(`${recipient} (${appliance}, ${quarantine}, MID ${mid})`, 200);
 
@@ -64,7 +55,7 @@ function itemsOf({ copies = [] }: WavePlan, choices: Choices): Item[] {
   const listings = blocks.map<Item>(({ type, value }) => ({
     name: `${t('remedy_list')}: ${plain(value, 200)}`,
     state: 'unsent',
-    send: to => call('dictionary.add', { ...to, observable: { type, value } }),
+    send: (to, options) => call('dictionary.add', { ...to, observable: { type, value } }, options),
   }));
   if (held === 'keep') {
     return listings;
@@ -73,43 +64,19 @@ function itemsOf({ copies = [] }: WavePlan, choices: Choices): Item[] {
     .filter(one => isTaken(one, choices))
     .map<Item>(one => ({
       name: `${word('remedy', held)}: ${copyName(one)}`,
-      at: one.search.appliance,
+      copy: one,
       state: 'unsent',
-      send: to => call(`quarantine.${held}`, { ...to, search: one.search, id: one.id, generation: one.generation }),
+      send: (to, options) =>
+        call(`quarantine.${held}`, { ...to, search: one.search, id: one.id, generation: one.generation }, options),
     }));
   return [...listings, ...acts];
-}
-
-/* A password that is not given ends it. An appliance that is not reached gets no further copies. */
-async function carryOut(items: Item[], to: { case: string; reason: string }, redraw: () => void): Promise<void> {
-  const silent = new Set<string | undefined>();
-  for (const item of items) {
-    if (item.at && silent.has(item.at)) {
-      continue;
-    }
-    item.state = 'asked';
-    redraw();
-    try {
-      item.answer = await item.send(to);
-      item.state = item.answer.state === 'asked' ? 'unknown' : item.answer.state;
-    } catch (error) {
-      if (!(error instanceof CallError)) {
-        item.state = 'unsent';
-        return;
-      }
-      item.state = error.code === code.unknown ? 'unknown' : 'failed';
-      item.error = failure(error)?.text ?? '';
-      if (item.at && error.message.startsWith(`${item.at}: `)) {
-        silent.add(item.at);
-      }
-    }
-  }
 }
 
 const summaryOf = (items: Item[]) =>
   t('contain_summary', { done: items.filter(one => one.state === 'done').length, n: items.length });
 
-function Results({ id, items }: { id: string; items: Item[] }) {
+function Results({ id, items, again }: { id: string; items: Item[]; again: () => Promise<void> }) {
+  const isOpen = items.some(one => one.state !== 'done') && items.every(one => one.state !== 'asked');
   return (
     <>
       <p role="status">
@@ -118,9 +85,10 @@ function Results({ id, items }: { id: string; items: Item[] }) {
       <p class="row">
         <a href={address('cases', id)}>{t('contain_open')}</a>
         <a href={address('cases', id, { view: 'report' })}>{t('case_report')}</a>
+        {isOpen && <Button onPress={again}>{t('try_again')}</Button>}
       </p>
       <ul class="grid tighter">
-        {items.map(({ name, state, answer, error }) => (
+        {items.map(({ name, state, answer, note }) => (
           <li>
             <div class="row">
               <span class="foreign sp">{name}</span>
@@ -129,7 +97,7 @@ function Results({ id, items }: { id: string; items: Item[] }) {
               </span>
             </div>
             {answer && <Outcomes of={answer} />}
-            {error && <span class="dim">{error}</span>}
+            {note && <span class="dim">{note}</span>}
           </li>
         ))}
       </ul>
@@ -288,14 +256,19 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
     };
   }, []);
   const items = plan ? itemsOf(plan, choices) : [];
-  const contain = async () => {
-    const { id } = took(await call('case.contain', queryUntil(plan?.until)));
-    const redraw = () => setMade({ id, items: [...items] });
-    await carryOut(items, { case: id, reason }, redraw);
+  /* One case, however often it is confirmed. */
+  const [request_id] = useState(randomId);
+  const act = async (id: string, all: Item[]) => {
+    const redraw = () => setMade({ id, items: [...all] });
+    await carryOut(all, { case: id, reason }, redraw);
     redraw();
     if (isClosed.current) {
-      tell({ text: `${t('contain_made')} ${summaryOf(items)}`, bad: items.some(one => one.state !== 'done') });
+      tell({ text: `${t('contain_made')} ${summaryOf(all)}`, bad: all.some(one => one.state !== 'done') });
     }
+  };
+  const contain = async () => {
+    const { id } = took(await persist(() => call('case.contain', queryUntil(plan?.until), { request_id })));
+    await act(id, items);
   };
   const isAsking = Boolean(plan && !made);
   return (
@@ -303,7 +276,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
       title={t('contain')}
       about={<Foreign text={plan?.title ?? title} max={200} />}
       ok={isAsking ? t('contain_ok') : t('close')}
-      danger={isAsking && choices.held === 'delete' && items.some(one => one.at)}
+      danger={isAsking && choices.held === 'delete' && items.some(one => one.copy)}
       only={!isAsking}
       stays={isAsking}
       {...(isAsking ? { does: 'case.contain' } : {})}
@@ -314,7 +287,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
       {problem && <Problem {...problem} />}
       {plan && !made && <Plan plan={plan} choices={choices} choose={change => setChoices({ ...choices, ...change })} />}
       {!made && items.length > 0 && <ReasonField value={reason} onValue={setReason} />}
-      {made && <Results {...made} />}
+      {made && <Results {...made} again={() => act(made.id, made.items)} />}
     </Dialog>
   );
 }

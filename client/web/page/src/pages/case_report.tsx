@@ -12,6 +12,7 @@ import { Button } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { address } from '../show/route';
 import { clock, fullDay, period, whole } from '../show/time';
+import { saveFile } from '../wire/files';
 import type { Answer, Case, Result, Wave, WaveList } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { number, t, word } from '../words/words';
@@ -150,11 +151,7 @@ function Messages({ of: { messages = [], message_count } }: { of: Wave }) {
 
 async function save(id: string): Promise<void> {
   const { markdown } = await read('case.report', { case: id });
-  const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob([markdown], { type: 'text/markdown' }));
-  link.download = `case-${id}.md`;
-  link.click();
-  URL.revokeObjectURL(link.href);
+  saveFile(`case-${id}.md`, new Blob([markdown], { type: 'text/markdown' }));
 }
 
 export function CaseReport({

@@ -9,12 +9,14 @@ import { Contain } from '../casebook/contain';
 import { applianceName } from '../live/cluster';
 import { noteMissing } from '../live/missing';
 import { read, useAnswer } from '../live/reply';
+import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { rangeOf } from '../show/range';
 import { address, route } from '../show/route';
 import { Moment } from '../show/time';
-import { CallError, sendMail } from '../wire/call';
+import { CallError, sendMail, triageLists } from '../wire/call';
+import { saveFile } from '../wire/files';
 import { code, type ReportedMail, type Search, type Triage, type TriageMember, type TriageQuery } from '../wire/types';
 import { number, sentenceFor, t, word } from '../words/words';
 import { AffectedLists } from './affected';
@@ -68,7 +70,7 @@ function questionOf(first: Triage, { switched, days }: Choices): TriageQuery {
 const messageAddress = ({ mid, serial }: TriageMember) => address('messages', '', { mid: String(mid), serial });
 
 /* These say what is missing; the others, what was assumed. */
-const gaps = ['holds_another', 'began_earlier', 'no_links', 'no_web', 'cut'];
+const gaps = ['holds_another', 'began_earlier', 'same_sender', 'no_links', 'no_web', 'cut'];
 
 function Guesses({ of: { guesses = [] } }: { of: Triage }) {
   return (
@@ -214,6 +216,7 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
   const triage = reply.value;
   const readOn = async (list: string, after: string) =>
     (await read('report.triage', { ...questionOf(first as Triage, choices), list, after })).lists;
+  const save = async () => saveFile('triage.csv', await triageLists(questionOf(first as Triage, choices)));
   return (
     <>
       <div class="head">
@@ -224,6 +227,7 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
         </span>
         <span class="sp" />
         <ChooseMail />
+        {isCurrent && triage?.found && <Button onPress={save}>{t('export_csv')}</Button>}
         {isCurrent && triage?.found && triage.search?.value && (
           <Contain
             search={triage.search.value}

@@ -33,9 +33,9 @@ export const looking = signal(false);
 /* How many changes this page has made: what it shows is asked for anew after each. */
 export const changes = signal(0);
 
-const wait = (ms: number) => new Promise(resolve => setTimeout(resolve, ms));
+export const wait = (ms: number) => new Promise(resolve => setTimeout(resolve, ms));
 
-function randomId(): string {
+export function randomId(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return btoa(String.fromCharCode(...bytes))
     .replaceAll('+', '-')
@@ -61,6 +61,9 @@ export async function request(verb: 'GET' | 'POST' | 'DELETE', path: string, bod
     credentials: 'same-origin',
     ...(body === undefined ? {} : contentOf(body)),
   });
+  if (response.ok && path.startsWith('file/')) {
+    return await response.blob();
+  }
   const said: unknown = response.status === 204 ? null : await response.json().catch(() => null);
   if (!response.ok) {
     throw errorOf(response.status, said);
@@ -73,19 +76,21 @@ function lost(method: Method): CallError {
   return new CallError(roleNeeded[method] ? code.unknown : code.noLeader, '', '', 'unreachable');
 }
 
-async function once(method: Method, body: object): Promise<unknown> {
+async function once(method: Method, body: object, path: string): Promise<unknown> {
   try {
-    return await request('POST', body instanceof Blob ? 'triage' : `call/${method}`, body);
+    return await request('POST', path, body);
   } catch (error) {
     throw error instanceof CallError ? error : lost(method);
   }
 }
 
-async function untilAnswered(method: Method, body: object): Promise<unknown> {
+async function untilAnswered(method: Method, body: object, path = `call/${method}`): Promise<unknown> {
   const since = performance.now();
+  /* After it, a missing leader does not mean that nothing was done. */
+  let firstLoss: CallError | undefined;
   for (let pause = 100; ; pause = Math.min(2 * pause, 1000)) {
     try {
-      return await once(method, body);
+      return await once(method, body, path);
     } catch (error) {
       if (!(error instanceof CallError)) {
         throw error;
@@ -95,8 +100,10 @@ async function untilAnswered(method: Method, body: object): Promise<unknown> {
         continue;
       }
       const answerWasLost = error.code === code.unknown && repeatable.has(method);
-      if ((!answerWasLost && error.code !== code.noLeader) || performance.now() - since > PATIENCE_MS) {
-        throw error;
+      const mayPass = answerWasLost || error.code === code.noLeader;
+      firstLoss ??= answerWasLost ? error : undefined;
+      if (!mayPass || performance.now() - since > PATIENCE_MS) {
+        throw mayPass || error.code === code.noQuorum ? (firstLoss ?? error) : error;
       }
       looking.value = answerWasLost;
     }
@@ -106,11 +113,18 @@ async function untilAnswered(method: Method, body: object): Promise<unknown> {
 
 /* muster-web reads the mail, and asks report.triage with what it found. */
 export const sendMail = (bytes: ArrayBuffer) =>
-  untilAnswered('report.triage', new Blob([bytes], { type: 'message/rfc822' })) as Promise<Result<'report.triage'>>;
+  untilAnswered('report.triage', new Blob([bytes], { type: 'message/rfc822' }), 'triage') as Promise<
+    Result<'report.triage'>
+  >;
+
+/* Its question is too long for an address. */
+export const triageLists = (query: Params<'report.triage'>) =>
+  untilAnswered('report.triage', query, 'file/report/triage.csv') as Promise<Blob>;
 
 interface CallOptions {
   stale?: boolean;
   deadline_ms?: number;
+  request_id?: string /* Of an earlier call that this one repeats. */;
   reads?: boolean /* It changes nothing, whatever role it takes. */;
 }
 
@@ -123,7 +137,7 @@ export async function call<M extends Method>(
     ...params,
     ...options,
     ...(patience[method] ? { deadline_ms: patience[method] } : {}),
-    ...(repeatable.has(method) ? { request_id: randomId() } : {}),
+    ...(repeatable.has(method) ? { request_id: options.request_id ?? randomId() } : {}),
   };
   let counted = 0;
   const timer = setTimeout(() => {

@@ -15,3 +15,12 @@ export const caseFile = (id: string, kind: 'json' | 'csv') => file(`case/case.${
 export const affectedFile = (query: Params<'report.affected'>) => file('report/affected.csv', query);
 
 export const reportFile = (top: Params<'report.top'>) => file('report/top.csv', top);
+
+/* For a file that has no address. */
+export function saveFile(name: string, content: Blob): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(content);
+  link.download = name;
+  link.click();
+  URL.revokeObjectURL(link.href);
+}

@@ -1319,6 +1319,10 @@ export const sentences = {
     'The wave rests on the subject of a familiar sender.',
     '既知の送信者の件名だけを根拠にまとめています。',
   ],
+  guess_same_sender: [
+    'The log lacks this mail’s link or file, so {n} other {n:message|messages} of its sender may have it too. Tick the sender to include {n:it|them}.',
+    'このメールのリンクやファイルがログにないため、同じ送信者のほかの {n} 通にも含まれている可能性があります。対象にするには送信者を選択してください。',
+  ],
   guess_set_aside: [
     'New links or files that seem harmless are not used: {n}.',
     '無害と思われる新規のリンクやファイル {n} 件は使用していません。',
@@ -1463,6 +1467,14 @@ export const sentences = {
   contain_familiar: ['Its host was known before.', 'このホストは以前から使われています。'],
   contain_no_actions: ['Nothing can be done at the gateways:', 'ゲートウェイは操作できません:'],
   contain_summary: ['{done} of {n} {n:action|actions} completed.', '{n} 件中 {done} 件の操作が完了しました。'],
+  contain_gone: [
+    'The gateway’s answer was lost, but the quarantine no longer has the message.',
+    'ゲートウェイの応答は失われましたが、メッセージは隔離からなくなっています。',
+  ],
+  contain_still_held: [
+    'The gateway’s answer was lost, and the quarantine still has the message.',
+    'ゲートウェイの応答が失われ、メッセージは隔離に残っています。',
+  ],
   contain_open: ['Open the case', 'ケースを開く'],
   copy_guessed: ['only looks the same', '内容が一致するのみ'],
   copy_gone: ['no longer in the quarantine', '隔離に見つかりません'],
