@@ -101,8 +101,7 @@ static void offer(struct walk *walk, struct dated_record record)
 /* As record_age_time() takes it. */
 static uint64_t clock_of(const struct due_query *query)
 {
-    const uint64_t reached_ms = query->latest_ms > query->now_ms ? query->latest_ms : query->now_ms;
-    return query->doubts_future ? reached_ms : 0;
+    return query->doubts_future ? query->now_ms : 0;
 }
 
 static void walk_lot(struct walk *walk, uint64_t number, uint64_t now_ms)

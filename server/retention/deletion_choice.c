@@ -398,7 +398,7 @@ struct status deletion_choose_for_limit(struct store *store, const struct deleti
                                           .before_ms = UINT64_MAX,
                                           .sequence_max = rules->last_sequence,
                                           .now_ms = rules->now_ms,
-                                          .doubts_future = !rules->classes[i].is_clock_set_back}};
+                                          .doubts_future = rules->doubts_future}};
         size_up(rules, reason, &choice);
         status = choose(&choice, rules, arena, out);
         is_decided = out->records.count > 0;

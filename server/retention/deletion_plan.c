@@ -32,8 +32,7 @@ struct due_query deletion_plan_query(const struct deletion_confirm *confirm,
                               .before_ms = confirm->before_ms,
                               .sequence_max = confirm->sequence,
                               .now_ms = rules->now_ms,
-                              .latest_ms = rules->limits.clock_ms,
-                              .doubts_future = true};
+                              .doubts_future = rules->doubts_future};
 }
 
 /* ---- By age ---- */
@@ -131,8 +130,7 @@ static struct status find_period(struct store *store, const struct deletion_rule
                               .before_ms = UINT64_MAX,
                               .sequence_max = UINT64_MAX,
                               .now_ms = rules->now_ms,
-                              .doubts_future =
-                                  !rules->classes[plan->retention_class].is_clock_set_back};
+                              .doubts_future = rules->doubts_future};
     struct due_tally tally;
     struct status status = store_due_count(store, &query, &tally);
     uint64_t too_early_ms = tally.count > plan->count ? tally.oldest_ms : tally.newest_ms;

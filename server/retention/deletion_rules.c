@@ -11,6 +11,8 @@
 /* Of the map. A store that is fuller cannot take new mail, so no plan waits above this. */
 #define HELD_PERCENT_MAX 94U
 
+#define AGREEMENT_LASTS_MS (2 * RETENTION_DAY_MS)
+
 _Static_assert(RETENTION_KIND_WEB == RECORD_WEB && RETENTION_KEY_CLASS == RECORD_KEY_CLASS &&
                    RETENTION_KEY_DISPOSITION == RECORD_KEY_DISPOSITION,
                "the store tells the classes by these");
@@ -50,7 +52,6 @@ static struct class_rules read_class(const struct retention_class_view *view,
     struct class_rules rules = {.days = view->days,
                                 .cutoff_ms = retention_cutoff(view->days, now_ms),
                                 .allowance = BRAKE_DAYS * view->busiest_day_count,
-                                .is_clock_set_back = view->has_misdated,
                                 .count = view->count,
                                 .size = view->size};
     rules.may_have_expired = rules.cutoff_ms > 0 && view->count > 0 &&
@@ -114,10 +115,7 @@ static void find_limits(const struct deletion_view *state, const struct store_si
                               state->by_space.figures.limit == out->space.in_force;
     out->limits.records_max = out->records.in_force;
     out->limits.size_max = out->space.in_force;
-    const uint64_t today_ms = out->now_ms - out->now_ms % RETENTION_DAY_MS;
-    out->limits.clock_ms = today_ms > stored->clock_ms ? today_ms : stored->clock_ms;
-    out->has_new_limits = out->limits.clock_ms != stored->clock_ms ||
-                          out->limits.records_max != stored->records_max ||
+    out->has_new_limits = out->limits.records_max != stored->records_max ||
                           out->limits.size_max != stored->size_max ||
                           out->limits.holds != stored->holds ||
                           out->limits.outbox_max != stored->outbox_max;
@@ -148,6 +146,8 @@ struct status deletion_rules_read(struct store *store, const struct config *conf
         store_size(store, &size);
         *out = (struct deletion_rules){
             .now_ms = now_ms,
+            .doubts_future = state.agreed_ms <= now_ms + RETENTION_HOUR_MS &&
+                             now_ms <= state.agreed_ms + AGREEMENT_LASTS_MS,
             .can_delete = view->is_counted && store_takes(store, COMMAND_RECORDS_DELETE),
             .is_paused = store_is_paused(store),
             .records = {.amount = export.retained,

@@ -43,8 +43,6 @@ struct class_rules {
     uint64_t cutoff_ms;
     /* False spares counting. */
     bool may_have_expired;
-    /* Records were stored at what is now the future. Dates in the future may then be right, and a limit goes by them. */
-    bool is_clock_set_back;
     /* Records that may go without a confirmation. */
     uint64_t allowance;
     /* What an administrator has let go: before this time, and up to this sequence. 0 if nothing. */
@@ -74,6 +72,9 @@ struct release_rules {
 
 struct deletion_rules {
     uint64_t now_ms;
+    /* An appliance has lately agreed with this clock. Only then is a date in the future taken for wrong: otherwise
+     * the clock may be behind. */
+    bool doubts_future;
     /* False below level 4, and while records of an earlier release are being converted. */
     bool can_delete;
     /* Since a restore. Plans are made, and none is carried out. */

@@ -258,7 +258,7 @@ static void unset_limits(struct txn *txn)
     struct deletion_view row;
     deletion_row_get(txn, &row);
     if (row.limits.records_max != 0) {
-        row.limits = (struct limits_set){.clock_ms = row.limits.clock_ms};
+        row.limits = (struct limits_set){0};
         deletion_row_put(txn, &row);
     }
 }

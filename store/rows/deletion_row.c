@@ -33,9 +33,10 @@ const struct codec deletion_confirm_codec =
     CODEC(struct deletion_confirm, "deletion_confirm", confirm_fields);
 
 static const struct codec_field limits_fields[] = {
-    NUMBER(limits_set, 1, records_max), NUMBER(limits_set, 2, size_max),
-    NUMBER(limits_set, 3, holds),       NUMBER(limits_set, 4, outbox_max),
-    NUMBER(limits_set, 5, clock_ms),
+    NUMBER(limits_set, 1, records_max),
+    NUMBER(limits_set, 2, size_max),
+    NUMBER(limits_set, 3, holds),
+    NUMBER(limits_set, 4, outbox_max),
 };
 const struct codec limits_set_codec = CODEC(struct limits_set, "limits_set", limits_fields);
 
@@ -57,6 +58,7 @@ static const struct codec_field row_fields[] = {
     CONFIRMATION(5, by_records_max),
     CONFIRMATION(6, by_space),
     NUMBER(deletion_view, 7, last_line),
+    NUMBER(deletion_view, 8, agreed_ms),
 };
 static const struct codec row_codec = CODEC(struct deletion_view, "deletion", row_fields);
 

@@ -74,6 +74,9 @@ class Replicated:
     days_set: dict[str, float] = dataclasses.field(default_factory=dict)
     is_export_enabled: bool = False
     archive_prefix: str = ""  # Empty without an archive.
+    # When a new item last agreed with the leader's clock: surely, and perhaps. Only then is a date in the future wrong.
+    agreed_at: float = -math.inf
+    may_have_agreed_at: float = -math.inf
 
     def clone(self) -> "Replicated":
         return dataclasses.replace(self, stored={item: copy.copy(one) for item, one in self.stored.items()},
@@ -109,6 +112,7 @@ class Model:
         self.records_max = math.inf
         self.store_size_max = store_size_max
         self.is_cloud_down = self.is_archive_down = False
+        self.has_gate = True  # The level has been that of the gate for deleting.
         self.is_mixed = False  # A member still runs the previous release, and the leader does not.
         self.archived: dict[Item, Stored] = {}  # What only the archive has, as the cluster last had it.
         self.fed: dict[Item, int] = {}  # When each item was first fed, by a right clock.
@@ -177,7 +181,9 @@ class Model:
 
     def is_due(self, item: Item, one: Stored, clock: int) -> bool:
         cutoff = self.cutoff(item.kind, clock)
-        return self.youngest(one) < cutoff and not cutoff <= item.at <= clock + AHEAD_S_MAX
+        is_trusted = clock - DAY <= self.state.agreed_at and self.state.may_have_agreed_at <= clock
+        return self.youngest(one) < cutoff and not cutoff <= item.at <= (
+            clock + AHEAD_S_MAX if is_trusted else math.inf)
 
     def grace_s(self, item: Item) -> float:
         return min(WEEK, self.days(item.kind) * DAY)
@@ -280,6 +286,8 @@ class Model:
     def note_storing(self, item: Item, one: Stored) -> None:
         for clock in self.clocks():
             one.stored_at += (clock,)
+            if abs(item.at - clock) <= DAY + STEP_S:
+                self.state.may_have_agreed_at = max(self.state.may_have_agreed_at, clock)
             if not -BEHIND_S_MAX <= item.at - clock <= AHEAD_S_MAX:
                 one.ages_from += (clock, clock + STEP_S)
             # If the node's clock was the wrong one, muster may find that out later.
@@ -288,6 +296,9 @@ class Model:
 
     def feed_whole(self, item: Item) -> None:
         one = self.state.stored.get(item)
+        if (item not in self.fed and abs(item.at - self.now) <= DAY - STEP_S and self.are_clocks_right
+                and self.has_gate):
+            self.state.agreed_at = self.now
         if one is None or one.may_expire or self.limits_met:
             # It may be stored anew.
             one = self.state.stored.setdefault(item, Stored(has_digests=()))

@@ -270,6 +270,7 @@ def upgrade(site: Site, _chance: random.Random) -> str:
     site.restart([last])
     # Until the last member has announced its new level, the cluster already has the level of its members.
     wait_for("the level has risen", site.has_gate)
+    site.model.has_gate = True
     site.wait_level()
     return f"with mail {days}"
 

@@ -11,6 +11,8 @@
 
 #include "store/compress.h"
 
+#define DELETION_LEVEL 4
+
 /* Stored: never renumbered. */
 enum deletion_reason {
     DELETION_AGE = 0,
@@ -93,9 +95,6 @@ struct limits_set {
     uint64_t holds;
     /* As it was configured then, or 0. It keeps so many pending records even without an export. */
     uint64_t outbox_max;
-    /* The latest day that a leader's clock has shown. A date up to it is not in the future, however far a clock is
-     * set back. */
-    uint64_t clock_ms;
 };
 
 #endif

@@ -23,6 +23,8 @@ struct deletion_view {
     struct confirmation by_space;
     /* The newest line of the deletion log; 0 if it is empty. */
     uint64_t last_line;
+    /* The latest hour in which a record arrived that was dated within a day of the leader's clock; 0 if none has. */
+    uint64_t agreed_ms;
 };
 
 /* ---- For the thread that applies ---- */
@@ -76,9 +78,7 @@ struct due_query {
     uint64_t before_ms;
     uint64_t sequence_max;
     uint64_t now_ms;
-    /* As `clock_ms` of struct limits_set; may be 0. */
-    uint64_t latest_ms;
-    /* A record that is dated more than a day after both, and after its storing, has the time of its storing. */
+    /* A record that is dated more than a day after now, and after its storing, has the time of its storing. */
     bool doubts_future;
     /* Records before this time are left out if they are at or below this sequence. */
     uint64_t except_before_ms;

@@ -323,8 +323,9 @@ static void test_wrong_dates(void **state)
         keep_up();
         CHECK_U64(export_now().retained, 300);
         fixture.at_ms = START_MS + 11 * DAY_MS;
+        add_mail(1, fixture.at_ms);
         keep_up();
-        CHECK_U64(export_now().retained, 0);
+        CHECK_U64(export_now().retained, 1);
         CHECK_U64(kept(RETENTION_MAIL).complete_from_ms / HOUR_MS, START_MS / HOUR_MS);
         end();
     }
@@ -345,6 +346,29 @@ static void test_clock_is_set_back_twice(void **state)
     keep_up();
     CHECK_U64(export_now().retained, 700);
     CHECK_U64(deleter.plans.count, 0);
+    end();
+}
+
+/* The leader falls a year behind, and stays so. All new mail then lies in its future, and is right. */
+static void test_clock_stays_behind(void **state)
+{
+    (void)state;
+    begin((struct config){.records_max = 250});
+    APPLY(RETENTION_SET, .retention_set = {RETENTION_MAIL, 10});
+    add_mail(1, START_MS);
+    fixture.at_ms = START_MS - 360 * DAY_MS;
+    add_mail(200, START_MS + 5 * DAY_MS);
+    fixture.at_ms += 11 * DAY_MS;
+    keep_up();
+    CHECK_U64(export_now().retained, 201);
+    /* A log of last year agrees with the wrong clock, and proves nothing. */
+    add_mail(1, fixture.at_ms);
+    keep_up();
+    CHECK_U64(export_now().retained, 202);
+    add_mail(100, START_MS + 16 * DAY_MS);
+    keep_up();
+    CHECK_U64(export_now().retained, 250);
+    CHECK_U64(kept(RETENTION_MAIL).complete_from_ms, START_MS + 5 * DAY_MS + 50);
     end();
 }
 
@@ -735,6 +759,7 @@ int main(void)
         cmocka_unit_test(test_expired_arrivals_stay_a_week),
         cmocka_unit_test(test_wrong_dates),
         cmocka_unit_test(test_clock_is_set_back_twice),
+        cmocka_unit_test(test_clock_stays_behind),
         cmocka_unit_test(test_export_and_records_max),
         cmocka_unit_test(test_oldest_by_own_time_go_first),
         cmocka_unit_test(test_messages_go_whole),

@@ -537,7 +537,7 @@ static void live_actions(struct life *life)
     STEP(life, RETENTION_SET, .retention_set = {0, 90});
     STEP(life, RECORDS_EXPIRE, .records_expire = {0});
     STEP(life, INDEX_PURGE, .index_purge = {1000});
-    STEP(life, LIMITS_SET, .limits_set = {2000, 1U << 30U, DELETION_HOLD_EXPORT, 0, 0});
+    STEP(life, LIMITS_SET, .limits_set = {2000, 1U << 30U, DELETION_HOLD_EXPORT, 0});
     STEP(life, CLUSTER_RESUME, .cluster_resume = {0});
     const struct slice public_key = slice_of("0123456789abcdef0123456789abcdef");
     STEP(life, RECOVERY_KEY_REPLACE, .recovery_key_replace = {slice_of("0000000a"), public_key});
