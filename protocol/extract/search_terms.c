@@ -58,6 +58,10 @@ struct status search_terms_of(const struct rpc_search *search, struct arena *are
                               struct search_terms *terms)
 {
     const struct rpc_search_key *also = search->also.items;
+    if (search->key.size == 0 && search->value.size > 0) {
+        return fail(STATUS_INVALID, "a value needs a key\nFor a search as people type it, give the "
+                                    "key \"query\".");
+    }
     struct status status =
         search->key.size > 0 ? add_key(terms, search->key, search->value, arena) : OK;
     for (size_t i = 0; i < search->also.count && !failed(status); i++) {

@@ -8,6 +8,7 @@
  */
 #include "protocol/record_names.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
@@ -88,11 +89,22 @@ static void read_threats(struct names *names, struct slice verdict)
     }
 }
 
-/* "by content filter 'name' in the inbound table", "by add-footer filter 'name'" */
+static bool is_words(struct slice text)
+{
+    const unsigned char *bytes = text.data;
+    for (size_t i = 0; i < text.size; i++) {
+        if (!isalpha(bytes[i]) && bytes[i] != '-' && bytes[i] != ' ') {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* "by content filter 'name' in the inbound table", "by add-footer filter 'name'". Not "by destination server with
+ * response: ... filter 'name'", whose words are a stranger's. */
 static void read_filter(struct names *names, struct slice text)
 {
-    if (skip_prefix(&text, "by")) {
-        (void)take_until(&text, " filter ");
+    if (skip_prefix(&text, "by") && is_words(take_until(&text, " filter "))) {
         add(names, RECORD_NAME_FILTER, take_name(&text, " "));
     }
 }
@@ -111,9 +123,11 @@ static bool read_quarantine(struct names *names, struct slice text)
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
         if (skip_prefix(&text, prefixes[i])) {
             add(names, RECORD_NAME_QUARANTINE, take_name(&text, " ("));
-            (void)take_until(&text, "filter:");
-            (void)skip_prefix(&text, " ");
-            add(names, RECORD_NAME_FILTER, take_name(&text, ")"));
+            (void)skip_prefix(&text, " (");
+            (void)(skip_prefix(&text, "content ") || skip_prefix(&text, "message "));
+            if (skip_prefix(&text, "filter: ") || skip_prefix(&text, "filter:")) {
+                add(names, RECORD_NAME_FILTER, take_name(&text, ")"));
+            }
             return true;
         }
     }

@@ -239,7 +239,12 @@ static void explain_delivery(const struct message_record *record, struct slice r
  */
 static struct slice remote_answer(struct slice response)
 {
+    static const char preamble[] = "Bounced by destination server with response: ";
     static const char mark[] = " - Unknown address error (";
+    if (begins(response, preamble)) {
+        response = (struct slice){(const char *)response.data + sizeof preamble - 1,
+                                  response.size - (sizeof preamble - 1)};
+    }
     const char *at =
         response.size == 0 ? NULL : memmem(response.data, response.size, mark, sizeof mark - 1);
     if (at == NULL) {

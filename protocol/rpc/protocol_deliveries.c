@@ -24,6 +24,7 @@ static const struct codec_field result_fields[] = {
     CODEC_OPTIONAL(struct rpc_delivery_result, 5, cause, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_delivery_result, 6, name, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_delivery_result, 7, code, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_delivery_result, 8, unlisted, CODEC_U64, RECORD_NUMBER_MAX),
 };
 static const struct codec result_codec =
     CODEC(struct rpc_delivery_result, "delivery_result", result_fields);

@@ -47,6 +47,17 @@ static struct status refuse_text(void)
                                 "or just the value.");
 }
 
+/* Up to the end of the line, or to a comma or a semicolon behind an address. */
+static size_t piece_size_of(const char *text)
+{
+    bool is_address = false;
+    size_t size = 0;
+    for (; strchr(is_address ? "\n,;" : "\n", text[size]) == NULL; size++) {
+        is_address = text[size] == '@' || (is_address && strchr(BLANKS "\"", text[size]) == NULL);
+    }
+    return size;
+}
+
 /* Pasted text has no-break spaces, Japanese spaces and curly quotes. */
 static void make_plain(char *text)
 {
@@ -168,18 +179,21 @@ static bool print_word(struct buffer *out, const struct word *word)
 static struct status print_query(struct slice typed, struct buffer *out)
 {
     char text[RECORD_KEY_SIZE_MAX + 1] = "";
-    char *rest = NULL;
     struct words words = {0};
     bool follows_or = false;
     (void)slice_to_text(typed, text, sizeof text);
     make_plain(text);
-    for (char *line = strtok_r(text, "\n", &rest); line != NULL;
-         line = strtok_r(NULL, "\n", &rest)) {
+    for (char *line = text; *line != '\0';) {
+        const size_t size = piece_size_of(line);
+        const char end = line[size];
+        line[size] = '\0';
         remove_name(line + strspn(line, BLANKS));
         const struct status status = read_line(line + strspn(line, BLANKS), &words, &follows_or);
         if (failed(status)) {
             return status;
         }
+        follows_or = follows_or || (words.count > 0 && (end == ',' || end == ';'));
+        line += size + (end != '\0');
     }
     for (size_t i = 0; i < words.count; i++) {
         if (!print_word(out, &words.items[i])) {
@@ -239,6 +253,7 @@ static struct rpc_delivery_result result_of(const struct record_result *result)
         .cause = result->cause,
         .name = is_named ? result->name : (struct slice){0},
         .code = code_of(result->response),
+        .unlisted = result->unlisted,
     };
 }
 
@@ -261,6 +276,7 @@ static bool join_result(struct rpc_delivery_result *into, const struct rpc_deliv
             all[into->recipients.count++] = ((const struct slice *)lists[list].items)[i];
         }
     }
+    into->unlisted += more->unlisted;
     into->at_ms = more->at_ms > into->at_ms ? more->at_ms : into->at_ms;
     return all != NULL;
 }

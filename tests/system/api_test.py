@@ -90,6 +90,7 @@ def fields(viewer: Script, person: Browser) -> None:
         check(status == 400 and name in answer["message"], f"{params} with a token: {status} {answer}")
         status, answer = person.call("report.count", params)
         check(status == 200 and name in answer["ignored"], f"{params} with a cookie: {status} {answer}")
+    check_equal("a value without a key", viewer.call("report.count", {"value": "from:greta"})[0], 400)
     check_equal("in the address", viewer.ask("POST", "/api/v1/call/report.count?sender=greta", {})[0], 400)
     path = download("messages/messages.csv", {"sender": "greta"})
     check_equal("of a download", viewer.ask("GET", path)[0], 400)

@@ -4,6 +4,7 @@ web requests and a case besides. Whatever the help desk asks, both must answer a
 SPDX-License-Identifier: Apache-2.0
 """
 import json
+import pathlib
 
 from api_test import Script, download, new_script
 from muster_cluster import Cluster, Node, World
@@ -25,6 +26,7 @@ def mail(mid: int, word: str, digit: str, outcomes: list[tuple[str, str, str]]) 
             "recipients": [one[0] for one in outcomes], "recipient_count": len(outcomes),
             "outcomes": [{"rid": rid, "recipient": to, "disposition": what, "response": why, "at_ms": AT_MS + mid,
                           "host": f"192.0.2.{digit}"} for rid, (to, what, why) in enumerate(outcomes)],
+            "reply_to": f"{word}@example.org",
             "subject": f"{word} salaries", "subject_raw": word, "names_raw": [word], "size": len(word),
             "sender_ip": f"198.51.100.{digit}", "sender_host": f"{word}.example", "relay_ip": f"192.0.2.{digit}",
             "sbrs": digit, "sender_group": word, "policy": word, "tls": word, "request": {"user": word},
@@ -38,12 +40,13 @@ def mail(mid: int, word: str, digit: str, outcomes: list[tuple[str, str, str]]) 
 
 def records(word: str, digit: str) -> list[dict]:
     def bounce(text: str) -> str:
-        return f"5.1.0 - Unknown address error ('550', ['5.1.1 {text}']) []"
+        return ("Bounced by destination server with response: 5.1.0 - Unknown address error "
+                f"('550', ['5.1.1 Refused by content filter {text}']) []")
     return [mail(1, word, digit, [("bob@example.com", "delivered", f"250 ok {word}")]),
             mail(2, word, digit, [("carla@example.com", "bounced", bounce(word)),
                                   ("dora@example.com", "bounced", bounce("plain"))]),
             mail(3, word, digit, [("bob@example.com", "dropped", "Dropped by antivirus")]),
-            mail(4, word, digit, [("bob@example.com", "quarantined", f'quarantined to "Policy" (about {word}.pdf)')])]
+            mail(4, word, digit, [("bob@example.com", "quarantined", f'quarantined to "Policy" (a filter:{word}.pdf)')])]
 
 
 def open_site(world: World, cluster: Cluster, name: str, stored: list[dict]) -> tuple[Node, Browser]:
@@ -70,6 +73,8 @@ def finding(node: Node, hana: Browser) -> None:
                        ('"carla@example.com"', [2]), ('to:"carla@example.com"', [2]), ("\u201cdora\u201d", [2]),
                        ("To: carla@example.com", [2]), ("From: carla@example.com", []),
                        ("From: Carla Ruiz <carla@example.com>", []), ('To: "Ruiz, C" <carla@example.com>', [2]),
+                       ("carla@example.com,", [2]), ("carla@example.com, bob@example.com", [4, 3, 2, 1]),
+                       ('To: "Ruiz, C" <carla@example.com>; Bob <bob@example.com>', [4, 3, 2, 1]),
                        ("Message-ID: <3@example.org>", [3])):
         status, answer = hana.call("delivery.search", {"text": text})
         check_equal(f"{text}: {status} {answer}", [one["mid"] for one in answer.get("messages", [{"mid": 0}])], mids)
@@ -118,6 +123,19 @@ def paging(node: Node, hana: Browser) -> None:
     check_equal("a sequence alone", hana.call("delivery.search", {"text": "bulk", "before_sequence": 5})[0], 400)
 
 
+def mailing(node: Node, hana: Browser) -> None:
+    everyone = [f"reader{number}@example.com" for number in range(300)]
+    lines = ["Start MID 500 ICID 5", "MID 500 ICID 5 From: <news@example.net>",
+             *(f"MID 500 ICID 5 RID {rid} To: <{to}>" for rid, to in enumerate(everyone)),
+             "MID 500 queued for delivery",
+             *(f"Message done DCID 6 MID 500 to RID [{rid}]" for rid in range(300)), "Message finished MID 500 done"]
+    log = pathlib.Path(node.directory, "mail.log")
+    log.write_text("".join(f"Fri Jan  2 03:04:05 2026 Info: {line}\n" for line in lines))
+    node.muster("records", "import", "--serial", "ESA1", "--timezone", "UTC", str(log))
+    [result] = hana.call("delivery.search", {"text": "from:news@example.net"})[1]["messages"][0]["results"]
+    check_equal("those that are not listed are counted", len(result["recipients"]) + result["unlisted"], 300)
+
+
 def everything_else(node: Node, hana: Browser, token: Script) -> None:
     allowed = {"delivery.search", "session.show", "session.confirm", "session.close", "cluster.admit",
                "cluster.standing"}  # The last two are open to strangers.
@@ -157,6 +175,7 @@ def main() -> None:
         finding(node, hana)
         guessing(hana, plain)
         paging(node, hana)
+        mailing(node, hana)
         everything_else(node, hana, new_script(node, hana.address, "tickets", "helpdesk"))
 
 

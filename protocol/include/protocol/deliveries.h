@@ -35,6 +35,7 @@ struct rpc_delivery_result {
     struct slice cause;
     struct slice name; /* Of a filter or a sender group. */
     struct slice code; /* That the logged answer begins with: "550", "5.1.1" or "550 5.1.1". */
+    uint64_t unlisted; /* Of a large mailing: further recipients who share it. */
 };
 
 struct rpc_delivery {

@@ -44,6 +44,10 @@ static void test_mail(void **state)
         {"rejected", "Rejected by RAT", "rejected|1||recipient||;"},
         /* The other side chooses these words. */
         {"delivered", "Dropped by CASE", "delivered|1||||;"},
+        {"bounced", "Bounced by destination server with response: 5.7.1 Spam filter says no",
+         "bounced|1||||5.7.1 Spam filter says no;"},
+        {"quarantined", "quarantined to \"Own\" (file filter:a.pdf)",
+         "quarantined|1|Own|||quarantined to \"Own\" (file filter:a.pdf);"},
         {"pending", "Dropped by CASE", "pending|1||||Dropped by CASE;"},
         {"pending", "4.1.0 - Unknown address error ('451', ['4.7.1 Greylisted']) []",
          "pending|1||||4.7.1 Greylisted;"},

@@ -36,6 +36,7 @@ function Result({ result }: { result: DeliveryResult }) {
   const who = (
     <b>
       <Foreign text={result.recipients.join(', ')} max={4000} />
+      {result.unlisted > 0 && ` ${t('and_more', { n: result.unlisted })}`}
     </b>
   );
   let what: preact.ComponentChildren = known ? parts(`result_${known}`, { who }) : word('outcome', result.disposition);

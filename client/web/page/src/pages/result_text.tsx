@@ -22,8 +22,8 @@ export function whyOf({ cause = '', name = '', quarantine = '', response = '' }:
   return about ? t('why_named', { why: word('cause', cause), name: plain(about, 80) }) : word('cause', cause);
 }
 
-function Who({ recipients }: { recipients: string[] }) {
-  const more = recipients.length - RECIPIENTS_SHOWN;
+function Who({ recipients, unlisted }: { recipients: string[]; unlisted: number }) {
+  const more = Math.max(recipients.length - RECIPIENTS_SHOWN, 0) + unlisted;
   return (
     <b title={more > 0 ? plain(recipients.join(', '), 4000) : undefined}>
       <Foreign text={recipients.slice(0, RECIPIENTS_SHOWN).join(', ')} max={1000} />
@@ -44,20 +44,20 @@ const told = [
   'finished',
 ] as const;
 
-function whatOf(record: MessageRecord, { disposition, recipients = [], quarantine }: RecordResult) {
+function whatOf(record: MessageRecord, { disposition, recipients = [], unlisted = 0, quarantine }: RecordResult) {
   const known = told.find(one => one === disposition);
   if (!known || recipients.length === 0) {
     return word(record.direction === 'web' ? 'web' : 'outcome', disposition);
   }
-  const who = <Who recipients={recipients} />;
+  const who = <Who recipients={recipients} unlisted={unlisted} />;
   return known === 'quarantined' && quarantine
     ? parts('result_held_in', { who, quarantine: plain(quarantine, 80) })
     : parts(`result_${known}`, { who });
 }
 
 /* What happened later belongs into the sentence itself. */
-function sequelOf({ cause, recipients = [], quarantine }: RecordResult) {
-  const who = recipients.length > 0 && <Who recipients={recipients} />;
+function sequelOf({ cause, recipients = [], unlisted = 0, quarantine }: RecordResult) {
+  const who = recipients.length > 0 && <Who recipients={recipients} unlisted={unlisted} />;
   if (who && cause === 'removed') {
     return parts('result_removed', { who });
   }

@@ -402,6 +402,7 @@ export interface RecordResult {
   name?: string;
   response?: string;
   category?: string;
+  unlisted?: number;
 }
 
 export interface StoredRecord {
@@ -620,6 +621,7 @@ export interface DeliveryResult {
   cause: string;
   name: string;
   code: string;
+  unlisted: number;
 }
 
 export interface MailDelivery {
