@@ -1,5 +1,5 @@
 /*
- * refusal_doc: prints the last section of docs/troubleshooting.md, every refusal with its remedy, from
+ * refusal_doc: prints the last section of docs/troubleshooting.md, every refusal with its reason, from
  * the table in store/apply/refusal.c. A test compares the page with what this prints.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -26,11 +26,10 @@ int main(void)
     qsort(refusals, count, sizeof refusals[0], compare_names);
 
     (void)printf("## Refusals\n\n"
-                 "A refused command changed nothing.\n\n"
-                 "| name | reason | what to do |\n| --- | --- | --- |\n");
+                 "A refused command changed nothing. Its message says what to do.\n\n"
+                 "| name | reason |\n| --- | --- |\n");
     for (size_t i = 0; i < count; i++) {
-        (void)printf("| `%s` | %s | %s |\n", refusal_name(refusals[i]), refusal_reason(refusals[i]),
-                     refusal_remedy(refusals[i]));
+        (void)printf("| `%s` | %s |\n", refusal_name(refusals[i]), refusal_reason(refusals[i]));
     }
     return fflush(stdout) == 0 ? 0 : 1;
 }
