@@ -9,6 +9,7 @@
 #include "archiver.h"
 #include "base/clock.h"
 #include "merge/file_sweep.h"
+#include "merge/message_inherit.h"
 #include "node/daemon.h"
 
 #define PAGE_COUNT 50U
@@ -16,7 +17,8 @@
 #define RETRY_MS 2000U
 #define LOSS_RETRY_MS 10000U
 
-_Static_assert(PAGE_COUNT <= FILE_PARTS_MAX, "a page is submitted in one step");
+_Static_assert(1 + MESSAGE_RELATIONS_MAX <= FILE_PARTS_MAX,
+               "a message is submitted with its copies");
 
 static json_t *query_of(const struct archive_recall *recall)
 {
@@ -42,13 +44,115 @@ static void note_loss(struct archive_recall *recall, const struct codec_list *mo
     }
 }
 
+static bool has_value(const struct message_record *message, struct slice value)
+{
+    const struct record_observable *observables = message->observables.items;
+    for (size_t i = 0; i < message->observables.count; i++) {
+        if (slice_equal(observables[i].value, value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The first of the files that are searched for; empty if it has none. */
+static struct slice file_of(const struct archive_recall *recall,
+                            const struct message_record *message)
+{
+    for (size_t i = 0; i < recall->question.count; i++) {
+        const struct slice digest = {recall->question.digests[i], FILE_DIGEST_SIZE};
+        if (has_value(message, digest)) {
+            return digest;
+        }
+    }
+    return (struct slice){0};
+}
+
+/* A scanner's log names only the original's MID, so a copy may lack the digest. It gets it here. */
+static struct status add_copy(struct archive_recall *recall, const struct message_record *original,
+                              uint64_t mid)
+{
+    char id[RECORD_ID_SIZE];
+    struct archive_named named = {
+        .serial = original->serial,
+        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
+    struct archive_named *const asked[] = {&named};
+    struct codec_list list = {0};
+    struct status status = archive_query_complete(recall->link, asked, 1, &recall->arena);
+    status =
+        failed(status) ? status : message_stories_group(&named.revisions, &recall->arena, &list);
+    struct message_story *stories = list.items;
+    for (size_t i = 0; !failed(status) && i < list.count; i++) {
+        struct message_record *copy = &stories[i].whole;
+        /* After a reset of the appliance, both MIDs can occur again. */
+        if (message_original(copy) != original->mid || copy->last_ms < original->start_ms ||
+            copy->start_ms > original->last_ms || file_of(recall, copy).size > 0) {
+            continue;
+        }
+        const size_t count = copy->observables.count;
+        struct record_observable *all = arena_alloc(&recall->arena, count + 1, sizeof *all);
+        const struct slice digest = arena_copy(&recall->arena, file_of(recall, original));
+        if (all == NULL || digest.data == NULL) {
+            return fail(STATUS_NO_MEMORY, "read documents");
+        }
+        all[0] = (struct record_observable){.type = slice_of("sha256"), .value = digest};
+        for (size_t at = 0; at < count; at++) {
+            all[at + 1] = ((const struct record_observable *)copy->observables.items)[at];
+        }
+        copy->observables = (struct codec_list){.items = all, .count = count + 1};
+        ((struct message_story *)recall->stories.items)[recall->stories.count++] = stories[i];
+        break;
+    }
+    return status;
+}
+
+static struct status add_family(struct archive_recall *recall, const struct archive_hit *hit)
+{
+    struct message_story *story =
+        (struct message_story *)recall->stories.items + recall->stories.count;
+    struct status status = archive_hit_story(hit, &recall->arena, story);
+    if (failed(status)) {
+        return status;
+    }
+    recall->stories.count++;
+    const struct message_relation *relations = story->whole.relations.items;
+    for (size_t i = 0; i < story->whole.relations.count && !failed(status); i++) {
+        if (message_relation_is_to_copy(&relations[i])) {
+            status = add_copy(recall, &story->whole, relations[i].mid);
+        }
+    }
+    return status;
+}
+
+/* The page ends early if its messages have many copies. */
+static struct status read_page(struct archive_recall *recall)
+{
+    struct codec_list found = {0};
+    recall->next = (struct record_position){0};
+    recall->stories = (struct codec_list){
+        .items = arena_alloc(&recall->arena, FILE_PARTS_MAX, sizeof(struct message_story))};
+    if (recall->stories.items == NULL) {
+        return fail(STATUS_NO_MEMORY, "read documents");
+    }
+    struct status status = archive_query_find(recall->link, query_of(recall), recall->position,
+                                              PAGE_COUNT, &recall->arena, &found);
+    const struct archive_hit *hits = found.items;
+    for (size_t i = 0; i < found.count && !failed(status) && recall->next.sequence == 0; i++) {
+        status = add_family(recall, &hits[i]);
+        if (i + 1 == PAGE_COUNT ||
+            recall->stories.count + 1 + MESSAGE_RELATIONS_MAX > FILE_PARTS_MAX) {
+            recall->next = hits[i].position;
+        }
+    }
+    return status;
+}
+
 static void on_work(uv_work_t *work)
 {
     struct archive_recall *recall = work->data;
     recall->page_status = archive_link_reach(recall->link, clock_monotonic_ms() + PAGE_MS_MAX);
     if (!failed(recall->page_status)) {
-        recall->page_status = archive_query_find(recall->link, query_of(recall), recall->position,
-                                                 PAGE_COUNT, &recall->arena, &recall->hits);
+        recall->page_status = read_page(recall);
     }
     struct codec_list months = {0};
     if (!failed(recall->page_status)) {
@@ -57,24 +161,6 @@ static void on_work(uv_work_t *work)
     }
     note_loss(recall, &recall->ledger);
     note_loss(recall, &months);
-}
-
-static struct status hand_over(struct archive_recall *recall)
-{
-    const struct archive_hit *hits = recall->hits.items;
-    struct message_story stories[PAGE_COUNT];
-    const size_t count = recall->hits.count < PAGE_COUNT ? recall->hits.count : PAGE_COUNT;
-    for (size_t i = 0; i < count; i++) {
-        const struct status status = archive_hit_story(&hits[i], &recall->arena, &stories[i]);
-        if (failed(status)) {
-            return status;
-        }
-    }
-    if (count > 0) {
-        file_verdicts_recall(recall->daemon->file_verdicts, &recall->arena,
-                             &(struct codec_list){.items = stories, .count = count});
-    }
-    return OK;
 }
 
 static void on_worked(uv_work_t *work, int code)
@@ -89,16 +175,15 @@ static void on_worked(uv_work_t *work, int code)
     if (failed(recall->status)) {
         recall->retry_at_ms = clock_monotonic_ms() + RETRY_MS;
     } else if (daemon->phase == DAEMON_RUNNING && file_verdicts_can_recall(daemon->file_verdicts)) {
-        const struct archive_hit *hits = recall->hits.items;
-        const size_t count = recall->hits.count;
-        const struct record_position next =
-            count < PAGE_COUNT ? (struct record_position){0} : hits[count - 1].position;
-        recall->status = hand_over(recall);
-        recall->position = failed(recall->status) ? recall->position : next;
-        if (!failed(recall->status) && recall->has_loss) {
+        const struct record_position next = recall->next;
+        if (recall->stories.count > 0) {
+            file_verdicts_recall(daemon->file_verdicts, &recall->arena, &recall->stories);
+        }
+        recall->position = next;
+        if (recall->has_loss) {
             recall->status = fail(STATUS_IO, "the archive has lost documents");
             recall->retry_at_ms = next.sequence == 0 ? clock_monotonic_ms() + LOSS_RETRY_MS : 0;
-        } else if (!failed(recall->status) && next.sequence == 0) {
+        } else if (next.sequence == 0) {
             file_verdicts_answer(daemon->file_verdicts, &recall->question);
         }
     }

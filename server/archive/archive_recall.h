@@ -3,8 +3,9 @@
  *
  * It takes the files whose verdicts were loaded (merge/file_verdicts.h), and searches the archive, on a
  * worker thread, for mail before the cut that has one of them and is not known as malware. Each such
- * message is submitted whole, with the verdict. From there it is like any other: the sweep names its
- * recipients, the archiver updates its document, the cloud gets it, and the deleter takes it again.
+ * message, and each split or rewritten copy of it, is submitted whole, with the verdict. From there it is
+ * like any other: the sweep names its recipients, the archiver updates its document, the cloud gets it,
+ * and the deleter takes it again.
  *
  * While the archive has lost mail, the search is repeated: a restored index may have more.
  *
@@ -33,10 +34,12 @@ struct archive_recall {
     uint64_t cut_ms;
     /* Documents were absent at some page of this search. */
     bool has_loss;
-    /* The last page of the search: the ledger before it, and a list of struct archive_hit. */
+    /* The last page of the search: the ledger before it, a list of struct message_story, and where
+     * to go on; zero at the end. */
     struct arena arena;
     struct codec_list ledger;
-    struct codec_list hits;
+    struct codec_list stories;
+    struct record_position next;
     struct status page_status;
     /* Of the last search that has ended. */
     struct status status;
