@@ -143,12 +143,14 @@ add_room(server
         archive/archive_batch.c
         archive/archive_bulk.c
         archive/archive_checker.c
+        archive/archive_claim.c
         archive/archive_document.c
         archive/archive_entry.c
         archive/archive_ledger.c
         archive/archive_link.c
         archive/archive_month.c
         archive/archive_origin.c
+        archive/archive_overlap.c
         archive/archive_proof.c
         archive/archive_query.c
         archive/archive_reach.c

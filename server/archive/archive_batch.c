@@ -6,7 +6,9 @@
  */
 #include "archive_batch.h"
 
+#include "archive_claim.h"
 #include "archive_entry.h"
+#include "archive_ledger.h"
 
 /* Of the bodies of one batch. Its request is about four times as large. */
 #define BATCH_SIZE_MAX ((size_t)2 << 20U)
@@ -83,6 +85,9 @@ static struct status add_entry(struct work *work, const struct record_view *reco
     for (size_t i = 0; i < entry->named.revisions.count; i++) {
         work->size += revisions[i].body.size;
     }
+    const uint64_t from_ms =
+        record->kind == RECORD_WEB ? work->batch->web_from_ms : work->batch->complete_from_ms;
+    work->batch->has_old = work->batch->has_old || record->observed_at_ms < from_ms;
     work->count++;
     return OK;
 }
@@ -161,6 +166,34 @@ static struct status merge_entries(struct work *work)
 
 /* ---- Writing ---- */
 
+static bool writes_to(const struct work *work, const struct archive_month *month)
+{
+    for (size_t i = 0; i < work->count; i++) {
+        const struct record_view *revisions = work->entries[i].named.revisions.items;
+        for (size_t at = 0; at < work->entries[i].named.revisions.count; at++) {
+            if ((revisions[at].kind == RECORD_WEB) == month->is_web &&
+                archive_month_of(revisions[at].observed_at_ms) == month->month) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Only a restore or an adoption gives sequences out again. */
+static struct status map_indices(struct work *work)
+{
+    struct archive_link *link = work->batch->link;
+    struct codec_list undated = {0};
+    struct status status =
+        work->batch->version_base > 1 ? archive_ledger_undated(link, &work->arena, &undated) : OK;
+    const struct archive_month *months = undated.items;
+    for (size_t i = 0; i < undated.count && !failed(status); i++) {
+        status = writes_to(work, &months[i]) ? archive_ledger_map(link, &months[i]) : OK;
+    }
+    return status;
+}
+
 /* For the entries up to `work->end`, which a failure lowers. */
 static struct status send_actions(struct work *work,
                                   void (*add)(struct archive_bulk *, const struct archive_entry *))
@@ -181,9 +214,11 @@ struct status archive_batch_send(struct archive_batch *batch)
     batch->through = batch->mark;
     /* An index that began without the template would answer wrongly for a month. */
     struct status status = archive_link_identify(batch->link, instance);
+    status = failed(status) ? status : archive_claim_renew(batch->link, batch->claim);
     status = failed(status) ? status : archive_template_install(batch->link);
     status = failed(status) ? status : read_entries(&work);
     status = failed(status) ? status : merge_entries(&work);
+    status = failed(status) ? status : map_indices(&work);
     if (!failed(status)) {
         const struct status put = send_actions(&work, archive_entry_put);
         status = send_actions(&work, archive_entry_vacate);

@@ -20,12 +20,16 @@ struct archive_batch {
     size_t count_max;
     /* See archive_entry_read(). */
     uint64_t version_base;
+    /* See archive_claim_renew(). */
+    uint64_t claim;
     /* The cluster has all mail, and all web requests, from these times on. */
     uint64_t complete_from_ms;
     uint64_t web_from_ms;
 
     /* The result, even after a failure: the archive has every record up to this one. */
     uint64_t through;
+    /* It had messages that reads take from the archive at once. */
+    bool has_old;
 };
 
 /* Fails as archive_link_call() does, or as the store does. */

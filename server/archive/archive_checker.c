@@ -8,6 +8,8 @@
  */
 #include "archive_checker.h"
 
+#include "archive_claim.h"
+#include "archiver.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "node/daemon.h"
@@ -24,7 +26,10 @@
 
 static struct status take_census(struct archive_check *round)
 {
-    const struct status status = archive_ledger_purge(round->proof.link, &round->view.months);
+    struct status status = archive_claim_renew(round->proof.link, round->proof.claim);
+    if (!failed(status)) {
+        status = archive_ledger_purge(round->proof.link, &round->view.months);
+    }
     if (failed(status)) {
         return status;
     }
@@ -242,6 +247,16 @@ static bool find_news(struct archive_checker *checker, const struct archive_view
     return true;
 }
 
+static void take_doubt(struct archive_checker *checker)
+{
+    struct archive_shared *shared = &checker->daemon->archiver->shared;
+    const uint64_t before_ms =
+        checker->walk.state == WALK_NONE ? atomic_exchange(&shared->doubted_before_ms, 0) : 0;
+    if (before_ms != 0) {
+        checker->walk = (struct archive_walk){.state = WALK_PROVING, .query.until_ms = before_ms};
+    }
+}
+
 static void act(struct archive_checker *checker, const struct archive_view *view)
 {
     struct command command;
@@ -254,6 +269,7 @@ static void act(struct archive_checker *checker, const struct archive_view *view
         checker->lost_count = 0;
         checker->walk = (struct archive_walk){.state = WALK_PROVING};
     }
+    take_doubt(checker);
     const bool is_census =
         checker->walk.state == WALK_COUNTING || clock_monotonic_ms() >= checker->census_at_ms;
     if (!is_census && checker->walk.state == WALK_NONE) {

@@ -6,7 +6,8 @@
  *   census  deletes the expired indices, and counts the others (archive_ledger.h). Once a minute,
  *           and when the deleter needs it: it deletes only what the ledger counts.
  *   walk    proves the next page of the cluster's records (archive_proof.h). A walk goes through all
- *           records on request, and through the months in which a census has missed more than before.
+ *           records on request, through the months in which a census has missed more than before, and
+ *           through those before the cut when a read has found a difference.
  *
  * What a census still misses after the walk, only the archive had: it is lost.
  *

@@ -6,8 +6,10 @@
 #include "archive_ledger.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
+#include "base/clock.h"
 #include "https/json_read.h"
 
 /* Lines in one query. OpenSearch takes 1,024 clauses. */
@@ -94,7 +96,7 @@ struct status archive_ledger_read(const char *prefix, const json_t *answer, stru
 
 static struct status ask_indices(struct archive_link *link, json_t *query, json_t **out)
 {
-    /* The documents of 0.3.0 lack the time, and may get any when they are sent again. */
+    /* The documents of 0.3.0 lack the time: see date_indices(). */
     json_t *highest = json_pack("{s:{s:{s:s}},s:{s:{s:s,s:I}}}", "last", "max", "field",
                                 "muster.sequence", "stored", "max", "field", ARCHIVE_FIELD_STORED,
                                 "missing", (json_int_t)RECORD_TIME_MAX_MS);
@@ -119,6 +121,69 @@ static struct status count_indices(struct archive_link *link, json_t *query, str
 static json_t *up_to(json_int_t sequence)
 {
     return json_pack("{s:{s:{s:I}}}", "range", "muster.sequence", "lte", sequence);
+}
+
+static json_t *dated(void)
+{
+    return json_pack("{s:{s:s}}", "exists", "field", ARCHIVE_FIELD_STORED);
+}
+
+/* A time that no document of the index was first stored after. `dated_ms` is the last that one has. */
+static uint64_t stored_until(const struct archive_month *line, const struct archive_month *found,
+                             uint64_t dated_ms)
+{
+    const uint64_t now_ms = clock_now_ms();
+    if (line == NULL || line->stored_ms == RECORD_TIME_MAX_MS) {
+        return dated_ms > now_ms ? dated_ms : now_ms;
+    }
+    if (dated_ms > line->stored_ms) {
+        return dated_ms;
+    }
+    const bool has_more =
+        found->count + line->absent_count > line->count || found->sequence > line->sequence;
+    return has_more && now_ms > line->stored_ms ? now_ms : line->stored_ms;
+}
+
+/* A document without a time gets its true one when it is sent again. So that it stays within its line
+ * then, and later mail does not, it counts as stored when a census first saw it. */
+static struct status date_indices(struct archive_link *link, const struct codec_list *ledger,
+                                  struct arena *arena, struct codec_list *present)
+{
+    struct archive_month *found = present->items;
+    struct codec_list times = {0};
+    struct status status = OK;
+    for (size_t i = 0; i < present->count && !failed(status); i++) {
+        if (found[i].stored_ms != RECORD_TIME_MAX_MS) {
+            continue;
+        }
+        status = times.items == NULL ? count_indices(link, dated(), arena, &times) : OK;
+        const struct archive_month *timed = find_month(&times, &found[i]);
+        found[i].stored_ms = stored_until(find_month(ledger, &found[i]), &found[i],
+                                          timed == NULL ? 0 : timed->stored_ms);
+    }
+    return status;
+}
+
+struct status archive_ledger_undated(struct archive_link *link, struct arena *arena,
+                                     struct codec_list *out)
+{
+    return count_indices(link, json_pack("{s:{s:o}}", "bool", "must_not", dated()), arena, out);
+}
+
+struct status archive_ledger_map(struct archive_link *link, const struct archive_month *month)
+{
+    char index[ARCHIVE_INDEX_SIZE];
+    char path[ARCHIVE_INDEX_SIZE + sizeof "/*/_mapping"];
+    json_t *answer = NULL;
+    (void)snprintf(path, sizeof path, "/%s*/_mapping",
+                   archive_month_index(archive_link_prefix(link), month, index));
+    const struct archive_request request = {
+        .method = "PUT",
+        .path = path,
+        .body = slice_of("{\"properties\":{\"" ARCHIVE_FIELD_STORED "\":{\"type\":\"long\"}}}")};
+    const struct status status = archive_link_call(link, &request, &answer);
+    json_decref(answer);
+    return failed(status) ? wrap(status, "add a field to the mapping of %s", index) : OK;
 }
 
 /* The documents that a line of the ledger counts. */
@@ -195,6 +260,7 @@ struct status archive_ledger_count(struct archive_link *link, const struct codec
     struct codec_list present = {0};
     /* This request never varies, so OpenSearch has it cached for the indices that have not changed. */
     struct status status = count_indices(link, up_to(INT64_MAX), arena, &present);
+    status = failed(status) ? status : date_indices(link, ledger, arena, &present);
     struct archive_month *months =
         arena_alloc(arena, ledger->count + present.count, sizeof *months);
     *out = (struct codec_list){.items = months};

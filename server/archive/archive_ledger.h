@@ -31,6 +31,15 @@ MUST_USE struct status archive_ledger_count(struct archive_link *link,
 MUST_USE struct status archive_ledger_read(const char *prefix, const json_t *answer,
                                            struct arena *arena, struct codec_list *out);
 
+/* The months, as such a list, that have documents without a time of storing: 0.3.0 made their indices. */
+MUST_USE struct status archive_ledger_undated(struct archive_link *link, struct arena *arena,
+                                              struct codec_list *out);
+
+/* Make the index of such a month keep the times of new documents. Without them, one whose sequence was
+ * given out before would stand in for a lost one. */
+MUST_USE struct status archive_ledger_map(struct archive_link *link,
+                                          const struct archive_month *month);
+
 /* Delete the indices of the expired months, whatever suffix their names have. */
 MUST_USE struct status archive_ledger_purge(struct archive_link *link,
                                             const struct codec_list *ledger);

@@ -27,6 +27,8 @@ struct archive_shared {
     atomic_uint_least64_t mark;
     /* A reader waits for the mark to move. */
     atomic_bool is_awaited;
+    /* A reader has found that the archive lacks records of the cluster before this time; or 0. */
+    atomic_uint_least64_t doubted_before_ms;
     /* Monotonic. A reader has waited in vain; until then others do not try. */
     atomic_uint_least64_t silent_until_ms;
 };

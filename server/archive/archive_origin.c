@@ -59,7 +59,7 @@ static struct status read_origin(const json_t *answer, struct store *store,
     return status;
 }
 
-struct status archive_origin_find(struct archive_link *link, struct store *store,
+struct status archive_origin_find(struct archive_link *link, struct store *store, uint64_t claim,
                                   struct archive_origin *out)
 {
     json_t *answer = NULL;
@@ -67,7 +67,7 @@ struct status archive_origin_find(struct archive_link *link, struct store *store
     json_t *more =
         json_pack("{s:o,s:b,s:b,s:{s:{s:{s:s}}}}", "query", archive_query_period(0, 0), "version",
                   1, "track_total_hits", 1, "aggs", "first", "min", "field", "@timestamp");
-    *out = (struct archive_origin){0};
+    *out = (struct archive_origin){.version_base = claim + VERSION_MARGIN};
     if (json_object_update_new(body, more) != 0) {
         json_decref(body);
         body = NULL;

@@ -15,12 +15,12 @@ struct archive_origin {
     uint64_t newest_ms;
     /* The newest message is one that this cluster has stored: the place is its archive, or a copy. */
     bool is_own;
-    /* With this, the cluster's versions are above those that are there. */
+    /* With this, the cluster's versions are above those that are there, and so is its claim. */
     uint64_t version_base;
 };
 
-/* Fails as archive_query_send() does, or as the store does. */
+/* `claim` is the place's (archive_claim.h). Fails as archive_query_send() does, or as the store does. */
 MUST_USE struct status archive_origin_find(struct archive_link *link, struct store *store,
-                                           struct archive_origin *out);
+                                           uint64_t claim, struct archive_origin *out);
 
 #endif

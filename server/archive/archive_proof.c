@@ -5,6 +5,7 @@
  */
 #include "archive_proof.h"
 
+#include "archive_claim.h"
 #include "archiver.h"
 #include "base/clock.h"
 #include "node/daemon.h"
@@ -125,7 +126,10 @@ static struct status repair(struct comparison *comparison, size_t count)
 {
     struct archive_difference left = {0};
     size_t left_count = 0;
-    struct status status = archive_template_install(comparison->proof->link);
+    struct status status = archive_claim_renew(comparison->proof->link, comparison->proof->claim);
+    if (!failed(status)) {
+        status = archive_template_install(comparison->proof->link);
+    }
     if (!failed(status)) {
         status = send_first(comparison, count, archive_entry_put);
     }
@@ -138,20 +142,26 @@ static struct status repair(struct comparison *comparison, size_t count)
     return status;
 }
 
+static struct status compare_records(struct comparison *comparison,
+                                     const struct record_view *records, size_t count,
+                                     struct archive_difference *difference, size_t *differing_count)
+{
+    struct status status = OK;
+    for (size_t i = 0; i < count && !failed(status); i++) {
+        status = add_entry(comparison, &records[i]);
+    }
+    return failed(status) ? status
+                          : compare(comparison, comparison->count, difference, differing_count);
+}
+
 static struct status prove_step(struct comparison *comparison, const struct record_view *records,
                                 size_t count)
 {
     struct archive_proof *proof = comparison->proof;
     struct archive_difference found = {0};
     size_t differing_count = 0;
-    struct status status = OK;
     archive_link_set_deadline(proof->link, clock_monotonic_ms() + STEP_MS_MAX);
-    for (size_t i = 0; i < count && !failed(status); i++) {
-        status = add_entry(comparison, &records[i]);
-    }
-    if (!failed(status)) {
-        status = compare(comparison, comparison->count, &found, &differing_count);
-    }
+    struct status status = compare_records(comparison, records, count, &found, &differing_count);
     if (!failed(status) && differing_count > 0) {
         status = repair(comparison, differing_count);
         archive_difference_add(failed(status) ? &proof->unrepaired : &proof->repaired, found);
@@ -173,6 +183,25 @@ struct status archive_proof_records(struct archive_proof *proof, const struct co
                             records->count - i < STEP_COUNT ? records->count - i : STEP_COUNT);
         arena_release(&comparison.arena);
     }
+    return status;
+}
+
+struct status archive_proof_compare(struct archive_proof *proof, const struct codec_list *records,
+                                    bool *out_differs)
+{
+    struct status status = OK;
+    size_t differing_count = 0;
+    for (size_t i = 0; i < records->count && !failed(status) && differing_count == 0;
+         i += STEP_COUNT) {
+        struct archive_entry entries[STEP_COUNT];
+        struct comparison comparison = {.proof = proof, .entries = entries};
+        struct archive_difference found;
+        status = compare_records(&comparison, (const struct record_view *)records->items + i,
+                                 records->count - i < STEP_COUNT ? records->count - i : STEP_COUNT,
+                                 &found, &differing_count);
+        arena_release(&comparison.arena);
+    }
+    *out_differs = differing_count > 0;
     return status;
 }
 
@@ -261,6 +290,7 @@ struct status archive_proof_init(struct archive_proof *proof, struct daemon *dae
                                      &proof->link);
     }
     proof->generation = view.generation;
+    proof->claim = view.version_base;
     proof->mark = view.mark;
     proof->last_sequence = export.last_sequence;
     arena_release(&arena);

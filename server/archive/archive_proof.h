@@ -18,6 +18,8 @@ struct archive_proof {
     struct archive_link *link;
     uint64_t generation;
     uint64_t version_base;
+    /* See archive_claim_renew(). */
+    uint64_t claim;
     /* Revisions above it are not expected yet. */
     uint64_t mark;
     /* The last sequence that was flushed: the version of what is sent again. */
@@ -37,7 +39,11 @@ MUST_USE struct status archive_proof_init(struct archive_proof *proof, struct da
 MUST_USE struct status archive_proof_records(struct archive_proof *proof,
                                              const struct codec_list *records);
 
-/* The same for the records of a deletion. It first makes sure which archive answers, and ends
+/* Whether it lacks any of them. This writes nothing, and needs only `store`, `link` and `mark`. */
+MUST_USE struct status archive_proof_compare(struct archive_proof *proof,
+                                             const struct codec_list *records, bool *out_differs);
+
+/* archive_proof_records() for the records of a deletion. It first makes sure which archive answers, and ends
  * after some seconds if none does. */
 MUST_USE struct status archive_proof_deletion(struct archive_proof *proof,
                                               const struct records_delete *command);

@@ -17,6 +17,9 @@
 /* Two rounds of the archiver. */
 #define MARK_WAIT_MS 3000U
 #define MARK_LOOK_MS 10U
+#define REPAIR_LOOK_MS 200U
+
+#define NOT_RECEIVED "it has not received all records yet"
 
 static uint64_t higher(uint64_t one, uint64_t other)
 {
@@ -47,6 +50,9 @@ void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uin
     reach->shared->mark = view.mark;
     reach->end_at_ms = end_at_ms;
     reach->is_stalled = view.error.size > 0;
+    reach->can_repair =
+        daemon_leads(daemon) && !failed(daemon->archiver->checker.own_trouble.status);
+    reach->overlap = (struct archive_overlap){.store = daemon->store, .arena = &reach->arena};
     reach->months = view.months;
     reach->deleted_before_ms[ARCHIVE_MAIL] = archive_month_start_ms(view.mail_from_month);
     reach->deleted_before_ms[ARCHIVE_WEB] = archive_month_start_ms(view.web_from_month);
@@ -84,7 +90,7 @@ static void note_absent(struct archive_reach *reach)
     const struct archive_sum sum =
         archive_reach_absent(reach, reach->scope, reach->since_ms, until_ms);
     if (reach->since_ms >= cut_ms || sum.count == 0) {
-        reach->missing = reach->unkeyed;
+        reach->missing = reach->outdated.until_ms != 0 ? reach->outdated : reach->unkeyed;
         return;
     }
     const uint64_t end_ms = archive_month_start_ms(sum.last_month + 1);
@@ -204,19 +210,103 @@ static struct status find_unarchived(const struct archive_reach *reach, struct r
     return status;
 }
 
-static struct status await_mark(struct archive_reach *reach, const struct record_query *query)
+static bool await_mark(struct archive_reach *reach, uint64_t sequence)
 {
-    uint64_t sequence = 0;
-    struct status status = find_unarchived(reach, *query, &sequence);
-    const uint64_t end_at_ms = end_after(reach, reach->is_stalled ? 0 : MARK_WAIT_MS);
-    while (!failed(status) && reach->shared->mark < sequence) {
+    const bool is_in_vain = reach->is_stalled || reach->outdated.until_ms != 0;
+    const uint64_t end_at_ms = end_after(reach, is_in_vain ? 0 : MARK_WAIT_MS);
+    while (reach->shared->mark < sequence) {
         if (clock_monotonic_ms() >= end_at_ms || reach->shared->is_stopping) {
-            return fail(STATUS_BUSY, "it has not received all records yet");
+            return false;
         }
         reach->shared->is_awaited = true;
         uv_sleep(MARK_LOOK_MS);
     }
+    return true;
+}
+
+/* A waiting record need not fit the query to change its answer: the release of held mail does not. */
+static struct status await_changes(struct archive_reach *reach, struct period period)
+{
+    struct rpc_missing *outdated = &reach->outdated;
+    const struct status status = archive_overlap_find_changes(
+        &reach->overlap, reach->link, reach->shared->mark, reach->complete_from_ms[ARCHIVE_ALL]);
+    if (!failed(status) && !await_mark(reach, archive_overlap_awaited(&reach->overlap, period))) {
+        const bool is_first = outdated->until_ms == 0 || period.from_ms < outdated->since_ms;
+        *outdated =
+            (struct rpc_missing){.since_ms = is_first ? period.from_ms : outdated->since_ms,
+                                 .until_ms = higher(outdated->until_ms, period_last_ms(period)),
+                                 .reason = slice_of(NOT_RECEIVED)};
+    }
     return status;
+}
+
+static struct status await_repair(struct archive_reach *reach, const struct codec_list *records)
+{
+    const bool is_outdated = reach->outdated.until_ms != 0;
+    struct archive_proof proof = {.store = reach->store,
+                                  .link = reach->link,
+                                  .mark = is_outdated ? UINT64_MAX : reach->shared->mark};
+    const uint64_t end_at_ms = end_after(reach, reach->can_repair ? MARK_WAIT_MS : 0);
+    bool differs = false;
+    struct status status = archive_proof_compare(&proof, records, &differs);
+    if (failed(status) || !differs) {
+        return status;
+    }
+    if (is_outdated) {
+        return fail(STATUS_BUSY, NOT_RECEIVED);
+    }
+    reach->shared->doubted_before_ms = archive_reach_cut_ms(reach, ARCHIVE_ALL);
+    while (!failed(status) && differs) {
+        if (clock_monotonic_ms() + REPAIR_LOOK_MS >= end_at_ms || reach->shared->is_stopping) {
+            return fail(STATUS_BUSY, "it lacks records that the cluster has");
+        }
+        uv_sleep(REPAIR_LOOK_MS);
+        status = archive_proof_compare(&proof, records, &differs);
+    }
+    /* The read's census has missed what is back now. */
+    return failed(status) ? status : take_census(reach);
+}
+
+static struct status compare_overlap(struct archive_reach *reach, struct record_query query,
+                                     enum archive_scope scope, struct period period)
+{
+    if (period_is_empty(period)) {
+        return OK;
+    }
+    struct arena arena = {0};
+    struct codec_list records = {0};
+    query.since_ms = period.from_ms;
+    query.until_ms = period_last_ms(period);
+    query.kind = scope == ARCHIVE_WEB ? RECORD_WEB : query.kind;
+    struct status status =
+        archive_overlap_take(&reach->overlap, &query, scope != ARCHIVE_MAIL, &arena, &records);
+    status = failed(status) ? status : await_repair(reach, &records);
+    arena_release(&arena);
+    return status;
+}
+
+static struct status check_overlap(struct archive_reach *reach, const struct record_query *query)
+{
+    const enum archive_scope scope = reach->until_ms == 0 ? ARCHIVE_ALL : reach->scope;
+    const uint64_t cut_ms = archive_reach_cut_ms(reach, scope);
+    uint64_t sequence = 0;
+    struct status status = find_unarchived(reach, *query, &sequence);
+    if (!failed(status) && !await_mark(reach, sequence)) {
+        return fail(STATUS_BUSY, NOT_RECEIVED);
+    }
+    if (failed(status) || query->since_ms >= cut_ms) {
+        return status;
+    }
+    const struct period period =
+        period_before(period_through(query->since_ms, query->until_ms), cut_ms);
+    status = await_changes(reach, period);
+    /* Late imports come first: the ledger has long counted the others. */
+    const uint64_t from_ms = reach->complete_from_ms[scope == ARCHIVE_WEB ? scope : ARCHIVE_MAIL];
+    if (!failed(status) && from_ms > 0) {
+        status = compare_overlap(reach, *query, scope, period_before(period, from_ms));
+    }
+    return failed(status) ? status
+                          : compare_overlap(reach, *query, scope, period_from(period, from_ms));
 }
 
 struct archive_link *archive_reach_link(struct archive_reach *reach,
@@ -231,7 +321,7 @@ struct archive_link *archive_reach_link(struct archive_reach *reach,
     }
     reach->is_counted = reach->is_counted || archive_reach_note(reach, take_census(reach));
     if (reach->is_counted && query != NULL) {
-        (void)archive_reach_note(reach, await_mark(reach, query));
+        (void)archive_reach_note(reach, check_overlap(reach, query));
     }
     return failed(reach->status) ? NULL : reach->link;
 }

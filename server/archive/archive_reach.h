@@ -10,12 +10,17 @@
  * the answer names the period that is incomplete. So it does for months of which the archive has
  * lost documents (archive_ledger.h). It also names what was deleted for good.
  *
+ * The cluster still holds some records from before the cut (archive_overlap.h). A read waits until
+ * they are sent, and compares them with their documents. If those differ, it calls the checker and
+ * waits for the repair; without one, the cluster alone answers, as above.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ARCHIVE_REACH_H
 #define SERVER_ARCHIVE_REACH_H
 
 #include "archive_ledger.h"
+#include "archive_overlap.h"
 #include "protocol/protocol.h"
 
 struct daemon;
@@ -45,6 +50,9 @@ struct archive_reach {
     uint64_t end_at_ms;
     /* The archiver has a failure, so waiting for the mark is in vain. */
     bool is_stalled;
+    /* This node leads, and its checker has no failure. */
+    bool can_repair;
+    struct archive_overlap overlap;
     /* The ledger; once `is_counted`, as this read's own census has found it. */
     struct arena arena;
     struct codec_list months;
@@ -58,6 +66,8 @@ struct archive_reach {
     uint64_t until_ms;
     /* Documents of this period lack a key that was asked for. It is `missing` if nothing else is. */
     struct rpc_missing unkeyed;
+    /* Documents of this period may lack changes that wait in the cluster. It comes before `unkeyed`. */
+    struct rpc_missing outdated;
     struct rpc_missing missing;
     struct rpc_deleted deleted;
 };
@@ -83,7 +93,7 @@ void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, 
                          uint64_t until_ms);
 
 /* The link, if the archive can be asked now. Otherwise NULL, and either `is_needed` or the status
- * is set. With a query, it first waits until the archive has the cluster's records that fit. */
+ * is set. With a query, it first makes sure that the archive has the cluster's records that fit. */
 struct archive_link *archive_reach_link(struct archive_reach *reach,
                                         const struct record_query *query);
 

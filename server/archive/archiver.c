@@ -34,6 +34,10 @@ static void on_advanced(void *argument, struct status status, struct apply_outco
     if (archiver->shared.is_stopping) {
         drop_link(archiver);
     } else if (!failed(status) && outcome.refusal == REFUSAL_NONE) {
+        /* A loss goes unnoticed until the ledger has counted the documents. */
+        if (archiver->batch.has_old) {
+            archive_checker_wake(&archiver->checker);
+        }
         archiver_step(archiver, archiver->daemon);
     }
 }
@@ -141,6 +145,7 @@ static void begin_round(struct archiver *archiver, const struct archive_view *vi
     archiver->shared.is_awaited = false;
     archiver->batch = (struct archive_batch){
         .store = store,
+        .claim = view->version_base,
         .mark = view->mark,
         .last_sequence = export.last_sequence,
         .count_max = ARCHIVE_BATCH_MAX >> archiver->halved_count,

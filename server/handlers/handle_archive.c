@@ -6,6 +6,7 @@
  */
 #include <stdlib.h>
 
+#include "archive/archive_claim.h"
 #include "archive/archive_origin.h"
 #include "archive/archiver.h"
 #include "base/alloc.h"
@@ -104,6 +105,7 @@ struct trial {
     struct archive_view view;
     struct codec_list months;
     char instance[STORE_ID_SIZE_MAX + 1];
+    uint64_t claim;
     struct archive_origin origin;
 };
 
@@ -116,11 +118,14 @@ static void destroy_trial(struct trial *trial)
     }
 }
 
-/* It does what every search begins with. */
+/* It does what every search begins with, and every write. */
 static void check_archive(struct read_job *job)
 {
     struct trial *trial = (struct trial *)job;
     job->status = archive_link_identify(trial->link, trial->instance);
+    if (!failed(job->status)) {
+        job->status = archive_claim_check(trial->link, trial->view.version_base);
+    }
     if (!failed(job->status)) {
         job->status =
             archive_ledger_count(trial->link, &trial->view.months, &trial->arena, &trial->months);
@@ -190,17 +195,31 @@ static bool is_same_place(const struct trial *trial)
            slice_equal(trial->view.place.prefix, slice_of(archive_link_prefix(trial->link)));
 }
 
+static bool is_claimed_by_other(const struct trial *trial)
+{
+    return trial->claim > trial->view.version_base;
+}
+
 static bool is_adoption(const struct trial *trial)
 {
-    return trial->origin.count > 0 && !trial->origin.is_own;
+    return trial->origin.count > 0 && (!trial->origin.is_own || is_claimed_by_other(trial));
+}
+
+/* A claim may have outlived the documents. */
+static bool needs_claim(const struct trial *trial)
+{
+    return is_adoption(trial) || is_claimed_by_other(trial);
 }
 
 static void try_archive(struct read_job *job)
 {
     struct trial *trial = (struct trial *)job;
     job->status = archive_link_identify(trial->link, trial->instance);
-    if (!failed(job->status) && !is_same_place(trial)) {
-        job->status = archive_origin_find(trial->link, trial->store, &trial->origin);
+    if (!failed(job->status)) {
+        job->status = archive_claim_read(trial->link, &trial->claim);
+    }
+    if (!failed(job->status) && (!is_same_place(trial) || is_claimed_by_other(trial))) {
+        job->status = archive_origin_find(trial->link, trial->store, trial->claim, &trial->origin);
     }
     if (!failed(job->status)) {
         job->status = archive_template_install(trial->link);
@@ -257,7 +276,7 @@ static void store_place(struct call *call, const struct trial *trial)
         return;
     }
     const struct slice question = question_of(call, trial);
-    if (is_adoption(trial) && !store_takes(call->daemon->store, COMMAND_ARCHIVE_COUNT)) {
+    if (needs_claim(trial) && !store_takes(call->daemon->store, COMMAND_ARCHIVE_COUNT)) {
         call_fail_unchanged(call,
                             fail(STATUS_REFUSED,
                                  "the archive has another cluster's documents\n"
@@ -272,10 +291,10 @@ static void store_place(struct call *call, const struct trial *trial)
     struct command command = {.type = COMMAND_ARCHIVE_ENABLE,
                               .body.archive_enable = {.place = place_of(&params, &trial->view),
                                                       .key_epoch = keys->epoch}};
+    command.body.archive_enable.version_base = needs_claim(trial) ? trial->origin.version_base : 0;
     if (is_adoption(trial)) {
         /* A message with a date in the future must not send all searches to the archive. */
         const uint64_t now_ms = clock_now_ms();
-        command.body.archive_enable.version_base = trial->origin.version_base;
         command.body.archive_enable.adopted_before_ms =
             trial->origin.newest_ms < now_ms ? trial->origin.newest_ms + 1 : now_ms;
     }

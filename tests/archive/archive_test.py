@@ -14,10 +14,12 @@ from opensearch import OpenSearch
 import checking
 import daily
 import invented
+import overlapping
 import reading
 import writing
 
-PARTS = ("writing", "reading", "site", "daily", "losing", "adopting", "filling", "keeping", "replacing", "mishaps")
+PARTS = ("writing", "reading", "site", "daily", "losing", "adopting", "filling", "keeping", "replacing", "mishaps",
+         "overlapping", "displacing")
 
 
 def run_together(tests: dict[str, Callable[[], None]]) -> None:
@@ -56,6 +58,8 @@ def main() -> None:
                  "adopting": lambda: checking.test_adopting(ports), "filling": lambda: checking.test_filling(ports),
                  "keeping": lambda: checking.test_keeping(ports), "replacing": lambda: checking.test_replacing(ports),
                  "mishaps": lambda: checking.test_mishaps(ports),
+                 "overlapping": lambda: overlapping.test_overlapping(ports),
+                 "displacing": lambda: overlapping.test_displacing(ports),
                  "site": lambda: invented.test(ports, options.seed, options.mails, options.every)}
         run_together({name: tests[name] for name in ([options.only] if options.only else PARTS)})
 

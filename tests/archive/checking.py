@@ -77,7 +77,7 @@ def check_lost_index(cluster: Cluster, archive: Archive) -> None:
     keep(cluster, 7)
     wait_stored(cluster, 7)
     check(flow(cluster) == ([1] * 25, {}), f"{flow(cluster)}")
-    copy = ask(archive.port, "GET", f"{index}/_search?size=100&version=true")["hits"]["hits"]
+    copy = ask(archive.port, "GET", f"{index}/_search?size=100&version=true&sort=@timestamp")["hits"]["hits"]
     ask(archive.port, "DELETE", index)
 
     days, missing = flow(cluster)
