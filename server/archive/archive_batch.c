@@ -168,16 +168,15 @@ static struct status merge_entries(struct work *work)
 
 static bool writes_to(const struct work *work, const struct archive_month *month)
 {
-    for (size_t i = 0; i < work->count; i++) {
+    bool does = false;
+    for (size_t i = 0; i < work->count && !does; i++) {
         const struct record_view *revisions = work->entries[i].named.revisions.items;
-        for (size_t at = 0; at < work->entries[i].named.revisions.count; at++) {
-            if ((revisions[at].kind == RECORD_WEB) == month->is_web &&
-                archive_month_of(revisions[at].observed_at_ms) == month->month) {
-                return true;
-            }
+        for (size_t at = 0; at < work->entries[i].named.revisions.count && !does; at++) {
+            does = (revisions[at].kind == RECORD_WEB) == month->is_web &&
+                   archive_month_of(revisions[at].observed_at_ms) == month->month;
         }
     }
-    return false;
+    return does;
 }
 
 /* Only a restore or an adoption gives sequences out again. */

@@ -102,10 +102,10 @@ static struct status read_waiting(struct store *store, struct waiting *waiting)
         status =
             store_find(store, &waiting->arena, &query, PAGE_COUNT, &found, &query.before_sequence);
         const struct record_view *records = found.items;
+        if (!failed(status) && found.count > 0 && waiting->last_sequence == 0) {
+            waiting->last_sequence = records->sequence;
+        }
         for (size_t i = 0; !failed(status) && i < found.count; i++) {
-            if (waiting->last_sequence == 0) {
-                waiting->last_sequence = records[i].sequence;
-            }
             status = records[i].sequence > waiting->mark ? add_waiting(waiting, &records[i]) : OK;
         }
         waiting->is_all = query.before_sequence <= waiting->mark + 1;
