@@ -353,6 +353,20 @@ static const struct column answer_columns[] = {
     {"ERROR", "error", COLUMN_TEXT},
 };
 
+#define ANSWER_COLUMN_COUNT (sizeof(answer_columns) / sizeof(answer_columns[0]))
+
+/* The field `error` of a completed action is a warning. CSV keeps the title that programs know. */
+static const char *error_title(const struct cli *cli)
+{
+    return cli->csv ? "ERROR" : "DETAIL";
+}
+
+static void title_answer_columns(const struct cli *cli, struct column out[ANSWER_COLUMN_COUNT])
+{
+    memcpy(out, answer_columns, sizeof(answer_columns));
+    out[ANSWER_COLUMN_COUNT - 1].title = error_title(cli);
+}
+
 /* The action that the cloud offers under this name; NULL after saying that there is none. */
 static const struct rpc_pivot_action *
 find_action(struct cli *cli, const struct record_observable *observable, int *exit_code)
@@ -385,16 +399,18 @@ static int exit_of_state(struct slice state)
 
 int cmd_show_action(struct cli *cli, const struct rpc_pivot_answer *answer)
 {
-    static const struct column outcome_columns[] = {
+    const struct column outcome_columns[] = {
         {"APPLIANCE", "appliance", COLUMN_TEXT},
         {"STATE", "state", COLUMN_TEXT},
-        {"ERROR", "error", COLUMN_TEXT},
+        {error_title(cli), "error", COLUMN_TEXT},
     };
+    struct column columns[ANSWER_COLUMN_COUNT];
+    title_answer_columns(cli, columns);
     int exit_code = 0;
     if (output_json(cli, &rpc_pivot_answer_codec, answer, &exit_code)) {
         return exit_code != 0 ? exit_code : exit_of_state(answer->state);
     }
-    exit_code = output_facts(cli, &rpc_pivot_answer_codec, answer, COLUMNS(answer_columns));
+    exit_code = output_facts(cli, &rpc_pivot_answer_codec, answer, COLUMNS(columns));
     /* The module of a release or deletion is its one gateway. */
     const struct rpc_action_outcome *first = answer->outcomes.items;
     if (exit_code == 0 && answer->outcomes.count > 0 &&
@@ -499,7 +515,9 @@ static int run_pivot_actions(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_pivot_answers_codec, &answers, &exit_code)) {
         return exit_code;
     }
-    exit_code = output_list(cli, &rpc_pivot_answer_codec, &answers.actions, COLUMNS(answer_columns),
+    struct column columns[ANSWER_COLUMN_COUNT];
+    title_answer_columns(cli, columns);
+    exit_code = output_list(cli, &rpc_pivot_answer_codec, &answers.actions, COLUMNS(columns),
                             "No response actions have been requested.");
     if (answers.more) {
         const struct rpc_pivot_answer *rows = answers.actions.items;
