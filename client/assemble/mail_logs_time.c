@@ -12,7 +12,7 @@
 #define NEAR_MS (180 * (uint64_t)DAY_MS)        /* No other year can be nearer than this. */
 #define PLAUSIBLE_MIN_MS UINT64_C(883612800000) /* 1998: no such appliance is older. */
 #define PLAUSIBLE_LEAD_MS (7 * (uint64_t)DAY_MS)
-#define YEARLESS 2000 /* See mail_time_kind. */
+#define YEARLESS_START_MS INT64_C(946684800000) /* 2000, see mail_time_kind. */
 
 /* The log's own word counts; else the rules of the time zone, which change by quarters of an hour at
  * most. */
@@ -46,10 +46,8 @@ static int64_t year_start_ms(uint64_t year)
 static int64_t in_year(int64_t yearless_ms, uint64_t year)
 {
     const int64_t march_ms = INT64_C(60) * DAY_MS; /* Of a leap year, from its beginning. */
-    int64_t since_ms = yearless_ms - year_start_ms(YEARLESS);
-    bool leap =
-        clock_days_from_civil((int64_t)year, 3, 1) - clock_days_from_civil((int64_t)year, 1, 1) ==
-        60;
+    int64_t since_ms = yearless_ms - YEARLESS_START_MS;
+    bool leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
     return year_start_ms(year) + since_ms - (!leap && since_ms >= march_ms ? DAY_MS : 0);
 }
 

@@ -12,8 +12,8 @@ static bool is_serial(struct slice name, struct slice serial)
     return name.size == serial.size && strncasecmp(name.data, serial.data, name.size) == 0;
 }
 
-static const struct mail_zone *find(const struct mail_zones *zones, struct slice host,
-                                    struct slice serial)
+const struct mail_zone *mail_zones_find(const struct mail_zones *zones, struct slice host,
+                                        struct slice serial)
 {
     for (size_t i = 0; i < zones->count; i++) {
         const struct mail_zone *zone = &zones->items[i];
@@ -22,20 +22,6 @@ static const struct mail_zone *find(const struct mail_zones *zones, struct slice
         }
     }
     return &zones->others;
-}
-
-struct mail_zone_choice mail_zones_choose(const struct mail_zones *zones, struct slice host,
-                                          struct slice serial, struct mail_logs_context *context)
-{
-    const struct mail_zone *zone = find(zones, host, serial);
-    const bool drops_header = context->has_offset && zone->rank >= MAIL_ZONE_OVER_HEADER;
-    if (drops_header || context->rules != zone->rules) {
-        context->has_offset = context->has_offset && !drops_header;
-        context->rules = zone->rules;
-        context->quarter = INT64_MIN;
-    }
-    return (struct mail_zone_choice){
-        zone->rank, host, serial, zone == &zones->others ? 0 : (size_t)(zone - zones->items) + 1};
 }
 
 void mail_zone_note(const struct mail_zone_choice *zone, const struct mail_time *time,

@@ -48,9 +48,26 @@ struct mail_zone_choice {
     size_t number; /* Of its item, from 1; 0 for the others. */
 };
 
+/* That of the host or the serial number, else `others`. */
+const struct mail_zone *mail_zones_find(const struct mail_zones *zones, struct slice host,
+                                        struct slice serial);
+
 /* Also prepares `context` for the line's times. */
-struct mail_zone_choice mail_zones_choose(const struct mail_zones *zones, struct slice host,
-                                          struct slice serial, struct mail_logs_context *context);
+static inline struct mail_zone_choice mail_zones_choose(const struct mail_zones *zones,
+                                                        struct slice host, struct slice serial,
+                                                        struct mail_logs_context *context)
+{
+    const struct mail_zone *zone =
+        zones->count == 0 ? &zones->others : mail_zones_find(zones, host, serial);
+    const bool drops_header = context->has_offset && zone->rank >= MAIL_ZONE_OVER_HEADER;
+    if (drops_header || context->rules != zone->rules) {
+        context->has_offset = context->has_offset && !drops_header;
+        context->rules = zone->rules;
+        context->quarter = INT64_MIN;
+    }
+    return (struct mail_zone_choice){
+        zone->rank, host, serial, zone == &zones->others ? 0 : (size_t)(zone - zones->items) + 1};
+}
 
 /* Which time of a line counts: the one that says most, or the one that the appliance itself wrote. */
 static inline struct mail_time mail_zone_time(const struct mail_zone_choice *zone,

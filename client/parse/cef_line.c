@@ -58,6 +58,7 @@ static bool is_key(struct slice word)
     if (word.size > 4 && memcmp(bytes, "ESA", 3) == 0 && bytes[3] >= 'A' && bytes[3] <= 'Z') {
         return true;
     }
+#pragma GCC unroll 64 /* The compiler then compares with constants. */
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
         if (scan_is(word, keys[i])) {
             return true;

@@ -87,10 +87,10 @@ const struct mail_shape *mail_shape_find(const struct mail_shape *shapes, size_t
     return NULL;
 }
 
-bool mail_scan_id(struct slice *rest, const char *literal, uint64_t *out)
+bool mail_scan_id_at(struct slice *rest, size_t offset, uint64_t *out)
 {
-    struct slice at = *rest;
-    if (!scan_literal(&at, literal) || !scan_number(&at, RECORD_NUMBER_MAX, out)) {
+    struct slice at = {(const char *)rest->data + offset, rest->size - offset};
+    if (!scan_number(&at, RECORD_NUMBER_MAX, out)) {
         return false;
     }
     if (at.size > 0 && !scan_literal(&at, " ")) {

@@ -23,15 +23,25 @@ static const char *const day_names[] = {"Mon ", "Tue ", "Wed ", "Thu ", "Fri ", 
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-static bool scan_month(struct slice *rest, unsigned *out)
+/* 1 to 12 for the name at `bytes`, else 0. */
+static unsigned month_at(const char *bytes)
 {
     for (unsigned i = 0; i < COUNT(month_names); i++) {
-        if (scan_literal(rest, month_names[i])) {
-            *out = i + 1;
-            return true;
+        if (memcmp(bytes, month_names[i], strlen("Jan")) == 0) {
+            return i + 1;
         }
     }
-    return false;
+    return 0;
+}
+
+static bool scan_month(struct slice *rest, unsigned *out)
+{
+    const unsigned month = rest->size < strlen("Jan") ? 0 : month_at(rest->data);
+    if (month == 0) {
+        return false;
+    }
+    *out = month;
+    return scan_literal(rest, month_names[month - 1]);
 }
 
 static unsigned days_in_month(uint64_t year, unsigned month)
@@ -50,7 +60,7 @@ static unsigned two_digits(const char *bytes)
 }
 
 /* Every line has a time, nearly always in this form: two digits each, and a blank behind. */
-static bool scan_usual_time(struct slice *rest, uint64_t *out_ms)
+static inline bool scan_usual_time(struct slice *rest, uint64_t *out_ms)
 {
     const char *bytes = rest->data;
     if (rest->size < strlen("09:16:38 ") || bytes[2] != ':' || bytes[5] != ':' || bytes[8] != ' ') {
@@ -212,6 +222,34 @@ static bool scan_civil(struct slice *rest, struct mail_time *out)
     return true;
 }
 
+/* Nearly every line has "Nov 19 09:16:38 2014 ", or syslog's "Nov 19 09:16:38 " before a host. Their parts have fixed
+ * places. What is read here, scan_civil() would read alike. */
+static bool scan_usual_civil(struct slice *rest, struct mail_time *out)
+{
+    const char *bytes = rest->data;
+    if (rest->size < strlen("Nov 19 09:16:38 2014 ") || bytes[3] != ' ' || bytes[6] != ' ') {
+        return false;
+    }
+    struct slice at = {bytes + 7, rest->size - 7};
+    uint64_t of_day_ms = 0;
+    const unsigned month = month_at(bytes);
+    const unsigned day =
+        bytes[4] == ' ' ? two_digits((char[]){'0', bytes[5]}) : two_digits(bytes + 4);
+    const bool has_year =
+        two_digits(bytes + 16) == 20 && two_digits(bytes + 18) <= 99 && bytes[20] == ' ';
+    const unsigned year = has_year ? 2000 + two_digits(bytes + 18) : YEARLESS;
+    const size_t size = has_year ? 21 : 16;
+    if (month == 0 || day == 0 || day > days_in_month(year, month) ||
+        !scan_usual_time(&at, &of_day_ms) || rest->size == size || bytes[size] < 'A') {
+        return false;
+    }
+    out->kind = has_year ? MAIL_TIME_LOCAL : MAIL_TIME_NO_YEAR;
+    out->offset_s = 0;
+    out->ms = (uint64_t)clock_days_from_civil(year, month, day) * DAY_MS + of_day_ms;
+    *rest = (struct slice){bytes + size, rest->size - size};
+    return true;
+}
+
 static bool scan_date_separator(struct slice *rest)
 {
     return scan_literal(rest, "-") || scan_literal(rest, "/");
@@ -253,12 +291,14 @@ bool mail_time_scan(struct slice *rest, struct mail_time *out)
     if (at.size == 0 || *(const char *)at.data > 'Z') {
         return false; /* Most likely a host, or the name of a log. */
     }
-    for (size_t i = 0; i < COUNT(day_names); i++) {
-        if (scan_literal(&at, day_names[i])) {
+    const size_t day_size = strlen("Mon ");
+    for (size_t i = 0; at.size >= day_size && i < COUNT(day_names); i++) {
+        if (memcmp(at.data, day_names[i], day_size) == 0) {
+            at = (struct slice){(const char *)at.data + day_size, at.size - day_size};
             break;
         }
     }
-    if (scan_civil(&at, out)) {
+    if (scan_usual_civil(&at, out) || scan_civil(&at, out)) {
         *rest = at;
         return true;
     }
@@ -313,6 +353,13 @@ static void take_word(struct slice word, struct slice *before, struct mail_frame
     *before = word;
 }
 
+/* False if the words in front of the level are those of a wrapping. */
+static bool take_front(struct slice front, struct mail_frame *out)
+{
+    out->host = syslog_collected_host(front, out->host);
+    return !scan_is_wrapping(front);
+}
+
 bool mail_frame_parse(struct slice line, struct mail_frame *out)
 {
     struct slice before = {0};
@@ -329,8 +376,7 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
         scan_blanks(&line);
         if (scan_level(&line, &out->level)) {
             out->text = scan_trim(line);
-            out->host = syslog_collected_host(front, out->host);
-            return front.size == 0 || !scan_is_wrapping(front);
+            return front.size == 0 || take_front(front, out);
         }
         struct mail_time time = {0};
         if (mail_time_scan(&line, &time)) {

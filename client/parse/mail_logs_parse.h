@@ -7,6 +7,7 @@
 #define MAIL_LOGS_PARSE_H
 
 #include "mail_logs_line.h"
+#include "text_scan.h"
 
 #define MAIL_OFFSET_MAX_S 64800 /* 18 hours: what POSIX and ISO 8601 readers accept at most. */
 
@@ -28,8 +29,15 @@ struct mail_shape {
 const struct mail_shape *mail_shape_find(const struct mail_shape *shapes, size_t count,
                                          struct slice text);
 
+/* As mail_scan_id(), behind a literal of `offset` bytes. */
+bool mail_scan_id_at(struct slice *rest, size_t offset, uint64_t *out);
+
 /* `literal`, a number, and the blanks after it. Nothing moves if it is not there. */
-bool mail_scan_id(struct slice *rest, const char *literal, uint64_t *out);
+static inline bool mail_scan_id(struct slice *rest, const char *literal, uint64_t *out)
+{
+    return rest->size > 0 && scan_begins(*rest, literal) &&
+           mail_scan_id_at(rest, strlen(literal), out);
+}
 
 /* Numbers of recipients: "RID [0, 1]", "RID 0", "[0]" or "0", and the blanks after them. Their text
  * goes to `more`, how many they are to `number`. */
