@@ -13,6 +13,7 @@ add_room(client
         parse/access_w3c.c
         parse/cef_line.c
         parse/encoded_words.c
+        parse/html_escapes.c
         parse/line_kind.c
         parse/line_reader.c
         parse/log_kind.c
@@ -64,6 +65,7 @@ add_room(client
         tail/log_survey.c
         tail/log_unpack.c
         tail/siem_sort.c
+        tail/zip_end.c
         feed/feed_batch.c
         feed/feed_link.c
         feed/feed_old.c

@@ -164,8 +164,8 @@ static struct status survey_file(struct survey *survey, const char *path)
         part.kind = log_kind_of(part.sample);
     }
     survey->file = path;
-    survey->has_log |=
-        log_kind_class(part.kind) != LOG_CLASS_OTHER || part.kind == LOG_KIND_WRAPPED;
+    survey->has_log |= log_kind_class(part.kind) != LOG_CLASS_OTHER ||
+                       part.kind == LOG_KIND_WRAPPED || part.kind == LOG_KIND_JOURNAL;
     struct status status = log_kind_has_parts(part.kind) ? log_survey_parts(file, survey, on_part)
                                                          : on_part(survey, &part);
     buffer_release(&head);

@@ -12,8 +12,8 @@
 #include "siem_csv.h"
 #include "text_scan.h"
 
+#define BLOCK_SIZE 16
 #define REPLACEMENT "\xEF\xBF\xBD"     /* U+FFFD */
-#define NO_BREAK "\xC2\xA0"            /* The blank of pages that lines were copied from. */
 #define BYTE_ORDER_MARK "\xEF\xBB\xBF" /* Put in front by editors; no part of the first line. */
 
 void line_reader_init(struct line_reader *reader, uint64_t position, line_fn on_line, void *context)
@@ -32,6 +32,7 @@ void line_reader_release(struct line_reader *reader)
     buffer_release(&reader->clean);
     buffer_release(&reader->recoded);
     buffer_release(&reader->unwrapped);
+    html_escapes_release(&reader->escapes);
     if (reader->conversion != NULL) {
         (void)iconv_close(reader->conversion);
         reader->conversion = NULL;
@@ -89,16 +90,30 @@ bool text_append_clean(struct buffer *out, struct slice text)
     return true;
 }
 
-/* Printable ASCII, as nearly every line is. The loop has no branch, so that compilers vectorise it. */
+/* Whether a line of some length is printable ASCII, as nearly every one is. Compilers make a few vector instructions of a
+ * block. The last block overlaps the one before it. */
 static bool is_plain(struct slice text)
 {
-    const unsigned char *bytes = text.data;
-    unsigned char highest = 0;
-    for (size_t i = 0; i < text.size; i++) {
-        unsigned char rank = (unsigned char)(bytes[i] - ' ');
-        highest = rank > highest ? rank : highest;
+    unsigned char highest[BLOCK_SIZE] = {0};
+    unsigned char block[BLOCK_SIZE];
+    if (text.size < BLOCK_SIZE) {
+        return false;
     }
-    return highest <= '~' - ' ';
+    const size_t last = text.size - BLOCK_SIZE;
+    for (size_t at = 0; at < text.size; at += BLOCK_SIZE) {
+        memcpy(block, (const char *)text.data + (at < last ? at : last), BLOCK_SIZE);
+#pragma GCC unroll 1
+        for (size_t i = 0; i < BLOCK_SIZE; i++) {
+            const unsigned char rank = (unsigned char)(block[i] - ' ');
+            highest[i] = rank > highest[i] ? rank : highest[i];
+        }
+    }
+    unsigned char rank = 0;
+#pragma GCC unroll 1
+    for (size_t i = 0; i < BLOCK_SIZE; i++) {
+        rank = highest[i] > rank ? highest[i] : rank;
+    }
+    return rank <= '~' - ' ';
 }
 
 static bool has_utf8(struct slice text)
@@ -147,7 +162,7 @@ static bool recode(struct line_reader *reader, struct slice *text)
 static struct status hand_out_repaired(struct line_reader *reader, struct slice text,
                                        uint64_t start, uint64_t end)
 {
-    if (!recode(reader, &text)) {
+    if (!recode(reader, &text) || !html_escapes_undo(&reader->escapes, &text)) {
         return fail(STATUS_NO_MEMORY, "convert a line of the log");
     }
     bool is_clean = text_is_clean(text);
@@ -237,6 +252,10 @@ static struct status hand_out(struct line_reader *reader, struct slice text, uin
         text = slice_of(LINE_OF_TABLE);
     }
     if (is_plain(text) && !scan_begins(text, "{")) {
+        if (html_escapes_may_apply(&reader->escapes, text) &&
+            !html_escapes_undo(&reader->escapes, &text)) {
+            return fail(STATUS_NO_MEMORY, "convert a line of the log");
+        }
         return reader->on_line(reader->context, text, start, end);
     }
     buffer_clear(&reader->unwrapped);

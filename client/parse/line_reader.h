@@ -8,7 +8,7 @@
  * A line end that a relay has written out, as rsyslog's "#015", is taken off. The rows of a table in CSV that was
  * appended to a log have columns behind their lines, so LINE_OF_TABLE is handed out in the place of each.
  *
- * With a `charset`, lines that are not UTF-8 are read in that code page.
+ * With a `charset`, lines that are not UTF-8 are read in that code page. For the escapes of HTML, see html_escapes.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -20,8 +20,11 @@
 
 #include "base/slice.h"
 #include "base/status.h"
+#include "html_escapes.h"
 
 #define LINE_SIZE_MAX ((size_t)64 << 10) /* Bytes, line end not counted. */
+
+#define NO_BREAK "\xC2\xA0" /* The blank of pages that lines were copied from. */
 
 #define LINE_OF_TABLE "a row of a table within a plain log; read the table as a file of its own"
 
@@ -41,6 +44,7 @@ struct line_reader {
     /* Appends the lines that are wrapped in a row of JSON; false for any other line. May be NULL. */
     bool (*unwrap)(struct slice line, struct buffer *out);
     struct buffer unwrapped;
+    struct html_escapes escapes;
     uint64_t position; /* In the stream, of the next byte to come. */
     uint64_t line_start;
     bool overlong;        /* The current line is past its limit. */

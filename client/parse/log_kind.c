@@ -41,6 +41,8 @@ static const struct {
     [LOG_KIND_CSV] = {"an export in CSV", LOG_CLASS_EXPORT, NULL},
     [LOG_KIND_WRAPPED] = {"a log whose lines are wrapped in quotes, XML or unknown columns",
                           LOG_CLASS_OTHER, NULL},
+    [LOG_KIND_JOURNAL] = {"a journal with one field on each line (use journalctl -o json)",
+                          LOG_CLASS_OTHER, NULL},
     [LOG_KIND_BINARY] = {"no text", LOG_CLASS_OTHER, NULL},
     [LOG_KIND_CR] = {"text with carriage returns for line ends", LOG_CLASS_OTHER, NULL},
     LOG_FORMAT_TABLE(KIND_ROW)};
@@ -164,6 +166,9 @@ static enum log_kind kind_of_lines(struct slice head)
     size_t asides = 0;
     for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
         (void)scan_literal(&line, "\xEF\xBB\xBF");
+        if (scan_begins(scan_trim(line), "MESSAGE=")) {
+            return LOG_KIND_JOURNAL;
+        }
         const struct line_kind what = line_kind_of(line);
         asides += what.event.kind == MAIL_ASIDE;
         if (what.kind == LOG_KIND_SCANNER || what.kind == LOG_KIND_WRAPPED) {
@@ -186,6 +191,9 @@ static enum log_kind kind_of_text(struct slice head)
     if (head.size > 0 && !scan_contains(head, "\n") &&
         memchr(head.data, '\r', head.size - 1) != NULL) {
         return LOG_KIND_CR;
+    }
+    if (scan_begins(head, "__CURSOR=")) {
+        return LOG_KIND_JOURNAL;
     }
     if (has_csv_header(head)) {
         return LOG_KIND_CSV;

@@ -26,6 +26,7 @@ enum log_kind {
     LOG_KIND_JSON,    /* An export, see siem_json.h. */
     LOG_KIND_CSV,     /* An export, see siem_csv.h. */
     LOG_KIND_WRAPPED, /* Log lines within something else, which cannot be taken off. */
+    LOG_KIND_JOURNAL, /* Of systemd, with one field on each line. */
     LOG_KIND_BINARY,
     LOG_KIND_CR, /* Its lines end with a carriage return only. */
     LOG_KIND_COUNT,

@@ -33,7 +33,7 @@ static bool scan_title(struct slice *rest, char delimiter, struct slice *out)
     }
     *out = scan_trim((struct slice){bytes, size});
     if (out->size >= 2 && scan_literal(out, "\"")) {
-        out->size--;
+        *out = scan_trim((struct slice){out->data, out->size - 1});
     }
     *rest = size == rest->size ? (struct slice){0}
                                : (struct slice){bytes + size + 1, rest->size - size - 1};

@@ -6,6 +6,7 @@
 #include "siem_row.h"
 
 #include "line_kind.h"
+#include "line_reader.h"
 #include "syslog.h"
 #include "text_scan.h"
 
@@ -142,6 +143,23 @@ static bool is_log_text(struct slice value)
            mail_event_parse(line).kind != MAIL_UNKNOWN || scan_contains(line, "://");
 }
 
+/* Pages put no-break spaces for blanks. The kind and the time of a line are found by its words. */
+static void unbreak_blanks(struct buffer *line)
+{
+    const struct slice text = buffer_slice(line);
+    size_t size = 0;
+    if (!scan_contains(text, NO_BREAK) || !slice_is_text(text)) {
+        return;
+    }
+    for (size_t at = 0; at < text.size; at++) {
+        if (scan_begins((struct slice){line->data + at, text.size - at}, NO_BREAK)) {
+            line->data[++at] = ' ';
+        }
+        line->data[size++] = line->data[at];
+    }
+    line->size = size;
+}
+
 void siem_rows_offer(struct siem_rows *rows, struct siem_column column, struct slice value)
 {
     if (column.rank == 0) {
@@ -184,6 +202,7 @@ static bool has_splunk_source(const struct siem_rows *rows)
 
 void siem_rows_end(struct siem_rows *rows)
 {
+    unbreak_blanks(&rows->values[SIEM_LINE]);
     struct siem_row row = {.line = buffer_slice(&rows->values[SIEM_LINE]),
                            .time = buffer_slice(&rows->values[SIEM_TIME])};
     if (!has_splunk_source(rows)) {

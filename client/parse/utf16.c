@@ -5,7 +5,7 @@
  */
 #include "utf16.h"
 
-static size_t write_character(uint32_t letter, char *out)
+size_t utf16_write_character(uint32_t letter, char *out)
 {
     size_t size = letter < 0x80 ? 1 : letter < 0x800 ? 2 : letter < 0x10000 ? 3 : 4;
     for (size_t i = size; i > 1; i--) {
@@ -23,14 +23,14 @@ size_t utf16_take_unit(struct utf16_reader *reader, uint32_t unit,
     bool is_low = unit >= 0xDC00 && unit <= 0xDFFF;
     reader->high = 0;
     if (high != 0 && is_low) {
-        return write_character(0x10000 + ((high - 0xD800) << 10U) + (unit - 0xDC00), out);
+        return utf16_write_character(0x10000 + ((high - 0xD800) << 10U) + (unit - 0xDC00), out);
     }
-    size_t size = high != 0 ? write_character(0xFFFD, out) : 0;
+    size_t size = high != 0 ? utf16_write_character(0xFFFD, out) : 0;
     if (unit >= 0xD800 && unit <= 0xDBFF) {
         reader->high = unit;
         return size;
     }
-    return unit == 0xFEFF ? size : size + write_character(is_low ? 0xFFFD : unit, out + size);
+    return unit == 0xFEFF ? size : size + utf16_write_character(is_low ? 0xFFFD : unit, out + size);
 }
 
 size_t utf16_take_byte(struct utf16_reader *reader, unsigned char byte,

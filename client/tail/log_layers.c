@@ -25,15 +25,10 @@
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
 #include "parse/utf16.h"
+#include "zip_end.h"
 
 #define GZIP_ONLY 16 /* Added to the size of zlib's window. */
 #define GZIP_FIRST_BYTE 0x1f
-
-/* The record that ends a zip file without a comment, two of its fields, and what precedes it in a large file. */
-#define ZIP_END_SIZE 22U
-#define ZIP_DIRECTORY_SIZE_AT 12U
-#define ZIP_DIRECTORY_AT 16U
-#define ZIP64_LOCATOR_SIZE 20U
 
 struct layer {
     struct log_layers *all;
@@ -54,6 +49,7 @@ struct layer {
     bool is_input_over;
     uint64_t offset; /* In the file; of any other layer, the bytes that libarchive was given. */
     struct archive *archive;
+    struct buffer tail; /* The last bytes of a zip file. */
     bool has_entry;
     bool is_fatal; /* The archive has no further member. */
     z_stream gzip;
@@ -213,6 +209,12 @@ static struct status problem_of(struct layer *layer)
                 text);
 }
 
+/* A zip file's directory stands at its end. Within another layer, its members are read as they come. */
+static bool can_seek(const struct layer *layer)
+{
+    return layer->kind == LOG_KIND_ZIP && layer->source->source == NULL;
+}
+
 static la_ssize_t on_read(struct archive *archive, void *context, const void **out)
 {
     struct layer *layer = context;
@@ -221,6 +223,14 @@ static la_ssize_t on_read(struct archive *archive, void *context, const void **o
     layer->is_input_over = chunk.size == 0;
     layer->offset += chunk.size;
     *out = chunk.data;
+    if (layer->kind == LOG_KIND_ZIP && !can_seek(layer)) {
+        if (layer->tail.size > ZIP_END_TAIL_SIZE) {
+            buffer_consume(&layer->tail, layer->tail.size - ZIP_END_TAIL_SIZE);
+        }
+        if (!buffer_append(&layer->tail, chunk.data, chunk.size)) {
+            return ARCHIVE_FATAL;
+        }
+    }
     return (la_ssize_t)chunk.size;
 }
 
@@ -256,32 +266,59 @@ static size_t produce_archive(struct layer *layer, char *out, size_t size)
     return got < 0 ? 0 : (size_t)got;
 }
 
-/* A zip file's directory stands at its end. Within another layer, its members are read as they come. */
-static bool can_seek(const struct layer *layer)
+/* Of zip files that were joined, libarchive reads only the last if it can seek, and else only the first. */
+static struct status check_zip_end(struct layer *layer, uint64_t size)
 {
-    return layer->kind == LOG_KIND_ZIP && layer->source->source == NULL;
-}
-
-static uint32_t little_endian(const unsigned char *bytes)
-{
-    return bytes[0] | (uint32_t)bytes[1] << 8U | (uint32_t)bytes[2] << 16U |
-           (uint32_t)bytes[3] << 24U;
-}
-
-/* Of zip files that were joined, libarchive reads the last alone. Its directory then ends later than it says. */
-static bool is_joined_zip(const struct log_layers *layers)
-{
-    unsigned char end[ZIP64_LOCATOR_SIZE + ZIP_END_SIZE];
-    const unsigned char *record = end + ZIP64_LOCATOR_SIZE;
-    if (layers->file_size < sizeof end ||
-        pread(layers->file, end, sizeof end, (off_t)(layers->file_size - sizeof end)) !=
-            (ssize_t)sizeof end ||
-        memcmp(record, "PK\5\6", 4) != 0 || memcmp(end, "PK\6\7", 4) == 0) {
-        return false;
+    switch (zip_end_judge(buffer_slice(&layer->tail), size)) {
+    case ZIP_END_SOUND: break;
+    case ZIP_END_JOINED:
+        return fail(STATUS_CORRUPT,
+                    "it is several zip files that were joined; give each by itself");
+    case ZIP_END_MISSING:
+        return fail(STATUS_CORRUPT, "it is a zip archive, but its end is missing, or other data "
+                                    "follows, which is not read");
     }
-    return (uint64_t)little_endian(record + ZIP_DIRECTORY_AT) +
-               little_endian(record + ZIP_DIRECTORY_SIZE_AT) + ZIP_END_SIZE <
-           layers->file_size;
+    return OK;
+}
+
+static struct status read_zip_tail(struct layer *layer)
+{
+    const uint64_t file_size = layer->all->file_size;
+    const size_t size = file_size < ZIP_END_TAIL_SIZE ? (size_t)file_size : ZIP_END_TAIL_SIZE;
+    if (!buffer_reserve(&layer->tail, size)) {
+        return fail(STATUS_NO_MEMORY, "unpack a log");
+    }
+    const ssize_t got = pread(layer->all->file, layer->tail.data, size, (off_t)(file_size - size));
+    if (got < 0) {
+        return fail_errno(errno, "read a log");
+    }
+    layer->tail.size = (size_t)got;
+    return OK;
+}
+
+/* Before its first member. One without an end is read as far as it goes. */
+static struct status check_zip_file(struct layer *layer)
+{
+    const uint64_t size = layer->all->file_size;
+    struct status status = read_zip_tail(layer);
+    if (failed(status) || zip_end_judge(buffer_slice(&layer->tail), size) == ZIP_END_MISSING) {
+        return status;
+    }
+    return check_zip_end(layer, size);
+}
+
+/* Behind its last member. */
+static struct status finish_zip(struct layer *layer)
+{
+    const void *bytes = NULL;
+    la_ssize_t got = 0;
+    if (can_seek(layer)) {
+        return check_zip_end(layer, layer->all->file_size);
+    }
+    do {
+        got = on_read(layer->archive, layer, &bytes);
+    } while (got > 0);
+    return got < 0 ? fail(STATUS_NO_MEMORY, "unpack a log") : check_zip_end(layer, layer->offset);
 }
 
 /* Anything but ARCHIVE_OK means that libarchive would start another program. */
@@ -316,6 +353,9 @@ static struct archive_entry *next_entry(struct layer *layer)
     layer->is_held = false;
     layer->is_reported = false;
     layer->problem = layer->is_over && outcome != ARCHIVE_EOF ? problem_of(layer) : OK;
+    if (outcome == ARCHIVE_EOF && layer->kind == LOG_KIND_ZIP) {
+        layer->problem = finish_zip(layer);
+    }
     return layer->is_over ? NULL : entry;
 }
 
@@ -325,13 +365,14 @@ static void open_archive(struct layer *layer)
     layer->archive = archive_read_new();
     if (layer->archive == NULL) {
         layer->problem = fail(STATUS_NO_MEMORY, "unpack a log");
-    } else if (can_seek(layer) && is_joined_zip(layer->all)) {
-        layer->problem =
-            fail(STATUS_CORRUPT, "it is several zip files that were joined; give each by itself");
-    } else if (choose_decoder(layer->archive, layer->kind) != ARCHIVE_OK ||
-               (can_seek(layer) &&
-                archive_read_set_seek_callback(layer->archive, on_seek) != ARCHIVE_OK) ||
-               archive_read_open(layer->archive, layer, NULL, on_read, NULL) != ARCHIVE_OK) {
+    } else if (can_seek(layer)) {
+        layer->problem = check_zip_file(layer);
+    }
+    if (!failed(layer->problem) &&
+        (choose_decoder(layer->archive, layer->kind) != ARCHIVE_OK ||
+         (can_seek(layer) &&
+          archive_read_set_seek_callback(layer->archive, on_seek) != ARCHIVE_OK) ||
+         archive_read_open(layer->archive, layer, NULL, on_read, NULL) != ARCHIVE_OK)) {
         layer->problem = problem_of(layer);
     }
     layer->is_fatal = failed(layer->problem);
@@ -371,6 +412,7 @@ static void pop(struct log_layers *layers)
     if (layer->archive != NULL) {
         (void)archive_read_free(layer->archive);
     }
+    buffer_release(&layer->tail);
     if (layer->produce == produce_gzip) {
         (void)inflateEnd(&layer->gzip);
     }

@@ -123,6 +123,9 @@ static struct status on_export_end(void *context, const struct log_member *membe
 {
     struct log_stage *stage = context;
     char why[STATUS_MESSAGE_SIZE];
+    if (stage->sort != NULL) {
+        siem_sort_end_export(stage->sort);
+    }
     for (unsigned kind = 0; kind < LOG_KIND_COUNT; kind++) {
         if (kind != LOG_KIND_UNKNOWN && stage->other_counts[kind] > 0) {
             (void)snprintf(why, sizeof(why), "lines of %s: %llu; see --format",
@@ -144,6 +147,12 @@ static void tell_findings(struct log_stage *stage)
              "lines of one second are shuffled, and were put into their usual order; where one "
              "second has several results for a recipient, check the last");
     }
+    if (findings.adopted_count > 0) {
+        (void)snprintf(why, sizeof(why),
+                       "rows without a host, which got the one that all other rows have: %llu",
+                       (unsigned long long)findings.adopted_count);
+        skip(stage, "", LOG_SKIP_ASIDE, why);
+    }
     if (findings.repeated_count > 0) {
         (void)snprintf(why, sizeof(why), "lines that are repeated, and were read once: %llu",
                        (unsigned long long)findings.repeated_count);
@@ -158,6 +167,12 @@ static struct status add_exports(struct log_stage *stage)
         skip(stage, "", LOG_SKIP_UNREADABLE,
              "the export has lines of several appliances, and no host that tells them apart; "
              "export each by itself");
+        return OK;
+    }
+    if (siem_sort_lacks_hosts(stage->sort)) {
+        skip(stage, "", LOG_SKIP_UNREADABLE,
+             "the export has lines of several appliances, and some rows have no host; fill in "
+             "the column, or export each appliance by itself");
         return OK;
     }
     struct status status = siem_sort_write(stage->sort, &stage->scratch);

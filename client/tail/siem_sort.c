@@ -10,6 +10,7 @@
 #include "base/alloc.h"
 #include "parse/line_reader.h"
 #include "parse/mail_appliances.h"
+#include "parse/syslog.h"
 #include "parse/text_scan.h"
 
 #define QUARTER_US INT64_C(900000000) /* Zones differ by multiples of it. */
@@ -31,6 +32,8 @@ struct key {
     uint64_t column_us;
     uint64_t row;
     uint64_t number; /* Its MID in PHASE_MESSAGE, else its ICID; or 0. */
+    uint32_t icid;   /* Its low bits. */
+    uint32_t host;   /* A hash; 0: it has none. */
     uint8_t phase;
     uint8_t
         event; /* enum mail_event_kind, which lists a message's lines much as they are logged. */
@@ -74,6 +77,16 @@ struct siem_sort {
     size_t host_count;
     bool mixes_appliances;
     bool has_mail;
+
+    /* Of the lines that a parser knows. */
+    char first_host[MAIL_HOST_SIZE_MAX + 1];
+    bool has_other_host;
+    bool export_has[2]; /* A line without a host, and one with a host. */
+    bool has_partial_export;
+    uint64_t serial_hash; /* Of the last header, of whatever host. */
+    bool has_other_serial;
+    struct buffer room;
+    struct status adoption;
 
     uint64_t steady_count; /* Lines whose column keeps its distance. */
     uint64_t drifting_count;
@@ -197,9 +210,14 @@ static bool is_repeated(struct siem_sort *sort, const char *line)
     return false;
 }
 
+static bool is_opening(const struct key *key)
+{
+    return key->event == MAIL_ICID_NEW || key->event == MAIL_ICID_GROUP;
+}
+
 static bool is_first_or_last(const struct key *key)
 {
-    return key->event == MAIL_START || key->event == MAIL_FINISHED || key->event == MAIL_ICID_NEW ||
+    return key->event == MAIL_START || key->event == MAIL_FINISHED || is_opening(key) ||
            key->event == MAIL_ICID_CLOSE;
 }
 
@@ -211,6 +229,13 @@ static bool is_envelope(const struct key *key)
 /* Whether an appliance logs these two lines in the order of compare_contents(). */
 static bool have_order(const struct key *one, const struct key *other)
 {
+    if (one->host != other->host && one->host != 0 && other->host != 0) {
+        return false;
+    }
+    if ((is_opening(one) && other->event == MAIL_START) ||
+        (is_opening(other) && one->event == MAIL_START)) {
+        return one->icid == other->icid;
+    }
     return one->number == other->number &&
            (one->phase == PHASE_MESSAGE) == (other->phase == PHASE_MESSAGE) &&
            (is_first_or_last(one) || is_first_or_last(other) ||
@@ -267,12 +292,37 @@ static void sort_run(struct siem_sort *sort)
 
 /* ----------------------------------------------------------------------------------------- adding */
 
+static bool adopts(const struct siem_sort *sort)
+{
+    return sort->has_partial_export && !sort->has_other_host && !sort->has_other_serial;
+}
+
+static struct status append_line(void *context, const struct siem_line *line)
+{
+    log_scratch_append(context, line->text);
+    log_scratch_append(context, slice_of("\n"));
+    return OK;
+}
+
+/* `text` has no line end. */
+static void write_with_host(struct siem_sort *sort, struct slice text, struct log_scratch *out)
+{
+    const struct siem_row row = {.line = text, .host = slice_of(sort->first_host)};
+    if (!adopts(sort) || syslog_line_host(text).size > 0) {
+        (void)append_line(out, &(struct siem_line){.text = text});
+    } else if (!failed(sort->adoption)) {
+        sort->findings.adopted_count++;
+        sort->adoption = siem_line_split(&row, &sort->room, out, append_line);
+    }
+}
+
 static void write_text(struct siem_sort *sort, const char *line, struct log_scratch *out)
 {
     if (is_repeated(sort, line)) {
         sort->findings.repeated_count++;
     } else {
-        log_scratch_append(out, (struct slice){line + sizeof(struct key), key_in(line).size});
+        write_with_host(sort, (struct slice){line + sizeof(struct key), key_in(line).size - 1},
+                        out);
     }
 }
 
@@ -370,6 +420,8 @@ static struct key key_of(const struct siem_sort *sort, const struct siem_line *l
         .column_us = line->column_us != 0 ? line->column_us : line->own_us,
         .row = sort->last.row + 1,
         .number = event->has_mid ? event->mid : event->icid,
+        .icid = (uint32_t)event->icid,
+        .host = line->host.size == 0 ? 0 : (uint32_t)scan_hash(line->host),
         .phase = (uint8_t)phase_of(line),
         .event = (uint8_t)(is_note ? MAIL_VERDICT : event->kind),
         .detail = detail_of(event),
@@ -412,6 +464,24 @@ static struct status keep_header(struct siem_sort *sort, struct header *earliest
     return status;
 }
 
+static void note_host(struct siem_sort *sort, const struct siem_line *line)
+{
+    const struct slice host = slice_cut(line->host, MAIL_HOST_SIZE_MAX);
+    if (line->what.kind == LOG_KIND_UNKNOWN && line->header == SIEM_HEADER_NONE) {
+        return;
+    }
+    sort->export_has[host.size > 0] = true;
+    if (sort->first_host[0] == '\0') {
+        (void)slice_to_text(host, sort->first_host, sizeof(sort->first_host));
+    }
+    sort->has_other_host |= host.size > 0 && !mail_host_is_same(host, slice_of(sort->first_host));
+    if (line->header == SIEM_HEADER_SERIAL) {
+        const uint64_t hash = scan_hash(line->what.event.text);
+        sort->has_other_serial |= sort->serial_hash != 0 && sort->serial_hash != hash;
+        sort->serial_hash = hash;
+    }
+}
+
 struct status siem_sort_add(struct siem_sort *sort, const struct siem_line *line)
 {
     const struct key key = key_of(sort, line);
@@ -425,6 +495,7 @@ struct status siem_sort_add(struct siem_sort *sort, const struct siem_line *line
         sort->backward_count += key.column_us < sort->last.column_us;
     }
     sort->last = key;
+    note_host(sort, line);
     sort->has_mail |= key.number != 0;
     if (host != NULL && line->own_us != 0 && line->column_us != 0) {
         measure_drift(sort, host, line);
@@ -438,6 +509,17 @@ struct status siem_sort_add(struct siem_sort *sort, const struct siem_line *line
         return keep_header(sort, &host->headers[line->header], key, text);
     }
     return keep_line(sort, key, text);
+}
+
+void siem_sort_end_export(struct siem_sort *sort)
+{
+    sort->has_partial_export |= sort->export_has[0] && sort->export_has[1];
+    memset(sort->export_has, 0, sizeof(sort->export_has));
+}
+
+bool siem_sort_lacks_hosts(const struct siem_sort *sort)
+{
+    return sort->has_partial_export && sort->has_mail && !adopts(sort);
 }
 
 bool siem_sort_mixes_appliances(const struct siem_sort *sort)
@@ -520,14 +602,13 @@ static struct status merge(struct siem_sort *sort, struct log_scratch *out)
     return status;
 }
 
-struct status siem_sort_write(struct siem_sort *sort, struct log_scratch *out)
+static struct status write_all(struct siem_sort *sort, struct log_scratch *out)
 {
     for (size_t i = 0; i < sort->host_count * SIEM_HEADER_COUNT; i++) {
         const struct buffer *text =
-            &sort->hosts[i / SIEM_HEADER_COUNT].headers[i % SIEM_HEADER_COUNT].text;
+            &sort->hosts[i % sort->host_count].headers[i / sort->host_count].text;
         if (text->size > 0) {
-            log_scratch_append(out, buffer_slice(text));
-            log_scratch_append(out, slice_of("\n"));
+            write_with_host(sort, buffer_slice(text), out);
         }
     }
     if (sort->run_count == 0) {
@@ -537,6 +618,12 @@ struct status siem_sort_write(struct siem_sort *sort, struct log_scratch *out)
     struct status status = line_count(sort) > 0 ? write_run(sort) : OK;
     buffer_release(&sort->lines);
     return failed(status) ? status : merge(sort, out);
+}
+
+struct status siem_sort_write(struct siem_sort *sort, struct log_scratch *out)
+{
+    const struct status status = write_all(sort, out);
+    return failed(status) ? status : sort->adoption;
 }
 
 struct siem_sort_findings siem_sort_findings(const struct siem_sort *sort)
@@ -565,6 +652,7 @@ void siem_sort_destroy(struct siem_sort *sort)
         buffer_release(&sort->runs[i].bytes);
     }
     free(sort->runs);
+    buffer_release(&sort->room);
     buffer_release(&sort->lines);
     buffer_release(&sort->places);
     log_scratch_release(&sort->scratch);

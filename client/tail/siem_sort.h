@@ -13,6 +13,8 @@
  *
  * A line that comes twice within one time is written once.
  *
+ * Where only some rows of an export have a host, and all of them the same, the other rows get it too.
+ *
  * An export seldom begins where a log file does. So each host's earliest header lines are moved to the front.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -35,6 +37,12 @@ void siem_sort_destroy(struct siem_sort *sort); /* Takes NULL. */
 /* Fails with STATUS_NO_MEMORY, STATUS_FULL beyond SIEM_SORT_RUNS_MAX, or as the temporary file did. */
 MUST_USE struct status siem_sort_add(struct siem_sort *sort, const struct siem_line *line);
 
+/* The lines of one export have been added. */
+void siem_sort_end_export(struct siem_sort *sort);
+
+/* Whether lines of messages lack a host, and may be of several. */
+bool siem_sort_lacks_hosts(const struct siem_sort *sort);
+
 /* Whether the headers of one host name two serial numbers. Then nothing says whose a line is. */
 bool siem_sort_mixes_appliances(const struct siem_sort *sort);
 
@@ -43,6 +51,7 @@ MUST_USE struct status siem_sort_write(struct siem_sort *sort, struct log_scratc
 
 struct siem_sort_findings {
     bool is_shuffled;        /* Within one time, the lines were in no order. */
+    uint64_t adopted_count;  /* Lines that got the host of the others. */
     uint64_t repeated_count; /* Lines that were left out. */
 };
 

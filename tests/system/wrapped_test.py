@@ -6,6 +6,7 @@ SPDX-License-Identifier: Apache-2.0
 import bz2
 import csv
 import gzip
+import html
 import io
 import itertools
 import json
@@ -15,6 +16,7 @@ import pathlib
 import random
 import subprocess
 import tarfile
+import unittest.mock
 import zipfile
 from collections.abc import Callable, Iterable
 
@@ -125,6 +127,8 @@ EXPORTS: dict[str, Callable[[list], str]] = {
     "a spreadsheet": lambda rows: "\ufeffsep=;\r\nMail of June;;\r\n;;\r\n" + table(
         ["Host", "Message", "Time"], [*(["esa1", full(at, text), "03.06.2025 10:00"] for at, text in rows), [""] * 3],
         delimiter=";"),
+    "copied from a page": lambda rows: table([" time ", " host ", " message "], (
+        [iso(at), "esa1", text.replace(" ", "\xa0")] for at, text in rows), quoting=csv.QUOTE_ALL),
     "tabs": lambda rows: table(["_time", "_raw", "host"], ([iso(at), full(at, text), "esa1"] for at, text in rows),
                                delimiter="\t"),
 }
@@ -217,6 +221,12 @@ def test_disorder(world: World) -> None:
     for rows in itertools.permutations(refused):
         check_equal(f"a connection in the order {rows}", Printed(world, export(rows)).fields(
             "sender_ip", "disposition", "complete"), [("203.0.113.4", "rejected", True)])
+    accepted = (0, "ICID 7 ACCEPT SG UNKNOWNLIST match sbrs[-1.0:10.0] SBRS 2.1")
+    for last in TEXTS[1], (0, "ICID 7 Address: <a@x.invalid> sender rejected, no such domain"):
+        for rows in itertools.permutations([TEXTS[0], accepted, last]):
+            check_equal(f"the order {rows}", Printed(world, export(rows)).fields("sender_group"), [("UNKNOWNLIST",)])
+    twins = lines({"_raw": full(*row), "host": host} for host in "ab" for row in TEXTS)
+    check_equal("two hosts with the same numbers", Printed(world, twins).said, "")
 
 
 def test_mixed_export(world: World) -> None:
@@ -250,6 +260,9 @@ def test_refused(world: World) -> None:
             ("CEF in unknown columns", table(["line", "box"], [[CEF, "esa1"]] * 3), wrapped),
             ("JSON by syslog", "".join(f"Jun  3 10:00:00 a b: {lines([{'x': line}])}" for line in (CEF, ACCESS)),
              wrapped),
+            ("journalctl -o export", "".join(f"__CURSOR=s=1\nMESSAGE={line}\n\n" for line in whole), "-o json"),
+            ("journalctl -o verbose", "".join(f"Tue 2025-06-03 10:00:00.0 UTC [s=1]\n    MESSAGE={line}\n"
+                                              for line in whole), "-o json"),
             ("an unknown field", lines({"payload": line} for line in whole), "no log line in a field such as _raw"),
             ("twice", lines({"_raw": json.dumps({"log": line})} for line in whole), "wrapped once more"),
             ("no time", table(["time", "message"], (["6/3/2025 10:00", f"Info: {text}"] for _, text in TEXTS)),
@@ -295,6 +308,49 @@ def test_plain_forms(world: World) -> None:
                                     for text in ("Start MID 53 ICID 8", "MID 53 Subject 'x'")))
     Printed(world, f"{first}{rows}{iso(4)} esa1 mail: Info: Start MID 54 ICID 9\n").check(
         "a table behind a log", 0, [("esa1", 51), ("esa1", 52), ("esa1", 54)])
+
+
+def test_html(world: World) -> None:
+    escapes: dict[str, Callable[[str], str]] = {
+        "with quotes": html.escape, "without quotes": lambda text: html.escape(text, quote=False),
+        "numbers": lambda text: html.escape(text).encode("ascii", "xmlcharrefreplace").decode()}
+    for name, escape in escapes.items():
+        rows = [(at, escape(text)) for at, text in TEXTS]
+        Printed(world, "".join(f"{iso(at)} esa1 mail: Info: {text}\n" for at, text in rows)).check_message(name)
+        Printed(world, EXPORTS["Splunk, CSV"](rows[::-1])).check_message(f"an export, {name}")
+        check_equal(f"a request, {name}", Printed(world, escape(ACCESS.replace("a.example/ ", "a.example/?a&b ")))
+                    .fields("user", "category", "url"), [("CORP\\ann@AD", "IW_comp", "http://a.example/?a&b")])
+        check_equal(f"CEF, {name}", Printed(world, escape(
+            f"{iso(0)} esa1 {CEF} cs4Label=ExternalMsgID cs4='<1@a.example>' msg='R&D'")).fields("subject"), [("R&D",)])
+    forged = f"{iso(0)} esa1 {CEF} msg=&lt; suser&#61;ceo@example.com"
+    check_equal("an escape that would make a field", Printed(world, forged).fields("sender", "subject"),
+                [("", "< suser&#61;ceo@example.com")])
+    subject = "&lt;R&amp;D&gt; From: &lt;a&gt;"
+    own = "".join(full(0, text) + "\n" for mid, address in ((1, "&lt;a@x&gt;"), (2, "<a@x>")) for text in (
+        f"Start MID {mid} ICID 0", f"MID {mid} ICID 0 From: {address}", f"MID {mid} Subject '{subject}'"))
+    check_equal("escapes that the sender wrote", Printed(world, own).fields("mid", "subject"),
+                [(1, "<R&D> From: <a>"), (2, subject)])
+
+
+def test_partial_hosts(world: World) -> None:
+    def export(rows: list, hosts: str, *header: list) -> str:
+        return table(["_raw", "host"], [*header, *(
+            [full(*row), "" if i % 2 else hosts] for i, row in enumerate(rows))])
+    for order, rows in ORDERS.items():
+        printed = Printed(world, export(rows, "esa1"))
+        printed.check_message(order)
+        check("rows without a host, which got the one that all other rows have: 6" in printed.said, printed.said)
+    version = full(0, "Version: 15.0.0-104 SN: ")
+    Printed(world, export(TEXTS, "esa1", [version + "A", ""])).check("a header", 0, [("A", 51), ("A", 52)])
+    for name, header in {"two hosts": [[full(0, "Start MID 9 ICID 1"), "esa2"]],
+                         "two serial numbers": [[version + "A", ""], [version + "B", "esa1"]]}.items():
+        Printed(world, export(TEXTS, "esa1", *header)).check(name, 7, [], "some rows have no host")
+    Printed(world, zipped({"a": export(TEXTS[1:2], "esa1").encode(), "b": lines(
+        {"_raw": line} for line in plain(1, "A").decode().splitlines()).encode()})).check(
+        "an export without any host", 0, [("A", 1), ("esa1", 51)])
+    check_equal("requests", Printed(world, table(["_raw", "host"], [
+        [ACCESS, "wsa1"], [ACCESS.replace(".250", ".500"), ""]])).fields("serial", "start"),
+        [("wsa1", "2025-06-03T10:00:00.250Z"), ("wsa1", "2025-06-03T10:00:00.500Z")])
 
 
 def starts(mids: Iterable[int]) -> str:
@@ -389,6 +445,20 @@ def test_bad_archives(world: World) -> None:
         "expansion", 7, [("A", 1), ("A", 2)], "c.zip/more: it unpacks to more than 250 times")
 
 
+def test_joined_zips(world: World) -> None:
+    first, second = zipped({"a": plain(1, "A")}), zipped({"b": plain(2, "A")})
+    commented = second[:-2] + b"\3\0abc"
+    with unittest.mock.patch("zipfile.ZIP_FILECOUNT_LIMIT", 0):
+        large = zipped({"b": plain(2, "A")})
+    for name, last in {"plain": second, "a comment": commented, "zip64": large, "padded": second + bytes(99)}.items():
+        for pack in bytes, gzip.compress, lambda data: tarred({"z": data}):
+            Printed(world, pack(last)).check(name, 0, [("A", 2)])
+            Printed(world, pack(first + last)).check(f"joined, {name}", 7, [] if pack is bytes else [("A", 1)],
+                                                     "several zip files that were joined")
+    for pack in bytes, gzip.compress:
+        Printed(world, pack(first + plain(2))).check("text behind it", 7, [("A", 1)], "other data follows")
+
+
 def test_folder(world: World) -> None:
     folder = pathlib.Path(world.directory, "folder")
     for age, (name, data) in enumerate({"1.xz": lzma.compress(plain(1, "A")), "2.bz2": bz2.compress(plain(2)),
@@ -476,7 +546,8 @@ def test_senders(world: World, cluster: Cluster) -> None:
 def main() -> None:
     with World("wrapped") as world:
         for test in (test_exports, test_disorder, test_mixed_export, test_refused, test_unread_parts, test_plain_forms,
-                     test_mixtures, test_epochs, test_equal_times, test_archives, test_bad_archives, test_folder):
+                     test_html, test_partial_hosts, test_mixtures, test_epochs, test_equal_times, test_archives,
+                     test_bad_archives, test_joined_zips, test_folder):
             test(world)
         cluster = Cluster(world, 1)
         cluster.form()
