@@ -15,6 +15,12 @@
 #define NO_BREAK_SPACE 0xa0
 #define REFERENCE_SIZE 12 /* Holds "#x0010FFFF". */
 
+static bool is_printable(unsigned long number)
+{
+    return (number >= ' ' && number < 0x7f) || (number > NO_BREAK_SPACE && number < 0xd800) ||
+           (number >= 0xe000 && number <= 0x10ffff);
+}
+
 /* 0 if `name`, which stood between "&" and ";", is no printable character that we know. */
 static uint32_t character_of(struct slice name)
 {
@@ -38,10 +44,7 @@ static uint32_t character_of(struct slice name)
     if (number == NO_BREAK_SPACE && *end == '\0') {
         return ' ';
     }
-    const bool is_printable = (number >= ' ' && number < 0x7f) ||
-                              (number > NO_BREAK_SPACE && number < 0xd800) ||
-                              (number >= 0xe000 && number <= 0x10ffff);
-    return *end == '\0' && is_printable ? (uint32_t)number : 0;
+    return *end == '\0' && is_printable(number) ? (uint32_t)number : 0;
 }
 
 /* `kept` are characters whose references stay. */

@@ -159,6 +159,16 @@ static bool recode(struct line_reader *reader, struct slice *text)
     return true;
 }
 
+static struct status hand_out_plain(struct line_reader *reader, struct slice text, uint64_t start,
+                                    uint64_t end)
+{
+    if (html_escapes_may_apply(&reader->escapes, text) &&
+        !html_escapes_undo(&reader->escapes, &text)) {
+        return fail(STATUS_NO_MEMORY, "convert a line of the log");
+    }
+    return reader->on_line(reader->context, text, start, end);
+}
+
 static struct status hand_out_repaired(struct line_reader *reader, struct slice text,
                                        uint64_t start, uint64_t end)
 {
@@ -252,11 +262,7 @@ static struct status hand_out(struct line_reader *reader, struct slice text, uin
         text = slice_of(LINE_OF_TABLE);
     }
     if (is_plain(text) && !scan_begins(text, "{")) {
-        if (html_escapes_may_apply(&reader->escapes, text) &&
-            !html_escapes_undo(&reader->escapes, &text)) {
-            return fail(STATUS_NO_MEMORY, "convert a line of the log");
-        }
-        return reader->on_line(reader->context, text, start, end);
+        return hand_out_plain(reader, text, start, end);
     }
     buffer_clear(&reader->unwrapped);
     if (reader->unwrap == NULL || !reader->unwrap(text, &reader->unwrapped)) {
