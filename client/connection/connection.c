@@ -342,6 +342,7 @@ static struct status take_reply(struct connection *connection, size_t size,
                                      .method = slot->method,
                                      .error = frame.error,
                                      .message = frame.message,
+                                     .failure = frame.failure,
                                      .result = frame.result};
     *slot = (struct slot){0};
     return OK;
@@ -433,12 +434,28 @@ static struct status explain_lost_answer(enum rpc_method method, struct status s
                 rpc_methods[method].name, status.message);
 }
 
-static void fill_error(struct connection_error *error, uint64_t code, struct slice message)
+static void fill_error(struct connection_error *error, uint64_t code, struct slice message,
+                       struct rpc_failure failure)
 {
-    if (error != NULL) {
-        error->code = code;
-        (void)snprintf(error->message, sizeof(error->message), "%.*s", SLICE_ARG(message));
+    if (error == NULL) {
+        return;
     }
+    error->code = code;
+    (void)snprintf(error->message, sizeof(error->message), "%.*s", SLICE_ARG(message));
+    bool fits = slice_to_text(failure.name, error->name, sizeof error->name);
+    for (size_t i = 0; fits && i < failure.value_count; i++) {
+        fits = slice_to_text(failure.values[i], error->values[i], sizeof error->values[i]);
+    }
+    error->value_count = fits ? failure.value_count : 0;
+    if (!fits) {
+        error->name[0] = '\0';
+    }
+}
+
+void connection_error_of(struct status status, struct connection_error *out)
+{
+    fill_error(out, rpc_error_of_status(status.code), slice_of(status.message),
+               rpc_failure_of(&status));
 }
 
 static struct status ask(struct connection *connection, const struct connection_request *request)
@@ -496,17 +513,17 @@ struct status connection_call_end(struct connection *connection, struct arena *a
                                   struct connection_error *error)
 {
     struct connection_reply reply = {0};
-    fill_error(error, RPC_OK, slice_of(""));
+    connection_error_of(OK, error);
     struct status status = await_answer(connection, &reply);
     if (!failed(status)) {
         status = connection_decode(&reply, arena, result);
         if (reply.error != RPC_OK) {
-            fill_error(error, reply.error, reply.message);
+            fill_error(error, reply.error, reply.message, reply.failure);
             return status;
         }
     }
     if (failed(status)) {
-        fill_error(error, rpc_error_of_status(status.code), slice_of(status.message));
+        connection_error_of(status, error);
     }
     return status;
 }
@@ -517,7 +534,7 @@ struct status connection_call(struct connection *connection,
 {
     struct status status = connection_call_begin(connection, request);
     if (failed(status)) {
-        fill_error(error, rpc_error_of_status(status.code), slice_of(status.message));
+        connection_error_of(status, error);
         return status;
     }
     return connection_call_end(connection, arena, result, error);

@@ -144,8 +144,9 @@ static struct status read_answer(struct slice answer, int exit_code, struct aren
     answer = arena_copy(arena, answer);
     if (exit_code != 0 || answer.data == NULL ||
         failed(codec_decode(&rpc_triage_query_codec, CODEC_NAMES, answer, arena, &read))) {
-        return fail(STATUS_INVALID,
-                    "the mail is too damaged or too complex to be read\nGive its headers alone.");
+        return fail_as(
+            "mail_damaged", STATUS_INVALID,
+            "the mail is too damaged or too complex to be read\nGive its headers alone.");
     }
     *out = (struct rpc_triage_query){.mails = read.mails};
     return OK;

@@ -83,14 +83,19 @@ static void say_json(struct web_answer *answer, json_t *object)
 }
 
 /* What helps stands after a newline. */
-static void say_error(struct web_answer *answer, enum http status, uint64_t code,
-                      const char *message)
+static json_t *error_object(uint64_t code, const char *message)
 {
     size_t size = strcspn(message, "\n");
     const char *helps = message[size] == '\0' ? "" : message + size + 1;
+    return json_pack("{s:I,s:s%,s:s}", "code", (json_int_t)code, "message", message, size, "helps",
+                     helps);
+}
+
+static void say_error(struct web_answer *answer, enum http status, uint64_t code,
+                      const char *message)
+{
     answer->status = status;
-    say_json(answer, json_pack("{s:I,s:s%,s:s}", "code", (json_int_t)code, "message", message, size,
-                               "helps", helps));
+    say_json(answer, error_object(code, message));
 }
 
 /* A failure that is not the node's word, too. */
@@ -98,10 +103,19 @@ static void say_failure(struct web_answer *answer, struct status status,
                         struct connection_error *error)
 {
     if (error->code == RPC_OK) {
-        error->code = rpc_error_of_status(status.code);
-        (void)snprintf(error->message, sizeof error->message, "%s", status.message);
+        connection_error_of(status, error);
     }
-    say_error(answer, http_of(error), error->code, error->message);
+    json_t *object = error_object(error->code, error->message);
+    if (error->name[0] != '\0') {
+        json_t *values = json_array();
+        for (size_t i = 0; i < error->value_count; i++) {
+            (void)json_array_append_new(values, json_string(error->values[i]));
+        }
+        (void)json_object_set_new(object, "name", json_string(error->name));
+        (void)json_object_set_new(object, "values", values);
+    }
+    answer->status = http_of(error);
+    say_json(answer, object);
 }
 
 /* ---- Calls ---- */

@@ -96,7 +96,9 @@ static struct status call_once(struct web_node *node, const struct connection_re
         (void)snprintf(error->message, sizeof error->message,
                        "the node on this machine cannot be reached\nIs musterd running?");
     } else {
-        status = connection_call(connection, request, arena, result, error);
+        struct connection_request named = *request;
+        named.options.named_errors = true;
+        status = connection_call(connection, &named, arena, result, error);
     }
     *lost = connection != NULL && connection_is_broken(connection);
     give_back(node, connection);

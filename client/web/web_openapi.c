@@ -171,9 +171,10 @@ static json_t *triage_operation(struct description *description)
 
 static json_t *error_schema(void)
 {
-    return json_pack("{s:s,s:{s:{s:s},s:{s:s},s:{s:s}},s:[sss]}", "type", "object", "properties",
-                     "code", "type", "integer", "message", "type", "string", "helps", "type",
-                     "string", "required", "code", "message", "helps");
+    return json_pack("{s:s,s:{s:{s:s},s:{s:s},s:{s:s},s:{s:s},s:{s:s,s:{s:s}}},s:[sss]}", "type",
+                     "object", "properties", "code", "type", "integer", "message", "type", "string",
+                     "helps", "type", "string", "name", "type", "string", "values", "type", "array",
+                     "items", "type", "string", "required", "code", "message", "helps");
 }
 
 static json_t *components_of(struct description *description)

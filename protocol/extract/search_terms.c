@@ -10,7 +10,8 @@
 static struct status begin_term(struct search_terms *terms, struct arena *arena)
 {
     if (terms->count == SEARCH_TERMS_MAX) {
-        return fail(STATUS_INVALID, "a search has at most %d criteria", SEARCH_TERMS_MAX);
+        return fail_as("search_too_long", STATUS_INVALID, "a search has at most %d criteria",
+                       SEARCH_TERMS_MAX);
     }
     struct search_choice *choices = arena_alloc(arena, SEARCH_VALUE_CHOICES_MAX, sizeof *choices);
     if (choices == NULL) {

@@ -20,6 +20,7 @@ static const struct codec_field options_fields[] = {
     CODEC_OPTIONAL(struct rpc_options, 4, session, CODEC_BYTES, RPC_SECRET_SIZE),
     CODEC_OPTIONAL(struct rpc_options, 5, download, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_options, 6, client_address, CODEC_TEXT, RPC_ORIGIN_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_options, 7, named_errors, CODEC_BOOL, 1),
 };
 const struct codec rpc_options_codec = CODEC(struct rpc_options, "options", options_fields);
 

@@ -128,6 +128,19 @@ static void parse_request(struct reader *reader, struct rpc_frame *out)
     reader->good = reader->good && count <= 1 && (count == 0 || is_map(out->params));
 }
 
+/* What is not [name, values...] is no name: the message is enough to act on. */
+static struct rpc_failure parse_failure(struct slice result)
+{
+    struct reader reader = {
+        .at = result.data, .end = (const uint8_t *)result.data + result.size, .good = true};
+    const uint64_t count = enter_array(&reader);
+    struct rpc_failure failure = {.name = next_text(&reader)};
+    while (failure.value_count + 1 < count && failure.value_count < STATUS_VALUES_MAX) {
+        failure.values[failure.value_count++] = next_text(&reader);
+    }
+    return reader.good ? failure : (struct rpc_failure){0};
+}
+
 static void parse_response(struct reader *reader, struct rpc_frame *out)
 {
     if (!next_is_nil(reader)) {
@@ -139,6 +152,9 @@ static void parse_response(struct reader *reader, struct rpc_frame *out)
         (void)next_value(reader);
     }
     out->result = next_value(reader);
+    if (reader->good && out->error != 0) {
+        out->failure = parse_failure(out->result);
+    }
 }
 
 struct status rpc_frame_parse(struct slice bytes, struct rpc_frame *out, bool *id_known)
@@ -203,9 +219,39 @@ bool rpc_frame_begin_result(struct buffer *out, uint32_t id)
            append_byte(out, 0xC0);
 }
 
-bool rpc_frame_error(struct buffer *out, uint32_t id, uint64_t error, struct slice message)
+struct rpc_failure rpc_failure_of(const struct status *status)
+{
+    struct rpc_failure failure = {.name = slice_of(status->name == NULL ? "" : status->name),
+                                  .value_count = status->value_count};
+    for (size_t i = 0; i < failure.value_count; i++) {
+        failure.values[i] = (struct slice){.data = status->message + status->values[i].at,
+                                           .size = status->values[i].size};
+    }
+    return failure;
+}
+
+static bool append_failure(struct buffer *out, const struct rpc_failure *failure)
+{
+    if (failure->name.size == 0) {
+        return append_byte(out, 0xC0);
+    }
+    bool good =
+        append_byte(out, 0x91 + (unsigned)failure->value_count) && append_text(out, failure->name);
+    for (size_t i = 0; good && i < failure->value_count; i++) {
+        good = append_text(out, failure->values[i]);
+    }
+    return good;
+}
+
+bool rpc_frame_named_error(struct buffer *out, uint32_t id, uint64_t error, struct slice message,
+                           const struct rpc_failure *failure)
 {
     return append_byte(out, 0x94) && append_byte(out, 1) && append_u32(out, id) &&
            append_byte(out, 0x92) && append_u32(out, (uint32_t)error) &&
-           append_text(out, message) && append_byte(out, 0xC0);
+           append_text(out, message) && append_failure(out, failure);
+}
+
+bool rpc_frame_error(struct buffer *out, uint32_t id, uint64_t error, struct slice message)
+{
+    return rpc_frame_named_error(out, id, error, message, &(struct rpc_failure){0});
 }

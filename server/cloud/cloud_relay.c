@@ -20,7 +20,6 @@
 #include "https/scopes.h"
 
 #define TIMEOUT_MS 60000     /* A health check waits for the relay. */
-#define LISTED_AFTER_S 5     /* INFERRED: by then the list has what was made. */
 #define PRUNED_MAX 8         /* In one round: a list may go on showing what was deleted. */
 #define SECRET_DIGITS_MIN 16 /* More in a row than a UUID has. */
 
@@ -60,13 +59,14 @@ static struct status check_organisation(struct cloud *cloud, struct slice tenant
         store_credential(cloud->context.store, &arena, (struct slice){0}, &client);
 
     if (!failed(status) && client.verified_at_ms == 0) {
-        status = fail(STATUS_BUSY, "the API client is being tested");
+        status = fail_as("credential_untested", STATUS_BUSY, "the API client is being tested");
     } else if (!failed(status) && organisation_is_known(client.organisation) &&
                !slice_equal(client.organisation, tenant)) {
-        status = fail(STATUS_REFUSED,
-                      "the relay's module is in the organisation %.*s, and the selected API client "
-                      "belongs to %.*s",
-                      SLICE_ARG(tenant), SLICE_ARG(client.organisation));
+        status =
+            fail_as("relay_organisation", STATUS_REFUSED,
+                    "the relay's module is in the organisation %.*s, and the selected API client "
+                    "belongs to %.*s",
+                    SLICE_ARG(tenant), SLICE_ARG(client.organisation));
     }
     arena_release(&arena);
     return status;
@@ -81,8 +81,9 @@ struct status cloud_may_relay(struct cloud *cloud, const struct registration_vie
         return status;
     }
     if (!slice_equal(registration->region, slice_of(region_name(of_client)))) {
-        return fail(STATUS_REFUSED, "the API client belongs to %s, and the registration to %.*s",
-                    region_name(of_client), SLICE_ARG(registration->region));
+        return fail_as("relay_region", STATUS_REFUSED,
+                       "the API client belongs to %s, and the registration to %.*s",
+                       region_name(of_client), SLICE_ARG(registration->region));
     }
     return registration->tenant.size > 0 ? check_organisation(cloud, registration->tenant) : OK;
 }
@@ -174,7 +175,7 @@ static void end(struct round *round, enum exchange_result result, const char *co
     struct exchange_answer answer = {
         .result = result,
         .device_id = slice_of(round->relay->id),
-        .retry_after_s = makes(round->relay->step) ? LISTED_AFTER_S : 0,
+        .retry_after_s = makes(round->relay->step) ? REGISTRAR_LISTED_AFTER_S : 0,
     };
     (void)snprintf(answer.code, sizeof answer.code, "%s", code);
     reason_say(answer.reason, "%.*s", (int)strcspn(reason, "\n"), reason);

@@ -351,6 +351,10 @@ static void follow_intent(struct registrar *registrar, const struct registration
         registrar->edition == view->edition && registrar->node_id == view->node_id) {
         return;
     }
+    /* The last leader may just have made a relay's module. Before it is listed, this one would make a second. */
+    const bool may_be_unlisted = registrar->intent == 0 &&
+                                 view->state == REGISTRATION_REGISTERING &&
+                                 registration_is_through(view, REGISTRATION_THROUGH_RELAY);
     registrar->epoch = view->epoch;
     registrar->intent = view->state;
     registrar->edition = view->edition;
@@ -362,6 +366,9 @@ static void follow_intent(struct registrar *registrar, const struct registration
     registrar->certificate_dead = false;
     registrar->heartbeat_next = false;
     registrar->renewal_error[0] = '\0';
+    if (may_be_unlisted) {
+        wait_for(registrar, REGISTRAR_LISTED_AFTER_S * UINT64_C(1000));
+    }
 }
 
 static void call(struct registrar *registrar, enum exchange_kind kind,

@@ -29,6 +29,7 @@
 #define REGISTRAR_RETRY_MS_MAX 60000  /* up to this. */
 #define REGISTRAR_HEARTBEAT_MS 300000 /* Unless the configuration says so; */
 #define REGISTRAR_HELD_MS 30000       /* and while the cloud does not take the device. */
+#define REGISTRAR_LISTED_AFTER_S 5    /* INFERRED: by then the cloud lists a new module. */
 
 /* What the registrar asks of the cloud, and the answer, whatever the registration method. */
 enum exchange_kind {

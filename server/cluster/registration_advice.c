@@ -38,6 +38,20 @@ const char *registration_advice_stuck(struct slice through)
     return "Let it join again: `muster cluster join`. " IF_LOST;
 }
 
+/* As take_registration() in store/apply/apply_recovery.c decides it. */
+static bool is_taken_over(struct daemon *daemon, struct arena *arena,
+                          const struct registration_view *registration)
+{
+    struct cluster_view cluster;
+    if (registration->state != REGISTRATION_REGISTERING) {
+        return registration->state == REGISTRATION_REGISTERED &&
+               registration_is_movable(registration);
+    }
+    return registration_is_through(registration, REGISTRATION_THROUGH_RELAY) &&
+           !failed(store_cluster(daemon->store, arena, &cluster)) &&
+           cluster.level >= REGISTRATION_OWNER_LEVEL;
+}
+
 struct slice registration_advice_recovery(struct daemon *daemon, struct arena *arena)
 {
     struct registration_view registration;
@@ -50,8 +64,7 @@ struct slice registration_advice_recovery(struct daemon *daemon, struct arena *a
     struct slice fate = slice_of("stays with this node");
     if (registration.node_id == daemon->identity.node_id) {
         /* Nothing changes. */
-    } else if (registration.state == REGISTRATION_REGISTERED &&
-               registration_is_movable(&registration)) {
+    } else if (is_taken_over(daemon, arena, &registration)) {
         fate = view_text(arena, "is handed over from %.*s to this node", SLICE_ARG(name));
     } else {
         fate =

@@ -99,8 +99,8 @@ struct status action_check_role(const struct call *call)
 {
     if (strcmp(call->daemon->config.respond_role, "admin") == 0 &&
         call->caller.role < RPC_ROLE_ADMIN) {
-        return fail(
-            STATUS_UNAUTHORIZED,
+        return fail_as(
+            "respond_role", STATUS_UNAUTHORIZED,
             "response actions need the role admin here, as set by the option `respond_role`");
     }
     return OK;
@@ -115,7 +115,8 @@ static struct status check_request(const struct call *call, struct slice reason,
     /* Release 0.2.0 took blanks as the reason for an action in the cloud. */
     if (call->row == &rpc_methods[RPC_PIVOT_ACT] ? reason.size == 0
                                                  : !audit_reason_is_given(reason)) {
-        return fail(STATUS_INVALID, "a response action needs a reason, for the audit log");
+        return fail_as("action_reason", STATUS_INVALID,
+                       "a response action needs a reason, for the audit log");
     }
     if (id.size != 0 && id.size != PIVOT_REQUEST_SIZE) {
         return fail(STATUS_INVALID, "request_id must be %d bytes long", PIVOT_REQUEST_SIZE);
@@ -219,11 +220,11 @@ static struct status find_gateways(struct call *call, enum action_target target,
         return fail(STATUS_NOT_FOUND, "a management appliance has no dictionaries\nThey are on the "
                                       "gateways, which need REST access of their own.");
     }
-    return name.size > 0
-               ? fail(STATUS_NOT_FOUND, "no appliance of this name has REST access\n"
-                                        "`muster appliance login list` lists them.")
-               : fail(STATUS_NOT_FOUND, "no appliance has REST access\nGive it with "
-                                        "`muster appliance login add NAME --rest-url URL`.");
+    return name.size > 0 ? fail(STATUS_NOT_FOUND, "no appliance of this name has REST access\n"
+                                                  "`muster appliance login list` lists them.")
+                         : fail_as("no_rest_access", STATUS_NOT_FOUND,
+                                   "no appliance has REST access\nGive it with "
+                                   "`muster appliance login add NAME --rest-url URL`.");
 }
 
 bool action_gateways(struct call *call, enum action_target target, struct slice name,

@@ -57,9 +57,9 @@ static struct status check_name(struct call *call, struct slice name)
         return status;
     }
     if (has_token(tokens, name)) {
-        return fail(STATUS_REFUSED,
-                    "there is already an API token %s\nChoose another name, or revoke it first.",
-                    text);
+        return fail_as("api_token_exists", STATUS_REFUSED,
+                       "there is already an API token %s\nChoose another name, or revoke it first.",
+                       text);
     }
     return tokens.count < STORE_API_TOKENS_MAX
                ? OK

@@ -45,10 +45,11 @@ static size_t utf16_units(struct slice text)
 static struct status check_text(const char *what, struct slice text, size_t units_max)
 {
     size_t units = utf16_units(text);
-    return units <= units_max ? OK
-                              : fail(STATUS_INVALID,
-                                     "%s has %zu characters, but only %zu are allowed\nShorten it.",
-                                     what, units, units_max);
+    return units <= units_max
+               ? OK
+               : fail_as("text_too_long", STATUS_INVALID,
+                         "%s has %zu characters, but only %zu are allowed\nShorten it.", what,
+                         units, units_max);
 }
 
 /* The words of the cloud's data model that observables are of; those that mail is found by have one form. */

@@ -437,10 +437,10 @@ static struct status may_lead(const struct call *call, const struct member *memb
 {
     const struct neighbour *told = neighbours_find(call->daemon->neighbours, member->node_id);
     if (!is_voter(call, member->node_id)) {
-        return fail(STATUS_REFUSED,
-                    "%.*s has no vote, and only voters can lead\n"
-                    "`muster cluster members` shows who votes.",
-                    SLICE_ARG(member->name));
+        return fail_as("no_vote", STATUS_REFUSED,
+                       "%.*s has no vote, and only voters can lead\n"
+                       "`muster cluster members` shows who votes.",
+                       SLICE_ARG(member->name));
     }
     if (member->quarantine != QUARANTINE_NONE) {
         return fail(STATUS_REFUSED,

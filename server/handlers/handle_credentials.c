@@ -170,8 +170,9 @@ static struct status check_members_know_apjc(struct call *call)
     const struct member *members = list.items;
     for (size_t i = 0; !failed(status) && i < list.count; i++) {
         if (members[i].standing != STANDING_REMOVED && members[i].level < APJC_LEVEL) {
-            status = fail(STATUS_REFUSED, "region APJC needs release 0.3.0; upgrade %.*s first",
-                          SLICE_ARG(members[i].name));
+            status = fail_as("region_needs_upgrade", STATUS_REFUSED,
+                             "region APJC needs release 0.3.0; upgrade %.*s first",
+                             SLICE_ARG(members[i].name));
         }
     }
     return status;
@@ -216,10 +217,11 @@ static struct status find_present(struct call *call, struct addition *addition)
         return OK;
     }
     if (!failed(status) && !params->replace) {
-        return fail(STATUS_REFUSED,
-                    "an API client called %.*s already exists\n"
-                    "To replace it: `muster credentials add %.*s --replace`. Or give another name.",
-                    SLICE_ARG(params->name), SLICE_ARG(params->name));
+        return fail_as(
+            "credential_exists", STATUS_REFUSED,
+            "an API client called %.*s already exists\n"
+            "To replace it: `muster credentials add %.*s --replace`. Or give another name.",
+            SLICE_ARG(params->name), SLICE_ARG(params->name));
     }
     return status;
 }
@@ -251,7 +253,8 @@ static bool prepare(struct call *call, struct addition *addition)
         status = choose_region(call, addition);
     }
     if (!failed(status) && (addition->next.client_id.size == 0 || params->password.size == 0)) {
-        status = fail(STATUS_INVALID, "client id and password cannot be empty");
+        status =
+            fail_as("credential_empty", STATUS_INVALID, "client id and password cannot be empty");
     }
     if (!failed(status)) {
         status = seal_password(call, addition);
@@ -300,7 +303,10 @@ static void keep_present(struct call *call, struct status status)
                   status.message,
                   refused ? "Check its id and its password, and repeat the command."
                           : "Repeat the command later. With --force it is replaced untested.");
-    call_error(call, refused ? RPC_REFUSED : RPC_UNREACHABLE, words);
+    const struct status named =
+        refused ? fail_as("credential_kept", status.code, "%s", status.message)
+                : fail_as("credential_not_tried", status.code, "%s", status.message);
+    call_named_error(call, refused ? RPC_REFUSED : RPC_UNREACHABLE, words, rpc_failure_of(&named));
 }
 
 static void judge_trial(struct call *call, const struct addition *addition, struct status status)

@@ -83,10 +83,10 @@ static struct status check_replaced(struct call *call, const struct rpc_operator
         }
         *replaced = true;
         if (all[i].role != role && !params->replace) {
-            status = fail(STATUS_REFUSED,
-                          "%.*s is already a user, with the role %s\n"
-                          "Choose another name, or use --replace.",
-                          SLICE_ARG(params->name), rpc_role_name((enum rpc_role)all[i].role));
+            status = fail_as("user_exists", STATUS_REFUSED,
+                             "%.*s is already a user, with the role %s\n"
+                             "Choose another name, or use --replace.",
+                             SLICE_ARG(params->name), rpc_role_name((enum rpc_role)all[i].role));
         }
     }
     return status;

@@ -269,10 +269,10 @@ static bool check_register(struct call *call, struct rpc_register *params, struc
     }
     params->token = params->token.size > 0 ? trimmed(params->token) : params->token;
     if (!is_registration_token(params->token)) {
-        call_fail(call, fail(STATUS_INVALID,
-                             "a registration token has up to %d printable characters and no "
-                             "spaces; get one from the portal and paste all of it",
-                             REGISTRATION_TOKEN_SIZE_MAX));
+        call_fail(call, fail_as("registration_token_form", STATUS_INVALID,
+                                "a registration token has up to %d printable characters and no "
+                                "spaces; get one from the portal and paste all of it",
+                                REGISTRATION_TOKEN_SIZE_MAX));
         return false;
     }
     return true;
@@ -378,7 +378,7 @@ static void begin_relay(struct call *call, const struct rpc_register *params,
             ? fail(STATUS_REFUSED, "a relay needs no token\nRun the command without one.")
             : cloud_may_relay(call->daemon->cloud, present);
     if (failed(status)) {
-        call_error(call, RPC_REFUSED, slice_of(status.message));
+        call_named_error(call, RPC_REFUSED, slice_of(status.message), rpc_failure_of(&status));
     } else {
         propose_begin(call, params, machine, present->epoch + 1, true);
     }
@@ -403,13 +403,15 @@ void handle_registration_register(struct call *call)
     } else if (registration_is_through(&present, REGISTRATION_THROUGH_APPLIANCE)) {
         record_appliance(call, &params, &machine, present.epoch + 1);
     } else if (params.token.size == 0) {
-        call_fail(call, fail(STATUS_INVALID, "a registration token is needed; fetch one from the "
-                                             "portal"));
+        call_fail(call, fail_as("registration_token_missing", STATUS_INVALID,
+                                "a registration token is needed; fetch one from the "
+                                "portal"));
     } else if (!connector && !speaks_exchange(call)) {
-        call_fail(call, fail(STATUS_REFUSED,
-                             "muster cannot register a device at the vendor's cloud itself; the "
-                             "token was not sent\nRun `muster registration enable REGION --through "
-                             "appliance` and follow what it says."));
+        call_fail(call,
+                  fail_as("method_missing", STATUS_REFUSED,
+                          "muster cannot register a device at the vendor's cloud itself; the "
+                          "token was not sent\nRun `muster registration enable REGION --through "
+                          "appliance` and follow what it says."));
     } else {
         propose_begin(call, &params, &machine, present.epoch + 1, connector);
     }
@@ -428,10 +430,10 @@ static bool check_registered_machine(struct call *call, const struct scope *scop
     }
     if (scope->machine.size > 0 && present->node_id != 0 && present->node_id != machine.node_id) {
         call_fail(call,
-                  fail(STATUS_REFUSED,
-                       "the cluster is registered in machine mode as a machine other than %.*s\n"
-                       "Leave the machine out: muster registration %s",
-                       SLICE_ARG(machine.name), scope->verb));
+                  fail_as("not_registered_machine", STATUS_REFUSED,
+                          "the cluster is registered in machine mode as a machine other than %.*s\n"
+                          "Leave the machine out: muster registration %s",
+                          SLICE_ARG(machine.name), scope->verb));
         return false;
     }
     return true;
@@ -449,16 +451,17 @@ static bool refuse_hopeless(struct call *call, const struct registration_view *p
         status = cloud_may_relay(call->daemon->cloud, present);
     } else if (registration_is_through(present, REGISTRATION_THROUGH_CONNECTOR) &&
                !failed(view_registration(call->daemon, &call->arena, &view)) && view.lost) {
-        status = fail(STATUS_REFUSED, "the registered machine %.*s is not a member",
-                      SLICE_ARG(view.machine));
+        status = fail_as("registered_machine_lost", STATUS_REFUSED,
+                         "the registered machine %.*s is not a member", SLICE_ARG(view.machine));
     }
     if (!failed(status) || status.code == STATUS_BUSY) {
         return false;
     }
-    call_error(call, RPC_REFUSED,
-               view_text(&call->arena, "%.*s; nothing was deregistered\n%s",
-                         (int)strcspn(status.message, "\n"), status.message,
-                         registration_advice_stuck(present->through)));
+    call_named_error(call, RPC_REFUSED,
+                     view_text(&call->arena, "%.*s; nothing was deregistered\n%s",
+                               (int)strcspn(status.message, "\n"), status.message,
+                               registration_advice_stuck(present->through)),
+                     rpc_failure_of(&status));
     return true;
 }
 

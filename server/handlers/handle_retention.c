@@ -263,8 +263,8 @@ static bool keep_to_trial(struct retention_job *job, struct slice id)
     if (!read_id(id, &shown) || shown.reason != DELETION_AGE ||
         shown.sequence > job->rules.last_sequence ||
         job->rules.classes[shown.retention_class].cutoff_ms > shown.before_ms + RETENTION_DAY_MS) {
-        call_fail_unchanged(job->read.call,
-                            fail(STATUS_NOT_FOUND, "the figures that were shown are out of date"));
+        call_fail_unchanged(job->read.call, fail_as("figures_outdated", STATUS_NOT_FOUND,
+                                                    "the figures that were shown are out of date"));
         return false;
     }
     job->rules.last_sequence = shown.sequence;
@@ -321,9 +321,9 @@ static void on_planned_to_confirm(struct retention_job *job)
         confirm->record_count = count_beyond_limit(&job->plans, confirm);
     }
     if (confirm->record_count == 0) {
-        call_fail_unchanged(call,
-                            fail(STATUS_NOT_FOUND, "this plan is out of date\nSee the present "
-                                                   "ones: muster retention status."));
+        call_fail_unchanged(call, fail_as("plan_outdated", STATUS_NOT_FOUND,
+                                          "this plan is out of date\nSee the present "
+                                          "ones: muster retention status."));
         return;
     }
     call_propose(

@@ -48,7 +48,8 @@ static void refuse_sign_in(struct call *call, struct slice name, const char *acc
     log_event(LOG_LEVEL_WARNING, "a sign-in to the web page was refused",
               log_text("origin", call->caller.origin));
     access_note_sign_in(call, name, account, false);
-    call_fail(call, fail(STATUS_UNAUTHORIZED, "the name or the password is wrong"));
+    call_fail(call,
+              fail_as("sign_in_wrong", STATUS_UNAUTHORIZED, "the name or the password is wrong"));
 }
 
 /* `directory` is NULL for a local user. */
@@ -128,8 +129,9 @@ static bool may_try(struct call *call, struct slice name, struct slice origin)
 {
     uint64_t wait_ms = session_try(call->daemon->sessions, name, origin, clock_monotonic_ms());
     if (wait_ms > 0) {
-        call_fail(call, fail(STATUS_BUSY, "too many wrong passwords: try again in %llu s",
-                             (unsigned long long)(wait_ms + 999) / 1000));
+        call_fail(call, fail_as("password_wait", STATUS_BUSY,
+                                "too many wrong passwords: try again in %llu s",
+                                (unsigned long long)(wait_ms + 999) / 1000));
     }
     return wait_ms == 0;
 }
@@ -300,7 +302,7 @@ void handle_session_close(struct call *call)
 static void confirm(struct call *call, struct session *session, bool is_right)
 {
     if (!is_right) {
-        call_fail(call, fail(STATUS_UNAUTHORIZED, "the password is wrong"));
+        call_fail(call, fail_as("password_wrong", STATUS_UNAUTHORIZED, "the password is wrong"));
         return;
     }
     session_forgive(call->daemon->sessions, slice_of(session->name), slice_of(session->origin));
@@ -484,8 +486,9 @@ void add_web_operator(struct call *call, const struct rpc_operator_add *params, 
     struct web_operator *added = arena_alloc(&call->arena, 1, sizeof *added);
     struct status status = password_judge(params->web, params->name);
     if (!failed(status) && exists) {
-        status = fail(STATUS_REFUSED, "%.*s is already a user\nSet the password instead.",
-                      SLICE_ARG(params->name));
+        status =
+            fail_as("user_exists", STATUS_REFUSED,
+                    "%.*s is already a user\nSet the password instead.", SLICE_ARG(params->name));
     }
     if (!failed(status) && added == NULL) {
         status = fail(STATUS_NO_MEMORY, "add a user");

@@ -344,7 +344,8 @@ static struct status become_operator(struct call *call)
     }
     if (session->generation != 0 && found.role != RPC_ROLE_ADMIN &&
         call->row == &rpc_methods[RPC_OPERATOR_PASSWORD]) {
-        return fail(STATUS_UNAUTHORIZED, "change your password in the directory");
+        return fail_as("password_in_directory", STATUS_UNAUTHORIZED,
+                       "change your password in the directory");
     }
     if (now_ms > session->confirmed_at_ms + SESSION_CONFIRMED_MS && wants_password(call)) {
         return fail(STATUS_UNAUTHORIZED, "[confirm] this action requires your password\n"
@@ -368,6 +369,7 @@ bool session_take_call(struct call *call)
         return true;
     }
     call->options.session = options.session; /* So that it is wiped, however this ends. */
+    call->options.named_errors = options.named_errors;
     if (!failed(status) && daemon->store == NULL) {
         status = fail(STATUS_UNREACHABLE,
                       "this node's state is closed, so the caller cannot be identified");

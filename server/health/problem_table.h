@@ -106,13 +106,16 @@ PROBLEM(REMOVED,
     "{said}",
     "To bring it back: `muster cluster token create` on a member, then `muster cluster join` "
     "here. To make it standalone: `muster cluster reset`.")
+PHRASE(MAYBE_REMOVED,
+    "; this node has heard no leader since it started, and cannot tell whether it is still a "
+    "member")
 PROBLEM(NO_QUORUM,
-    "{said}",
+    "{said}{more}",
     "Bring back the nodes that are down, or restore their network; writes are refused until "
     "then. If this node has just started, wait a minute: it may learn that it was removed. If "
-    "the cluster was restored elsewhere: `muster cluster token create` there, then `muster "
-    "cluster join` here. If the nodes are permanently lost and nothing was restored: `muster "
-    "cluster recover`.")
+    "it was removed, or the cluster was restored elsewhere: `muster cluster token create` on a "
+    "present member, then `muster cluster join` here. Only if the nodes are permanently lost "
+    "and the cluster goes on nowhere: `muster cluster recover`.")
 PROBLEM(NO_LEADER,
     "{said}",
     "This usually takes about a second.")

@@ -14,6 +14,7 @@
 #include "cluster/saved.h"
 #include "problem_list.h"
 #include "problems_intake.h"
+#include "protocol/rpc_frame.h"
 #include "repair/comparer.h"
 #include "repair/damage.h"
 #include "repair/rebuild.h"
@@ -99,9 +100,11 @@ static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
                !problem_unknown_caller(daemon, list)) {
         struct status status = daemon_no_leader(daemon);
         const size_t reason_size = strcspn(status.message, "\n");
-        bool lost = strncmp(status.message, "no quorum", strlen("no quorum")) == 0;
-        const enum problem_code code = lost ? PROBLEM_NO_QUORUM : PROBLEM_NO_LEADER;
-        add(list, code, VALUES(.said = {status.message, reason_size}));
+        const struct slice name = rpc_failure_of(&status).name;
+        const bool is_since_start = is(name, "no_quorum_since_start");
+        add(list, is_since_start || is(name, "no_quorum") ? PROBLEM_NO_QUORUM : PROBLEM_NO_LEADER,
+            VALUES(.said = {status.message, reason_size},
+                   .more = is_since_start ? PHRASE_MAYBE_REMOVED : PHRASE_NONE));
         severe(list);
     }
 }

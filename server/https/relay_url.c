@@ -28,8 +28,9 @@ struct status relay_url_check(struct slice *url)
                 curl_url_set(parsed, CURLUPART_URL, text, 0) == CURLUE_OK;
     curl_url_cleanup(parsed);
     if (!good) {
-        return fail(STATUS_INVALID, "a relay needs the URL at which the cloud reaches it: "
-                                    "--url https://host[:port][/path]");
+        return fail_as("relay_url_missing", STATUS_INVALID,
+                       "a relay needs the URL at which the cloud reaches it: "
+                       "--url https://host[:port][/path]");
     }
     while (text[url->size - 1] == '/') {
         url->size--;

@@ -18,9 +18,9 @@
 #include "base/random.h"
 #include "base/secret.h"
 #include "daemon.h"
-#include "protocol/rpc_frame.h"
 
 #define UTF8_SIZE_MAX 4 /* Bytes of a character. */
+#define REPEATS_MAX 10  /* One a tick. The leader takes a new key into use within a tick or two. */
 
 static void call_destroy(struct call *call)
 {
@@ -92,17 +92,26 @@ static struct slice presentable(struct slice message)
     return slice_of("the reason is not valid text; see the node's log");
 }
 
-void call_error(struct call *call, uint64_t error, struct slice message)
+void call_named_error(struct call *call, uint64_t error, struct slice message,
+                      struct rpc_failure failure)
 {
     if (call->answered) {
         return; /* The deadline was first. */
     }
+    if (!call->options.named_errors) {
+        failure = (struct rpc_failure){0}; /* MessagePack-RPC has no result beside an error. */
+    }
     struct buffer frame = {0};
-    if (!rpc_frame_error(&frame, call->id, error, presentable(message))) {
+    if (!rpc_frame_named_error(&frame, call->id, error, presentable(message), &failure)) {
         buffer_release(&frame);
     }
     send_frame(call, buffer_slice(&frame));
     buffer_release(&frame);
+}
+
+void call_error(struct call *call, uint64_t error, struct slice message)
+{
+    call_named_error(call, error, message, (struct rpc_failure){0});
 }
 
 void call_fail(struct call *call, struct status status)
@@ -111,7 +120,8 @@ void call_fail(struct call *call, struct status status)
         call_fail_unchanged(call, status); /* So the code is documented. */
         return;
     }
-    call_error(call, rpc_error_of_status(status.code), slice_of(status.message));
+    call_named_error(call, rpc_error_of_status(status.code), slice_of(status.message),
+                     rpc_failure_of(&status));
 }
 
 void call_fail_unchanged(struct call *call, struct status status)
@@ -120,20 +130,16 @@ void call_fail_unchanged(struct call *call, struct status status)
     int reason_size = (int)strcspn(status.message, "\n");
     (void)snprintf(message, sizeof message, "%.*s; nothing was changed%s", reason_size,
                    status.message, status.message + reason_size);
-    call_error(call, rpc_error_of_status(status.code), slice_of(message));
-}
-
-static void refuse_with(struct call *call, enum refusal refusal, const char *remedy)
-{
-    char message[2 * STATUS_MESSAGE_SIZE];
-    (void)snprintf(message, sizeof message, "[%s] %s\n%s", refusal_name(refusal),
-                   refusal_reason(refusal), remedy);
-    call_error(call, RPC_REFUSED + (uint64_t)refusal, slice_of(message));
+    call_named_error(call, rpc_error_of_status(status.code), slice_of(message),
+                     rpc_failure_of(&status));
 }
 
 void call_refuse(struct call *call, enum refusal refusal)
 {
-    refuse_with(call, refusal, refusal_remedy(refusal));
+    char message[2 * STATUS_MESSAGE_SIZE];
+    (void)snprintf(message, sizeof message, "[%s] %s\n%s", refusal_name(refusal),
+                   refusal_reason(refusal), refusal_remedy(refusal));
+    call_error(call, RPC_REFUSED + (uint64_t)refusal, slice_of(message));
 }
 
 static void release_frame(const struct call *call, struct buffer *frame)
@@ -232,14 +238,19 @@ static void fail_proposal(struct call *call, struct status status)
     }
 }
 
-/* A secret of the call was encrypted just before the cluster key changed. Asked again, the handler uses the new key. */
+/* With key_changed, a secret of the call was encrypted just before the cluster key changed. Run again, the handler
+ * uses the new key. */
 static void refuse_proposal(struct call *call, enum refusal refusal)
 {
-    if (refusal == REFUSAL_KEY_CHANGED && call->row->secret_params && !call->part_done) {
-        refuse_with(call, refusal, "Ask again.");
-    } else {
+    if (refusal != REFUSAL_KEY_CHANGED || !call->row->secret_params || call->part_done ||
+        call->answered || call->route_again == NULL || call->repeats == REPEATS_MAX ||
+        call->daemon->phase != DAEMON_RUNNING) {
         call_refuse(call, refusal);
+        return;
     }
+    call->changing = false;
+    call->awaits_repeat = true;
+    call_hold(call);
 }
 
 static void on_proposed(struct proposal *proposal, struct status status, struct outcome outcome)
@@ -346,6 +357,35 @@ struct call *call_create(struct daemon *daemon, const struct rpc_frame *frame,
     return call;
 }
 
+static void repeat(struct call *call)
+{
+    call->awaits_repeat = false;
+    call->repeats++;
+    call->state = NULL;
+    if (call->answered) {
+        /* Its deadline passed meanwhile. */
+    } else if (call->daemon->phase != DAEMON_RUNNING) {
+        call_refuse(call, REFUSAL_KEY_CHANGED);
+    } else {
+        call->route_again(call);
+    }
+    call_release(call);
+}
+
+/* A handler may end other calls, so the list is walked anew after each. */
+static void repeat_waiting(struct daemon *daemon)
+{
+    struct call *call = daemon->calls;
+    while (call != NULL) {
+        if (call->awaits_repeat) {
+            repeat(call);
+            call = daemon->calls;
+        } else {
+            call = call->next;
+        }
+    }
+}
+
 void call_sweep(struct daemon *daemon, uint64_t now_ms)
 {
     for (struct call *call = daemon->calls; call != NULL; call = call->next) {
@@ -362,4 +402,5 @@ void call_sweep(struct daemon *daemon, uint64_t now_ms)
                                  call->row->name));
         }
     }
+    repeat_waiting(daemon);
 }

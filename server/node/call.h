@@ -13,12 +13,12 @@
 #include "base/arena.h"
 #include "consensus/consensus.h"
 #include "protocol/protocol.h"
+#include "protocol/rpc_frame.h"
 #include "store/seal.h"
 #include "store/store.h"
 
 struct call;
 struct daemon;
-struct rpc_frame;
 
 /* Who asks. */
 struct caller {
@@ -51,10 +51,13 @@ struct call {
     struct arena arena;      /* For the handler. */
     uint64_t deadline_at_ms; /* On the monotonic clock. */
     bool answered;
-    bool changing;    /* Proposed: a time-out means "outcome unknown". */
-    bool part_done;   /* Of what it changes: a failure means "outcome unknown", too. */
-    bool retried;     /* Forwarded a second time. */
-    unsigned pending; /* Started and not yet come back. */
+    bool changing;      /* Proposed: a time-out means "outcome unknown". */
+    bool part_done;     /* Of what it changes: a failure means "outcome unknown", too. */
+    bool retried;       /* Forwarded a second time. */
+    bool awaits_repeat; /* It met a change of the cluster key, and is held for call_sweep(). */
+    unsigned repeats;
+    void (*route_again)(struct call *call); /* The dispatcher's. */
+    unsigned pending;                       /* Started and not yet come back. */
 
     /* Operations that a call may have under way, one of each. */
     struct proposal proposal;
@@ -80,7 +83,7 @@ struct call *call_create(struct daemon *daemon, const struct rpc_frame *frame,
 /* A connection is gone: its calls go on, but nobody is answered. */
 void call_detach_all(struct daemon *daemon, const void *connection);
 
-/* Answer every call whose deadline passed. */
+/* Answer every call whose deadline passed, and repeat those that met a change of the cluster key. */
 void call_sweep(struct daemon *daemon, uint64_t now_ms);
 
 /* ---- For handlers ---- */
@@ -99,6 +102,8 @@ void call_fail(struct call *call, struct status status);
 void call_fail_unchanged(struct call *call, struct status status);
 void call_refuse(struct call *call, enum refusal refusal);
 void call_error(struct call *call, uint64_t error, struct slice message);
+void call_named_error(struct call *call, uint64_t error, struct slice message,
+                      struct rpc_failure failure);
 
 /* Answer with the bytes of a result as another node gave it. */
 void call_relay(struct call *call, struct slice result);

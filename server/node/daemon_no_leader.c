@@ -24,6 +24,21 @@ static bool has_just_lost_leader(const struct daemon *daemon)
            (since_ms == 0 || clock_monotonic_ms() < since_ms + daemon->config.election_timeout_ms);
 }
 
+/* Only a member can tell a node that it was removed while it was down, and those that it knows may be gone too. */
+static struct status no_quorum(const struct daemon *daemon, unsigned reached, unsigned voters,
+                               const char *down)
+{
+    if (daemon->leaderless_since_ms != 0 && daemon->leaderless_since_ms == daemon->started_at_ms) {
+        return fail_as("no_quorum_since_start", STATUS_NO_QUORUM,
+                       "no quorum: %u of %u voters reachable (no answer from %s)\n"
+                       "This node may have been removed while it was down: see `muster status`.",
+                       reached, voters, down);
+    }
+    return fail_as("no_quorum", STATUS_NO_QUORUM,
+                   "no quorum: %u of %u voters reachable (no answer from %s)", reached, voters,
+                   down);
+}
+
 struct status daemon_no_leader(struct daemon *daemon)
 {
     struct arena arena = {0};
@@ -37,8 +52,8 @@ struct status daemon_no_leader(struct daemon *daemon)
     }
     if (daemon->removed) {
         arena_release(&arena);
-        return fail(
-            STATUS_REFUSED,
+        return fail_as(
+            "node_removed", STATUS_REFUSED,
             "the cluster has removed this node\n`muster status` says why. To bring it back: "
             "`muster cluster token create` on a member, then `muster cluster join` here.");
     }
@@ -63,12 +78,11 @@ struct status daemon_no_leader(struct daemon *daemon)
     const bool is_just_elected = leads && !raft->event.ready;
     arena_release(&arena);
     if (voters > 0 && reached <= voters / 2 && !is_just_elected && !has_just_lost_leader(daemon)) {
-        return fail(STATUS_NO_QUORUM, "no quorum: %u of %u voters reachable (no answer from %s)",
-                    reached, voters, down);
+        return no_quorum(daemon, reached, voters, down);
     }
     if (voters == 0) {
         return fail(STATUS_NO_QUORUM, "this node has not heard from its cluster yet\nAsk again.");
     }
-    return fail(STATUS_NO_QUORUM,
-                "no leader at the moment: an election is in progress\nAsk again.");
+    return fail_as("no_leader", STATUS_NO_QUORUM,
+                   "no leader at the moment: an election is in progress\nAsk again.");
 }

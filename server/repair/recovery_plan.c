@@ -209,11 +209,13 @@ static void judge_losses(struct plan *plan)
     objections_loss(&plan->objections,
                     slice_of("all other members are removed and told so when they come back: they "
                              "must then join again, with `muster cluster join`"));
-    objections_loss(&plan->objections,
-                    slice_of("if the lost members are only cut off, or the cluster was restored "
-                             "from a snapshot elsewhere, two clusters will act as one device: make "
-                             "sure that those members are down and stay down; if there is a "
-                             "restored cluster, join it instead with `muster cluster join`"));
+    objections_loss(
+        &plan->objections,
+        slice_of(
+            "if the lost members are only cut off, or the cluster was restored from a snapshot "
+            "elsewhere, or it has removed this node and goes on with new members, two clusters "
+            "will act as one device: make sure that those members are down and stay down; if there "
+            "is such a cluster, join it instead with `muster cluster join`"));
     objections_loss(&plan->objections, registration_advice_recovery(plan->daemon, plan->arena));
     objections_loss(&plan->objections, slice_of("unused join tokens are revoked"));
 }

@@ -227,11 +227,12 @@ static void refuse_role(struct call *call)
         call_fail(call, fail(STATUS_UNAUTHORIZED, "%s", call->caller.reason));
     } else {
         call_fail(call,
-                  fail(STATUS_UNAUTHORIZED, "%s needs the role %s, and %s%s has %s",
-                       call->row->name, rpc_role_name(call->row->role), is_user ? "user " : "",
-                       is_user ? actor + sizeof prefix - 1 : actor,
-                       call->caller.role == RPC_ROLE_ANYONE ? "no role"
-                                                            : rpc_role_name(call->caller.role)));
+                  fail_as("role_needed", STATUS_UNAUTHORIZED,
+                          "%s needs the role %s, and %s%s has %s", call->row->name,
+                          rpc_role_name(call->row->role), is_user ? "user " : "",
+                          is_user ? actor + sizeof prefix - 1 : actor,
+                          call->caller.role == RPC_ROLE_ANYONE ? "no role"
+                                                               : rpc_role_name(call->caller.role)));
     }
 }
 
@@ -246,6 +247,7 @@ static void check_and_route(struct call *call)
     if (!read_options(call)) {
         return;
     }
+    call->route_again = check_and_route;
     if (daemon_is_suspended(call->daemon)) {
         route_suspended(call);
     } else if (call->daemon->founding_since_ms != 0) {

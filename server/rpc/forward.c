@@ -283,7 +283,7 @@ static void take_answer(struct forwarder *forwarder, const struct rpc_frame *fra
     if (failed(status)) {
         call_fail_unchanged(call, status);
     } else if (frame->error != 0) {
-        call_error(call, frame->error, frame->message);
+        call_named_error(call, frame->error, frame->message, frame->failure);
     } else {
         call_relay(call, frame->result);
     }

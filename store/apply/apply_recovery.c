@@ -8,6 +8,7 @@
  */
 #include "apply.h"
 #include "rows/deletion_row.h"
+#include "rows/registered_machine.h"
 #include "rows/rows.h"
 
 static uint64_t now_ms(const struct apply *apply)
@@ -43,13 +44,16 @@ static void revoke_tokens(struct apply *apply)
 }
 
 /* A registration that can be handed over goes to the node that is left; any other stays with its machine. What is
- * under way is found in the cloud by what it was begun with, and stays. */
+ * under way is found in the cloud by what it was begun with, and stays; but a relay is found by the cluster's id. */
 static void take_registration(struct apply *apply, const struct member *member)
 {
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
-    if (registration.state == REGISTRATION_REGISTERED && registration.node_id != member->node_id &&
-        registration_is_movable(&registration)) {
+    const bool is_new_relay = registration.state == REGISTRATION_REGISTERING &&
+                              registration_is_through(&registration, REGISTRATION_THROUGH_RELAY) &&
+                              registration_knows_owner(apply->txn);
+    if ((registration.state == REGISTRATION_REGISTERED || is_new_relay) &&
+        registration.node_id != member->node_id && registration_is_movable(&registration)) {
         registration_move(&registration, member->node_id, member->serial);
         registration_row_put(apply->txn, &registration);
     }

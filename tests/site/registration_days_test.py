@@ -13,10 +13,13 @@ import registration_operations as do
 from installation import World, check, wait_for
 from life import LARGE_STORE_MIB
 from life_site import Site
+from muster_cluster import PASSING
 from muster_ledger import record
 from muster_wait import check_equal
 from registration_operations import REFUSED, has_words
 from registration_site import Equipment
+
+INSTANCES = "/iroh/iroh-int/module-instance"
 
 
 def play(site: Site, operation, *choices: object) -> None:
@@ -116,17 +119,42 @@ def other_region(site: Site) -> None:
 
 
 def rotated_meanwhile(site: Site) -> None:
-    """The cluster key changes after the token was encrypted, while muster looks at an appliance."""
+    """The cluster key changes after the token was encrypted, while muster looks at an appliance.
+
+    The caller asks once: the node repeats the call itself."""
     estate = site.estate
     a, b, _ = estate.machines
+    a.muster("registration", "enable", "EUROPE", "--through", "connector")
     held = b.appliance.state(hold_at="version")["held"]
     with ThreadPoolExecutor() as pool:
-        registering = pool.submit(play, site, do.register, "connector", a)
+        registering = pool.submit(a.call_once, "registration.register", {"token": "0" * 32, "deadline_ms": 60000}, 70)
         wait_for("muster looks at the appliance", lambda: b.appliance.state()["held"] > held)
         a.muster("cluster", "rotate-key", "--yes")
         b.appliance.state(hold_at="")
         registering.result()
+    estate.check()
     check_equal("what is registered", estate.held(), [("connector", a.serial)])
+    play(site, do.deregister)
+
+
+def recovered_while_registering(site: Site) -> None:
+    """The relay's machine is lost before the cloud has made the module."""
+    estate = site.estate
+    a, b, _ = estate.machines
+    cloud = estate.cluster.cloud
+    b.muster("registration", "enable", "AMERICAS", "--through", "relay", "--url", estate.relay_url)
+    cloud.fault(method="POST", path=INSTANCES, action="status", status=503, count=0)
+    b.muster("registration", "register", "--yes", "--no-wait")
+    wait_for("the survivor knows", lambda: a.call("registration.status", {"stale": True})["state"] == "registering")
+    estate.cluster.kill_together(estate.machines[1:])
+    cloud.clear_faults()
+    wait_for("a knows no leader", lambda: not a.status()["leader"], 30, PASSING)
+    has_words(a.muster("cluster", "recover", "--yes"), "is handed over from b to this node")
+    estate.cluster.nodes, estate.may_be_outdated = [a], True
+    check_equal("the registered machine", estate.cluster.wait_registration("registered")["serial"], a.serial)
+    estate.check()
+    rejoin_all(site)
+    play(site, do.compare_with_portal)
     play(site, do.deregister)
 
 
@@ -145,7 +173,7 @@ def restored(site: Site) -> None:
 
 
 DAYS = [recovered_connector, recovered_appliance, second_registration, forgotten_connector, other_organisation,
-        other_region, rotated_meanwhile, restored]
+        other_region, rotated_meanwhile, recovered_while_registering, restored]
 
 
 def main() -> None:

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """A member that was down while all that it knew left: the last to leave warns, and the member says how it gets back.
+So does one that was also removed meanwhile, although nobody calls it.
 
 SPDX-License-Identifier: Apache-2.0
 """
-from muster_cluster import PASSING, Cluster, World
+from muster_cluster import PASSING, Cluster, Node, World
 from muster_ledger import check_replicas
 from muster_wait import Failure, check, wait_for
 
@@ -19,6 +20,33 @@ def leave(cluster, node):
     cluster.nodes.remove(node)
     cluster.wait_standalone(node)
     return told
+
+
+def removed_unawares(cluster):
+    """It knows one member, which is gone for good; the cluster goes on with a node that it has never heard of."""
+    known, gone = cluster.leader(), cluster.followers()[0]
+    gone.stop()
+    cluster.nodes.remove(gone)
+    wait_for("it is removed", lambda: [known.muster("cluster", "remove", gone.name, "--force", "--yes")], 30,
+             (Failure,))
+    new = Node(cluster.world, "new", cluster.cloud)
+    new.start()
+    cluster.join(new, through=known)
+    cluster.nodes.append(new)
+    leave(cluster, known)
+    known.stop()
+    gone.start()
+    problem = wait_for("it says that it has no quorum", lambda: next(
+        (each for each in gone.status().get("problems", []) if each["code"] == "no_quorum"), None), 60, PASSING)
+    check("cannot tell whether it is still a member" in problem["what"], f"its doubt: {problem}")
+    check("If it was removed" in problem["remedy"], f"the way back: {problem}")
+    told = cluster.world.muster(gone, "export", "pause")[2]
+    check("may have been removed" in told, f"a refused change: {told}")
+    plan = cluster.world.muster(gone, "cluster", "recover")[1]
+    check("has removed this node" in plan, f"the dry run of a recovery: {plan}")
+    cluster.join(gone, through=new)
+    cluster.nodes.append(gone)
+    check_replicas(cluster)
 
 
 def main():
@@ -48,6 +76,10 @@ def main():
                  (Failure,))
         cluster.join(down, through=first)
         check_replicas(cluster)
+    with World("stranded-removed") as world:
+        cluster = Cluster(world, 2)
+        cluster.form()
+        removed_unawares(cluster)
     print("stranded_test: passed")
 
 

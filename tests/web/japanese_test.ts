@@ -20,10 +20,14 @@ async function showProblems(page: Page, problems: Problem[]): Promise<Locator> {
 }
 
 /* The next call of the method fails. */
-const refuse = (page: Page, method: string, code: number, message: string, helps = '') =>
-  page.route(`**/api/v1/call/${method}`, route => route.fulfill({ status: 409, json: { code, message, helps } }), {
-    times: 1,
-  });
+const refuse = (page: Page, method: string, code: number, message: string, helps = '', named = {}) =>
+  page.route(
+    `**/api/v1/call/${method}`,
+    route => route.fulfill({ status: 409, json: { code, message, helps, ...named } }),
+    {
+      times: 1,
+    },
+  );
 
 const paused: Problem = {
   code: 'export_paused',
@@ -113,23 +117,26 @@ test('Japanese: the English page keeps the node’s sentence, and names its butt
   });
 });
 
-test('Japanese: refusals are worded by their word, their message, or their number', async () => {
+test('Japanese: refusals are worded by their word, their name, or their number', async () => {
   const rows = [
     [1027, '[registration_exists] The cluster is registered.', /^クラスタは登録済みか[^a-z]*「登録解除」[^a-z]*$/],
     [1000, '[paused] the cluster is paused since a restore', /^復元後のため[^a-z]*「確認して再開…」[^a-z]*$/],
+    [1000, 'any words', /^アジア太平洋のサーバでは[^a-z]*「リレー」[^a-z]*$/, ['region_unsupported', 'APJC']],
+    [4, 'any words', /^この操作には管理者の権限が[^a-z]*$/, ['role_needed', 'registration.enable', 'admin', 'user ']],
     [
       1000,
-      'region APJC is not supported for appliances: the Asia-Pacific server does not accept those of this kind',
-      /^アジア太平洋のサーバでは[^a-z]*「リレー」[^a-z]*$/,
+      'any words',
+      /引き続き使用します。クライアントパスワードが違います \(ヨーロッパ\)。[^a-z]*$/,
+      ['credential_kept', 'wrong client password (region EUROPE): add it again'],
     ],
-    [4, 'registration.enable needs the role admin, and operator ann has viewer', /^この操作には管理者の権限が[^a-z]*$/],
-    [5, 'no quorum: 1 of 3 voters reachable (no answer from mx2, mx3); nothing was changed', /3 台中 1 台.*mx2, mx3\)/],
+    [4, 'of a newer node', /^この操作は許可されていません。\s*\(of a newer node\)$/, ['constructor']],
+    [5, 'any words', /3 台中 1 台.*mx2, mx3\)/, ['no_quorum', '1', '3', 'mx2, mx3']],
     [1, 'only a relay has a URL', /^入力が正しくありません。\s*\(only a relay has a URL\)$/],
     [1099, '[newer] Something new.', /^操作は拒否されました。\s*\(Something new\.\)$/],
   ] as const;
   await stage.visit({ at: 'cloud', state: 'fresh cluster', ...ja }, async page => {
-    for (const [code, message, expected] of rows) {
-      await refuse(page, 'registration.enable', code, message);
+    for (const [code, message, expected, [name, ...values] = []] of rows) {
+      await refuse(page, 'registration.enable', code, message, '', { name, values });
       await page.getByRole('button', { name: '有効にする' }).click();
       await page.locator('.problem').filter({ hasText: expected }).waitFor();
       await atRest(page);

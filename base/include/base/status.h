@@ -14,8 +14,10 @@
 #define BASE_STATUS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #define STATUS_MESSAGE_SIZE 240 /* Bytes, the terminating zero included. */
+#define STATUS_VALUES_MAX 3     /* Of a failure with a name. */
 
 #define MUST_USE __attribute__((warn_unused_result))
 #define PRINTF_LIKE(text, first) __attribute__((format(printf, text, first)))
@@ -42,6 +44,13 @@ enum status_code {
 struct status {
     enum status_code code;
     char message[STATUS_MESSAGE_SIZE]; /* Empty when code is STATUS_OK. */
+    /* Of fail_as(): where its values stand in the message, and its name (static; else NULL). */
+    uint8_t value_count;
+    struct {
+        uint8_t at;
+        uint8_t size;
+    } values[STATUS_VALUES_MAX];
+    const char *name;
 };
 
 #define OK ((struct status){.code = STATUS_OK})
@@ -54,6 +63,11 @@ static inline bool failed(struct status status)
 /* Make a failure. A message names what was tried and on what, without a trailing dot. Longer
  * messages are cut at a UTF-8 boundary. */
 MUST_USE struct status fail(enum status_code code, const char *format, ...) PRINTF_LIKE(2, 3);
+
+/* The same with a name, by which the page words the failure in its own language. What the first
+ * STATUS_VALUES_MAX conversions print are its values. wrap() drops both. */
+MUST_USE struct status fail_as(const char *name, enum status_code code, const char *format, ...)
+    PRINTF_LIKE(3, 4);
 
 /* Put the caller's words before a failure: "open store: map file: No space left on device". */
 MUST_USE struct status wrap(struct status inner, const char *format, ...) PRINTF_LIKE(2, 3);

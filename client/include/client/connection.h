@@ -26,6 +26,7 @@
 #include "base/slice.h"
 #include "base/status.h"
 #include "protocol/protocol.h"
+#include "protocol/rpc_frame.h"
 
 #define CONNECTION_SOCKET_DEFAULT "/run/muster/rpc.sock"
 #define CONNECTION_IN_FLIGHT_MAX 64U /* Requests without an answer. */
@@ -56,7 +57,14 @@ struct connection_request {
 struct connection_error {
     uint64_t code; /* enum rpc_error, or a refusal above RPC_REFUSED. */
     char message[RPC_ERROR_SIZE_MAX + 1];
+    /* With the option `named_errors`, if the error has a name; else empty. */
+    char name[RPC_NAME_SIZE_MAX + 1];
+    size_t value_count;
+    char values[STATUS_VALUES_MAX][STATUS_MESSAGE_SIZE];
 };
+
+/* Fill it with a failure that arose on this side of the connection. */
+void connection_error_of(struct status status, struct connection_error *out);
 
 /* What can be found wrong without connecting: STATUS_INVALID for a malformed address or path, for a
  * file that cannot be used, and for files without an address, which would have no effect. */
@@ -116,9 +124,10 @@ size_t connection_in_flight(const struct connection *connection);
 struct connection_reply {
     uint32_t id;
     enum rpc_method method;
-    uint64_t error;       /* 0: there is a result. */
-    struct slice message; /* Of an error. Borrowed until the next call on the connection. */
-    struct slice result;  /* As bytes. Borrowed likewise. */
+    uint64_t error;             /* 0: there is a result. */
+    struct slice message;       /* Of an error. Borrowed until the next call on the connection. */
+    struct slice result;        /* As bytes. Borrowed likewise. */
+    struct rpc_failure failure; /* Of an error. Borrowed likewise. */
 };
 
 /*

@@ -15,7 +15,7 @@ const load = name => {
   return import(`data:text/javascript,${encodeURIComponent(code)}`);
 };
 const { holes, problems, phrases, terms } = await load('problems');
-const { refusals, failures, kinds, findings } = await load('refusals');
+const { refusals, failures, reasons, kinds, findings } = await load('refusals');
 const { outcomes } = await load('outcomes');
 const { sentences } = await load('sentences');
 
@@ -154,6 +154,21 @@ function checkOutcomes() {
   }
 }
 
+/* A failure has a value for each conversion of its message, up to STATUS_VALUES_MAX. */
+function checkFailures(sources) {
+  const named = all(sources, /\bfail_as\(\s*"(\w+)",[^"]+"((?:[^"\\]|\\.)*)"/g);
+  need(named.length === all(sources, /\bfail_as\(/g).length, 'a call of fail_as() cannot be read');
+  for (const [name, message] of named) {
+    const values = ['0', '1', '2'].slice(0, all(withoutFormats(message), /%/g).length);
+    checkRow(`failure ${name}`, failures[name], 2, values);
+  }
+  checkUnused(
+    'failure',
+    failures,
+    named.map(([name]) => name),
+  );
+}
+
 function checkRefusals() {
   const server = readdirSync(join(root, 'server'))
     .filter(folder => !folder.includes('.'))
@@ -170,8 +185,9 @@ function checkRefusals() {
     'client/connection/mail_reader.c',
     ...['terms', 'text', 'value'].map(name => `protocol/extract/search_${name}.c`),
   ].map(source);
+  checkFailures(server + aboutInput.join(''));
   const messages = withoutFormats(server + aboutInput.join(''));
-  for (const [beginning, row] of [...Object.entries(failures), ...Object.entries(outcomes)]) {
+  for (const [beginning, row] of [...Object.entries(reasons), ...Object.entries(outcomes)]) {
     need(messages.includes(`"${asInSource(beginning)}`), `failure "${beginning}": no source has these words`);
     checkRow(`failure "${beginning}"`, [row].flat(), Array.isArray(row) ? 2 : 1, holesOf(beginning));
   }

@@ -106,6 +106,7 @@ struct rpc_options {
     struct slice session;        /* Of session.open: whose call this is. Never traced. */
     bool download;               /* The result goes into a file; for the access log. */
     struct slice client_address; /* With an API token as `session`: where the request came from. */
+    bool named_errors; /* An error with a name has [name, values...] in place of a nil result. */
 };
 extern const struct codec rpc_options_codec;
 

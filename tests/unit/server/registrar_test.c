@@ -6,6 +6,7 @@
  *          i    in progress     r  registered     x  refused    g  gone     e  failed    o  done
  *          v    refused: the certificate is dead  s  the serial is listed   S  two minutes pass
  *          u    refused: suspended                w  another device's certificate
+ *          m    the registration is that of a relay
  *          A    two thirds of the certificate's life are over
  *     out  R P H D L  register, poll, heartbeat, delete, list       c  cancelled
  *          K    renew the certificate
@@ -209,6 +210,7 @@ static void step(struct world *world, char letter)
     case 'C': registrar_on_change(&world->registrar); return;
     case 'S': world->now_ms += REGISTRAR_STUCK_MS + 1; return;
     case 'A': world->now_ms += LIFE_MS / 3 * 2 + 1; return;
+    case 'm': world->view.through = slice_of(REGISTRATION_THROUGH_RELAY); return;
     case 'y': apply(world); return;
     case 'N': registrar_on_proposed(&world->registrar, false); return;
     case 'b':
@@ -244,6 +246,8 @@ static const struct {
     {"registers, then lives", "LbiyTryoT", "RnPCHH", false},
     {"registered at once", "Lbry", "RCH", false},
     {"not the leader", "b", "", false},
+    {"a new leader does not ask for a relay's module at once", "bmLC", "", false},
+    {"a new leader asks for it once it would be listed", "bmLTry", "RCH", false},
     {"refused", "LbxyC", "RF", false},
     {"refused while polled", "LbiyTxy", "RnPF", false},
     {"not reached, again with the same token", "LbeyTry", "RnRCH", false},

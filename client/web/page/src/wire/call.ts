@@ -21,6 +21,7 @@ export class CallError extends Error {
     readonly helps = '',
     readonly refusal = '',
     readonly http = 0,
+    readonly failure?: { name: string; values: string[] },
   ) {
     super(message);
   }
@@ -49,7 +50,9 @@ function errorOf(http: number, body: unknown): CallError {
   const whole = typeof said.message === 'string' ? said.message : `HTTP ${http}`;
   const [, refusal = '', sentence = '', rest = ''] = /^(?:\[(\w+)\] ?)?([^\n]*)\n?(.*)$/s.exec(whole) ?? [];
   const number = typeof said.code === 'number' ? said.code : http === 503 ? code.noLeader : code.internal;
-  return new CallError(number, sentence, typeof said.helps === 'string' ? said.helps : rest, refusal, http);
+  const { name, values } = said;
+  const failure = typeof name === 'string' && Array.isArray(values) ? { name, values: values.map(String) } : undefined;
+  return new CallError(number, sentence, typeof said.helps === 'string' ? said.helps : rest, refusal, http, failure);
 }
 
 const contentOf = (body: unknown) =>

@@ -24,7 +24,7 @@ const RESUMES = 'ノードは自動的に再開します。';
 const RAISE = 'すべてのノードで store_size_max_mib を増やしてください。';
 const KEEP = `残すには、${RAISE}または{@retention}で日数を減らしてください。`;
 const KEEP_EN = 'To keep them, raise store_size_max_mib on every node. Otherwise keep fewer days under {@retention}.';
-const WHY_PENDING = '待機の理由は `muster export status` で確認できます。';
+const WHY_PENDING = '待機の理由は{@page_overview}ページの{@export}で確認できます。';
 const JOIN = '{@add_machine}で参加コマンドを作成し、';
 const SET_CLOCK = '{node} の時計を確認し、chrony または systemd-timesyncd で同期してください。{advice}';
 const NEW_FILES =
@@ -59,8 +59,8 @@ export const problems = {
     `戻すには、メンバーのページの${JOIN}このノードで実行します。理由は \`muster status\` で確認できます。スタンドアロンモードにするには \`muster cluster reset\` を実行します。`,
   ],
   no_quorum: [
-    '定足数が不足しています。投票ノードの過半数に接続できません。',
-    '停止中のノードかネットワークを復旧してください。それまで変更はできません。起動直後なら 1 分ほどお待ちください。クラスタを別の場所に復元した場合は、そこで参加コマンドを作成し、このノードで実行します。ノードが完全に失われ、復元もしていない場合は `muster cluster recover` を実行します。',
+    '定足数が不足しています。投票ノードの過半数に接続できません。{more}',
+    '停止中のノードかネットワークを復旧してください。それまで変更はできません。起動直後なら 1 分ほどお待ちください。このノードが削除された場合や、クラスタを別の場所に復元した場合は、現在のメンバーのページの{@add_machine}で参加コマンドを作成し、このノードで実行します。ノードが完全に失われ、クラスタがどこでも動作していない場合に限り `muster cluster recover` を実行します。',
   ],
   no_leader: ['現在、このノードはリーダーを把握していません。', '通常は 1 秒ほどで解消します。'],
   too_few_writers: [
@@ -155,7 +155,7 @@ export const problems = {
   ],
   unknown_caller: [
     '定足数が不足しています。{part}から接続がありますが、その参加を確認できるメンバーがいません。',
-    '既知のメンバーが停止しているだけなら起動してください。それ以外は、接続元で `muster status` を確認します。定足数があれば、そこで `muster cluster remove {node} --force` を実行して参加コマンドを作成し、このノードで実行します。どのノードにも定足数がなく、他のノードが完全に失われた場合に限り `muster cluster recover` を実行します。',
+    '既知のメンバーが停止しているだけなら起動してください。それ以外は、接続元の{@page_overview}ページを確認します。定足数があれば、その{@page_members}ページで {node} の{@remove_menu}を選び、{@add_machine}で作成した参加コマンドをこのノードで実行します。どのノードにも定足数がなく、他のノードが完全に失われた場合に限り `muster cluster recover` を実行します。',
   ],
   no_client: [
     'API クライアントがないため、何もエクスポートされません。',
@@ -206,7 +206,8 @@ export const problems = {
 
   simulated_registration: [
     'この登録は模擬クラウド用で、sse_url が未設定のため効力がありません。',
-    'エクスポートを続ける場合は `muster export enable` を実行し、その後 `muster registration deregister --forget` を実行します。',
+    `${CLOUD}{@deregister}を選び、{@deregister_forget}をオンにしてください。エクスポートが止まった場合は、{@page_overview}ページの{@allow_export}で再開できます。`,
+    'On {@page_cloud}, choose {@deregister} with {@deregister_forget}. If the export stops, {@allow_export} on {@page_overview} starts it again.',
   ],
   relay_fails: ['リレーに問題があります。{error_code:cloud_error}{reason}', '{advice}'],
   registration_failed: ['登録に失敗しました。{error_code:cloud_error}{reason}', '{advice}'],
@@ -411,7 +412,8 @@ export const problems = {
   ],
   appliance_key_exposed: [
     'アプライアンス用の鍵は、以前のメンバー {node} に知られています。',
-    'いずれか 1 台に `muster appliance login add --replace --new-key` を実行し、すべてのアプライアンスで鍵を置き換えてください。',
+    `${ENTRIES}いずれか 1 台の{@change}から{@new_ssh_key}を選び、すべてのアプライアンスで鍵を置き換えてください。`,
+    'Under {@entries}, choose {@change} for any one, and {@new_ssh_key}. Then install the new key on all.',
   ],
 
   malware: [
@@ -447,6 +449,7 @@ export const phrases = {
   upgrade_for_outbox: [
     `${WHY_PENDING}保存を続けるには、残りのノードをアップグレードするか、\`muster export discard-pending\` を実行します。`,
   ],
+  maybe_removed: ['起動後にリーダーからの連絡がないため、このノードが今もメンバーかどうかは分かりません。'],
   has_ended: ['期限が切れています'],
   ends_in_a_day: [' 1 日以内に期限が切れます'],
   ends_in_days: [' {days} 日以内に期限が切れます'],

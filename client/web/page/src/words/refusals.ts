@@ -18,6 +18,9 @@ const SEE_MEMBERS = ['{@page_members}ページを確認してください。', '
 const SEE_PROBLEMS = '{@page_overview}ページで問題と対処方法を確認してください。';
 const LATER = '少し待って再試行してください。';
 const UPGRADE = '古いバージョンのメンバーをアップグレードするか、レベルの固定を解除してください。';
+const KEPT = '現在の API クライアントを引き続き使用します。';
+const COMPARE_CLIENT = 'クライアント ID、クライアントパスワード、サーバをポータルと照合してください。';
+const NO_QUORUM = '定足数が不足しています。応答する投票ノードは {1} 台中 {0} 台です (応答なし: {2})。';
 const OWN_INTERFACE = 'アプライアンスの [クラウドサービス設定] で';
 
 /* By the word in brackets: those of store/apply/refusal.c, then those that handlers write themselves. */
@@ -206,25 +209,121 @@ export const refusals = {
   confirm: ['この操作にはパスワードが必要です。', 'パスワードを入力してやり直してください。'],
   directory: ['ディレクトリが応答しません。', 'ローカルユーザーのみサインインできます。'],
   /* The page's own, for an API client that the cloud has refused. */
-  api_client: [
-    'クラウドがこの API クライアントを拒否しました。{reason}',
-    'クライアント ID、クライアントパスワード、サーバをポータルと照合してください。',
+  api_client: ['クラウドがこの API クライアントを拒否しました。{reason}', COMPARE_CLIENT],
+};
+
+/* By the name that fail_as() gives in the C source. {0} to {2} are its values; {0:reason} is a text of `reasons`. */
+export const failures = {
+  search_key: ['この検索キーはありません。', '使えるキーは{@filter}で確認できます。'],
+  search_value: ['{0} の値が正しくありません。', '例: {1}'],
+  search_time: ['{0} の日時が正しくありません。', '例: 2026-01-31、yesterday、today、2h、7d'],
+  search_too_long: ['検索条件は {0} 個までです。', '条件を減らしてください。'],
+  search_period: ['期間は 1 つだけ指定できます。', 'since: と until: は 1 回ずつ、「-」なしで書いてください。'],
+  mail_damaged: ['メールが破損しているか複雑すぎるため、読み取れません。', 'ヘッダーだけを貼り付けてください。'],
+  api_token_exists: ['API トークン {0} はすでにあります。', '別の名前にするか、先に取り消してください。'],
+  region_unsupported: [
+    '{0:region}のサーバでは、アプライアンスの統合はサポートされていません。',
+    'アメリカまたはヨーロッパのサーバを選ぶか、{@through}を{@through_relay}にしてください。',
+    'Choose a server in the Americas or Europe, or {@through_relay} as the {@through}.',
   ],
+  region_needs_upgrade: ['アジア太平洋のサーバには 0.3.0 以降が必要です。', '先に {0} をアップグレードしてください。'],
+  registration_token_form: [
+    '登録トークンは {0} 文字以内の半角文字で、空白は含みません。',
+    'ポータルから登録トークン全体をコピーして貼り付けてください。',
+  ],
+  registration_token_missing: ['登録トークンが必要です。', 'ポータルから取得してください。'],
+  relay_url_missing: [
+    'リレーには、クラウドから接続できる URL が必要です。',
+    '{@relay_url}を https:// から入力してください。',
+    'Fill in {@relay_url}.',
+  ],
+  method_missing: [
+    'muster 自身はクラウドにデバイスを登録できません。登録トークンは送信されていません。',
+    '{@change}で{@through}を選んでください。',
+    'Choose a {@through} with {@change}.',
+  ],
+  not_registered_machine: [
+    'クラスタは、別のマシンとしてマシンモードで登録されています。',
+    '登録アプライアンスにログインしてやり直してください。',
+    'Sign in to the registered machine, and try again.',
+  ],
+  registered_machine_lost: [
+    '登録アプライアンス {0} はメンバーではありません。',
+    '再参加させるか、ポータルでデバイスを削除して{@forget_registration}を選んでください。',
+    'Let it join again with {@add_machine}. Or delete the device in the portal, and choose {@forget_registration}.',
+  ],
+  credential_exists: [
+    'API クライアント {0} はすでにあります。',
+    '別の名前を入力してください。',
+    'Choose another name.',
+  ],
+  credential_empty: ['クライアント ID とクライアントパスワードが必要です。', '両方を入力してください。'],
+  credential_missing: [
+    'API クライアントがありません。',
+    `${CLOUD}{@add_client}を選んでください。`,
+    'Choose {@add_client} on {@page_cloud}.',
+  ],
+  credential_untested: ['API クライアントを確認しています。', LATER],
+  credential_refused: [
+    'クラウドが API クライアントを拒否しています。{0:reason}',
+    `${CLOUD}入力し直すか、別の API クライアントの{@use}を選んでください。`,
+  ],
+  credential_scope: [
+    'API クライアントにスコープ {0} がありません。',
+    `ポータルでスコープを追加し、${CLOUD}{@check}を選んでください。`,
+    'Add it in the portal, then choose {@check} on {@page_cloud}.',
+  ],
+  credential_kept: [
+    `クラウドが新しい API クライアントを拒否しました。${KEPT}{0:reason}`,
+    COMPARE_CLIENT,
+    'Check its ID and its password, and try again.',
+  ],
+  credential_not_tried: [`クラウドに確認できませんでした。${KEPT}{0:reason}`, LATER, 'Try again later.'],
+  relay_organisation: [
+    'リレーの統合モジュールは組織 {0} にありますが、使用中の API クライアントは {1} のものです。',
+    'その組織の API クライアントの{@use}を選ぶか、ポータルでモジュールを削除して{@forget_registration}を選んでください。',
+    'Choose {@use} for an API client of that organisation. Or delete the module in the portal, and choose {@forget_registration}.',
+  ],
+  relay_region: [
+    'API クライアントは{0:region}のものですが、クラウドサービスのサーバは{1:region}です。',
+    '同じ地域の API クライアントの{@use}を選んでください。',
+    'Choose {@use} for an API client of that region.',
+  ],
+  sign_in_wrong: ['名前またはパスワードが違います。', '入力し直してください。'],
+  password_wrong: ['パスワードが違います。', '入力し直してください。'],
+  password_wait: ['パスワードの誤りが多すぎます。', '{0} 秒後に再試行してください。'],
+  password_length: ['パスワードは {0} 文字以上、{1} バイト以内です。', '別のパスワードを入力してください。'],
+  password_is_name: ['名前と同じパスワードは使えません。', '別のパスワードを入力してください。'],
+  password_in_directory: ['このパスワードはここでは変更できません。', 'ディレクトリで変更してください。'],
+  user_exists: ['ユーザー {0} はすでに存在します。', '別の名前を入力してください。', 'Choose another name.'],
+  role_needed: ['この操作には{1:role}の権限が必要です。', '管理者に操作を依頼するか、権限をもらってください。'],
+  respond_role: ['対応操作には管理者の権限が必要です (respond_role の設定)。', '管理者に操作を依頼してください。'],
+  action_reason: ['対応操作には理由が必要です。', '監査ログに残す理由を入力してください。'],
+  no_rest_access: [
+    'REST API を使えるアプライアンスがありません。',
+    '{@entries}で設定してください。',
+    'Set it up under {@entries}.',
+  ],
+  text_too_long: ['{1} 文字あります。上限は {2} 文字です。', '短くしてください。'],
+  figures_outdated: ['表示した件数は古くなっています。', ...LOOK_AGAIN],
+  plan_outdated: ['この削除予定は古くなっています。', ...LOOK_AGAIN],
+  no_vote: ['{0} は投票ノードではないため、リーダーになれません。', '投票ノードを選んでください。'],
+  no_quorum: [NO_QUORUM, `何も変更されていません。${SEE_PROBLEMS}`],
+  no_leader: ['リーダーを選出しています。', LATER],
+  no_quorum_since_start: [
+    NO_QUORUM,
+    `このノードは、停止中にクラスタから削除された可能性があります。${SEE_PROBLEMS}`,
+    'This node may have been removed while it was down: see {@page_overview}.',
+  ],
+  node_removed: ['このノードはクラスタから削除されました。', SEE_PROBLEMS, '{@page_overview} shows the way back.'],
 };
 
 /*
- * Failures without a word in brackets, whose released messages cannot get one. Each is known by the beginning of its
- * message. A placeholder stands for each % conversion in the C source. tidy.codes fails if that text is gone from
- * the source.
+ * Reasons that arrive as English text without a name, such as those stored with an API client, those in a result, and
+ * those of muster-mime. Each is known by its beginning, with a placeholder for each % conversion in the C source.
+ * tidy.codes fails if that text is gone from the source.
  */
-export const failures = {
-  'there is no key': ['この検索キーはありません。', '使えるキーは{@filter}で確認できます。'],
-  'not a valid {name}; for example: {value}': ['{name} の値が正しくありません。', '例: {value}'],
-  'a search has at most {value} criteria': ['検索条件は {value} 個までです。', '条件を減らしてください。'],
-  'a search has one period': [
-    '期間は 1 つだけ指定できます。',
-    'since: と until: は 1 回ずつ、「-」なしで書いてください。',
-  ],
+export const reasons = {
   "Outlook's .msg cannot be read": [
     'Outlook の .msg ファイルは読み取れません。',
     'メールのヘッダー (ファイル、プロパティ) を貼り付けるか、msgconvert で .eml に変換してください。',
@@ -232,53 +331,6 @@ export const failures = {
   'this is not a mail': [
     'これはメールではありません。',
     '.eml ファイル、メールのヘッダー、または差出人と件名の行がある転送文を指定してください。',
-  ],
-  'the mail is too damaged or too complex': [
-    'メールが破損しているか複雑すぎるため、読み取れません。',
-    'ヘッダーだけを貼り付けてください。',
-  ],
-  'there is already an API token {name}': [
-    'API トークン {name} はすでにあります。',
-    '別の名前にするか、先に取り消してください。',
-  ],
-  'region {region} is not supported for appliances': [
-    '{region:region}のサーバでは、アプライアンスの統合はサポートされていません。',
-    'アメリカまたはヨーロッパのサーバを選ぶか、{@through}を{@through_relay}にしてください。',
-  ],
-  'region APJC needs release 0.3.0; upgrade {node} first': [
-    'アジア太平洋のサーバには 0.3.0 以降が必要です。',
-    '先に {node} をアップグレードしてください。',
-  ],
-  'a registration token has up to {limit} printable': [
-    '登録トークンは {limit} 文字以内の半角文字で、空白は含みません。',
-    'ポータルから登録トークン全体をコピーして貼り付けてください。',
-  ],
-  'a registration token is needed': ['登録トークンが必要です。', 'ポータルから取得してください。'],
-  'a relay needs the URL': [
-    'リレーには、クラウドから接続できる URL が必要です。',
-    '{@relay_url}を https:// から入力してください。',
-    'Fill in {@relay_url}.',
-  ],
-  'muster cannot register a device at the vendor': [
-    'muster 自身はクラウドにデバイスを登録できません。登録トークンは送信されていません。',
-    '{@change}で{@through}を選んでください。',
-  ],
-  'the cluster is registered in machine mode as a machine other than {node}': [
-    'クラスタは、別のマシンとしてマシンモードで登録されています。',
-    '登録アプライアンスにログインしてやり直してください。',
-  ],
-  'the registered machine {node} is not a member': [
-    '登録アプライアンス {node} はメンバーではありません。',
-    '再参加させるか、ポータルでデバイスを削除して{@forget_registration}を選んでください。',
-  ],
-  'an API client called {name} already exists': [
-    'API クライアント {name} はすでにあります。',
-    '別の名前を入力してください。',
-    'Choose another name.',
-  ],
-  'client id and password cannot be empty': [
-    'クライアント ID とクライアントパスワードが必要です。',
-    '両方を入力してください。',
   ],
   'the cloud does not know this client id in region {region}:': [
     '{region:region}のサーバは、このクライアント ID を認識できません。',
@@ -289,38 +341,6 @@ export const failures = {
     'API クライアントの作成時に表示されたクライアントパスワードを入力してください。',
   ],
   "the organisation's quota of API calls is used up": ['組織の API 呼び出しの割り当てを使い切りました。', LATER],
-  'the name or the password is wrong': ['名前またはパスワードが違います。', '入力し直してください。'],
-  'the password is wrong': ['パスワードが違います。', '入力し直してください。'],
-  'too many wrong passwords: try again in {count} s': [
-    'パスワードの誤りが多すぎます。',
-    '{count} 秒後に再試行してください。',
-  ],
-  'a password must have at least {count} characters, and at most {limit} bytes': [
-    'パスワードは {count} 文字以上、{limit} バイト以内です。',
-    '別のパスワードを入力してください。',
-  ],
-  'the password must differ from the name': [
-    '名前と同じパスワードは使えません。',
-    '別のパスワードを入力してください。',
-  ],
-  'change your password in the directory': [
-    'このパスワードはここでは変更できません。',
-    'ディレクトリで変更してください。',
-  ],
-  '{name} is already a user': [
-    'ユーザー {name} はすでに存在します。',
-    '別の名前を入力してください。',
-    'Choose another name.',
-  ],
-  '{id} needs the role {kind}, and ': [
-    'この操作には{kind:role}の権限が必要です。',
-    '管理者に操作を依頼するか、権限をもらってください。',
-  ],
-  'response actions need the role admin here': [
-    '対応操作には管理者の権限が必要です (respond_role の設定)。',
-    '管理者に操作を依頼してください。',
-  ],
-  'a response action needs a reason': ['対応操作には理由が必要です。', '監査ログに残す理由を入力してください。'],
   'a reason is needed': ['理由が必要です。', '監査ログに残す理由を入力してください。'],
   'Cisco XDR offers no such action': [
     'この観測対象には、その対応操作はありません。',
@@ -336,22 +356,7 @@ export const failures = {
     '{@entries}で設定してください。',
     'Set it up under {@entries}.',
   ],
-  '{id} has {count} characters, but only {limit} are allowed': [
-    '{count} 文字あります。上限は {limit} 文字です。',
-    '短くしてください。',
-  ],
   'not a valid domain: {name}': ['ドメインとして正しくありません: {name}', '修正してやり直してください。'],
-  'the figures that were shown are out of date': ['表示した件数は古くなっています。', ...LOOK_AGAIN],
-  'this plan is out of date': ['この削除予定は古くなっています。', ...LOOK_AGAIN],
-  '{node} has no vote, and only voters can lead': [
-    '{node} は投票ノードではないため、リーダーになれません。',
-    '投票ノードを選んでください。',
-  ],
-  'no quorum: {count} of {total} voters reachable (no answer from {node})': [
-    '定足数が不足しています。応答する投票ノードは {total} 台中 {count} 台です (応答なし: {node})。',
-    `何も変更されていません。${SEE_PROBLEMS}`,
-  ],
-  'no leader at the moment': ['リーダーを選出しています。', LATER],
 };
 
 /* All others, by the number of the error: enum rpc_error. The English sentence follows as a detail. */

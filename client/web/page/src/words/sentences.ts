@@ -168,7 +168,7 @@ export const sentences = {
   region_europe: ['Europe', 'ヨーロッパ'],
   region_apjc: ['Asia-Pacific', 'アジア太平洋'],
   export: ['Export', 'エクスポート'],
-  export_not_enabled: ['not enabled; run muster export enable', '無効です: muster export enable'],
+  export_not_enabled: ['not enabled', '無効です'],
   export_not_registered: ['not registered yet', '未登録です'],
   export_no_credentials: ['no API client yet', 'API クライアントがありません'],
   export_credentials_not_verified_yet: ['API client not verified yet', 'API クライアントは未確認です'],

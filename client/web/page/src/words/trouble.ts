@@ -11,7 +11,7 @@ import type { CallError } from '../wire/call';
 import { code, type Finding, type Problem, type ProblemValue, type Registration } from '../wire/types';
 import { outcomes } from './outcomes';
 import { holes, phrases, problems, terms } from './problems';
-import { failures, findings, kinds, refusals } from './refusals';
+import { failures, findings, kinds, reasons, refusals } from './refusals';
 import { number, sentenceFor, t, word } from './words';
 
 export interface Words {
@@ -52,6 +52,9 @@ function formatted(name: string, prefix: string | undefined, values: Values): st
   if (holes.day.includes(name)) {
     return at?.slice(0, 10) ?? '–';
   }
+  if (prefix === 'reason') {
+    return outcomeText(text);
+  }
   if (prefix === 'cloud_error') {
     return termOf(prefix, text) ?? '';
   }
@@ -87,14 +90,14 @@ const patternsOf = (rows: [string, string[]][], end = '') =>
     const source = escaped.replace(/\{(\w+)\}$/, '(?<$1>.+)').replaceAll(HOLE, '(?<$2>.+?)');
     return [new RegExp(`^${source}${end}`), row] as const;
   });
-const failurePatterns = patternsOf(Object.entries(failures));
+const reasonPatterns = patternsOf(Object.entries(reasons));
 /* What follows a colon is the other side's own words. */
 const outcomePatterns = patternsOf(
   Object.entries(outcomes).map(([beginning, text]) => [beginning, [`${text}{detail}`]]),
   '(?:: (?<detail>.+))?',
 );
 
-function recognised(message: string, patterns = failurePatterns): [string[], Values] | undefined {
+function recognised(message: string, patterns = reasonPatterns): [string[], Values] | undefined {
   for (const [pattern, row] of patterns) {
     const match = pattern.exec(message);
     if (match) {
@@ -124,6 +127,13 @@ export function problemWords(problem: Problem): Words | null {
   return { text: problem.what, helps: remedy ? fill(remedy, values) : problem.remedy };
 }
 
+function rowAndValues({ failure, refusal, message }: CallError): [string[] | undefined, Values] {
+  if (failure) {
+    return [rowOf(failures, failure.name), Object.fromEntries(failure.values.map((text, at) => [at, { text }]))];
+  }
+  return recognised(message) ?? [rowOf(refusals, refusal), { reason: { text: message } }];
+}
+
 export function errorWords(error: CallError): Words {
   if (error.code === code.unknown) {
     return { text: t('outcome_unknown') };
@@ -131,10 +141,7 @@ export function errorWords(error: CallError): Words {
   if (error.refusal === 'unreachable' || error.refusal === 'directory') {
     return { text: t(error.refusal === 'directory' ? 'directory_down' : 'gateway_silent') };
   }
-  const [row, values] = recognised(error.message) ?? [
-    rowOf(refusals, error.refusal),
-    { reason: { text: error.message } },
-  ];
+  const [row, values] = rowAndValues(error);
   const isOurs = error.http === 0 && !row;
   if (isOurs || !isJapanese()) {
     return { text: error.message, helps: row?.[2] ? fill(row[2], values) : error.helps };

@@ -1,0 +1,68 @@
+#!/usr/bin/env python3
+"""A failure reaches the page with its name and values, also from the leader; a plain RPC caller's response has neither.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import socket
+
+from muster_cluster import Cluster, Node, World
+from muster_rpc import RpcError, Unpacker, pack
+from muster_wait import check_equal, wait_for
+from web_test import Browser, begin, make_people, password_of
+
+APJC = {"region": "APJC", "through": "connector"}
+ROWS = [
+    ("registration.enable", APJC, "region_unsupported", ["APJC"]),
+    ("registration.enable", {"region": "EUROPE", "through": "relay"}, "relay_url_missing", []),
+    ("credentials.add", {"name": "main", "client_id": "id", "password": "", "region": "EUROPE"}, "credential_empty", []),
+    ("records.search", {"key": "query", "value": "since:1d since:2d"}, "search_period", ["since"]),
+    ("registration.enable", {"region": "EUROPE", "through": "pigeon"}, None, None),
+]
+
+
+def named(answer: tuple[int, dict]) -> tuple:
+    return answer[1].get("name"), answer[1].get("values")
+
+
+def result_beside_error(node: Node, params: dict) -> object:
+    with socket.socket(socket.AF_UNIX) as link, link.makefile("rb") as stream:
+        link.connect(node.socket)
+        link.sendall(pack([0, 1, "registration.enable", [params]]))
+        _, _, error, result = Unpacker(stream.read).value()
+    check_equal("the error", (error[0], error[1].split(":")[0]), (1000, "region APJC is not supported for appliances"))
+    return result
+
+
+def through_page(admin: Browser) -> None:
+    check_equal("adam signs in", admin.sign_in("adam")[0], 200)
+    check_equal("he confirms", admin.call("session.confirm", {"password": password_of("adam")})[0], 200)
+    for method, params, name, values in ROWS:
+        check_equal(f"{method} {params}", named(admin.call(method, params)), (name, values))
+    name, values = named(admin.call("records.search", {"key": "query", "value": "since:%s請求"}))
+    check_equal("a time", (name, values), ("search_time", ["since"]))
+    viewer = Browser(admin.address)
+    check_equal("vera signs in", viewer.sign_in("vera")[0], 200)
+    name, values = named(viewer.call("registration.enable", APJC))
+    check_equal("a viewer", (name, values[:2]), ("role_needed", ["registration.enable", "admin"]))
+    check_equal("a wrong password", named(admin.sign_in("adam", "x" * 20)), ("sign_in_wrong", []))
+
+
+def main() -> None:
+    with World("named-errors") as world:
+        cluster = Cluster(world, 2, web_user="nobody")
+        cluster.form()
+        make_people(cluster.leader())
+        follower = cluster.followers()[0]
+        for name in ("adam", "vera"):
+            wait_for(f"the follower has {name}", lambda name=name: follower.call("session.invite", {"name": name}), 30,
+                     (RpcError,))
+        through_page(begin(world, follower))
+        for node in cluster.nodes:
+            check_equal("as released", result_beside_error(node, APJC), None)
+            check_equal("when asked", result_beside_error(node, {**APJC, "named_errors": True}),
+                        ["region_unsupported", "APJC"])
+    print("named_errors_test: passed")
+
+
+if __name__ == "__main__":
+    main()
