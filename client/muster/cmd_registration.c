@@ -266,19 +266,40 @@ static int register_confirmed(struct cli *cli, const char *what)
     return run(cli, RPC_REGISTRATION_REGISTER, &params);
 }
 
-/* After a restore or recovery the cloud may have a registration already. A script is only told. */
+/* A member's appliance or connector whose registration was forgotten. muster may be unable to look there. */
+static const struct rpc_leftover *find_member_leftover(const struct rpc_registration *registration)
+{
+    const struct rpc_leftover *all = registration->leftovers.items;
+    for (size_t i = 0; i < registration->leftovers.count; i++) {
+        if (all[i].member && !slice_equal(all[i].through, slice_of("relay"))) {
+            return &all[i];
+        }
+    }
+    return NULL;
+}
+
+/* The cloud may have a registration already. A script is only told. */
 static bool may_register(struct cli *cli, int *exit_code)
 {
     struct rpc_registration registration = {0};
     struct connection_error error;
     if (failed(
-            cli_try(cli, RPC_REGISTRATION_STATUS, &(struct rpc_empty){0}, &registration, &error)) ||
-        !registration.outdated) {
+            cli_try(cli, RPC_REGISTRATION_STATUS, &(struct rpc_empty){0}, &registration, &error))) {
         return true;
     }
-    (void)fputs("muster: warning: the cluster was recovered or restored, and may have missed a "
-                "registration. If the portal lists one, delete it first.\n",
-                stderr);
+    const struct rpc_leftover *leftover = find_member_leftover(&registration);
+    if (registration.outdated) {
+        (void)fputs("muster: warning: the cluster was recovered or restored, and may have missed a "
+                    "registration. If the portal lists one, delete it first.\n",
+                    stderr);
+    } else if (leftover != NULL) {
+        (void)fprintf(stderr,
+                      "muster: warning: the registration of %s was forgotten, and may still be in "
+                      "the cloud. If the portal lists it, delete it first.\n",
+                      output_safe(&cli->arena, leftover->machine));
+    } else {
+        return true;
+    }
     return isatty(STDIN_FILENO) == 0 ||
            cli_confirm(cli, exit_code, "Otherwise this makes a second one.");
 }

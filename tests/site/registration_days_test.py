@@ -84,6 +84,18 @@ def forgotten_connector(site: Site) -> None:
     play(site, do.outage, a)
 
 
+def forgotten_on_member(site: Site) -> None:
+    """muster cannot see that the first is gone, so it warns before the second is made."""
+    a, b, _ = site.estate.machines
+    play(site, do.register, "connector", b)
+    play(site, do.forget)
+    play(site, do.register, "connector", a)
+    told = next(err for words, _, err in reversed(site.world.cli_outputs) if "register" in words)
+    has_words(told, "the registration of b was forgotten")
+    play(site, do.compare_with_portal)
+    play(site, do.deregister)
+
+
 def other_organisation(site: Site) -> None:
     estate = site.estate
     a = estate.machines[0]
@@ -172,8 +184,8 @@ def restored(site: Site) -> None:
     play(site, do.compare_with_portal)
 
 
-DAYS = [recovered_connector, recovered_appliance, second_registration, forgotten_connector, other_organisation,
-        other_region, rotated_meanwhile, recovered_while_registering, restored]
+DAYS = [recovered_connector, recovered_appliance, second_registration, forgotten_connector, forgotten_on_member,
+        other_organisation, other_region, rotated_meanwhile, recovered_while_registering, restored]
 
 
 def main() -> None:

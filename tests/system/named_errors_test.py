@@ -14,7 +14,8 @@ APJC = {"region": "APJC", "through": "connector"}
 ROWS = [
     ("registration.enable", APJC, "region_unsupported", ["APJC"]),
     ("registration.enable", {"region": "EUROPE", "through": "relay"}, "relay_url_missing", []),
-    ("credentials.add", {"name": "main", "client_id": "id", "password": "", "region": "EUROPE"}, "credential_empty", []),
+    ("credentials.add", {"name": "main", "client_id": "id", "password": "", "region": "EUROPE"},
+     "credential_empty", []),
     ("records.search", {"key": "query", "value": "since:1d since:2d"}, "search_period", ["since"]),
     ("registration.enable", {"region": "EUROPE", "through": "pigeon"}, None, None),
 ]

@@ -48,8 +48,9 @@ static void test_named_status(void **state)
     CHECK_SLICE(value_of(&status, 2), slice_of(""));
     CHECK(wrap(status, "more").name == NULL);
 
-    char text[2 * STATUS_MESSAGE_SIZE] = "";
-    memset(text, 'a', sizeof text - 1);
+    char text[2 * STATUS_MESSAGE_SIZE];
+    memset(text, 'a', sizeof text);
+    text[sizeof text - 1] = '\0';
     memcpy(text + STATUS_MESSAGE_SIZE - 3, "\xe3\x81\x82", 3); /* Cut within this character. */
     status = fail_as("long", STATUS_IO, "<%s> %s", text, "beyond the end");
     CHECK_SLICE(value_of(&status, 0), ((struct slice){text, STATUS_MESSAGE_SIZE - 3}));
