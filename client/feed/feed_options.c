@@ -165,21 +165,28 @@ static void set_output(struct argp_state *state, const char *text, struct feed_o
     }
 }
 
-static void add_serial(struct argp_state *state, const char *text, struct feed_options *out)
+/* "NUMBER", "esa1=NUMBER" or "esa1=NUMBER,esa2=NUMBER" */
+static void add_serials(struct argp_state *state, const char *text, struct feed_options *out)
 {
-    const char *sign = strchr(text, '=');
     struct mail_logs_options *logs = &out->mail_logs;
-    if (sign == NULL) {
+    if (strchr(text, '=') == NULL) {
         logs->serial = text;
         return;
     }
-    if (sign == text || sign[1] == '\0' || logs->serial_count == MAIL_APPLIANCES_MAX) {
-        argp_error(state, "--serial must be NUMBER, or HOST=NUMBER for up to %d hosts, not '%s'",
-                   MAIL_APPLIANCES_MAX, text);
+    for (struct slice rest = slice_of(text); rest.size > 0;) {
+        struct mail_serial one = {0};
+        if (!scan_until(&rest, ",", &one.serial)) {
+            one.serial = rest;
+            rest.size = 0;
+        }
+        if (!scan_until(&one.serial, "=", &one.host) || one.host.size == 0 ||
+            one.serial.size == 0 || logs->serial_count == MAIL_APPLIANCES_MAX) {
+            argp_error(state,
+                       "--serial must be NUMBER, or HOST=NUMBER for up to %d hosts, not '%s'",
+                       MAIL_APPLIANCES_MAX, text);
+        }
+        out->serials[logs->serial_count++] = one;
     }
-    out->serials[logs->serial_count] = (struct mail_serial){
-        .host = {.data = text, .size = (size_t)(sign - text)}, .serial = slice_of(sign + 1)};
-    logs->serial_count++;
 }
 
 /* "Asia/Tokyo" or "esa1=Asia/Tokyo" */
@@ -378,7 +385,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_REMOVE: out->remove = true; return 0;
     case OPTION_REMOVE_UNKNOWN: out->remove = out->remove_unknown = true; return 0;
     case OPTION_PRINT: out->print = true; return 0;
-    case OPTION_SERIAL: add_serial(state, text, out); return 0;
+    case OPTION_SERIAL: add_serials(state, text, out); return 0;
     case OPTION_DEFAULT_TIMEZONE: add_zones(state, text, MAIL_ZONE_DEFAULT, out); return 0;
     case OPTION_TIMEZONE: add_zones(state, text, MAIL_ZONE_OVER_HEADER, out); return 0;
     case OPTION_FORCE_TIMEZONE: add_zones(state, text, MAIL_ZONE_FORCED, out); return 0;

@@ -188,8 +188,8 @@ static struct status join_domains(const struct codec_list *list, struct buffer *
         char buffer[RECORD_KEY_SIZE_MAX + 1];
         struct slice name;
         if (!record_key_normalise(RECORD_KEY_DOMAIN, names[i], buffer, &name)) {
-            return fail(STATUS_INVALID, "not a valid domain: %.*s",
-                        SLICE_ARG(slice_cut(names[i], 80)));
+            return fail_as("domain_invalid", STATUS_INVALID, "not a valid domain: %.*s",
+                           SLICE_ARG(slice_cut(names[i], 80)));
         }
         if (!buffer_print(out, "%s%.*s", i > 0 ? "," : "", SLICE_ARG(name))) {
             return fail(STATUS_NO_MEMORY, "set the own domains");

@@ -428,7 +428,7 @@ void handle_entry_accept(struct call *call)
         return;
     }
     if (!audit_reason_is_given(params.reason)) {
-        call_fail_unchanged(call, fail(STATUS_INVALID, "a reason is needed"));
+        call_fail_unchanged(call, fail_as("reason_needed", STATUS_INVALID, "a reason is needed"));
     } else if (entry->look.sight == SIGHT_NONE || sight_is_unregistered(entry->look.sight)) {
         call_fail_unchanged(call,
                             fail(STATUS_REFUSED, "there is nothing to accept: the appliance is %s",

@@ -207,8 +207,9 @@ static void on_offer(struct cloud_ask *ask, struct status status)
     struct act_state *state = call->state;
     const struct rpc_pivot_action *offer = failed(status) ? NULL : find_offer(state);
     if (!failed(status) && offer == NULL) {
-        status = fail(STATUS_REFUSED, "Cisco XDR offers no such action for this observable\n"
-                                      "`muster pivot menu VALUE` lists those that it offers.");
+        status = fail_as("action_not_offered", STATUS_REFUSED,
+                         "Cisco XDR offers no such action for this observable\n"
+                         "`muster pivot menu VALUE` lists those that it offers.");
     }
     if (call->answered) { /* Its deadline passed: nobody waits, so nothing is done. */
     } else if (failed(status)) {

@@ -322,7 +322,8 @@ class Test:
         options = [f"--listen={kind}:127.0.0.1:{port}" for kind, port in ports.items()]
         process = subprocess.Popen(self.command("spool", *options, *args,
                                                 "--listen-certificate", self.path("cert"), "--listen-key",
-                                                self.path("key"), "--serial", "esa1=S1", "--serial", "127.0.0.1=S2"),
+                                                self.path("key"), "--serial", "esa0=S0", "--serial",
+                                                "esa1=S1,127.0.0.1=S2"),
                                    stdout=subprocess.PIPE, stderr=subprocess.PIPE if args else None)
 
         def is_open():

@@ -299,6 +299,9 @@ export const failures = {
   role_needed: ['この操作には{1:role}の権限が必要です。', '管理者に操作を依頼するか、権限をもらってください。'],
   respond_role: ['対応操作には管理者の権限が必要です (respond_role の設定)。', '管理者に操作を依頼してください。'],
   action_reason: ['対応操作には理由が必要です。', '監査ログに残す理由を入力してください。'],
+  reason_needed: ['理由が必要です。', '監査ログに残す理由を入力してください。'],
+  action_not_offered: ['この観測対象には、その対応操作はありません。', 'ピボットメニューを開き直してください。'],
+  domain_invalid: ['ドメインとして正しくありません: {0}', '修正してやり直してください。'],
   no_rest_access: [
     'REST API を使えるアプライアンスがありません。',
     '{@entries}で設定してください。',
@@ -341,11 +344,6 @@ export const reasons = {
     'API クライアントの作成時に表示されたクライアントパスワードを入力してください。',
   ],
   "the organisation's quota of API calls is used up": ['組織の API 呼び出しの割り当てを使い切りました。', LATER],
-  'a reason is needed': ['理由が必要です。', '監査ログに残す理由を入力してください。'],
-  'Cisco XDR offers no such action': [
-    'この観測対象には、その対応操作はありません。',
-    'ピボットメニューを開き直してください。',
-  ],
   'this is an internal address': ['これは内部のアドレスです。', '対象を確認してください。'],
   '{name} is your own domain, and cannot be listed': [
     '{name} は自組織のドメインのため、リストに追加できません。',
@@ -356,7 +354,6 @@ export const reasons = {
     '{@entries}で設定してください。',
     'Set it up under {@entries}.',
   ],
-  'not a valid domain: {name}': ['ドメインとして正しくありません: {name}', '修正してやり直してください。'],
 };
 
 /* All others, by the number of the error: enum rpc_error. The English sentence follows as a detail. */
