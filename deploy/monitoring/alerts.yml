@@ -40,6 +40,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no quorum: changes and the export are blocked"
           description: "Bring voters back, or see docs/recovery.md"
+      # Only the leader's metrics show members, appliances, deletions and the archive.
+      - alert: MusterLeaderNotScraped
+        expr: max without (instance) (muster_has_leader) == 1 unless max without (instance) (muster_is_leader) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The leader is not scraped, so a dead member or a silent appliance raises no alert"
+          description: "Serve the page on every voter, and add each to the job muster"
       - alert: MusterMemberSilent
         expr: muster_member_connected == 0 and on (instance) muster_is_leader == 1
         for: 5m

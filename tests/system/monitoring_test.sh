@@ -10,7 +10,6 @@ names=$(cat "$1/alerts.yml" "$1/grafana.json" | grep -oE 'muster_[a-z_]+' | sort
 for name in $names; do
     grep -qE "\"${name#muster_}\"|$name" "$2" || { echo "there is no metric $name" >&2; exit 1; }
 done
-python3 -m json.tool "$1/grafana.json" >/dev/null
 
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
@@ -129,6 +128,23 @@ tests:
           - {labels: '{alertname="MusterScrapeFails",instance="b"}', value: 1}
           - {labels: '{alertname="MusterArchiveFailing",instance="c"}', value: 1}
           - {labels: '{alertname="MusterPageCertificateExpires",instance="c"}', value: 1}
+  - name: the leadership of one site moves to a node without a page, and back
+    interval: 1m
+    input_series:
+      - {series: 'up{job="muster",instance="a",site="x"}', values: '1x40'}
+      - {series: 'muster_has_leader{instance="a",site="x"}', values: '1x40'}
+      - {series: 'muster_is_leader{instance="a",site="x"}', values: '1x9 0x19 1x10'}
+      - {series: 'muster_has_leader{instance="b",site="x"}', values: '1x40'}
+      - {series: 'muster_is_leader{instance="b",site="x"}', values: '0x40'}
+      - {series: 'muster_has_leader{instance="c",site="y"}', values: '1x40'}
+      - {series: 'muster_is_leader{instance="c",site="y"}', values: '1x40'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m, exp_samples: []}
+      - expr: count by (alertname, site) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="MusterLeaderNotScraped",site="x"}', value: 1}
+      - {expr: ALERTS, eval_time: 35m, exp_samples: []}
   - name: a job of another name
     interval: 1m
     input_series:
@@ -139,4 +155,5 @@ tests:
         exp_samples:
           - {labels: '{alertname="MusterNotScraped"}', value: 1}
 END
+python3 -B "$(dirname "$0")/monitoring_dashboard.py" "$1/grafana.json" >>"$folder/test.yml"
 "$(dirname "$0")/promtool" test rules "$folder/test.yml"
