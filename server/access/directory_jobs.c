@@ -27,6 +27,10 @@ static struct status try_password(struct directory_job *job)
     const struct status status =
         directory_link_bind(&job->link, job->users[0].dn, secret_slice(&job->password));
     job->is_password_right = !failed(status);
+    if (status.code == STATUS_UNAUTHORIZED) {
+        log_event(LOG_LEVEL_NOTICE, "the directory refused a user",
+                  log_text("user", job->users[0].name), log_text("reason", status.message));
+    }
     return status.code == STATUS_UNAUTHORIZED ? OK : status;
 }
 

@@ -244,6 +244,59 @@ static struct status start_tls(struct directory_link *link, bool is_implicit)
     return failed(status) ? wrap(status, "start TLS") : check_tls_version(link);
 }
 
+/* Active Directory answers "Invalid credentials" to all of these, and puts a Windows error code into
+ * its diagnostic message ([MS-ERREF] 2.2). NULL for any other message. */
+static const char *explain(const char *diagnostic)
+{
+    static const char *const reasons[][2] = {
+        {"data 525,", "the account does not exist (525)"},
+        {"data 52e,", "the name or the password is wrong (52e)"},
+        {"data 530,", "the account may not sign in at this time (530)"},
+        {"data 531,", "the account may not sign in from this machine (531)"},
+        {"data 532,", "the password has expired (532)"},
+        {"data 533,", "the account is disabled (533)"},
+        {"data 701,", "the account has expired (701)"},
+        {"data 773,", "the password must be changed (773)"},
+        {"data 775,", "the account is locked out (775)"},
+    };
+    for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++) {
+        if (strstr(diagnostic, reasons[i][0]) != NULL) {
+            return reasons[i][1];
+        }
+    }
+    return NULL;
+}
+
+/* The message is logged, and a server may repeat the password in it. */
+static bool may_show(struct slice message, struct slice password)
+{
+    unsigned code;
+    for (size_t at = 0; at < message.size; at++) {
+        if (slice_control_at(message, at, &code) > 0) {
+            return false;
+        }
+    }
+    return message.size > 0 && slice_is_text(message) &&
+           memmem(message.data, message.size, password.data, password.size) == NULL;
+}
+
+static struct status refusal_of(struct directory_link *link, int code, struct slice password)
+{
+    char *diagnostic = NULL;
+    (void)link->ldap->get_option(link->handle, LDAP_OPT_DIAGNOSTIC_MESSAGE, (void *)&diagnostic);
+    const char *reason = diagnostic == NULL ? NULL : explain(diagnostic);
+    if (reason == NULL && may_show(slice_of(diagnostic), password)) {
+        reason = diagnostic;
+    }
+    struct status status = fail(STATUS_UNAUTHORIZED, "%s", link->ldap->err2string(code));
+    if (reason != NULL) {
+        status = fail(STATUS_UNAUTHORIZED, "%s: %.*s", link->ldap->err2string(code),
+                      SLICE_ARG(slice_cut(slice_of(reason), STATUS_MESSAGE_SIZE / 2)));
+    }
+    link->ldap->memfree(diagnostic);
+    return status;
+}
+
 struct status directory_link_bind(struct directory_link *link, const char *dn,
                                   struct slice password)
 {
@@ -262,7 +315,7 @@ struct status directory_link_bind(struct directory_link *link, const char *dn,
     secret_release(&copy);
     if (code == LDAP_INVALID_CREDENTIALS || code == LDAP_INAPPROPRIATE_AUTH ||
         code == LDAP_CONSTRAINT_VIOLATION || code == LDAP_UNWILLING_TO_PERFORM) {
-        return fail(STATUS_UNAUTHORIZED, "%s", link->ldap->err2string(code));
+        return refusal_of(link, code, password);
     }
     return directory_link_status(link, code);
 }

@@ -4,8 +4,10 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import concurrent.futures
+import contextlib
 import itertools
 import os
+import pathlib
 import signal
 import socket
 import ssl
@@ -23,6 +25,15 @@ USERS = {"ada": "ada", "otto": "otto", "vic": "vic", "nobody": "nobody", "vera":
 GROUPS = {"admins": f"cn=admins,{BASE}", "operators": f"cn=operators,{BASE}", "viewers": f"cn=viewers,{BASE}",
           "helpdesk": f"cn=desk,{BASE}"}
 origins = (f"192.0.2.{number}" for number in itertools.count(1))
+# The overlay retcode makes slapd refuse a bind with a given message, as a domain controller does.
+# It reads the entry as an anonymous user.
+RETCODE = f"""access to * by * read
+moduleload /usr/lib/ldap/retcode
+overlay retcode
+retcode-parent "ou=unused,{BASE}"
+retcode-indir
+"""
+WINDOWS = "80090308: LdapErr: DSID-0C09044E, comment: AcceptSecurityContext error, data {}, v4563"
 
 
 def secret_of(name: str) -> str:
@@ -154,6 +165,40 @@ def own_account(node: Node, slapd: Slapd) -> None:
         wait_for(f"the problem is reported: {wanted}", lambda wanted=wanted: is_reported() == wanted)
 
 
+@contextlib.contextmanager
+def refusing(slapd: Slapd, dn: str, message: str):
+    def change(verb: str) -> None:
+        values = {"objectClass": "errAuxObject", "errCode": 49, "errOp": "bind", "errText": message}
+        slapd.tool("slapmodify", f"dn: {dn}\nchangetype: modify\n" + "".join(
+            f"{verb}: {name}\n{name}: {value}\n-\n" for name, value in values.items()))
+    change("add")
+    yield
+    change("delete")
+
+
+def restart(slapd: Slapd, config: str) -> None:
+    slapd.stop()
+    pathlib.Path(slapd.config).write_text(config)
+    slapd.start()
+
+
+def reasons(node: Node, slapd: Slapd) -> None:
+    """The codes are those of [MS-ERREF]. no_secrets() looks for the password that the server repeats."""
+    config = pathlib.Path(slapd.config).read_text()
+    restart(slapd, config.partition("access to *")[0] + RETCODE)
+    wait_for("hana signs in", lambda: sign_in(node, "hana").get("role"))
+    for message, logged in ((WINDOWS.format(775), "locked out (775)"), (WINDOWS.format(773), "must be changed (773)"),
+                            ("Account inactivated", "Account inactivated"), (f"not {secret_of('hana')}", "")):
+        with refusing(slapd, f"cn=hana,{BASE}", message):
+            check_equal("what the user is told", sign_in(node, "hana"), sign_in(node, "unknown"))
+        check(any("hana" in line and logged in line for path in node.world.logs() for line in open(path)), logged)
+    with refusing(slapd, READER, WINDOWS.format(532)):
+        check("532" not in sign_in(node, "hana")["error"], "a user is not told about muster's own account")
+        wait_for("the status has the reason", lambda: "password has expired" in node.muster("directory", "status"))
+    restart(slapd, config + "moduleload /usr/lib/ldap/retcode\n")  # The database now names its attributes.
+    wait_for("it is over", lambda: sign_in(node, "hana").get("role"))
+
+
 def losing_groups(world: World, node: Node, slapd: Slapd) -> None:
     ada, vic, otto = sign_in(node, "ada"), sign_in(node, "vic"), sign_in(node, "otto")
     browser = begin(world, node)
@@ -230,6 +275,7 @@ def main() -> None:
             enabling(node, slapd)
             own_account(node, slapd)
             signing_in(node)
+            reasons(node, slapd)
             one_delay(node)
             losing_groups(world, node, slapd)
             key_rotation(node)
