@@ -79,23 +79,28 @@ static bool print_number(struct buffer *out, const char *name, const char *kind,
                            help, name, kind, name, (unsigned long long)number);
 }
 
-/* Names of nodes are letters, digits, '.', '_' and '-': nothing in them needs an escape. */
-static bool print_members(struct buffer *out, const struct rpc_cluster_status *cluster)
+/* Only the leader knows how the others are; a follower describes itself.
+ * Names of nodes are letters, digits, '.', '_' and '-': nothing in them needs an escape. */
+static bool print_members(struct buffer *out, const struct rpc_cluster_status *cluster, bool leads)
 {
     const struct rpc_member *members = cluster->members.items;
     bool done =
         buffer_print(out, "# HELP muster_member_connected The leader can reach the member.\n"
                           "# TYPE muster_member_connected gauge\n");
     for (size_t i = 0; i < cluster->members.count && done; i++) {
-        done = buffer_print(out, "muster_member_connected{node=\"%.*s\"} %d\n",
-                            SLICE_ARG(members[i].name), members[i].connected || members[i].self);
+        const bool is_reached = members[i].self ? cluster->leader.size > 0 : members[i].connected;
+        if (leads || members[i].self) {
+            done = buffer_print(out, "muster_member_connected{node=\"%.*s\"} %d\n",
+                                SLICE_ARG(members[i].name), is_reached);
+        }
     }
     done = done && buffer_print(out, "# HELP muster_member_lag_entries Entries behind the leader's "
                                      "log.\n# TYPE muster_member_lag_entries gauge\n");
     for (size_t i = 0; i < cluster->members.count && done; i++) {
-        done = members[i].lag == UINT64_MAX ||
-               buffer_print(out, "muster_member_lag_entries{node=\"%.*s\"} %llu\n",
-                            SLICE_ARG(members[i].name), (unsigned long long)members[i].lag);
+        if ((leads || members[i].self) && members[i].lag != UINT64_MAX) {
+            done = buffer_print(out, "muster_member_lag_entries{node=\"%.*s\"} %llu\n",
+                                SLICE_ARG(members[i].name), (unsigned long long)members[i].lag);
+        }
     }
     return done;
 }
@@ -175,7 +180,7 @@ static bool print_alarms(struct buffer *out, const struct rpc_cluster_status *cl
 static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *cluster)
 {
     const struct rpc_export *export = &cluster->export;
-    bool leads = slice_equal(cluster->leader, cluster->node_name);
+    const bool leads = cluster->leader.size > 0 && slice_equal(cluster->leader, cluster->node_name);
     const struct {
         const char *name;
         const char *kind;
@@ -184,7 +189,7 @@ static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *c
     } rows[] = {
         {"quorum", "gauge", "A majority of the voters is reachable.", cluster->quorum},
         {"has_leader", "gauge", "A leader is known.", cluster->leader.size > 0},
-        {"is_leader", "gauge", "This node is the leader.", cluster->leader.size > 0 && leads},
+        {"is_leader", "gauge", "This node is the leader.", leads},
         {"term", "gauge", "Term of the leader.", cluster->term},
         {"applied_index", "gauge", "Last log entry applied here.", cluster->applied_index},
         {"export_produced_total", "counter", "Records queued for export.", export->produced},
@@ -216,7 +221,7 @@ static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *c
     for (size_t i = 0; i < sizeof rows / sizeof rows[0] && done; i++) {
         done = print_number(out, rows[i].name, rows[i].kind, rows[i].help, rows[i].number);
     }
-    return done && print_members(out, cluster);
+    return done && print_members(out, cluster, leads);
 }
 
 static bool print_archive(struct buffer *out, const struct rpc_archive *archive)

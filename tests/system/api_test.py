@@ -172,6 +172,9 @@ def monitoring(world: World, leader: Node, other: Node) -> None:
     monitor = new_script(leader, address, "prometheus", "monitor")
     status, _, text = monitor.ask("GET", "/metrics")
     check(status == 200 and "muster_export_enabled 0\n" in text and "muster_page_certificate_expiry" in text, text)
+    members = [line for line in text.splitlines() if line.startswith("muster_member_")]
+    check(f'muster_member_connected{{node="{other.name}"}} 1' in members and
+          not any(f'"{leader.name}"' in line for line in members), f"a follower describes only itself: {members}")
     check_equal("what else a monitor may call", monitor.ask("GET", "/api/v1/session")[2]["methods"], [])
     check_equal("its search", monitor.call("records.search")[0], 403)
     check_equal("an unknown token", Script(address, "muster_api_" + "A" * 43).ask("GET", "/metrics")[0], 401)
