@@ -33,6 +33,7 @@
 #define STACK_SIZE ((size_t)1 << 20U)
 #define SESSION_SIZE 32
 #define BEARER "Bearer "
+#define PROXY_SECRET "X-Muster-Proxy-Secret"
 #define BLOCK_SIZE 4096
 
 static const char policy[] =
@@ -306,6 +307,14 @@ static const char *token_of(struct MHD_Connection *connection)
                                                                               : NULL;
 }
 
+/* A script that lacks its token: no page has sent this, and it is in nobody's name. */
+static bool is_anonymous_script(struct MHD_Connection *connection)
+{
+    return header_of(connection, MHD_HTTP_HEADER_ORIGIN) == NULL &&
+           header_of(connection, PROXY_SECRET) == NULL &&
+           MHD_lookup_connection_value(connection, MHD_COOKIE_KIND, COOKIE) == NULL;
+}
+
 /* MHD_HTTP_OK: go on. */
 static unsigned check_headers(const struct web_server *server, struct MHD_Connection *connection,
                               const char *verb, const char **words)
@@ -323,6 +332,10 @@ static unsigned check_headers(const struct web_server *server, struct MHD_Connec
         *words = "this is not an API token: they begin with " RPC_API_TOKEN_PREFIX;
         return MHD_HTTP_UNAUTHORIZED;
     }
+    if (is_anonymous_script(connection)) {
+        *words = "send an API token as Authorization: Bearer; a sign-in needs the header Origin";
+        return MHD_HTTP_UNAUTHORIZED; /* RFC 6750, 3.1 */
+    }
     *words = "cross-origin request refused";
     return MHD_HTTP_FORBIDDEN;
 }
@@ -335,7 +348,7 @@ static enum MHD_Result note_header(void *context, enum MHD_ValueKind kind, const
         const char *name;
         struct slice *value;
     } rows[] = {
-        {"X-Muster-Proxy-Secret", &headers->secret},
+        {PROXY_SECRET, &headers->secret},
         {"X-Forwarded-User", &headers->user},
         {"X-Forwarded-Groups", &headers->groups},
     };

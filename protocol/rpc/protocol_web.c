@@ -49,8 +49,8 @@ const struct codec rpc_proxy_codec = CODEC(struct rpc_proxy, "proxy", proxy_fiel
 
 static const struct codec_field claim_fields[] = {
     CODEC_FIELD(struct rpc_proxy_claim, 1, secret, CODEC_TEXT, RPC_PASSWORD_SIZE_MAX),
-    CODEC_OPTIONAL(struct rpc_proxy_claim, 2, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct rpc_proxy_claim, 3, groups, CODEC_TEXT, RPC_PROXY_GROUPS_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_proxy_claim, 2, name, CODEC_BYTES, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_proxy_claim, 3, groups, CODEC_BYTES, RPC_PROXY_GROUPS_SIZE_MAX),
     CODEC_FIELD(struct rpc_proxy_claim, 4, origin, CODEC_TEXT, RPC_ORIGIN_SIZE_MAX),
 };
 const struct codec rpc_proxy_claim_codec =

@@ -115,11 +115,19 @@ void handle_proxy_disable(struct call *call)
 
 /* ---- Requests ---- */
 
+/* A comma after a backslash is part of a group's name, so `fun\,soc` is not `soc`. That holds after two
+ * backslashes as well, because a proxy may escape commas only. */
+static bool is_separator(const char *bytes, size_t at)
+{
+    return bytes[at] == ',' && (at == 0 || bytes[at - 1] != '\\');
+}
+
+/* `groups` may be any bytes: a group in another encoding matches nothing. */
 static bool is_member(struct slice groups, struct slice wanted)
 {
     const char *bytes = groups.data;
     for (size_t start = 0, end = 0; wanted.size > 0 && start < groups.size; start = ++end) {
-        while (end < groups.size && bytes[end] != ',') {
+        while (end < groups.size && !is_separator(bytes, end)) {
             end++;
         }
         while (start < end && bytes[start] == ' ') {
@@ -152,6 +160,17 @@ static bool is_plain_name(struct slice name)
         }
     }
     return name.size > 0;
+}
+
+/* A proxy that converts to Latin-1 writes '?' for other characters, so two users would share a name. */
+static struct status check_encoding(struct slice name)
+{
+    if (name.size > 0 && (!slice_is_text(name) || memchr(name.data, '?', name.size) != NULL)) {
+        return fail(STATUS_INVALID,
+                    "the reverse proxy sent a name that is not UTF-8, or has '?' for a character\n"
+                    "Have it send UTF-8. With mod_auth_openidc: OIDCPassClaimsAs environment none");
+    }
+    return OK;
 }
 
 static struct status check_secret(struct call *call, struct slice secret, struct proxy_enable *out)
@@ -196,7 +215,10 @@ void handle_session_proxy(struct call *call)
     if (!call_params(call, &claim)) {
         return;
     }
-    const struct status status = check_secret(call, claim.secret, &proxy);
+    struct status status = check_secret(call, claim.secret, &proxy);
+    if (!failed(status)) {
+        status = check_encoding(claim.name);
+    }
     if (failed(status)) {
         call_fail(call, status);
         return;

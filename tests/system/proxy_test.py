@@ -52,6 +52,29 @@ def roles(node: Node, address: str, secret: str) -> None:
                 "operator otto (proxy)")
 
 
+def encodings(address: str, secret: str) -> None:
+    """http.client sends a header's text in Latin-1, as mod_auth_openidc does by default."""
+    for groups, wanted in (("soc,Domänen-Benutzer", "operator"), ("Domänen-Benutzer,???", 401), ("fun\\,soc", 401),
+                           ("fun\\, soc", 401), ("fun\\\\,soc", 401), ("soc\\,fun", 401), (",a\\,soc,desk", "helpdesk")):
+        check_equal(f"the groups {groups}", Proxied(address, secret, "ann", groups).role(), wanted)
+    for name in ("田中", "jürgen"):
+        answer = Proxied(address, secret, name.encode().decode("latin1"), "soc").ask("GET", "/api/v1/session")[2]
+        check_equal("a name in UTF-8", answer["name"], name)
+    for name in ("??", "jürgen"):
+        status, _, answer = Proxied(address, secret, name, "soc").ask("GET", "/api/v1/session")
+        check(status == 400 and "OIDCPassClaimsAs" in answer["helps"], f"{name}: {status} {answer}")
+        check_equal("with a wrong secret", Proxied(address, "x", name, "soc").role(), 403)
+
+
+def without_origin(address: str, secret: str) -> None:
+    status, headers, _ = Browser(address).ask("POST", "/api/v1/call/alert.list", {}, {"Origin": None})
+    check_equal("no credentials", (status, headers["WWW-Authenticate"]), (401, "Bearer"))
+    check_equal("the proxy's user", Proxied(address, secret, "otto", "soc").call("alert.list", Origin=None)[0], 403)
+    status, headers, _ = Browser(address).ask("POST", "/api/v1/session",
+                                              {"name": "adam", "password": password_of("adam")}, {"Origin": None})
+    check_equal("a sign-in", (status, headers["Set-Cookie"]), (401, None))
+
+
 def addresses(node: Node, address: str, secret: str) -> None:
     guesser, neighbour = Proxied(address, secret, client="2001:db8::1"), Proxied(address, secret)
     names = (f"nobody{number}" for number in range(1000))
@@ -92,6 +115,8 @@ def main() -> None:
                                                                "readers", "--helpdesk", "desk"), 30, (Failure,)).strip()
         node.muster("proxy", "enable", "--admins", "soc", expect=2)
         roles(node, address, secret)
+        encodings(address, secret)
+        without_origin(address, secret)
         addresses(node, address, secret)
         connections(address, secret)
         ann = Proxied(address, secret, "ann", "soc")

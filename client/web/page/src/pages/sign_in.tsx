@@ -9,7 +9,7 @@ import { Brand } from '../show/icon';
 import { failure, type Notice } from '../show/notice';
 import { CallError, call } from '../wire/call';
 import { passwordAsked, passwordDone } from '../wire/password';
-import { session, signIn, signOut } from '../wire/session';
+import { proxyError, session, signIn, signOut } from '../wire/session';
 import { parts, t } from '../words/words';
 
 const said = (error: unknown): Notice | null =>
@@ -18,7 +18,7 @@ const said = (error: unknown): Notice | null =>
 export function SignIn() {
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
-  const [problem, setProblem] = useState<Notice | null>(null);
+  const [problem, setProblem] = useState<Notice | null>(proxyError.value && failure(proxyError.value));
   return (
     <main class="sign">
       <form

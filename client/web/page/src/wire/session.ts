@@ -20,6 +20,9 @@ export interface Session {
 /* undefined: not asked yet; null: nobody. */
 export const session = signal<Session | null | undefined>(undefined);
 
+/* Why the reverse proxy's user is not signed in, if its headers were refused. */
+export const proxyError = signal<CallError | null>(null);
+
 /* The machine that serves this page. What the leader answers has its own name in `node_name` and `self`. */
 export const here = computed(() => session.value?.node ?? '');
 
@@ -47,6 +50,7 @@ export async function findSession(): Promise<void> {
     if (!(error instanceof CallError)) {
       throw error;
     }
+    proxyError.value = error.http === 400 || error.http === 403 ? error : null;
   }
 }
 

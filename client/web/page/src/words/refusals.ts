@@ -237,6 +237,10 @@ export const failures = {
     'メールが破損しているか複雑すぎるため、読み取れません。',
     'ヘッダーだけを貼り付けてください。',
   ],
+  'the reverse proxy sent a name that is not UTF-8': [
+    'リバースプロキシから届いたユーザー名が UTF-8 でないか、「?」を含んでいます。',
+    'プロキシの文字コードを UTF-8 にしてください。mod_auth_openidc では OIDCPassClaimsAs environment none です。',
+  ],
   'there is already an API token {name}': [
     'API トークン {name} はすでにあります。',
     '別の名前にするか、先に取り消してください。',
