@@ -1,12 +1,12 @@
 /*
- * Three users sign in through the proxy: browser.mjs URL [PICTURE]
+ * Users sign in through the proxy: browser.mjs URL ENCODING [PICTURE]
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 import assert from 'node:assert/strict';
 import { chromium } from 'playwright-core';
 
-const [url, picture] = process.argv.slice(2);
+const [url, encoding, picture] = process.argv.slice(2);
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell',
   /* The provider's pages name a font on the internet. */
@@ -33,7 +33,7 @@ const forge = page =>
     return [answer.status, name, role];
   });
 
-try {
+async function withUtf8() {
   const hana = await signIn('hana');
   await hana.getByLabel('Sender, recipient or Message-ID').fill('ann@example.org');
   await hana.keyboard.press('Enter');
@@ -56,6 +56,25 @@ try {
   const stranger = await signIn('stranger');
   await stranger.locator('main.sign').waitFor();
   assert.deepEqual(await forge(stranger), [401, undefined, undefined]);
+  /* Apache drops the headers that Connection names. Without the secret, the request would count as local. */
+  const metrics = await stranger.request.get(`${url}metrics`, { headers: { Connection: 'X-Muster-Proxy-Secret' } });
+  assert.equal(metrics.status(), 403);
+
+  const tanaka = await signIn('田中');
+  await tanaka.getByRole('link', { name: 'Reports' }).waitFor();
+  assert.deepEqual(await forge(tanaka), [200, '田中', 'viewer']);
+  await tanaka.goto(`${url}oidc/callback?logout=`);
+  const after = await tanaka.request.get(`${url}api/v1/session`, { headers: { Accept: 'application/json' } });
+  assert.equal(after.status(), 401);
+}
+
+async function withLatin1() {
+  await (await signIn('otto')).getByRole('link', { name: 'Reports' }).waitFor();
+  await (await signIn('田中')).getByText('OIDCPassClaimsAs environment none').waitFor();
+}
+
+try {
+  await (encoding === 'latin1' ? withLatin1() : withUtf8());
 } finally {
   await browser.close();
 }

@@ -8,7 +8,13 @@ import { createServer } from 'node:https';
 import Provider from 'oidc-provider';
 
 const [port, callback, certificate, key] = process.argv.slice(2);
-const groups = { hana: ['staff', 'service-desk'], otto: ['staff', 'soc'] };
+const many = Array.from({ length: 200 }, (_, number) => String(number).padStart(36, '0'));
+const groups = {
+  hana: ['staff', 'service-desk'],
+  otto: ['Domänen-Benutzer', 'soc'],
+  田中: [...many, 'メール'],
+  stranger: ['fun\\,soc'],
+};
 
 const provider = new Provider(`https://localhost:${port}`, {
   clients: [{ client_id: 'muster', client_secret: 'CLIENT_SECRET', redirect_uris: [callback] }],

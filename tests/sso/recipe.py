@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import os
 import pathlib
 import socket
 import subprocess
@@ -39,6 +40,26 @@ def listens(port: int) -> bool:
         return True
 
 
+def needs_encoding() -> bool:
+    version = subprocess.check_output(["dpkg-query", "-W", "-f", "${Version}", "libapache2-mod-auth-openidc"])
+    return subprocess.run(["dpkg", "--compare-versions", version, "ge", "2.4.15"], check=False).returncode == 0
+
+
+def browse(world: World, work: str, port: int, config: str, encoding: str) -> None:
+    """latin1 is what mod_auth_openidc sends from 2.4.15 on, unless it is told otherwise."""
+    path = pathlib.Path(world.directory, "apache.conf")
+    path.write_text(config.replace("\nOIDCPassClaimsAs environment", f"\nOIDCPassClaimsAs environment {encoding}"))
+    apache = world.spawn(["/usr/sbin/apache2", "-X", "-f", str(path)], str(path.with_suffix(".log")),
+                         {"no_proxy": "localhost"})
+    try:
+        wait_for("Apache listens", lambda: listens(port), 60, (OSError,))
+        subprocess.run(["node", f"{work}/browser.mjs", f"https://localhost:{port}/", encoding, f"{work}/helpdesk.png"],
+                       check=True, env={**os.environ, "no_proxy": "localhost"})
+    finally:
+        apache.kill()
+        apache.wait()
+
+
 def main(work: str) -> None:
     with World("sso") as world:
         folder = pathlib.Path(world.directory)
@@ -46,7 +67,8 @@ def main(work: str) -> None:
         cluster.form()
         node = cluster.nodes[0]
         secret = wait_for("the proxy is enabled", lambda: node.muster(
-            "proxy", "enable", "--operators", "soc", "--helpdesk", "service-desk"), 30, (Failure,)).strip()
+            "proxy", "enable", "--operators", "soc", "--viewers", "メール", "--helpdesk", "service-desk"),
+            30, (Failure,)).strip()
         node.call("records.submit", {"feed": "test", "records": records(MARK, "7")})
         certificate = make_certificate(world.directory, "localhost", "-addext", "subjectAltName=DNS:localhost")
         key = folder / "localhost.key"
@@ -58,27 +80,23 @@ def main(work: str) -> None:
                          ("muster.example.com", f"localhost:{port}"), ("mx1.example.com:8443", address),
                          ("/etc/apache2/muster-ca.pem", certificate), ("PROXY_SECRET", secret)):
             recipe = recipe.replace(old, new)
-        (folder / "apache.conf").write_text(
-            "".join(f"LoadModule {name}_module /usr/lib/apache2/modules/mod_{name}.so\n" for name in MODULES) +
-            SERVER.format(port=port, folder=folder, certificate=certificate, key=key, recipe=recipe))
+        config = "".join(f"LoadModule {name}_module /usr/lib/apache2/modules/mod_{name}.so\n" for name in MODULES)
+        config += SERVER.format(port=port, folder=folder, certificate=certificate, key=key, recipe=recipe)
         provider = world.spawn(["node", f"{work}/provider.mjs", str(provider_port),
                                 f"https://localhost:{port}/oidc/callback", certificate, str(key)],
                                str(folder / "provider.log"))
-        apache = world.spawn(["/usr/sbin/apache2", "-X", "-f", str(folder / "apache.conf")],
-                             str(folder / "apache.log"), {"no_proxy": "localhost"})
         try:
-            wait_for("both listen", lambda: listens(port) and listens(provider_port), 60, (OSError,))
-            subprocess.run(["node", f"{work}/browser.mjs", f"https://localhost:{port}/", f"{work}/helpdesk.png"],
-                           check=True)
+            wait_for("the provider listens", lambda: listens(provider_port), 60, (OSError,))
+            browse(world, work, port, config, "none" if needs_encoding() else "")
+            browse(world, work, port, config, "latin1")
         finally:
-            for process in (apache, provider):
-                process.kill()
-                process.wait()
+            provider.kill()
+            provider.wait()
         line = node.call("audit.list", {"method": "case_new"})["lines"][0]
         check_equal("the audit log", (line["actor"], line["origin"]), ("operator otto", "127.0.0.1, web on a"))
         sessions = node.call("session.list")["sessions"]
         check_equal("the sessions", sorted((one["name"], one["origin"]) for one in sessions),
-                    [("hana", "127.0.0.1"), ("otto", "127.0.0.1")])
+                    [(name, "127.0.0.1") for name in ("hana", "otto", "田中")])
         check_equal("headers sent around the proxy", Proxied(address, None, "otto", "soc").role(), 401)
 
 

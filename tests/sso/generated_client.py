@@ -1,0 +1,58 @@
+"""Generates a client from the served OpenAPI file, and runs client.mts with it: generated_client.py WORK
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import os
+import subprocess
+import sys
+
+from api_test import new_script
+from muster_cluster import Cluster, World
+from muster_slapd import make_certificate
+from muster_wait import Failure, check, check_equal, wait_for
+from web_test import begin
+
+BAIT = "https://wage-desk.test/in"
+REPORTED = f"From: a@bulk.test\r\nTo: ann@example.com\r\nSubject: 給与\r\nMessage-ID: <1@bulk.test>\r\n\r\n{BAIT}\r\n"
+AT_MS = 1767225600000
+COMMON = {"revision": 1, "complete": True, "disposition": "delivered",
+          "observables": [{"type": "url", "value": BAIT}, {"type": "domain", "value": "wage-desk.test"}]}
+RECORDS = [{**COMMON, "serial": "ESA1", "mid": 1, "start_ms": AT_MS, "last_ms": AT_MS, "direction": "incoming",
+            "sender": "a@bulk.test", "recipients": ["ann@example.com"], "recipient_count": 1, "subject": "給与",
+            "message_id": "<1@bulk.test>"},
+           {**COMMON, "serial": "WSA1", "mid": 0, "icid": 1, "start_ms": AT_MS + 60000, "last_ms": AT_MS + 60000,
+            "direction": "web", "request": {"user": "ann", "method": "GET", "url": BAIT, "status": 200}}]
+
+
+def main(work: str) -> None:
+    with World("client") as world:
+        cluster = Cluster(world, 1, web_user="nobody")
+        cluster.form()
+        node = cluster.nodes[0]
+        certificate = make_certificate(world.directory, "page", "-addext", "subjectAltName=IP:127.0.0.1")
+        key = os.path.join(world.directory, "page.key")
+        os.chmod(key, 0o644)
+        address = begin(world, node, "--certificate", certificate, "--key", key).address
+        token = wait_for("a token", lambda: new_script(node, address, "soar", "viewer"), 30, (Failure,)).token
+        node.call("records.submit", {"feed": "test", "records": RECORDS})
+        for command in (["curl", "-fsS", "--noproxy", "*", "--cacert", certificate, "-o", "openapi.json",
+                         f"https://{address}/api/v1/openapi.json"],
+                        ["node_modules/.bin/openapi-typescript", "openapi.json", "-o", "muster.d.ts"],
+                        ["node_modules/.bin/tsc", "--strict", "--module", "nodenext", "client.mts"]):
+            subprocess.run(command, cwd=work, check=True)
+
+        def run(**trust: str) -> subprocess.CompletedProcess:
+            environment = {"PATH": os.environ["PATH"], "MUSTER_URL": f"https://{address}", "MUSTER_TOKEN": token,
+                           "REPORTED_MAIL": REPORTED, **trust}
+            return subprocess.run(["node", "client.mjs"], cwd=work, env=environment, capture_output=True, text=True,
+                                  check=False)
+        check("SELF_SIGNED_CERT" in run().stderr, "the client checks the certificate")
+        result = run(NODE_EXTRA_CA_CERTS=certificate)
+        check(result.returncode == 0, result.stderr)
+        check_equal("what the client found", json.loads(result.stdout),
+                    {"subjects": ["給与"], "clicked": ["ann"], "refused": [403, True]})
+
+
+if __name__ == "__main__":
+    main(sys.argv[1])
