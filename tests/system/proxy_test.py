@@ -55,7 +55,8 @@ def roles(node: Node, address: str, secret: str) -> None:
 def encodings(address: str, secret: str) -> None:
     """http.client sends a header's text in Latin-1, as mod_auth_openidc does by default."""
     for groups, wanted in (("soc,Domänen-Benutzer", "operator"), ("Domänen-Benutzer,???", 401), ("fun\\,soc", 401),
-                           ("fun\\, soc", 401), ("fun\\\\,soc", 401), ("soc\\,fun", 401), (",a\\,soc,desk", "helpdesk")):
+                           ("fun\\, soc", 401), ("fun\\\\,soc", 401), ("soc\\,fun", 401),
+                           (",a\\,soc,desk", "helpdesk")):
         check_equal(f"the groups {groups}", Proxied(address, secret, "ann", groups).role(), wanted)
     for name in ("田中", "jürgen"):
         answer = Proxied(address, secret, name.encode().decode("latin1"), "soc").ask("GET", "/api/v1/session")[2]
