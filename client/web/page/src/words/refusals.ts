@@ -302,6 +302,10 @@ export const failures = {
   reason_needed: ['理由が必要です。', '監査ログに残す理由を入力してください。'],
   action_not_offered: ['この観測対象には、その対応操作はありません。', 'ピボットメニューを開き直してください。'],
   domain_invalid: ['ドメインとして正しくありません: {0}', '修正してやり直してください。'],
+  proxy_encoding: [
+    'リバースプロキシから届いたユーザー名が UTF-8 でないか、「?」を含んでいます。',
+    'プロキシの文字コードを UTF-8 にしてください。mod_auth_openidc では OIDCPassClaimsAs environment none です。',
+  ],
   no_rest_access: [
     'REST API を使えるアプライアンスがありません。',
     '{@entries}で設定してください。',
