@@ -443,6 +443,19 @@ class Model:
                          and not (kind != "web" and min(self.times(item)) < newest_request - WEEK)]:
                 yield f"older {kind} is kept, but these were refused or deleted: {some(wrong)}"
 
+    def judge_import(self, displaced: list[Item]) -> Iterator[str]:
+        """A log that is over a week older than all requests pushes out none of them, although requests go first."""
+        stored = self.state.stored
+        fed = {item for item, one in stored.items() if one.was_fed}
+        requests = [item for item in stored if item.kind != "mail" and item not in fed]
+        is_only_cause = (self.first_log and fed == set(self.first_log.items) and not self.was_disturbed
+                         and all(stored[item].is_new for item in fed)
+                         and not any(stored[item].may_be_pinned for item in stored.keys() - fed))
+        victims = set(requests) & set(displaced)
+        if (is_only_cause and victims and
+                max(max(self.times(item)) for item in fed) < min(min(self.times(item)) for item in requests) - WEEK):
+            yield f"an old log has pushed out newer requests: {some(victims)}"
+
     def judge_amount(self, displaced: list[Item]) -> Iterator[str]:
         rest = self.state.stored.keys() - set(displaced)
         is_needed = {"records_max": self.records_at_most(rest) >= (1 - LIMIT_SLACK) * self.records_max,
@@ -466,6 +479,7 @@ class Model:
                 yield f"these are gone before the export or the archive has them: {some(pinned)}"
             yield from self.judge_order(displaced, left)
             yield from self.judge_refusals(displaced, left)
+            yield from self.judge_import(displaced)
             yield from self.judge_amount(displaced)
 
     def accept(self, left: set[Item], listed_remnants: set[Key]) -> None:
