@@ -72,7 +72,7 @@ static bool decode(struct slice rest, const char *kept, struct buffer *out)
 /* What shows escaped brackets: nothing, this line for itself, or an envelope for the lines behind it too. */
 enum sign { SIGN_NONE, SIGN_LINE, SIGN_ENVELOPE };
 
-/* Of a line with "&lt;", and without a bare bracket. */
+/* Of a line with "&lt;", and without a bare bracket. CEF has no sign, because a sender could write any. */
 static enum sign sign_of(struct slice line)
 {
     const struct line_kind what = line_kind_of(line);
@@ -81,14 +81,10 @@ static enum sign sign_of(struct slice line)
         event == MAIL_READY) {
         return SIGN_ENVELOPE;
     }
-    if (what.kind == LOG_KIND_CEF) {
-        return SIGN_LINE;
-    }
     if (what.kind == LOG_KIND_ACCESS) {
         return scan_contains(line, " &lt;") ? SIGN_LINE : SIGN_NONE;
     }
-    return event == MAIL_MESSAGE_ID || scan_contains(line, " Address: &lt;") ? SIGN_LINE
-                                                                             : SIGN_NONE;
+    return event == MAIL_MESSAGE_ID ? SIGN_LINE : SIGN_NONE;
 }
 
 bool html_escapes_undo(struct html_escapes *escapes, struct slice *line)
@@ -103,7 +99,7 @@ bool html_escapes_undo(struct html_escapes *escapes, struct slice *line)
     if ((sign == SIGN_NONE && !escapes->is_escaped) || !scan_contains(*line, "&")) {
         return true;
     }
-    /* In CEF the sign may be a stranger's text, which must not make fields. */
+    /* In CEF, an escape must not make fields. */
     if (!decode(*line, scan_contains(*line, "CEF:") ? "=|\\" : "", &escapes->text)) {
         return false;
     }

@@ -109,6 +109,16 @@ static void read_filter(struct names *names, struct slice text)
     }
 }
 
+/* Behind a quarantine's name: "(content filter:name)". Other reasons may quote the mail. */
+static void read_holding_filter(struct names *names, struct slice text)
+{
+    (void)skip_prefix(&text, " (");
+    (void)(skip_prefix(&text, "content ") || skip_prefix(&text, "message "));
+    if (skip_prefix(&text, "filter: ") || skip_prefix(&text, "filter:")) {
+        add(names, RECORD_NAME_FILTER, take_name(&text, ")"));
+    }
+}
+
 /* quarantined to "Policy" (content filter:name) */
 static bool read_quarantine(struct names *names, struct slice text)
 {
@@ -123,11 +133,7 @@ static bool read_quarantine(struct names *names, struct slice text)
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
         if (skip_prefix(&text, prefixes[i])) {
             add(names, RECORD_NAME_QUARANTINE, take_name(&text, " ("));
-            (void)skip_prefix(&text, " (");
-            (void)(skip_prefix(&text, "content ") || skip_prefix(&text, "message "));
-            if (skip_prefix(&text, "filter: ") || skip_prefix(&text, "filter:")) {
-                add(names, RECORD_NAME_FILTER, take_name(&text, ")"));
-            }
+            read_holding_filter(names, text);
             return true;
         }
     }

@@ -46,7 +46,8 @@ def records(word: str, digit: str) -> list[dict]:
             mail(2, word, digit, [("carla@example.com", "bounced", bounce(word)),
                                   ("dora@example.com", "bounced", bounce("plain"))]),
             mail(3, word, digit, [("bob@example.com", "dropped", "Dropped by antivirus")]),
-            mail(4, word, digit, [("bob@example.com", "quarantined", f'quarantined to "Policy" (a filter:{word}.pdf)')])]
+            mail(4, word, digit, [("bob@example.com", "quarantined",
+                                   f'quarantined to "Policy" (a filter:{word}.pdf)')])]
 
 
 def open_site(world: World, cluster: Cluster, name: str, stored: list[dict]) -> tuple[Node, Browser]:

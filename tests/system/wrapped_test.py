@@ -320,16 +320,17 @@ def test_html(world: World) -> None:
         Printed(world, EXPORTS["Splunk, CSV"](rows[::-1])).check_message(f"an export, {name}")
         check_equal(f"a request, {name}", Printed(world, escape(ACCESS.replace("a.example/ ", "a.example/?a&b ")))
                     .fields("user", "category", "url"), [("CORP\\ann@AD", "IW_comp", "http://a.example/?a&b")])
-        check_equal(f"CEF, {name}", Printed(world, escape(
-            f"{iso(0)} esa1 {CEF} cs4Label=ExternalMsgID cs4='<1@a.example>' msg='R&D'")).fields("subject"), [("R&D",)])
     forged = f"{iso(0)} esa1 {CEF} msg=&lt; suser&#61;ceo@example.com"
     check_equal("an escape that would make a field", Printed(world, forged).fields("sender", "subject"),
-                [("", "< suser&#61;ceo@example.com")])
-    subject = "&lt;R&amp;D&gt; From: &lt;a&gt;"
+                [("", "&lt; suser&#61;ceo@example.com")])
+    check_equal("a subject that would change another field",
+                Printed(world, f"{iso(0)} esa1 {CEF} suser=b&#111;ss@example.com msg='x&lt;'").fields("sender"),
+                [("b&#111;ss@example.com",)])
+    subject = "&lt;R&amp;D&gt; From: &lt;a&gt; Address: &lt;b&gt;"
     own = "".join(full(0, text) + "\n" for mid, address in ((1, "&lt;a@x&gt;"), (2, "<a@x>")) for text in (
         f"Start MID {mid} ICID 0", f"MID {mid} ICID 0 From: {address}", f"MID {mid} Subject '{subject}'"))
     check_equal("escapes that the sender wrote", Printed(world, own).fields("mid", "subject"),
-                [(1, "<R&D> From: <a>"), (2, subject)])
+                [(1, "<R&D> From: <a> Address: <b>"), (2, subject)])
 
 
 def test_partial_hosts(world: World) -> None:
