@@ -14,7 +14,7 @@ export function deliveries(text: string): Deliveries {
   const result = { disposition: 'bounced', recipients, at, quarantine: '', cause: '', name: '', code: '5.2.2' };
   const message = { at, sender: 'bob@example.org', from: '', recipients, message_id: '', serial: 'S', mid: 7 };
   return {
-    messages: text === RECIPIENT ? [{ ...message, results: [result], findings: [] }] : [],
+    messages: text === RECIPIENT ? [{ ...message, results: [{ ...result, unlisted: 0 }], findings: [] }] : [],
     more: false,
     incomplete: false,
     deleted_before: null,
