@@ -404,7 +404,7 @@ static void look_for_copy(struct cli *cli, struct item *item)
         presence = presence_of(cli, item->copy);
     }
     if (presence == PRESENCE_GONE) {
-        item->state = slice_of("done");
+        /* It stays unknown: somebody else may have released or deleted the copy. */
         item->detail = slice_of("the answer was lost, but the quarantine no longer has it");
     } else if (presence == PRESENCE_HELD) {
         item->state = slice_of("failed");

@@ -226,14 +226,14 @@ class Test:
         check_equal("a release blocks nothing", [one["what"] for one in done["items"] if one["state"] == "done"],
                     ["release"])
         check_equal("released", self.one.state()["released"], [103])
-        for fault, code in (("403", EXIT_FAILED), ("lost", 0)):
+        for fault, code in (("403", EXIT_FAILED), ("lost", EXIT_UNKNOWN)):
             self.two.state(quarantined=[held(107, 12, "hal")], requests=[], rest_fault=fault, rest_fault_on="DELETE")
             done = self.contain(SEARCH, "--block", "none", *ACT, expect=code)
             check_equal(f"sent with {fault}", self.two.state()["requests"].count("DELETE quarantine/messages"), 1)
             contains(self.node.muster("case", "report", done["case"]), "failed or")
         check_equal("after a lost answer the quarantine tells",
-                    [(one["state"], "answer was lost" in one["detail"]) for one in done["items"]
-                     if " of mx2 " in one["target"]], [("done", True)])
+                    [(one["state"], "no longer has it" in one["detail"]) for one in done["items"]
+                     if " of mx2 " in one["target"]], [("unknown", True)])
         self.two.state(rest_fault="html", rest_fault_on="GET")
         copies = self.contain(SEARCH, "--check")["plan"]["copies"]
         check_equal("a gateway that fails", [one["state"] for one in copies if one["appliance"] == "mx2"], ["unread"])
@@ -337,8 +337,11 @@ def change_of_leader(world: World) -> None:
             items = [one for one in json.loads(step.result()[1])["items"] if one["what"] == "delete"]
         check(len(items) == 30 and sum(one["state"] != "done" for one in items) <= 1, f"the outcomes: {items}")
         state = gateway.state()
-        check_equal(f"the outcomes of {items}", {int(one["target"].split()[1]): one["state"] for one in items},
-                    {mid: "done" if mid in state["deleted"] else "failed" for mid in mids})
+        told = {int(one["target"].split()[1]): (one["state"], "no longer has it" in one.get("detail", ""))
+                for one in items}
+        for mid in mids:
+            right = [("done", False), ("unknown", True)] if mid in state["deleted"] else [("failed", False)]
+            check(told[mid] in right, f"the outcome of MID {mid}: {items}")
         check(29 <= len(state["deleted"]) == state["requests"].count("DELETE quarantine/messages"), str(state))
 
 

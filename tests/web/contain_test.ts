@@ -156,16 +156,19 @@ test('contain: what the cluster does not know, the quarantine tells, and nothing
     const dialog = await openPlan(page);
     const { world } = stage.mock;
     world.held = world.held?.filter(one => one.id !== 11) ?? [];
-    await answerDeletions(page, 2, () => ({ json: { id: '1', state: 'unknown' } }));
+    const lost = () => ({ json: { id: '1', state: 'unknown' } });
+    const ids = await answerDeletions(page, 2, lost);
     await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
     await until('it looks for the second copy', () => stage.calls('quarantine.search').length > 1);
     await passTime(page, 11_000);
     await dialog.getByText('the quarantine still has the message').waitFor();
-    assert.match(await dialog.innerText(), /MID 501\)\s+completed\s+.*no longer has.*\s+.*MID 504\)\s+failed/);
+    assert.match(await dialog.innerText(), /MID 501\)\s+outcome unknown\s+.*no longer has.*\s+.*MID 504\)\s+failed/);
     assert.deepEqual(sent('quarantine.delete'), []);
+    const repeated = await answerDeletions(page, 1, lost);
     await dialog.getByRole('button', { name: 'Try again' }).click();
-    await dialog.getByText('2 of 3 actions completed.').waitFor();
+    await dialog.getByText('1 of 3 actions completed.').waitFor();
     assert.deepEqual(sent('quarantine.delete'), [13]);
+    assert.deepEqual(repeated, ids.slice(0, 1));
   });
 });
 

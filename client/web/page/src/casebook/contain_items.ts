@@ -78,7 +78,8 @@ async function lookFor(item: Item, copy: HeldCopy): Promise<void> {
   const persistence = { isFinal: (held?: boolean) => !held, patienceMs: GATEWAY_PATIENCE_MS };
   const held = await persist(() => isHeld(copy), persistence).catch(() => undefined);
   if (held !== undefined) {
-    item.state = held ? 'failed' : 'done';
+    /* Somebody else may have released or deleted a copy that is gone. */
+    item.state = held ? 'failed' : 'unknown';
     item.note = t(held ? 'contain_still_held' : 'contain_gone');
     item.answer = undefined;
   }
