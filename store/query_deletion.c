@@ -88,23 +88,27 @@ static bool is_before(struct dated_record one, struct dated_record other)
                                         : one.sequence < other.sequence;
 }
 
+static bool is_stored_early(struct walk *walk, struct dated_record record)
+{
+    struct record_row row;
+    return record_row_get(walk->txn, record.sequence, &row) &&
+           row.stored_at_ms < walk->query->stored_before_ms &&
+           row.stored_at_ms + RECORD_AHEAD_MS_MAX < record.time_ms;
+}
+
 static void offer(struct walk *walk, struct dated_record record)
 {
     const struct due_query *query = walk->query;
     const bool is_excepted =
         record.time_ms < query->except_before_ms && record.sequence <= query->except_sequence;
-    if (is_before(record, walk->end) && record.sequence <= query->sequence_max && !is_excepted) {
+    if (is_before(record, walk->end) && record.sequence <= query->sequence_max && !is_excepted &&
+        record.time_ms >= query->from_ms &&
+        (query->stored_before_ms == 0 || is_stored_early(walk, record))) {
         walk->visit(walk, record);
     }
 }
 
-/* As record_age_time() takes it. */
-static uint64_t clock_of(const struct due_query *query)
-{
-    return query->doubts_future ? query->now_ms : 0;
-}
-
-static void walk_lot(struct walk *walk, uint64_t number, uint64_t now_ms)
+static void walk_lot(struct walk *walk, uint64_t number)
 {
     struct dated_record records[LOT_SIZE];
     struct lot lot;
@@ -112,7 +116,7 @@ static void walk_lot(struct walk *walk, uint64_t number, uint64_t now_ms)
         return;
     }
     inventory_get_lot(walk->txn, number, &lot);
-    const struct lot_records wanted = {&lot, number, walk->query->retention_class, now_ms};
+    const struct lot_records wanted = {&lot, number, walk->query->retention_class, 0};
     const size_t count = inventory_list(&walk->time, &wanted, records);
     for (size_t i = 0; i < count; i++) {
         offer(walk, records[i]);
@@ -129,26 +133,27 @@ static void walk_tail(struct walk *walk)
         struct record_row row;
         if (record_row_get(walk->txn, sequence, &row) &&
             record_retention_class(&row) == walk->query->retention_class) {
-            offer(walk,
-                  (struct dated_record){sequence, record_age_time(&row, clock_of(walk->query))});
+            offer(walk, (struct dated_record){sequence, record_age_time(&row, 0)});
         }
     }
 }
 
 /* A lot is due no later than its oldest record, with one exception: a leader whose clock was years ahead made it due
- * at the time of storing. So lots that are due in the future are looked at, too. */
+ * at the time of storing. So lots that are due in the future are looked at, too. A record that is dated in the
+ * future makes its lot due when it was stored. */
 static void walk_lots(struct walk *walk, uint64_t future_ms)
 {
     const enum retention_class retention_class = walk->query->retention_class;
+    const uint64_t stored_before_ms = walk->query->stored_before_ms;
     struct lot_due at = {.due_ms = future_ms};
     while (inventory_next_due(walk->txn, retention_class, UINT64_MAX, &at)) {
-        walk_lot(walk, at.number++, 0);
+        walk_lot(walk, at.number++);
     }
     at = (struct lot_due){0};
     while (inventory_next_due(walk->txn, retention_class, UINT64_MAX, &at) &&
-           at.due_ms < future_ms &&
+           at.due_ms < future_ms && (stored_before_ms == 0 || at.due_ms < stored_before_ms) &&
            is_before((struct dated_record){at.number * LOT_SIZE, at.due_ms}, walk->end)) {
-        walk_lot(walk, at.number++, clock_of(walk->query));
+        walk_lot(walk, at.number++);
     }
 }
 

@@ -18,7 +18,7 @@ static uint64_t days_exceeded(struct txn *txn, const struct retention_row *reten
         return 0;
     }
     const uint64_t days = retention_row_days(retention, record_retention_class(&row));
-    return record_age_time(&row, now_ms) < retention_cutoff(days, now_ms) ? days : 0;
+    return record_age_time(&row, 0) < retention_cutoff(days, now_ms) ? days : 0;
 }
 
 /* No record of this time or later is beyond any retention. */

@@ -107,27 +107,41 @@ void cmd_print_retention_line(struct cli *cli, const struct rpc_retention *reten
     print_outlook(retention);
 }
 
+static bool add_reason_text(const struct rpc_retention *retention,
+                            const struct rpc_deletion_plan *plan, struct buffer *out)
+{
+    const struct rpc_retention_kind *kinds = retention->kinds.items;
+    char days[OUTPUT_TEXT_SIZE];
+    for (size_t i = 0; i < retention->kinds.count; i++) {
+        if (is(plan->reason, "age") && slice_equal(kinds[i].kind, plan->kind)) {
+            return buffer_print(out, "older than %s", days_text(kinds[i].days, days));
+        }
+    }
+    if (is(plan->reason, "future")) {
+        return buffer_print(out, "in the future by the leader's clock");
+    }
+    return buffer_print(out, "beyond %s",
+                        is(plan->reason, "space") ? "store_size_max_mib" : "records_max");
+}
+
 /* "1,200 mail records from ... to ..., older than 90 days" */
 static bool add_plan_text(struct cli *cli, const struct rpc_retention *retention,
                           const struct rpc_deletion_plan *plan, struct buffer *out)
 {
-    const struct rpc_retention_kind *kinds = retention->kinds.items;
+    const char *kind = output_safe(&cli->arena, plan->kind);
     char count[OUTPUT_TEXT_SIZE];
     char from[OUTPUT_TEXT_SIZE];
-    char newest[OUTPUT_TEXT_SIZE];
-    char days[OUTPUT_TEXT_SIZE] = "";
-    for (size_t i = 0; i < retention->kinds.count; i++) {
-        if (is(plan->reason, "age") && slice_equal(kinds[i].kind, plan->kind)) {
-            (void)days_text(kinds[i].days, days);
-        }
+    char text[OUTPUT_TEXT_SIZE];
+    const char *newest = output_time(plan->before_ms - 1, text);
+    if (is(plan->reason, "future") && plan->records == 0) {
+        return buffer_print(out, "no %s records, only the note that some up to %s are missing, ",
+                            kind, newest) &&
+               add_reason_text(retention, plan, out);
     }
-    const char *limit =
-        is(plan->reason, "space") ? "beyond store_size_max_mib" : "beyond records_max";
-    return buffer_print(out, "%s%s %s record%s from %s to %s, %s%s",
-                        plan->is_estimate ? "about " : "", output_count(plan->records, count),
-                        output_safe(&cli->arena, plan->kind), plan->records == 1 ? "" : "s",
-                        output_time(plan->from_ms, from), output_time(plan->before_ms - 1, newest),
-                        is(plan->reason, "age") ? "older than " : limit, days);
+    return buffer_print(out, "%s%s %s record%s from %s to %s, ", plan->is_estimate ? "about " : "",
+                        output_count(plan->records, count), kind, plan->records == 1 ? "" : "s",
+                        output_time(plan->from_ms, from), newest) &&
+           add_reason_text(retention, plan, out);
 }
 
 void cmd_print_plans(struct cli *cli, const struct rpc_retention *retention, FILE *out)
@@ -143,9 +157,8 @@ void cmd_print_plans(struct cli *cli, const struct rpc_retention *retention, FIL
         buffer_release(&text);
     }
     if (any_waits) {
-        (void)fprintf(
-            out, "\nWhat waits is more than muster deletes by itself. If the figures are right: "
-                 "muster retention confirm\n");
+        (void)fprintf(out, "\nA plan that waits needs a confirmation. If the figures are right: "
+                           "muster retention confirm\n");
     }
 }
 
@@ -239,7 +252,7 @@ static const struct rpc_deletion_plan *find_age_plan(const struct rpc_retention 
     return NULL;
 }
 
-/* Ask first if the new setting deletes stored records. A node has no plans during an upgrade; the days tell then. */
+/* Ask first if the new setting deletes stored records. An older node has no plans; the days tell then. */
 static bool confirm_setting(struct cli *cli, const struct rpc_retention *present,
                             const struct rpc_retention *wanted, int *exit_code)
 {
@@ -320,10 +333,16 @@ static int run_set(struct cli *cli)
     return exit_code;
 }
 
-/* A limit is confirmed as a whole, so a kind selects only among the plans by age. */
-static bool is_selected(const struct rpc_deletion_plan *plan, struct slice kind)
+/* A limit is confirmed as a whole, so a kind selects only among the plans by age. A reason selects its plans. */
+static bool is_selected(const struct rpc_deletion_plan *plan, struct slice word)
 {
-    return kind.size == 0 || (is(plan->reason, "age") && slice_equal(plan->kind, kind));
+    return word.size == 0 || slice_equal(plan->reason, word) ||
+           (is(plan->reason, "age") && slice_equal(plan->kind, word));
+}
+
+static bool is_reason(struct slice text)
+{
+    return is(text, "age") || is(text, "records_max") || is(text, "space") || is(text, "future");
 }
 
 static int confirm_plans(struct cli *cli, const struct rpc_retention *retention, struct slice kind)
@@ -358,8 +377,9 @@ static int run_confirm(struct cli *cli)
     const struct slice kind = cli_argument(cli, 0);
     struct rpc_retention retention = {0};
     struct buffer losses = {0};
-    if (kind.size > 0 && !is_kind(kind)) {
-        return cli_usage(cli, "the kind must be mail, web or blocked");
+    if (kind.size > 0 && !is_kind(kind) && !is_reason(kind)) {
+        return cli_usage(
+            cli, "give a kind (mail, web, blocked) or a reason (age, records_max, space, future)");
     }
     int exit_code = cli_call(cli, RPC_RETENTION_STATUS, &(struct rpc_empty){0}, &retention);
     if (exit_code != 0) {
@@ -367,14 +387,16 @@ static int run_confirm(struct cli *cli)
     }
     describe_selected(cli, &retention, kind, &losses);
     if (losses.size == 0 && retention.plans.count > 0) {
-        return cli_usage(
-            cli, "no records of this kind are too old; without a kind, it shows the other plans");
+        return cli_usage(cli, "there is no such plan; `muster retention status` shows the others");
     }
     if (losses.size > 0 && ask_to_delete(cli, &retention, &losses, &exit_code)) {
         exit_code = confirm_plans(cli, &retention, kind);
     }
     if (exit_code == 0 && !output_json(cli, &rpc_retention_codec, &retention, &exit_code)) {
-        (void)printf("%s%.*s\n", losses.size > 0 ? "deleting " : "nothing is due to be deleted",
+        const char *nothing = is(retention.outlook, "converting")
+                                  ? "what is due is not known until the upgrade has ended"
+                                  : "nothing is due to be deleted";
+        (void)printf("%s%.*s\n", losses.size > 0 ? "deleting " : nothing,
                      SLICE_ARG(buffer_slice(&losses)));
     }
     buffer_release(&losses);
@@ -422,7 +444,7 @@ const struct cli_command retention_commands[] = {
      "Show how long records are kept, how far back they reach, and how many days fit", run_status},
     {"retention set", "mail|web|blocked DAYS|forever", 2, 2, CLI_TAKES(CLI_YES), NULL,
      "Set how long mail, allowed web requests, or blocked and harmful ones are kept", run_set},
-    {"retention confirm", "[mail|web|blocked]", 0, 1, CLI_TAKES(CLI_YES), NULL,
+    {"retention confirm", "[KIND|REASON]", 0, 1, CLI_TAKES(CLI_YES), NULL,
      "Show the records that are due to be deleted, and let them go", run_confirm},
     {"retention log", NULL, 0, 0, CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_LIMIT), NULL,
      "Show what was deleted: when, why, how many records, and of which period", run_log},

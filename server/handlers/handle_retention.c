@@ -220,7 +220,7 @@ static void propose_next(struct call *call, struct apply_outcome outcome)
 {
     struct retention_job *job = call->state;
     (void)outcome;
-    while (job->next_class < RETENTION_CLASS_COUNT) {
+    while (job->rules.can_delete && job->next_class < RETENTION_CLASS_COUNT) {
         const struct deletion_plan *plan = find_caused_plan(job, job->next_class++);
         if (plan != NULL) {
             struct command command = {.type = COMMAND_DELETION_CONFIRM,
@@ -317,10 +317,13 @@ static void on_planned_to_confirm(struct retention_job *job)
 {
     struct call *call = job->read.call;
     struct deletion_confirm *confirm = &job->confirm;
-    if (confirm->reason != DELETION_AGE) {
+    if (deletion_is_for_limit(confirm->reason)) {
         confirm->record_count = count_beyond_limit(&job->plans, confirm);
     }
-    if (confirm->record_count == 0) {
+    const bool corrects_period =
+        confirm->reason == DELETION_FUTURE &&
+        job->rules.classes[confirm->retention_class].future.complete_from_ms != 0;
+    if (confirm->record_count == 0 && !corrects_period) {
         call_fail_unchanged(call, fail_as("plan_outdated", STATUS_NOT_FOUND,
                                           "this plan is out of date\nSee the present "
                                           "ones: muster retention status."));
@@ -339,9 +342,10 @@ static void count_confirmed(struct read_job *read)
     const struct due_query query = deletion_plan_query(&job->confirm, &job->rules);
     const struct class_rules *rules = &job->rules.classes[query.retention_class];
     struct due_tally tally = {0};
-    if (job->rules.can_delete && job->confirm.days == rules->days &&
-        job->confirm.before_ms <= rules->cutoff_ms &&
-        job->confirm.sequence <= job->rules.last_sequence) {
+    const bool is_current =
+        job->confirm.reason == DELETION_FUTURE ||
+        (job->confirm.days == rules->days && job->confirm.before_ms <= rules->cutoff_ms);
+    if (job->rules.can_plan && is_current && job->confirm.sequence <= job->rules.last_sequence) {
         read->status = store_due_count(job->store, &query, &tally);
     }
     job->confirm.record_count = tally.count;
@@ -363,7 +367,7 @@ void handle_retention_confirm(struct call *call)
         return;
     }
     job->confirm = confirm;
-    if (confirm.reason == DELETION_AGE) {
+    if (!deletion_is_for_limit(confirm.reason)) {
         job->read.run = count_confirmed;
     }
     reads_begin(&job->read);

@@ -289,7 +289,8 @@ PROBLEM(TWO_VERSIONS,
     "Upgrade the remaining members: new features become available once all members support "
     "them.")
 PHRASE(AND_OTHERS, " and others")
-PHRASE(NOTHING_DELETED, ", and no records are deleted")
+PHRASE(NOTHING_DELETED,
+    ", and no records are deleted. The older version would at once delete all that is due")
 PROBLEM(LEVEL_HELD,
     "the level is held at {number} by {node}{part}: nodes can still go back, new features "
     "wait{more}",
@@ -390,6 +391,16 @@ PROBLEM(DELETION_WAITS,
     "deleting waits for a confirmation: {more}{count} {kind} records from {from} to {until} "
     "{part}, which is more than muster deletes by itself",
     "{advice}")
+PROBLEM(DATED_IN_FUTURE,
+    "{count} {kind} records are dated in the future, from {from} to {until}: they outlast the "
+    "retention, and a limit deletes today's records before them",
+    "If {now} is not the time, correct the leader's clock. Otherwise correct the appliance's, "
+    "and delete them: `muster retention confirm`.")
+PROBLEM(DELETED_IN_FUTURE,
+    "{kind} records that were dated in the future have been deleted, so every period before "
+    "{until} is called incomplete",
+    "If {now} is not the time, correct the leader's clock. Otherwise confirm that those dates "
+    "were wrong: `muster retention confirm`.")
 PROBLEM(ARRIVE_EXPIRED,
     "records of {name} arrive older than the retention of {kind}: the last one, stored at "
     "{at}, is dated {from}",

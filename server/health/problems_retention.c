@@ -14,12 +14,10 @@
 
 static enum problem_phrase cause_of(const struct deletion_plan *plan)
 {
-    switch (plan->reason) {
-    case DELETION_AGE: return PHRASE_TOO_OLD;
-    case DELETION_RECORDS_MAX: return PHRASE_TOO_MANY;
-    case DELETION_SPACE: break;
+    if (plan->reason == DELETION_AGE) {
+        return PHRASE_TOO_OLD;
     }
-    return PHRASE_TOO_LARGE;
+    return plan->reason == DELETION_RECORDS_MAX ? PHRASE_TOO_MANY : PHRASE_TOO_LARGE;
 }
 
 static void look_at_plan(struct problem_list *list, const struct deletion_plan *plan)
@@ -27,6 +25,12 @@ static void look_at_plan(struct problem_list *list, const struct deletion_plan *
     const char *kind = retention_class_name(plan->retention_class);
     topic_of(list, "deletion",
              view_text(list->arena, "%s:%s", deletion_reason_name(plan->reason), kind));
+    if (plan->reason == DELETION_FUTURE) {
+        add(list, plan->count > 0 ? PROBLEM_DATED_IN_FUTURE : PROBLEM_DELETED_IN_FUTURE,
+            VALUES(.count = plan->count, .kind = slice_of(kind), .from = plan->from_ms,
+                   .until = plan->before_ms - 1, .now = clock_now_ms()));
+        return;
+    }
     add(list, PROBLEM_DELETION_WAITS,
         VALUES(.more = plan->reason == DELETION_SPACE ? PHRASE_ABOUT : PHRASE_NONE,
                .count = plan->count, .kind = slice_of(kind), .from = plan->from_ms,

@@ -235,7 +235,7 @@ static void end_round(struct deleter *deleter)
         return;
     }
     const bool needs_proof = has_records && round->command.archive_generation != 0;
-    deleter->is_ageing = has_records && round->command.reason == DELETION_AGE;
+    deleter->is_ageing = has_records && !deletion_is_for_limit(round->command.reason);
     if (was_ageing && !deleter->is_ageing) {
         deleter->survey_at_ms = 0;
     }
@@ -305,7 +305,7 @@ static struct status begin_choosing(struct deleter *deleter, bool is_compressing
 {
     struct deletion_round *round = &deleter->round;
     const struct deletion_rules *rules = &round->rules;
-    if (!deletion_rules_may_plan(rules)) {
+    if (!rules->can_delete || !deletion_rules_may_plan(rules)) {
         deleter->plans = (struct deletion_plans){0};
         deleter->is_ageing = false;
     } else {

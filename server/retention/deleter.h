@@ -11,7 +11,8 @@
  * Plans (deletion_plan.h). By itself muster deletes about as much as arrives. No clock is judged: under a wrong one,
  *   much seems too old and little seems to have arrived, so the plan waits as a whole, and vanishes when the clock is
  *   right again. A limit that falls far below what is stored comes into force only down to that amount, so new
- *   records push out as many old ones while the rest waits.
+ *   records push out as many old ones while the rest waits. Records that are dated in the future are the newest, because
+ *   the leader's clock may be behind. Once they outlast those that were stored with them, they are a plan that waits.
  *
  * Choice (deletion_choice.h). A round reads the records on a worker thread, and lists them in a command, with a smaller
  *   block for each that is thinned. So deleting needs no space.

@@ -340,6 +340,11 @@ struct status deletion_choose_by_age(struct store *store, const struct deletion_
             status = choose_aged(store, rules, plan->confirm, arena, out);
         }
     }
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT && !failed(status) && out->records.count == 0;
+         i++) {
+        *out = (struct records_delete){.reason = DELETION_FUTURE, .is_confirmed = true};
+        status = choose_aged(store, rules, rules->classes[i].future.confirmed, arena, out);
+    }
     return status;
 }
 
@@ -397,8 +402,7 @@ struct status deletion_choose_for_limit(struct store *store, const struct deleti
                                 .query = {.retention_class = (enum retention_class)i,
                                           .before_ms = UINT64_MAX,
                                           .sequence_max = rules->last_sequence,
-                                          .now_ms = rules->now_ms,
-                                          .doubts_future = rules->doubts_future}};
+                                          .now_ms = rules->now_ms}};
         size_up(rules, reason, &choice);
         status = choose(&choice, rules, arena, out);
         is_decided = out->records.count > 0;

@@ -28,11 +28,18 @@ const struct deletion_plan *deletion_plans_find(const struct deletion_plans *pla
 struct due_query deletion_plan_query(const struct deletion_confirm *confirm,
                                      const struct deletion_rules *rules)
 {
-    return (struct due_query){.retention_class = (enum retention_class)confirm->retention_class,
+    struct due_query query = {.retention_class = (enum retention_class)confirm->retention_class,
                               .before_ms = confirm->before_ms,
                               .sequence_max = confirm->sequence,
-                              .now_ms = rules->now_ms,
-                              .doubts_future = rules->doubts_future};
+                              .now_ms = rules->now_ms};
+    if (confirm->reason == DELETION_FUTURE) {
+        const uint64_t present_ms = rules->classes[query.retention_class].future.stored_before_ms;
+        query.stored_before_ms = confirm->before_ms < present_ms ? confirm->before_ms : present_ms;
+        query.from_ms =
+            confirm->limit > rules->future_from_ms ? confirm->limit : rules->future_from_ms;
+        query.before_ms = query.stored_before_ms > 0 ? UINT64_MAX : 0;
+    }
+    return query;
 }
 
 /* ---- By age ---- */
@@ -120,6 +127,45 @@ static struct status plan_age(struct store *store, const struct deletion_rules *
     return status;
 }
 
+/* ---- For dates in the future ---- */
+
+static struct status count_due(struct store *store, const struct deletion_confirm *confirm,
+                               const struct deletion_rules *rules, struct due_tally *out)
+{
+    const struct due_query query = deletion_plan_query(confirm, rules);
+    return store_due_count(store, &query, out);
+}
+
+static struct status plan_future(struct store *store, const struct deletion_rules *all,
+                                 enum retention_class retention_class, struct deletion_plans *plans)
+{
+    const struct future_rules *rules = &all->classes[retention_class].future;
+    const struct deletion_confirm confirm = {.reason = DELETION_FUTURE,
+                                             .retention_class = retention_class,
+                                             .before_ms = rules->stored_before_ms,
+                                             .sequence = all->last_sequence,
+                                             .limit = all->future_from_ms};
+    struct due_tally tally;
+    struct due_tally confirmed;
+    struct status status = count_due(store, &confirm, all, &tally);
+    if (failed(status) || (tally.count == 0 && rules->complete_from_ms == 0)) {
+        return status;
+    }
+    if (tally.count == 0) {
+        tally.oldest_ms = tally.newest_ms = rules->complete_from_ms - 1;
+    }
+    status = count_due(store, &rules->confirmed, all, &confirmed);
+    plans->items[plans->count++] = (struct deletion_plan){.reason = DELETION_FUTURE,
+                                                          .retention_class = retention_class,
+                                                          .count = tally.count,
+                                                          .from_ms = tally.oldest_ms,
+                                                          .before_ms = tally.newest_ms + 1,
+                                                          .waits = tally.count > confirmed.count ||
+                                                                   rules->complete_from_ms != 0,
+                                                          .confirm = confirm};
+    return status;
+}
+
 /* ---- For a limit that has fallen ---- */
 
 /* Find the period of the plan's oldest records, to a minute. */
@@ -129,8 +175,7 @@ static struct status find_period(struct store *store, const struct deletion_rule
     struct due_query query = {.retention_class = plan->retention_class,
                               .before_ms = UINT64_MAX,
                               .sequence_max = UINT64_MAX,
-                              .now_ms = rules->now_ms,
-                              .doubts_future = rules->doubts_future};
+                              .now_ms = rules->now_ms};
     struct due_tally tally;
     struct status status = store_due_count(store, &query, &tally);
     uint64_t too_early_ms = tally.count > plan->count ? tally.oldest_ms : tally.newest_ms;
@@ -192,7 +237,7 @@ struct status deletion_plans_make(struct store *store, const struct deletion_rul
 {
     struct status status = OK;
     memset(out, 0, sizeof *out);
-    if (!rules->can_delete) {
+    if (!rules->can_plan) {
         return OK;
     }
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT && !failed(status); i++) {
@@ -200,6 +245,9 @@ struct status deletion_plans_make(struct store *store, const struct deletion_rul
     }
     for (unsigned i = DELETION_RECORDS_MAX; i <= DELETION_SPACE && !failed(status); i++) {
         status = plan_limit(store, rules, (enum deletion_reason)i, out);
+    }
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT && !failed(status); i++) {
+        status = plan_future(store, rules, (enum retention_class)i, out);
     }
     return status;
 }

@@ -17,7 +17,8 @@
 struct deletion_plan {
     enum deletion_reason reason;
     enum retention_class retention_class;
-    /* Records. Those that the export or the archive still need are among them, and stay until then. */
+    /* Records. Those that the export or the archive still need are among them, and stay until then. A plan
+     * for dates in the future may have none, and only correct the time from which its class is complete. */
     uint64_t count;
     /* They are dated from the first time on, and before the second. */
     uint64_t from_ms;
@@ -38,7 +39,7 @@ struct expired_appliance {
 };
 
 struct deletion_plans {
-    /* One for each class that has records beyond its retention; and those of a limit, if it waits. */
+    /* By age, one for each class; then those of a limit, if it waits; then those for dates in the future. */
     struct deletion_plan items[PLANS_MAX];
     size_t count;
     struct expired_appliance expired[EXPIRED_APPLIANCES_MAX];
@@ -53,7 +54,7 @@ const struct deletion_plan *deletion_plans_find(const struct deletion_plans *pla
                                                 enum deletion_reason reason,
                                                 enum retention_class retention_class);
 
-/* The records that a confirmation of a plan by age lets go. */
+/* The records that a confirmation of a plan lets go, unless that is for a limit. */
 struct due_query deletion_plan_query(const struct deletion_confirm *confirm,
                                      const struct deletion_rules *rules);
 

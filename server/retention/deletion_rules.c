@@ -11,8 +11,6 @@
 /* Of the map. A store that is fuller cannot take new mail, so no plan waits above this. */
 #define HELD_PERCENT_MAX 94U
 
-#define AGREEMENT_LASTS_MS (2 * RETENTION_DAY_MS)
-
 _Static_assert(RETENTION_KIND_WEB == RECORD_WEB && RETENTION_KEY_CLASS == RECORD_KEY_CLASS &&
                    RETENTION_KEY_DISPOSITION == RECORD_KEY_DISPOSITION,
                "the store tells the classes by these");
@@ -59,6 +57,28 @@ static struct class_rules read_class(const struct retention_class_view *view,
     if (confirmed->days == view->days) {
         rules.confirmed_before_ms = lower(confirmed->before_ms, rules.cutoff_ms);
         rules.confirmed_sequence = confirmed->sequence;
+    }
+    return rules;
+}
+
+static struct future_rules read_future(const struct retention_class_view *view,
+                                       const struct deletion_view *state, unsigned retention_class,
+                                       const struct deletion_rules *all)
+{
+    const struct deletion_confirm *confirmed = &state->by_future[retention_class].figures;
+    const uint64_t cutoff_ms = all->classes[retention_class].cutoff_ms;
+    const uint64_t deleted_ms = lower(view->complete_from_ms, all->now_ms);
+    const uint64_t kept_from_ms = cutoff_ms > deleted_ms ? cutoff_ms : deleted_ms;
+    struct future_rules rules = {0};
+    if (view->count > 0 && (view->oldest_ms < kept_from_ms || view->has_misdated)) {
+        rules.stored_before_ms = kept_from_ms;
+    }
+    if (view->complete_from_ms > all->future_from_ms &&
+        view->complete_from_ms > state->complete_floor_ms[retention_class] + RETENTION_DAY_MS) {
+        rules.complete_from_ms = view->complete_from_ms;
+    }
+    if (confirmed->record_count > 0) {
+        rules.confirmed = *confirmed;
     }
     return rules;
 }
@@ -146,8 +166,9 @@ struct status deletion_rules_read(struct store *store, const struct config *conf
         store_size(store, &size);
         *out = (struct deletion_rules){
             .now_ms = now_ms,
-            .doubts_future = state.agreed_ms <= now_ms + RETENTION_HOUR_MS &&
-                             now_ms <= state.agreed_ms + AGREEMENT_LASTS_MS,
+            .future_from_ms =
+                now_ms - now_ms % RETENTION_HOUR_MS + RETENTION_HOUR_MS + RETENTION_DAY_MS,
+            .can_plan = view->is_counted,
             .can_delete = view->is_counted && store_takes(store, COMMAND_RECORDS_DELETE),
             .is_paused = store_is_paused(store),
             .records = {.amount = export.retained,
@@ -161,6 +182,7 @@ struct status deletion_rules_read(struct store *store, const struct config *conf
         };
         for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
             out->classes[i] = read_class(&view->classes[i], &state.by_age[i].figures, now_ms);
+            out->classes[i].future = read_future(&view->classes[i], &state, i, out);
         }
         out->limits.holds = find_holds(&export, has_archive, out->is_paused);
         read_released(&export, config->outbox_max, has_archive ? archive.mark : UINT64_MAX, out);
@@ -175,9 +197,11 @@ bool deletion_rules_may_plan(const struct deletion_rules *rules)
     bool may = rules->records.in_force > rules->records.configured ||
                rules->space.in_force > rules->space.configured;
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
-        may = may || rules->classes[i].may_have_expired;
+        const struct class_rules *kept = &rules->classes[i];
+        may = may || kept->may_have_expired || kept->future.stored_before_ms > 0 ||
+              kept->future.complete_from_ms > 0;
     }
-    return may && rules->can_delete;
+    return may && rules->can_plan;
 }
 
 /* ---- The outlook ---- */

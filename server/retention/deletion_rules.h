@@ -37,6 +37,16 @@
  * shortens this, too. */
 #define GRACE_DAYS 7U
 
+/* A date in the future is that of a wrong clock: the appliance's, or the leader's. */
+struct future_rules {
+    /* Such a record would be gone by now, if it was stored before this time and dated rightly. 0 if none can be. */
+    uint64_t stored_before_ms;
+    /* `complete_from_ms`, if such records were deleted and have moved it into the future; otherwise 0. */
+    uint64_t complete_from_ms;
+    /* What an administrator has let go; zero if nothing is left of it. */
+    struct deletion_confirm confirmed;
+};
+
 struct class_rules {
     /* RETENTION_FOREVER, or days; and the time before which messages are too old, or 0. */
     uint64_t days;
@@ -48,6 +58,7 @@ struct class_rules {
     /* What an administrator has let go: before this time, and up to this sequence. 0 if nothing. */
     uint64_t confirmed_before_ms;
     uint64_t confirmed_sequence;
+    struct future_rules future;
     uint64_t count;
     /* Bytes: an estimate. */
     uint64_t size;
@@ -72,10 +83,11 @@ struct release_rules {
 
 struct deletion_rules {
     uint64_t now_ms;
-    /* An appliance has lately agreed with this clock. Only then is a date in the future taken for wrong: otherwise
-     * the clock may be behind. */
-    bool doubts_future;
-    /* False below level 4, and while records of an earlier release are being converted. */
+    /* From this time on, a date counts as in the future. The distance leaves room for a wrong time zone. */
+    uint64_t future_from_ms;
+    /* False while records of an earlier release are being converted. */
+    bool can_plan;
+    /* False also below level 4. */
     bool can_delete;
     /* Since a restore. Plans are made, and none is carried out. */
     bool is_paused;

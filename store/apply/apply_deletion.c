@@ -172,6 +172,11 @@ static void account(struct apply *apply, const struct records_delete *command,
         *left -= line.record_count < *left ? line.record_count : *left;
         line.confirmed_by = confirmation->actor;
     }
+    uint64_t *floor_ms = &row.complete_floor_ms[command->retention_class];
+    const uint64_t past_ms = line.newest_ms < line.ended_ms ? line.newest_ms + 1 : line.ended_ms;
+    if (past_ms > *floor_ms) {
+        *floor_ms = past_ms;
+    }
     deletion_line_add(txn, &row, line);
     deletion_row_put(txn, &row);
 }
@@ -195,6 +200,8 @@ enum refusal apply_records_delete(struct apply *apply, const struct records_dele
     inventory_extend(&removal.inventory, REMOVAL_COUNTED_MAX);
     if (command->records.count > 0) {
         account(apply, command, remove_records(&removal, command));
+    }
+    if (command->records.count > 0 && command->reason != DELETION_FUTURE) {
         retention_row_note_time(&retention, (enum retention_class)command->retention_class,
                                 command->newest_ms);
     }
@@ -207,6 +214,20 @@ enum refusal apply_records_delete(struct apply *apply, const struct records_dele
 }
 
 /* ---- Confirmations and limits ---- */
+
+/* The dates in the future are wrong, so those that a limit has deleted leave no gap there. */
+static void lower_complete_from(struct apply *apply, uint64_t retention_class, uint64_t floor_ms)
+{
+    const uint64_t now_ms = apply->stamp->at_ms;
+    const uint64_t from_ms = floor_ms > now_ms ? floor_ms : now_ms;
+    struct retention_row retention;
+    retention_row_get(apply->txn, now_ms, &retention);
+    if (retention.complete_from_ms[retention_class] > from_ms + RECORD_AHEAD_MS_MAX) {
+        retention.complete_from_ms[retention_class] = from_ms;
+        retention.is_noted = true;
+        retention_row_put(apply->txn, &retention);
+    }
+}
 
 enum refusal apply_deletion_confirm(struct apply *apply, const struct deletion_confirm *confirm)
 {
@@ -221,6 +242,9 @@ enum refusal apply_deletion_confirm(struct apply *apply, const struct deletion_c
         row.limits.records_max = confirm->limit;
     } else if (confirm->reason == DELETION_SPACE) {
         row.limits.size_max = confirm->limit;
+    } else if (confirm->reason == DELETION_FUTURE) {
+        lower_complete_from(apply, confirm->retention_class,
+                            row.complete_floor_ms[confirm->retention_class]);
     }
     deletion_row_put(apply->txn, &row);
     return REFUSAL_NONE;

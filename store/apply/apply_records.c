@@ -7,7 +7,6 @@
 
 #include "apply.h"
 #include "rows/archive_row.h"
-#include "rows/deletion_row.h"
 #include "rows/record_store.h"
 #include "rows/retention_row.h"
 #include "rows/rows.h"
@@ -64,26 +63,6 @@ static bool take_in(struct apply *apply, const struct record_put *put, unsigned 
     return true;
 }
 
-static bool is_dated_now(const struct record_put *put, uint64_t now_ms)
-{
-    const uint64_t own_ms = put->observed_at_ms;
-    return (own_ms > now_ms ? own_ms - now_ms : now_ms - own_ms) <= RETENTION_DAY_MS;
-}
-
-/* An appliance's clock has agreed with the leader's. */
-static void note_agreement(struct apply *apply)
-{
-    const uint64_t hour_ms = apply->stamp->at_ms - apply->stamp->at_ms % RETENTION_HOUR_MS;
-    struct cluster_view cluster;
-    struct deletion_view row;
-    deletion_row_get(apply->txn, &row);
-    if (hour_ms > row.agreed_ms && cluster_row_get(apply->txn, &cluster) &&
-        cluster.level >= DELETION_LEVEL) {
-        row.agreed_ms = hour_ms;
-        deletion_row_put(apply->txn, &row);
-    }
-}
-
 enum refusal apply_records_put(struct apply *apply, const struct records_put *put)
 {
     const struct record_put *record = put->records.items;
@@ -99,17 +78,12 @@ enum refusal apply_records_put(struct apply *apply, const struct records_put *pu
     struct search_state state = {0};
     (void)search_state_get(apply->txn, &state);
     const unsigned flags = record_key_level_flags(state.level);
-    bool is_agreed = false;
     for (size_t i = 0; i < put->records.count; i++) {
         if (take_in(apply, &record[i], flags)) {
             apply->value++;
-            is_agreed = is_agreed || is_dated_now(&record[i], apply->stamp->at_ms);
         } else {
             apply->txn->head->export.duplicates++;
         }
-    }
-    if (is_agreed) {
-        note_agreement(apply);
     }
     return REFUSAL_NONE;
 }

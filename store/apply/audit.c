@@ -105,6 +105,9 @@ static void print_deletion_confirm(struct txn *txn, const struct command *comman
         (void)snprintf(out, AUDIT_TARGET_SIZE, "%llu records: %s older than %llud", count,
                        retention_class_name((enum retention_class)confirm->retention_class),
                        (unsigned long long)confirm->days);
+    } else if (confirm->reason == DELETION_FUTURE) {
+        (void)snprintf(out, AUDIT_TARGET_SIZE, "%llu records: %s dated in the future", count,
+                       retention_class_name((enum retention_class)confirm->retention_class));
     } else {
         (void)snprintf(out, AUDIT_TARGET_SIZE, "%llu records: %s %llu", count,
                        deletion_reason_name((enum deletion_reason)confirm->reason),

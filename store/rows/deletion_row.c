@@ -58,7 +58,12 @@ static const struct codec_field row_fields[] = {
     CONFIRMATION(5, by_records_max),
     CONFIRMATION(6, by_space),
     NUMBER(deletion_view, 7, last_line),
-    NUMBER(deletion_view, 8, agreed_ms),
+    CONFIRMATION(8, by_future[RETENTION_MAIL]),
+    CONFIRMATION(9, by_future[RETENTION_BLOCKED]),
+    CONFIRMATION(10, by_future[RETENTION_WEB]),
+    NUMBER(deletion_view, 11, complete_floor_ms[RETENTION_MAIL]),
+    NUMBER(deletion_view, 12, complete_floor_ms[RETENTION_BLOCKED]),
+    NUMBER(deletion_view, 13, complete_floor_ms[RETENTION_WEB]),
 };
 static const struct codec row_codec = CODEC(struct deletion_view, "deletion", row_fields);
 
@@ -79,8 +84,10 @@ static const struct codec line_codec = CODEC(struct deletion_line, "deletion_lin
 
 const char *deletion_reason_name(enum deletion_reason reason)
 {
-    static const char *const names[DELETION_REASON_COUNT] = {
-        [DELETION_AGE] = "age", [DELETION_RECORDS_MAX] = "records_max", [DELETION_SPACE] = "space"};
+    static const char *const names[DELETION_REASON_COUNT] = {[DELETION_AGE] = "age",
+                                                             [DELETION_RECORDS_MAX] = "records_max",
+                                                             [DELETION_SPACE] = "space",
+                                                             [DELETION_FUTURE] = "future"};
     return names[reason];
 }
 
@@ -101,6 +108,9 @@ struct confirmation *deletion_row_confirmation(struct deletion_view *row, uint64
 {
     if (reason == DELETION_AGE) {
         return &row->by_age[retention_class];
+    }
+    if (reason == DELETION_FUTURE) {
+        return &row->by_future[retention_class];
     }
     return reason == DELETION_RECORDS_MAX ? &row->by_records_max : &row->by_space;
 }

@@ -38,9 +38,9 @@ static inline enum retention_class record_retention_class(const struct record_ro
     return is_harmless && is_unblocked ? RETENTION_WEB : RETENTION_BLOCKED;
 }
 
-/* The time from which its age counts: its own, but for two kinds of date that count from the storing. One in the future
- * would never grow old; with a `now_ms` of 0, none is. One before 2020 and ten years before the storing is that of an
- * appliance whose clock was never set. */
+/* The time from which its age counts: its own. But a date before 2020 and ten years before the storing is that of an
+ * appliance whose clock was never set, and counts from the storing. Unless `now_ms` is 0, so does a date in the future:
+ * that is how the inventory finds such records, and never a reason to delete one. */
 static inline uint64_t record_age_time(const struct record_row *row, uint64_t now_ms)
 {
     const uint64_t own_ms = row->observed_at_ms;

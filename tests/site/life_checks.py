@@ -337,14 +337,16 @@ class Checker:
         return list((state.deleted | stored) - view.left)
 
     def check_completeness(self, view: View, _chance: random.Random) -> Iterator[str]:
-        """A time that is still to come is a clock's mistake, and must not spoil the mark."""
+        """A time that is still to come is a clock's mistake, and spoils the mark only until somebody confirms that."""
         model, gone = self.model, self.gone(view)
         left = view.left
         for told in view.node.call("retention.status")["kinds"]:
             kind, mark = told["kind"], told.get("complete_from_ms", 0) / 1000
             if late := [item for item in gone if item.kind == kind and mark <= item.at <= model.fed[item]]:
                 yield f"{kind} is called complete from {mark}, but these are gone: {some(late)}"
-            if model.are_clocks_right and mark > model.now + DAY + HOUR:
+            if model.are_clocks_right and mark > model.now + DAY + 2 * HOUR and not (
+                    any(item.kind == kind and item.at + 1 >= mark for item in model.fed)
+                    and f"deletion:future:{kind}" in self.topics(view.node)):
                 yield f"{kind} is called complete only from {mark}, which is still to come"
             own = [item for item in left if item.kind == kind]
             if not len(own) <= told["records"] <= model.records_at_most(own):

@@ -26,7 +26,7 @@ from truth import time_ms
 KINDS = ("web", "blocked", "mail")  # In the order in which a limit takes them.
 WEEK = 7 * DAY
 SMALL_PLAN_RECORDS = 500
-AHEAD_S_MAX, BEHIND_S_MAX = DAY, 3653 * DAY  # Beyond these, an age counts from the storing.
+AHEAD_S_MAX, BEHIND_S_MAX = DAY, 3653 * DAY  # Beyond these, a date is in the future, or of an unset clock.
 STEP_S = 50 * 60  # The clocks run on during a step, but never into the next hour.
 
 # A limit may delete a little more than it must: this share of what it allows.
@@ -55,6 +55,8 @@ class Stored:
     may_expire: bool = False
     is_confirmed: bool = False  # An administrator may have agreed to its deletion.
     is_surely_confirmed: bool = False
+    is_called_misdated: bool = False  # An administrator may have agreed that its date in the future is wrong.
+    is_surely_called_misdated: bool = False
     is_unexported: bool = True  # Surely.
     is_unarchived: bool = True  # Surely.
     may_be_pinned: bool = False  # By the export or the archive, at some time since the last check.
@@ -74,9 +76,6 @@ class Replicated:
     days_set: dict[str, float] = dataclasses.field(default_factory=dict)
     is_export_enabled: bool = False
     archive_prefix: str = ""  # Empty without an archive.
-    # When a new item last agreed with the leader's clock: surely, and perhaps. Only then is a date in the future wrong.
-    agreed_at: float = -math.inf
-    may_have_agreed_at: float = -math.inf
 
     def clone(self) -> "Replicated":
         return dataclasses.replace(self, stored={item: copy.copy(one) for item, one in self.stored.items()},
@@ -112,10 +111,10 @@ class Model:
         self.records_max = math.inf
         self.store_size_max = store_size_max
         self.is_cloud_down = self.is_archive_down = False
-        self.has_gate = True  # The level has been that of the gate for deleting.
         self.is_mixed = False  # A member still runs the previous release, and the leader does not.
         self.archived: dict[Item, Stored] = {}  # What only the archive has, as the cluster last had it.
         self.fed: dict[Item, int] = {}  # When each item was first fed, by a right clock.
+        self.counted_at: dict[Item, set[int]] = {}  # A misdated item counts as an arrival of the day of its storing.
         self.lowered: set[str] = set()  # Limits that were set far below what is stored, and not confirmed since.
         self.begin_step()
 
@@ -181,9 +180,12 @@ class Model:
 
     def is_due(self, item: Item, one: Stored, clock: int) -> bool:
         cutoff = self.cutoff(item.kind, clock)
-        is_trusted = clock - DAY <= self.state.agreed_at and self.state.may_have_agreed_at <= clock
-        return self.youngest(one) < cutoff and not cutoff <= item.at <= (
-            clock + AHEAD_S_MAX if is_trusted else math.inf)
+        return max(item.at, self.youngest(one)) < cutoff
+
+    def has_outlasted_retention(self, item: Item, one: Stored) -> bool:
+        """Surely, by its date in the future."""
+        return (item.at > self.now + AHEAD_S_MAX + 2 * HOUR
+                and max(one.stored_at) + STEP_S < self.cutoff(item.kind, self.now))
 
     def grace_s(self, item: Item) -> float:
         return min(WEEK, self.days(item.kind) * DAY)
@@ -202,7 +204,7 @@ class Model:
     def busiest_day(self, kind: str, clock: int) -> int:
         """At most so many records."""
         times = sorted(at for item in self.fed if item.kind == kind
-                       for at in {item.at, *self.state.stored.get(item, Stored()).ages_from[:1]}
+                       for at in {item.at, *self.counted_at.get(item, ())}
                        if clock - WEEK - DAY <= at <= clock + DAY for _ in range(item.records_max))
         return max((bisect.bisect(times, at + DAY) - place for place, at in enumerate(times)), default=0)
 
@@ -275,6 +277,7 @@ class Model:
             self.limits_met.add("space")
         for one in stored.values():
             one.was_free |= not self.is_pinned(one, for_space="space" in self.limits_met)
+            one.may_expire |= one.is_called_misdated and not self.is_pinned(one)
         for kind, clock in [(kind, clock) for kind in KINDS for clock in self.clocks()]:
             runs = not self.must_wait(kind, clock)
             for item, one in self.old_ones(kind, clock):
@@ -286,24 +289,21 @@ class Model:
     def note_storing(self, item: Item, one: Stored) -> None:
         for clock in self.clocks():
             one.stored_at += (clock,)
-            if abs(item.at - clock) <= DAY + STEP_S:
-                self.state.may_have_agreed_at = max(self.state.may_have_agreed_at, clock)
             if not -BEHIND_S_MAX <= item.at - clock <= AHEAD_S_MAX:
+                self.counted_at.setdefault(item, set()).add(clock)
+            if item.at < clock - BEHIND_S_MAX:
                 one.ages_from += (clock, clock + STEP_S)
             # If the node's clock was the wrong one, muster may find that out later.
-            if -BEHIND_S_MAX <= item.at - clock <= AHEAD_S_MAX + STEP_S or clock != self.now:
+            if item.at >= clock - BEHIND_S_MAX or clock != self.now:
                 one.ages_from += (item.at,)
 
     def feed_whole(self, item: Item) -> None:
         one = self.state.stored.get(item)
-        if (item not in self.fed and abs(item.at - self.now) <= DAY - STEP_S and self.are_clocks_right
-                and self.has_gate):
-            self.state.agreed_at = self.now
         if one is None or one.may_expire or self.limits_met:
             # It may be stored anew.
             one = self.state.stored.setdefault(item, Stored(has_digests=()))
             one.has_digests += (not item.is_scanned_apart,) + ((True,) if item.key in self.state.remnants else ())
-            one.is_surely_confirmed = False
+            one.is_surely_confirmed = one.is_surely_called_misdated = False
             self.note_storing(item, one)
         if item in self.fed and item.records_max > 1:
             item.records_max += 2
@@ -353,6 +353,11 @@ class Model:
 
     def confirm_all(self) -> None:
         self.lowered.clear()
+        thinned = {item.kind for item in self.fed if item not in self.state.stored}
+        for item, one in self.state.stored.items():
+            one.is_called_misdated |= item.at > self.now + AHEAD_S_MAX and (
+                item.kind in thinned or min(one.stored_at) < self.cutoff(item.kind, self.now))
+            one.is_surely_called_misdated |= self.has_outlasted_retention(item, one) and not one.may_be_pinned
         self.confirm(KINDS, KINDS)
 
     def set_days(self, kind: str, days: float) -> None:
@@ -404,6 +409,10 @@ class Model:
                     if item in left and self.is_ripe(item, one, self.now) and (one.is_surely_confirmed or not waits)]
             if late:
                 yield f"{kind} is kept for {self.days(kind)} days, but older items stay: {some(late)}"
+            if late := [item for item, one in self.of_kind(kind)
+                        if item in left and self.has_outlasted_retention(item, one) and not one.may_be_pinned
+                        and (one.is_surely_called_misdated or f"deletion:future:{kind}" not in waiting)]:
+                yield f"{kind} that is dated in the future stays, confirmed or without a plan: {some(late)}"
         free = sum(not self.state.stored[item].may_be_pinned for item in left)
         if free > self.records_max and not any(topic.startswith("deletion:records_max:") for topic in waiting):
             yield f"{free} items stay beyond records_max = {self.records_max}, and no plan waits"

@@ -270,7 +270,6 @@ def upgrade(site: Site, _chance: random.Random) -> str:
     site.restart([last])
     # Until the last member has announced its new level, the cluster already has the level of its members.
     wait_for("the level has risen", site.has_gate)
-    site.model.has_gate = True
     site.wait_level()
     return f"with mail {days}"
 
@@ -374,7 +373,7 @@ def expire_archive(site: Site, chance: random.Random) -> str:
     site.check()
     model, days, before = site.model, chance.choice((1, 20, 100)), site.indices()
     due = {name for name in before if month_end(name) + days * DAY < model.now}
-    oldest = min([min(model.times(item)) for item in model.state.stored] +
+    oldest = min([min(item.at, *one.stored_at) for item, one in model.state.stored.items()] +
                  [key[2] / 1000 for key in model.state.remnants], default=math.inf)
     site.muster("archive", "retention", str(days), "--yes")
     sure = {name for name in due if month_end(name) + DAY < oldest}

@@ -57,6 +57,11 @@ def old_snapshot(world: World, previous: str) -> None:
     site.restore(snapshot, holder)
     old_node_is_refused(site, previous)
     has_words(holder.muster("cluster", "resume", "--yes", expect=REFUSED), "[level]")
+    # What is due is shown under the hold, too, because the older version would delete it.
+    site.pass_hours(3 * 24)
+    has_words(holder.muster("retention", "set", "mail", "1", "--yes"), "older than 1 day")
+    has_words(holder.muster("retention", "confirm", "--yes", expect=REFUSED), "[level]")
+    holder.muster("retention", "set", "mail", "forever")
     rejoin(site, CHANCE, site.new_node())
     has_words(holder.muster("cluster", "remove", holder.name, "--yes", expect=REFUSED), "no node can go back")
     del holder.environment["MUSTER_HOLD_LEVEL"]

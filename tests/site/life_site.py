@@ -67,7 +67,6 @@ class Site:
         self.world = world
         self.chance = random.Random(seed)
         self.model = Model(START, store_mib << 20)
-        self.model.has_gate = previous is None
         self.first_store_size_max = store_mib << 20
         self.appliances = Appliances(seed, pathlib.Path(world.directory, "logs"))
         self.logs: list[Log] = []

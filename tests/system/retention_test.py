@@ -190,6 +190,21 @@ def old_logs(cluster: Cluster) -> None:
     check_equal("only what was shown went", kept(node)["mail"], 800)
 
 
+def future_dates(cluster: Cluster) -> None:
+    """After by_number(). Mail with a wrong year outlasts the mail that follows it, until somebody confirms."""
+    node = cluster.nodes[0]
+    submit_mail(cluster, 10001, 300, -900)
+    submit_mail(cluster, 20001, 800, -0.01)
+    wait_for("the problem", lambda: "300 mail records are dated in the future" in node.muster("status"))
+    wait_kept(cluster, mail=1000, blocked=0, web=0)
+    check("no such plan" in node.muster("retention", "confirm", "mail", "--yes", expect=2), "a kind means its age")
+    check("300 mail records" in node.muster("retention", "confirm", "future", expect=2), "it asks with the figures")
+    node.muster("retention", "confirm", "future", "--yes")
+    wait_kept(cluster, mail=700, blocked=0, web=0)
+    line = node.call("retention.log", {"limit": 1})["lines"][0]
+    check_equal("the deletion log", (line["reason"], line["records"]), ("future", 300))
+
+
 def main() -> None:
     with World("retention") as world:
         cluster = Cluster(world, 3, export_reports_s=0)
@@ -199,6 +214,7 @@ def main() -> None:
         cluster = Cluster(world, 1, records_max=1000)
         cluster.form()
         by_number(cluster)
+        future_dates(cluster)
     for test in lowered_limit, saved_summaries, old_logs:
         with World("retention-alone") as world:
             cluster = Cluster(world, 1)

@@ -55,7 +55,7 @@ struct rpc_deletion_plan {
     /* For retention.confirm. The plans of one limit have the same. */
     struct slice id;
     struct slice kind;
-    /* age, records_max or space. */
+    /* age, records_max, space or future. */
     struct slice reason;
     uint64_t records;
     /* They are dated from the first time on, and before the second. */

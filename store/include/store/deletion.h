@@ -18,12 +18,20 @@ enum deletion_reason {
     DELETION_AGE = 0,
     DELETION_RECORDS_MAX = 1,
     DELETION_SPACE = 2,
+    /* Dated in the future, and stored before what is still kept. Only an administrator can tell whose clock is wrong. */
+    DELETION_FUTURE = 3,
 };
 
-#define DELETION_REASON_COUNT 3U
+#define DELETION_REASON_COUNT 4U
 
-/* "age", "records_max" or "space". */
+/* "age", "records_max", "space" or "future". */
 const char *deletion_reason_name(enum deletion_reason reason);
+
+/* A limit is planned and confirmed for all classes together, any other reason for each class. */
+static inline bool deletion_is_for_limit(uint64_t reason)
+{
+    return reason == DELETION_RECORDS_MAX || reason == DELETION_SPACE;
+}
 
 /* Of one command: some milliseconds of work. */
 #define DELETION_RECORDS_MAX_COUNT 12000
@@ -71,7 +79,8 @@ struct deletion_confirm {
     uint64_t before_ms;
     uint64_t sequence;
     uint64_t days;
-    /* Otherwise: the limit that comes into force. */
+    /* For a limit: the one that comes into force. For dates in the future: the records are dated from this time on,
+     * and were stored before `before_ms`. */
     uint64_t limit;
 };
 

@@ -19,12 +19,14 @@ struct confirmation {
 struct deletion_view {
     struct limits_set limits;
     struct confirmation by_age[RETENTION_CLASS_COUNT];
+    struct confirmation by_future[RETENTION_CLASS_COUNT];
     struct confirmation by_records_max;
     struct confirmation by_space;
     /* The newest line of the deletion log; 0 if it is empty. */
     uint64_t last_line;
-    /* The latest hour in which a record arrived that was dated within a day of the leader's clock; 0 if none has. */
-    uint64_t agreed_ms;
+    /* From when each class would be complete, if no deleted record had been dated after its deletion. Confirming that
+     * dates in the future are wrong lowers `complete_from_ms` no further. */
+    uint64_t complete_floor_ms[RETENTION_CLASS_COUNT];
 };
 
 /* ---- For the thread that applies ---- */
@@ -78,8 +80,11 @@ struct due_query {
     uint64_t before_ms;
     uint64_t sequence_max;
     uint64_t now_ms;
-    /* A record that is dated more than a day after now, and after its storing, has the time of its storing. */
-    bool doubts_future;
+    /* Only records from this time on. */
+    uint64_t from_ms;
+    /* Unless 0, only records that were stored before this time, and over a day before their date. All from `from_ms` on
+     * are read for that. */
+    uint64_t stored_before_ms;
     /* Records before this time are left out if they are at or below this sequence. */
     uint64_t except_before_ms;
     uint64_t except_sequence;

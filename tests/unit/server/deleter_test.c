@@ -299,7 +299,7 @@ static void test_expired_arrivals_stay_a_week(void **state)
     end();
 }
 
-/* Mail that is dated in the future counts from its storing; but a leader's wrong clock leaves no trace. */
+/* Mail of an unset clock counts from its storing, and a leader's wrong clock leaves no trace. */
 static void test_wrong_dates(void **state)
 {
     static const struct {
@@ -310,7 +310,6 @@ static void test_wrong_dates(void **state)
         {"the leader is a year behind", START_MS - 365 * DAY_MS, START_MS},
         {"the leader is eleven years ahead", START_MS + 4015 * DAY_MS, START_MS},
         {"the appliance has no clock", START_MS, 0},
-        {"the appliance is eleven years ahead", START_MS, START_MS + 4015 * DAY_MS},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -331,6 +330,53 @@ static void test_wrong_dates(void **state)
     }
 }
 
+/* An appliance is eleven years ahead on two days. Only the mail of the first has outlasted the retention. */
+static void test_future_dates_wait(void **state)
+{
+    const uint64_t wrong_ms = START_MS + 4015 * DAY_MS;
+    (void)state;
+    begin((struct config){0});
+    APPLY(RETENTION_SET, .retention_set = {RETENTION_MAIL, 10});
+    add_mail(1300, wrong_ms);
+    fixture.at_ms += 9 * DAY_MS;
+    add_mail(200, wrong_ms + 9 * DAY_MS);
+    keep_up();
+    CHECK_U64(deleter.plans.count, 0);
+    fixture.at_ms += 2 * DAY_MS;
+    add_mail(1, fixture.at_ms);
+    keep_up();
+    CHECK_U64(export_now().retained, 1501);
+    CHECK_U64(waiting_count(), 1300);
+    CHECK_U64(deleter.plans.items[0].from_ms, wrong_ms);
+    confirm_first_plan();
+    fixture.at_ms += 9 * DAY_MS;
+    keep_up();
+    CHECK_U64(export_now().retained, 201);
+    CHECK_U64(waiting_count(), 200);
+    CHECK_U64(last_line().reason, DELETION_FUTURE);
+    CHECK_U64(kept(RETENTION_MAIL).complete_from_ms, 0);
+    end();
+}
+
+/* A limit takes all requests, and one of them has a wrong year. */
+static void test_limit_deletes_future_date(void **state)
+{
+    (void)state;
+    begin((struct config){.records_max = 1000});
+    add((struct arrival){RECORD_WEB, 2, START_MS - DAY_MS, 901 * DAY_MS});
+    add_mail(1000, START_MS - HOUR_MS);
+    keep_up();
+    CHECK_U64(kept(RETENTION_BLOCKED).complete_from_ms, START_MS + 900 * DAY_MS + 1);
+    CHECK(deleter.plans.count == 1 && deleter.plans.items[0].waits);
+    /* Even under a clock that is behind, the confirmation hides no rightly dated request. */
+    fixture.at_ms = START_MS - 30 * DAY_MS;
+    confirm_first_plan();
+    keep_up();
+    CHECK_U64(kept(RETENTION_BLOCKED).complete_from_ms / HOUR_MS, START_MS / HOUR_MS);
+    CHECK_U64(deleter.plans.count, 0);
+    end();
+}
+
 /* The leader was a year behind when it stored the mail. Then it was right, and now it is 20 days behind. */
 static void test_clock_is_set_back_twice(void **state)
 {
@@ -345,7 +391,7 @@ static void test_clock_is_set_back_twice(void **state)
     add_mail(600, START_MS + 10 * DAY_MS);
     keep_up();
     CHECK_U64(export_now().retained, 700);
-    CHECK_U64(deleter.plans.count, 0);
+    CHECK_U64(waiting_count(), 100);
     end();
 }
 
@@ -458,29 +504,23 @@ static void test_messages_go_whole(void **state)
     end();
 }
 
-/* One clock is 300 days wrong. The mail that came first goes, and the later 300 messages stay. */
+/* Either the leader is 300 days behind and an old log is imported, or an appliance was ahead. Nothing tells which. */
 static void test_wrong_clock_at_limit(void **state)
 {
-    static const struct {
-        const char *name;
-        uint64_t first_dated_ms;
-        uint64_t later_stored_at_ms;
-    } rows[] = {
-        {"an appliance was ahead", START_MS + 300 * DAY_MS, START_MS + HOUR_MS},
-        {"the leader has fallen behind", START_MS, START_MS - 300 * DAY_MS},
-    };
     (void)state;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        check_row(rows[i].name);
-        begin((struct config){.records_max = 1024});
-        add_mail(1024, rows[i].first_dated_ms);
-        fixture.at_ms = rows[i].later_stored_at_ms;
-        add_mail(300, START_MS + HOUR_MS);
-        keep_up();
-        CHECK_U64(export_now().trimmed, 300);
-        CHECK_U64(kept(RETENTION_MAIL).complete_from_ms / HOUR_MS, START_MS / HOUR_MS);
-        end();
-    }
+    begin((struct config){.records_max = 1124});
+    add_mail(1024, START_MS + 300 * DAY_MS);
+    fixture.at_ms = START_MS + 2 * HOUR_MS;
+    add_mail(300, START_MS + HOUR_MS);
+    keep_up();
+    CHECK_U64(export_now().trimmed, 0);
+    CHECK_U64(kept(RETENTION_MAIL).complete_from_ms, START_MS + HOUR_MS + 200);
+    CHECK_U64(waiting_count(), 1024);
+    confirm_first_plan();
+    keep_up();
+    CHECK_U64(export_now().retained, 100);
+    CHECK_U64(kept(RETENTION_MAIL).complete_from_ms, START_MS + HOUR_MS + 200);
+    end();
 }
 
 static void test_unexported_import_displaces_nothing(void **state)
@@ -758,6 +798,8 @@ int main(void)
         cmocka_unit_test(test_only_confirmed_figures_go),
         cmocka_unit_test(test_expired_arrivals_stay_a_week),
         cmocka_unit_test(test_wrong_dates),
+        cmocka_unit_test(test_future_dates_wait),
+        cmocka_unit_test(test_limit_deletes_future_date),
         cmocka_unit_test(test_clock_is_set_back_twice),
         cmocka_unit_test(test_clock_stays_behind),
         cmocka_unit_test(test_export_and_records_max),

@@ -262,14 +262,19 @@ static void run_expire(struct records_expire expire)
     }
 }
 
+/* Level 3 counted a date in the future from the storing; the gate does not. */
+static bool is_ahead(const struct entry *entry)
+{
+    return entry->time_ms > entry->age_ms;
+}
+
 /* What the store finds too old, against the model. */
 static void compare_due(enum retention_class retention_class)
 {
     const struct due_query query = {.retention_class = retention_class,
                                     .before_ms = cutoff_ms(retention_class),
                                     .sequence_max = UINT64_MAX,
-                                    .now_ms = world.fixture.at_ms,
-                                    .doubts_future = true};
+                                    .now_ms = world.fixture.at_ms};
     struct due_tally expected = {.oldest_ms = UINT64_MAX};
     struct due_tally tally;
     struct codec_list oldest;
@@ -279,10 +284,15 @@ static void compare_due(enum retention_class retention_class)
     const struct due_record *listed = oldest.items;
     const uint64_t last_listed_ms = oldest.count == 0 ? 0 : listed[oldest.count - 1].time_ms;
     size_t earlier_count = 0;
+    size_t ahead_count = 0;
     for (uint64_t sequence = 1; sequence <= world.last; sequence++) {
         const struct entry *entry = &world.entries[sequence];
         if (entry->is_stored && entry->retention_class == retention_class &&
             entry->age_ms < query.before_ms) {
+            if (is_ahead(entry)) {
+                ahead_count++;
+                continue;
+            }
             expected.count++;
             expected.oldest_ms =
                 entry->age_ms < expected.oldest_ms ? entry->age_ms : expected.oldest_ms;
@@ -293,6 +303,12 @@ static void compare_due(enum retention_class retention_class)
     CHECK_U64(oldest.count, expected.count < 20 ? expected.count : 20);
     CHECK(expected.count == 0 || (tally.oldest_ms == expected.oldest_ms &&
                                   listed[0].time_ms == expected.oldest_ms && earlier_count < 20));
+    struct due_query ahead = query;
+    ahead.from_ms = query.now_ms + DAY_MS;
+    ahead.stored_before_ms = query.before_ms + (query.before_ms == 0);
+    ahead.before_ms = UINT64_MAX;
+    CHECK_OK(store_due_count(world.fixture.store, &ahead, &tally));
+    CHECK_U64(tally.count, ahead_count);
 }
 
 static uint64_t plain_count(void)

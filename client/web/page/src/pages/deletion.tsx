@@ -34,6 +34,8 @@ const reasonOf = (plan: DeletionPlan, retention: Retention) =>
 const seemsYounger = (plan: DeletionPlan, retention: Retention) =>
   plan.reason === 'age' && Date.parse(plan.before) > Date.now() - daysOf(plan, retention) * DAY_MS + DAY_MS / 24;
 
+const seemsPast = (plan: DeletionPlan) => plan.reason === 'future' && Date.parse(plan.from ?? '') < Date.now();
+
 /* What an administrator is asked to agree to. */
 export function Figures({ plans, retention }: { plans: DeletionPlan[]; retention: Retention }) {
   return (
@@ -50,7 +52,7 @@ export function Figures({ plans, retention }: { plans: DeletionPlan[]; retention
           <span class="dim">{reasonOf(plan, retention)}</span>
         </p>
       ))}
-      {plans.some(plan => seemsYounger(plan, retention)) && (
+      {plans.some(plan => seemsYounger(plan, retention) || seemsPast(plan)) && (
         <div class="note bad">
           <Icon name="warn" />
           <span>{t('plan_seems_younger')}</span>

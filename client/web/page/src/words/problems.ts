@@ -245,6 +245,16 @@ export const problems = {
     '削除は承認待ちです。{from} から {until} までの{kind:kept}のレコード{more} {count} 件が{part}。自動で削除する量を超えています。',
     '{advice}',
   ],
+  dated_in_future: [
+    '{kind:kept}のレコード {count} 件の日時が未来です ({from} から {until} まで)。保持期間を過ぎても残り、上限に達すると今日のレコードが先に削除されます。',
+    '現在の時刻が {now} でなければ、リーダーの時計を修正してください。正しければアプライアンスの時計を修正し、{@see_plans}から削除します。',
+    'If {now} is not the time, correct the leader’s clock. Otherwise correct the appliance’s, and delete them under {@see_plans}.',
+  ],
+  deleted_in_future: [
+    '日時が未来の{kind:kept}のレコードが削除されたため、{until} より前の期間はすべて不完全と表示されます。',
+    '現在の時刻が {now} でなければ、リーダーの時計を修正してください。正しければ{@see_plans}から、その日時が誤りであることを承認します。',
+    'If {now} is not the time, correct the leader’s clock. Otherwise confirm under {@see_plans} that those dates were wrong.',
+  ],
   arrive_expired: [
     '{name} から、{kind:kept}の保持期間より古いレコードが届いています。最後のものは {at} に保存され、日時は {from} です。',
     'アプライアンスとリーダーの時計を確認してください。こうしたレコードは {days} 日間 (保持期間が短ければその期間) 残ります。残すには{@retention}を変更し、すぐ削除するには{@see_plans}を選びます。',
@@ -458,7 +468,7 @@ export const phrases = {
   joined_again: ['クラスタを離脱して再参加した'],
   no_member: ['以前のメンバー'],
   and_others: ['など'],
-  nothing_deleted: ['レコードも削除されません。'],
+  nothing_deleted: ['レコードも削除されません。以前のバージョンに戻すと、削除予定のレコードは直ちに削除されます。'],
   register_again: [
     `原因を取り除き、${CLOUD}{@register}を選んでください。`,
     'Fix the cause, then choose {@register} on {@page_cloud}.',
