@@ -305,7 +305,7 @@ static struct status begin_choosing(struct deleter *deleter, bool is_compressing
 {
     struct deletion_round *round = &deleter->round;
     const struct deletion_rules *rules = &round->rules;
-    if (!rules->can_delete || !deletion_rules_may_plan(rules)) {
+    if (!deletion_rules_may_plan(rules)) {
         deleter->plans = (struct deletion_plans){0};
         deleter->is_ageing = false;
     } else {
@@ -321,8 +321,7 @@ static struct status begin_choosing(struct deleter *deleter, bool is_compressing
     if (rules->space.amount > rules->space.in_force && is_compressing) {
         deleter->next_at_ms = 0;
     }
-    if (!rules->can_delete ||
-        (!round->ages && !round->makes_space && rules->records.amount <= rules->records.in_force)) {
+    if (!round->ages && !round->makes_space && rules->records.amount <= rules->records.in_force) {
         return OK;
     }
     const struct status status = store_flush(round->store);
@@ -357,6 +356,10 @@ static struct status begin_round(struct deleter *deleter, bool is_compressing)
     note_limits(deleter, &round->rules);
     if (!deleter->proving.is_busy && find_upkeep(daemon, &round->rules, &upkeep)) {
         propose(deleter, &upkeep);
+        return OK;
+    }
+    if (!round->rules.can_delete) {
+        deleter->plans = (struct deletion_plans){0};
         return OK;
     }
     return begin_choosing(deleter, is_compressing);

@@ -287,12 +287,10 @@ static void compare_due(enum retention_class retention_class)
     size_t ahead_count = 0;
     for (uint64_t sequence = 1; sequence <= world.last; sequence++) {
         const struct entry *entry = &world.entries[sequence];
-        if (entry->is_stored && entry->retention_class == retention_class &&
-            entry->age_ms < query.before_ms) {
-            if (is_ahead(entry)) {
-                ahead_count++;
-                continue;
-            }
+        const bool is_old = entry->is_stored && entry->retention_class == retention_class &&
+                            entry->age_ms < query.before_ms;
+        ahead_count += is_old && is_ahead(entry);
+        if (is_old && !is_ahead(entry)) {
             expected.count++;
             expected.oldest_ms =
                 entry->age_ms < expected.oldest_ms ? entry->age_ms : expected.oldest_ms;
