@@ -6,6 +6,9 @@
 # Each folder below lists its own programs.
 pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
 
+# The system's, not the first in PATH: it has the modules that deploy/packages installs.
+find_program(Python3_EXECUTABLE python3 HINTS /usr/bin)
+
 add_library(test_support STATIC unit/support/pki.c unit/support/scratch.c)
 target_include_directories(test_support PUBLIC unit/support)
 target_link_libraries(test_support PUBLIC base PkgConfig::CMOCKA PRIVATE room_flags)

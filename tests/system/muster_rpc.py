@@ -1,11 +1,17 @@
 """MessagePack-RPC as the admin RPC speaks it: a codec for bare python3, and a blocking client.
 
-Small on purpose: it is a second reading of the protocol, independent of the product's own.
+Small on purpose: it is a second reading of the protocol, independent of the product's own. Where
+python3-msgpack is installed, that decodes the answers, because tests read millions of values.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import socket
 import struct
+
+try:
+    import msgpack
+except ImportError:
+    msgpack = None
 
 INVALID, UNKNOWN_METHOD, NOT_FOUND, UNAUTHORIZED, NO_QUORUM, UNREACHABLE = 1, 2, 3, 4, 5, 6
 OUTCOME_UNKNOWN, BUSY, TIMEOUT, FULL, INTERNAL, SUSPENDED, REFUSED = 7, 8, 9, 10, 11, 12, 1000
@@ -152,15 +158,30 @@ class RpcClient:
     def __exit__(self, *_):
         self.stream.close()
 
+    def receive(self) -> bytes:
+        part = self.stream.recv(1 << 16)
+        if not part:
+            raise EOFError("the node closed the connection")
+        self.received += part
+        return part
+
     def take(self, size):
         while len(self.received) < size:
-            part = self.stream.recv(1 << 16)
-            if not part:
-                raise EOFError("the node closed the connection")
-            self.received += part
+            self.receive()
         data = bytes(self.received[:size])
         del self.received[:size]
         return data
+
+    def take_value(self) -> list:
+        if msgpack is None:
+            return Unpacker(self.take).value()
+        values = msgpack.Unpacker(strict_map_key=False, read_size=1 << 16)
+        values.feed(self.received)
+        while True:
+            for value in values:
+                del self.received[:values.tell()]
+                return value
+            values.feed(self.receive())
 
     def call(self, method, params=None, timeout_s=15):
         self.last_id += 1
@@ -168,7 +189,7 @@ class RpcClient:
         request = pack([0, self.last_id, method, [params or {}]])
         try:
             self.stream.sendall(request)
-            kind, number, error, result = Unpacker(self.take).value()
+            kind, number, error, result = self.take_value()
         except (OSError, EOFError) as problem:
             raise Lost(f"{method}: {problem!r}") from problem
         if kind != 1 or number != self.last_id:
