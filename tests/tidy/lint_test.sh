@@ -24,3 +24,18 @@ complains name.c 'int CamelCase;\n' readability-identifier-naming
 complains warning.c 'static int unused;\n' unused-variable
 printf 'int fine;\n' >"$work/fine.c"
 "$lint" "$work/fine.c"
+
+# A pass is remembered, but not beyond a change of a header or of the settings.
+cached() { XDG_CACHE_HOME=$work /usr/bin/python3 -B "${lint%/*}/tidy/cached_tidy.py" "$work" "$work" "$work/user.c"; }
+cp "${lint%/*}/../.clang-tidy" "$work"
+printf '[{"directory": "%s", "file": "%s", "command": "clang -o user.o -c user.c"}]' "$work" "$work/user.c" \
+    >"$work/compile_commands.json"
+printf '#include "used.h"\nnumber fine;\n' >"$work/user.c"
+printf 'typedef int number;\n' >"$work/used.h"
+cached
+[ -n "$(ls "$work/muster-lint")" ]
+: >"$work/used.h"
+cached 2>&1 | grep -q 'unknown type name'
+printf 'typedef int number;\n' >"$work/used.h"
+sed -i s/lower_case/UPPER_CASE/ "$work/.clang-tidy"
+cached 2>&1 | grep -q readability-identifier-naming
