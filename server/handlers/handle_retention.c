@@ -313,12 +313,27 @@ static uint64_t count_beyond_limit(const struct deletion_plans *plans,
     return 0;
 }
 
+/* Do the present rules still allow the plan that was shown? Not for that of a limit. */
+static bool is_current(const struct retention_job *job)
+{
+    const struct deletion_confirm *shown = &job->confirm;
+    const struct class_rules *rules = &job->rules.classes[shown->retention_class];
+    return job->rules.can_plan && shown->sequence <= job->rules.last_sequence &&
+           (shown->reason == DELETION_FUTURE ||
+            (shown->days == rules->days && shown->before_ms <= rules->cutoff_ms));
+}
+
 static void on_planned_to_confirm(struct retention_job *job)
 {
     struct call *call = job->read.call;
     struct deletion_confirm *confirm = &job->confirm;
     if (deletion_is_for_limit(confirm->reason)) {
         confirm->record_count = count_beyond_limit(&job->plans, confirm);
+    }
+    /* A plan within the brake goes on while the administrator reads it. */
+    if (confirm->record_count == 0 && confirm->reason == DELETION_AGE && is_current(job)) {
+        call_done(call, "these records have been deleted already");
+        return;
     }
     const bool corrects_period =
         confirm->reason == DELETION_FUTURE &&
@@ -340,12 +355,8 @@ static void count_confirmed(struct read_job *read)
 {
     struct retention_job *job = (struct retention_job *)read;
     const struct due_query query = deletion_plan_query(&job->confirm, &job->rules);
-    const struct class_rules *rules = &job->rules.classes[query.retention_class];
     struct due_tally tally = {0};
-    const bool is_current =
-        job->confirm.reason == DELETION_FUTURE ||
-        (job->confirm.days == rules->days && job->confirm.before_ms <= rules->cutoff_ms);
-    if (job->rules.can_plan && is_current && job->confirm.sequence <= job->rules.last_sequence) {
+    if (is_current(job)) {
         read->status = store_due_count(job->store, &query, &tally);
     }
     job->confirm.record_count = tally.count;

@@ -176,8 +176,10 @@ def old_logs(cluster: Cluster) -> None:
     node.muster("retention", "set", "mail", "14", "--yes")
     check("900 mail records" in node.muster("retention", "confirm", expect=2), "it asks with the figures")
     check_equal("repeating a setting confirms nothing", kept(node)["mail"], 1000)
+    plan = node.call("retention.status")["plans"][0]
     node.muster("retention", "confirm", "mail", "--yes")
     wait_kept(cluster, mail=100, blocked=50, web=100)
+    check("deleted already" in str(node.call("retention.confirm", {"id": plan["id"]})), "a plan that is carried out")
     wait_for("the problems end", lambda: not {"deletion:age:mail", "expired:S"} & topics())
     check("confirmed the deletion of 900 records" in node.muster("audit", "list"), "the audit has the figure")
 
