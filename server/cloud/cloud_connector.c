@@ -11,6 +11,10 @@
  * own copy of the state, not who asks, so whoever leads next may ask the same again. The token does not
  * travel: the machine has it, sealed.
  *
+ * A context holds the region and the device's id, and cannot be read or changed. So one that was made for a
+ * refused token is deleted again. An earlier one may be another program's: it stays, and a registration with it
+ * is not confirmed.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <openssl/sha.h>
@@ -80,10 +84,12 @@ static struct status create(struct cloud *cloud, struct arena *arena,
     if (failed(status)) {
         return status;
     }
+    /* Published code always sends an address, by default this one. */
+    const struct slice ip = cloud_address_of(member.peer_address);
     const struct connector_client client = {
         .guid = connector->guid,
         .name = member.name,
-        .ip = cloud_address_of(member.peer_address),
+        .ip = ip.size > 0 ? ip : slice_of("127.0.0.1"),
         .exchange_host = region_url(region, FAMILY_EXCHANGE, NULL) + strlen("https://"),
     };
     return connector_start(&connector->call, cloud->http, cloud->context.connector_url,
@@ -142,12 +148,64 @@ static void begin_step(struct cloud *cloud)
     }
 }
 
+/* If the context stayed, the next registration finds an earlier one. */
+static void on_context_deleted(struct connector_call *call, const struct connector_answer *answer)
+{
+    struct cloud *cloud = call->context;
+
+    (void)answer;
+    end(&cloud->connector, &cloud->connector.refusal);
+}
+
+static void on_activation(struct cloud *cloud, struct connector_answer answer)
+{
+    struct connector *connector = &cloud->connector;
+
+    if (answer.result == CONNECTOR_REFUSED && connector->origin == CONTEXT_MADE) {
+        connector->refusal = answer;
+        if (!failed(connector_start(&connector->call, cloud->http, cloud->context.connector_url,
+                                    CONNECTOR_DELETE, NULL, on_context_deleted))) {
+            return;
+        }
+    } else if (answer.result == CONNECTOR_REFUSED && connector->origin == CONTEXT_EARLIER) {
+        const struct connector_answer refusal = answer;
+        (void)snprintf(answer.code, sizeof answer.code, "connector_earlier");
+        reason_say(answer.reason,
+                   "the connector has an earlier context, perhaps of another region (see the "
+                   "manual, Registration): %s",
+                   refusal.reason);
+    } else if (answer.result == CONNECTOR_DONE && connector->origin == CONTEXT_EARLIER) {
+        answer.result = CONNECTOR_ALREADY;
+    }
+    end(connector, &answer);
+}
+
+static void note_origin(struct connector *connector, enum connector_result creation)
+{
+    if (connector->origin_epoch != connector->epoch) {
+        connector->origin_epoch = connector->epoch;
+        connector->origin = CONTEXT_EARLIER;
+    }
+    if (creation == CONNECTOR_DONE) {
+        connector->origin = CONTEXT_MADE;
+    } else if (creation == CONNECTOR_FAILED && connector->origin == CONTEXT_EARLIER) {
+        connector->origin = CONTEXT_ASKED;
+    }
+}
+
 static void on_step(struct connector_call *call, const struct connector_answer *answer)
 {
     struct cloud *cloud = call->context;
     struct connector *connector = &cloud->connector;
     enum connector_step step = plans[connector->state].steps[connector->at];
 
+    if (step == CONNECTOR_ACTIVATE) {
+        on_activation(cloud, *answer);
+        return;
+    }
+    if (step == CONNECTOR_CREATE) {
+        note_origin(connector, answer->result);
+    }
     if (answer->result == CONNECTOR_REFUSED || answer->result == CONNECTOR_FAILED ||
         connector->at + 1 == plan_size(connector->state)) {
         end(connector, answer);

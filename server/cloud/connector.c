@@ -69,7 +69,8 @@ static bool repeats(const char *words, struct slice token)
 /* What gateways say, and programs that do not know the call: neither is about our token. */
 static bool may_pass(unsigned code)
 {
-    return code == 404 || code == 405 || code == 408 || code == 425 || code == 429 || code >= 500;
+    return code < 400 || code == 404 || code == 405 || code == 408 || code == 425 || code == 429 ||
+           code >= 500;
 }
 
 static void read_refusal(enum connector_step step, const struct http_response *response,
@@ -108,7 +109,7 @@ void connector_answer_read(enum connector_step step, const struct http_response 
     if (failed(response->status)) {
         reason_say(out->reason, "the connector program does not answer: %s",
                    response->status.message);
-    } else if (response->code < 400) {
+    } else if (response->code < 300) {
         out->result = CONNECTOR_DONE;
     } else if ((response->code == 409 && step != CONNECTOR_LOOK) ||
                (response->code == 404 && step == CONNECTOR_DELETE)) {

@@ -1,8 +1,9 @@
 /*
  * The local interface of the vendor's connector program, which registers the machine that it runs on.
  *
- * KNOWN, from published code of others who use it: the five calls, that a status below 400 is a success, and
- * that 409 says "so it was already". INFERRED: what bodies say. So none is read; of a refusal the beginning is
+ * KNOWN, from published code of others who use it: the five calls, that 2xx is a success (that code follows
+ * redirects first), and that 409 says "so it was already".
+ * INFERRED: what bodies say. So none is read; of a refusal the beginning is
  * shown as text, unless it repeats the token.
  *
  * Muster neither brings nor starts the program. It speaks plain HTTP, on this machine only.
@@ -42,7 +43,7 @@ enum connector_result connector_result_parse(struct slice name);
 
 struct connector_answer {
     enum connector_result result;
-    char code[CONNECTOR_CODE_SIZE]; /* "connector_token", "connector_context" */
+    char code[CONNECTOR_CODE_SIZE]; /* "connector_" and token, context or earlier. */
     char reason[REASON_SIZE];
 };
 

@@ -61,8 +61,9 @@ const char *exchange_error_text(struct slice code)
 bool exchange_error_ends_token(struct slice code)
 {
     static const char *const codes[] = {
-        "token_invalid",   "token_expired",     "token_used",       "wrong_region",
-        "tenant_disabled", "device_registered", "enrolment_failed", "connector_token",
+        "token_invalid",    "token_expired",   "token_used",
+        "wrong_region",     "tenant_disabled", "device_registered",
+        "enrolment_failed", "connector_token", "connector_earlier",
     };
     for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++) {
         if (slice_equal(code, slice_of(codes[i]))) {

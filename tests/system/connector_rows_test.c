@@ -102,6 +102,14 @@ static bool is_registered_there(struct world *world)
     return registered;
 }
 
+static bool has_context(struct world *world)
+{
+    json_t *state = ask(world, "GET", "/sim/state", NULL);
+    bool exists = json_is_object(json_object_get(state, "context"));
+    json_decref(state);
+    return exists;
+}
+
 struct seen {
     uint64_t state;
     bool unconfirmed;
@@ -217,6 +225,7 @@ static void test_what_may_pass(void **state)
         {"{\"call\":\"create\",\"action\":\"close_after\"}", false},
         {"{\"call\":\"activate\",\"status\":404,\"text\":\"404 page not found\"}", false},
         {"{\"call\":\"activate\",\"status\":500}", false},
+        {"{\"call\":\"activate\",\"status\":302}", false},
         {"{\"call\":\"activate\",\"action\":\"close\"}", false},
         {"{\"call\":\"activate\",\"action\":\"close_after\"}", true},
         {"{\"call\":\"activate\",\"action\":\"none\",\"text\":\"{\\\"state\\\":\"}", false},
@@ -260,6 +269,7 @@ static void test_what_is_final(void **state)
         assert_string_equal(seen.code, rows[i].code);
         CHECK(strstr(seen.error, rows[i].words) != NULL);
         CHECK(!seen.token_kept);
+        CHECK(!has_context(world)); /* It would keep its region for the next registration. */
         end_faults(world);
     }
     CHECK_U64(count_of(world, "registrations"), 0);
@@ -277,6 +287,28 @@ static void test_registered_already(void **state)
     world_until(world, world_registered, "found registered");
     CHECK(look(world).unconfirmed);
     CHECK_U64(count_of(world, "registrations"), 1);
+}
+
+/* Its region and its id are unknown, and it may be another program's. */
+static void test_earlier_context(void **state)
+{
+    struct world *world = *state;
+
+    fault(world, "{\"call\":\"activate\",\"status\":500,\"count\":1000}");
+    register_anew(world);
+    world_until(world, is_in_trouble, "the context is made, but not activated");
+    change(world, COMMAND_REGISTRATION_FORGET);
+    end_faults(world);
+    fault(world, "{\"call\":\"activate\",\"status\":401,\"count\":1000}");
+    register_anew(world);
+    world_until(world, has_failed, "the token is refused");
+    const struct seen seen = look(world);
+    assert_string_equal(seen.code, "connector_earlier");
+    CHECK(has_context(world));
+    end_faults(world);
+    register_anew(world);
+    world_until(world, world_registered, "registered");
+    CHECK(look(world).unconfirmed);
 }
 
 static void test_deregistration_fails(void **state)
@@ -330,6 +362,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_what_may_pass, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_what_is_final, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_registered_already, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(test_earlier_context, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_deregistration_fails, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_restarts, set_up, tear_down),
     };

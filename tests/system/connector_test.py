@@ -106,10 +106,13 @@ class Through:
     def joiner(self):
         """Registered on its own, through its own connector."""
         joiner = Neighbour(self.world, "x", self.cluster.cloud, sse_url="")
+        joiner.settings["peer_address"] = "localhost:" + joiner.settings["peer_listen"].split(":")[1]
         joiner.start()
         self.cluster.wait_standalone(joiner)
         joiner.muster("registration", "enable", "EUROPE", "--through", "connector")
         joiner.muster(*REGISTER, secret=self.token())
+        check_equal("the address of a node that is known by a name",
+                    joiner.connector.ask()["context"]["clientInfo"]["ip"], "127.0.0.1")
         join_token = self.cluster.leader().muster("cluster", "token", "create").strip()
         text = joiner.muster("cluster", "join", "--token-file", "-", "--yes", secret=join_token, expect=EXIT_REFUSED)
         check("is registered with the cloud on its own" in text, text)
