@@ -324,11 +324,10 @@ static bool may_be_for_tiles(const struct relay *relay, const struct visibility_
            !relay->omits_tiles;
 }
 
-/* INFERRED: 404 is the status of what does not exist. */
 static void on_failed(struct round *round, const struct visibility_answer *answer)
 {
     enum relay_step step = round->relay->step;
-    bool absent = answer->code == 404;
+    bool absent = answer->is_absent;
 
     if (absent && (step == RELAY_PRUNE || step == RELAY_DELETE)) {
         on_done(round, NULL);

@@ -38,6 +38,19 @@ static void explain_scope(struct slice body, struct visibility_answer *out)
     json_decref(value);
 }
 
+/* KNOWN: these errors. INFERRED: that their status is 404. A 404 without JSON is a gateway's. */
+static bool says_absent(const struct http_response *response)
+{
+    json_t *value = json_read(response->body);
+    const struct slice error = json_text(value, "error");
+    const bool is_absent = (response->code == 404 && json_is_object(value)) ||
+                           slice_equal(error, slice_of("module_instance_not_found")) ||
+                           slice_equal(error, slice_of("module_type_not_found"));
+
+    json_decref(value);
+    return is_absent;
+}
+
 static void explain_code(const struct http_response *response, bool once,
                          struct visibility_answer *out)
 {
@@ -45,6 +58,7 @@ static void explain_code(const struct http_response *response, bool once,
     char words[64];
 
     json_error_text(response->body, detail);
+    out->is_absent = says_absent(response);
     if (response->code == 401) {
         explain(out, VISIBILITY_CREDENTIALS, "the cloud does not accept the token", detail);
     } else if (response->code == 403) {

@@ -30,6 +30,7 @@ struct visibility_answer {
     enum visibility_result result;
     const json_t *body;       /* VISIBILITY_ANSWERED only; valid during the callback. */
     unsigned code;            /* Of HTTP; 0: none came. A DELETE is answered without a body. */
+    bool is_absent;           /* The service itself says that the thing does not exist. */
     unsigned calls;           /* Of the organisation's quota. */
     unsigned retry_after_s;   /* 0: not said. */
     uint64_t quota_remaining; /* UINT64_MAX: not said. */

@@ -38,10 +38,11 @@ static struct scope scope_of(struct slice text)
     for (size_t i = 0; i < size; i++) {
         if (bytes[i] == ':') {
             struct slice right = {bytes + i + 1, size - i - 1};
+            const bool is_both = slice_equal(right, slice_of("rw"));
             return (struct scope){
                 .path = {bytes, i},
-                .read = slice_equal(right, slice_of("read")),
-                .write = slice_equal(right, slice_of("write")),
+                .read = is_both || slice_equal(right, slice_of("read")),
+                .write = is_both || slice_equal(right, slice_of("write")),
             };
         }
     }

@@ -291,6 +291,8 @@ class Relay:
         self.cloud.post("/integration", {"no_generic_type": False, "created_201": False, "masked": False})
         self.a.muster(*REGISTER)
         secret = self.secret()
+        # A gateway's 404 says nothing about the module.
+        self.cloud.fault(method="DELETE", path=INSTANCES, action="status", status=404, body="html")
         self.cloud.fault(method="DELETE", path=INSTANCES, action="close_after_apply")
         self.a.muster("registration", "deregister", "--yes")
         check_equal("what is left", list(self.cloud.json("/instances")["instances"]), list(FOREIGN))

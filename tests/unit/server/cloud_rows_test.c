@@ -69,6 +69,7 @@ static void test_scopes(void **state)
     } rows[] = {
         {"enrich:read", "enrich/observables/observe:read", true},
         {"enrich", "enrich:read", true},
+        {"integration:rw", "integration", true},
         {"response", "response/trigger:write", true},
         {"private-intel:write", "private-intel:read", false},
         {"private-intel:read private-intel:write", "private-intel", true},
