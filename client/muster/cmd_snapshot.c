@@ -255,8 +255,9 @@ static int save(struct cli *cli, const char *path, bool *quorum)
     int exit_code = cli_call(cli, RPC_SNAPSHOT_BEGIN, &begin, &begun);
     *quorum = begun.quorum;
     if (exit_code == 0 && !begun.quorum) {
-        (void)fprintf(stderr, "muster: warning: this node has no quorum: changes that it has not "
-                              "received are not in its state\n");
+        (void)fprintf(stderr,
+                      "muster: warning: this node has no quorum that can write: changes that "
+                      "it has not received are not in its state\n");
     }
     if (exit_code == 0 && fetch(cli, begun.id, fd, &exit_code)) {
         exit_code = finish_save(cli, fd, temporary, path, begun.quorum);

@@ -227,18 +227,25 @@ void handle_snapshot_note(struct call *call)
 }
 
 /* The entry that a snapshot must hold: whatever was acknowledged before it was asked for stands before the
- * note. */
+ * note. 0 if there is no note. */
 static uint64_t noted_index(struct call *call, const struct rpc_frame *frame)
 {
     struct rpc_noted noted = {0};
-    return frame->error == 0 && !failed(codec_decode(&rpc_noted_codec, CODEC_NAMES, frame->result,
-                                                     &call->arena, &noted))
-               ? noted.index
-               : 0;
+    if (frame->error != 0 ||
+        failed(codec_decode(&rpc_noted_codec, CODEC_NAMES, frame->result, &call->arena, &noted))) {
+        return 0;
+    }
+    return noted.index != 0 ? noted.index : 1; /* A leader of 0.1.0 names none. */
 }
 
-/* The note was answered. Without a quorum nothing can be written down, and a snapshot is what is needed
- * then: it is given, and the log of this node says to whom. */
+static bool cannot_be_noted(const struct daemon *daemon, uint64_t error)
+{
+    return daemon->removed || error == RPC_NO_QUORUM || error == RPC_UNREACHABLE ||
+           error == RPC_FULL || error == RPC_TIMEOUT || error == RPC_OUTCOME_UNKNOWN;
+}
+
+/* The note was answered. When nothing can be written down, a snapshot is needed most: it is given, and the
+ * log of this node says to whom. */
 static void begin_noted(struct call *note, struct slice bytes)
 {
     struct call *call = note->connection;
@@ -249,7 +256,7 @@ static void begin_noted(struct call *note, struct slice bytes)
         /* Its deadline passed. */
     } else if (failed(status)) {
         call_fail(call, status);
-    } else if (frame.error == 0 || frame.error == RPC_NO_QUORUM || frame.error == RPC_UNREACHABLE) {
+    } else if (frame.error == 0 || cannot_be_noted(call->daemon, frame.error)) {
         if (frame.error != 0) {
             log_event(LOG_LEVEL_WARNING, "a snapshot is taken that the audit does not know of",
                       log_text("actor", call->caller.actor),
@@ -263,12 +270,12 @@ static void begin_noted(struct call *note, struct slice bytes)
 }
 
 /* Call a method in the name of `call`'s caller, wherever the leader is. `answered` releases `call`. */
-static bool call_leader(struct call *call, enum rpc_method method, const void *message,
-                        call_answer answered)
+static bool call_leader(struct call *call, enum rpc_method method, const struct codec *codec,
+                        const void *message, call_answer answered)
 {
     struct rpc_frame frame = {.id = 1, .method = slice_of(rpc_methods[method].name)};
     struct buffer params = {0};
-    struct status status = codec_encode(rpc_methods[method].params, CODEC_NAMES, message, &params);
+    struct status status = codec_encode(codec, CODEC_NAMES, message, &params);
     frame.params = buffer_slice(&params);
     call_hold(call);
     const bool is_begun =
@@ -281,17 +288,33 @@ static bool call_leader(struct call *call, enum rpc_method method, const void *m
     return is_begun;
 }
 
+/* A note waits while too few voters can write. It must end before the caller's deadline. */
+#define NOTE_DEADLINE_MS (RPC_DEADLINE_DEFAULT_MS - 2000U)
+
+/* The params of snapshot.note, with one of the options. */
+struct note {
+    struct slice name;
+    uint64_t deadline_ms;
+};
+
+static const struct codec_field note_fields[] = {
+    CODEC_FIELD(struct note, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct note, 2, deadline_ms, CODEC_U64, RPC_DEADLINE_MAX_MS),
+};
+static const struct codec note_codec = CODEC(struct note, "note", note_fields);
+
 /* First the audit, then the snapshot. */
 void handle_snapshot_begin(struct call *call)
 {
-    const struct rpc_name name = {.name = slice_of(call->daemon->config.name)};
+    const struct note note = {slice_of(call->daemon->config.name), NOTE_DEADLINE_MS};
     struct rpc_snapshot_begin *begin = arena_alloc(&call->arena, 1, sizeof *begin);
     if (begin == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "begin a snapshot"));
         return;
     }
     call->state = begin;
-    if (call_params(call, begin) && !call_leader(call, RPC_SNAPSHOT_NOTE, &name, begin_noted)) {
+    if (call_params(call, begin) &&
+        !call_leader(call, RPC_SNAPSHOT_NOTE, &note_codec, &note, begin_noted)) {
         call_fail(call, fail(STATUS_NO_MEMORY, "begin a snapshot"));
     }
 }
@@ -307,7 +330,7 @@ void handle_snapshot_read(struct call *call)
     struct rpc_snapshot_saved saved;
     if (snapshotter_read(call->daemon->snapshotter, call, &saved)) {
         /* If this fails, the status goes on naming the snapshot before. */
-        (void)call_leader(call, RPC_SNAPSHOT_SAVED, &saved, on_reported);
+        (void)call_leader(call, RPC_SNAPSHOT_SAVED, &rpc_snapshot_saved_codec, &saved, on_reported);
     }
 }
 

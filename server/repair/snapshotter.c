@@ -371,14 +371,12 @@ static struct status wait_for(struct snapshotter *snapshotter, uint64_t index, u
 void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint64_t index,
                        const struct rpc_snapshot_begin *begin)
 {
-    struct daemon *daemon = snapshotter->daemon;
-    struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
     uint64_t now_ms = clock_monotonic_ms();
     bool in_use =
         snapshotter->state == SNAPSHOTTER_MAKING ||
         ((snapshotter->state == SNAPSHOTTER_READY || snapshotter->state == SNAPSHOTTER_WAITING) &&
          now_ms < snapshotter->used_at_ms + LEFT_MS);
-    struct status status = raft == NULL ? fail(STATUS_NO_MEMORY, "begin a snapshot") : OK;
+    struct status status = OK;
     if (in_use) {
         status = fail(STATUS_BUSY, "a snapshot of this node is being saved; try again later");
     }
@@ -390,11 +388,11 @@ void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint6
         call_fail(call, status);
         return;
     }
-    consensus_status(daemon->consensus, raft);
     snapshotter->used_at_ms = now_ms;
     log_event(LOG_LEVEL_NOTICE, "a snapshot is asked for", log_text("actor", call->caller.actor),
               log_text("origin", call->caller.origin));
-    const struct rpc_snapshot_begun begun = {.id = snapshotter->id, .quorum = raft->quorum};
+    /* Only a committed note proves a quorum, and that nothing acknowledged is missing. */
+    const struct rpc_snapshot_begun begun = {.id = snapshotter->id, .quorum = index != 0};
     call_reply(call, &begun);
 }
 

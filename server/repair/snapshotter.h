@@ -28,8 +28,8 @@ struct snapshotter;
 MUST_USE struct status snapshotter_create(struct daemon *daemon, struct snapshotter **out);
 void snapshotter_destroy(struct snapshotter *snapshotter); /* After the loop has ended. */
 
-/* Answer snapshot.begin. The snapshot holds entry `index`; 0: what there is. It has the newest format
- * that the caller can read and every member can restore. */
+/* Answer snapshot.begin. The snapshot holds entry `index`; 0: what there is, without a quorum.
+ * It has the newest format that the caller can read and every member can restore. */
 void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint64_t index,
                        const struct rpc_snapshot_begin *begin);
 

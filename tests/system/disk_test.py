@@ -240,6 +240,12 @@ class Disks:
             check(word in problem.message, f"the refusal does not say {word!r}: {problem.message}")
         return problem
 
+    def check_snapshot(self, node) -> None:
+        """While nothing is stored, only the space for its own copies may be lacking. With the default deadline."""
+        path = os.path.join(self.world.directory, "not-storing.snapshot")
+        code, _, err = self.world.muster(node, "--timeout", "10", "snapshot", "save", path)
+        check("no quorum that can write" in err if code == 0 else "are needed" in err, err)
+
     def settle(self, feed):
         """All goes on. The first time a node does so by itself; later, when it would look at its disk more
         rarely, it is asked to."""
@@ -303,6 +309,7 @@ class Disks:
             self.wait_writers(node, 0)
         self.wait_refused(self.cluster.leader(), (FULL,), ("MiB free", "Free space"))
         check_equal("the handovers among full disks", self.count_handovers(), handed_over)
+        self.check_snapshot(self.cluster.leader())
         feed = self.feed()
         for node in self.cluster.nodes:
             self.disks[node].empty()
@@ -329,6 +336,7 @@ class Disks:
                 if one["subject"] in ("quorum", "cluster")]
         check_equal("doctor", (code, said),
                     (1, [("failure", "new mail is not being stored: 1 of 3 voters can write, and it takes 2")]))
+        self.check_snapshot(leader)
         down.start()
         wait_for("the leader is ready", lambda: pages[0].ask("GET", "/readyz")[0] == 200)
         self.disks[full].empty()

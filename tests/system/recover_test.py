@@ -16,7 +16,7 @@ from muster_cluster import PASSING, Cluster, Node, World
 from muster_ledger import Ledger, check_replicas, record, wait_delivered
 from muster_wait import check, check_equal, wait_for
 
-ANY_ERROR, USAGE, REFUSED = 1, 2, 3  # Exit codes.
+ANY_ERROR, USAGE, REFUSED, UNREACHABLE = 1, 2, 3, 4  # Exit codes.
 RECORDS = 300
 
 
@@ -56,10 +56,20 @@ def only(cluster, node):
              lambda: node.status()["leader"] == node.name and node.status()["quorum"], 30, PASSING)
 
 
+def save_left_behind(node: Node) -> None:
+    """Joining deletes its state, so it can be saved first. A nightly save does not pass for a backup."""
+    folder = os.path.join(node.directory, "left-behind")
+    os.mkdir(folder)
+    node.muster("snapshot", "save", os.path.join(folder, "last"))
+    node.muster("snapshot", "save", folder, "--keep", "1", expect=UNREACHABLE)
+    check_equal("snapshots", len(os.listdir(folder)), 2)
+
+
 def leave_and_join(cluster, node, through):
     wait_for(f"{node.name} was told", lambda: node.status()["standing"] == "removed", 60, PASSING)
     told = " ".join(problem["what"] for problem in node.status().get("problems", []))
     check("recovered at" in told and "without this node" in told, f"{node.name} was not told why: {told}")
+    save_left_behind(node)
     node.muster("cluster", "leave", "--yes")
     wait_for(f"{node.name} is standalone", lambda: node.status()["standing"] == "standalone"
              and node.status()["leader"] == node.name, 30, PASSING)
