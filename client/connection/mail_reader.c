@@ -13,6 +13,7 @@
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -130,13 +131,32 @@ static struct status run(struct slice file, struct buffer *answer, int *exit_cod
     return status;
 }
 
+static struct status read_refusal(struct slice answer)
+{
+    static const char *const names[] = {"mail_outlook", "mail_unknown"};
+    const char *text = answer.data;
+    const char *end = answer.size > 0 ? memchr(text, '\n', answer.size) : NULL;
+    if (end == NULL) {
+        return fail(STATUS_INVALID, PROGRAM " refuses the mail");
+    }
+    const struct slice name = {text, (size_t)(end - text)};
+    struct status status =
+        fail(STATUS_INVALID, "%.*s", (int)(answer.size - name.size - 1), end + 1);
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (slice_equal(name, slice_of(names[i]))) {
+            status.name = names[i];
+        }
+    }
+    return status;
+}
+
 static struct status read_answer(struct slice answer, int exit_code, struct arena *arena,
                                  struct rpc_triage_query *out)
 {
     static const int exit_not_loaded = 127;
     struct rpc_triage_query read = {0};
     if (exit_code == MAIL_READER_EXIT_REFUSED && slice_is_text(answer)) {
-        return fail(STATUS_INVALID, "%.*s", SLICE_ARG(answer));
+        return read_refusal(answer);
     }
     if (exit_code == exit_not_loaded) {
         return fail(STATUS_IO, PROGRAM " does not start\nInstall libgmime-3.0-0.");

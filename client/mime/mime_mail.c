@@ -40,9 +40,9 @@ static bool is_compound_file(struct slice bytes)
 
 static struct status refuse_outlook_file(void)
 {
-    return fail(STATUS_INVALID,
-                "Outlook's .msg cannot be read\nPaste the mail's headers (File, Properties), or "
-                "convert it with msgconvert, from the package libemail-outlook-message-perl.");
+    return fail_as("mail_outlook", STATUS_INVALID,
+                   "Outlook's .msg cannot be read\nPaste the mail's headers (File, Properties), or "
+                   "convert it with msgconvert, from the package libemail-outlook-message-perl.");
 }
 
 /* NULL if the bytes are no mail. */
@@ -535,8 +535,8 @@ struct status mime_mail_read(struct slice file, struct arena *arena, struct code
     if (walk->has_outlook_file && reading->count == 1) {
         return refuse_outlook_file();
     }
-    return reading->count > 0
-               ? OK
-               : fail(STATUS_INVALID, "this is not a mail\nGive an .eml file, a mail's headers, "
-                                      "or a forwarded text with its lines From and Subject.");
+    return reading->count > 0 ? OK
+                              : fail_as("mail_unknown", STATUS_INVALID,
+                                        "this is not a mail\nGive an .eml file, a mail's headers, "
+                                        "or a forwarded text with its lines From and Subject.");
 }

@@ -3,7 +3,7 @@
  * (client/mail_reader.h), so that a hostile mail can hurt only this process.
  *
  * It exits with 0 after writing a struct rpc_triage_query with the mails, in CODEC_NAMES, or with
- * MAIL_READER_EXIT_REFUSED after writing why not.
+ * MAIL_READER_EXIT_REFUSED after writing why not: the name of the failure on one line, then its message.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -115,6 +115,9 @@ int main(void)
     }
     if (!failed(status)) {
         status = codec_encode(&rpc_triage_query_codec, CODEC_NAMES, &query, &answer);
+    }
+    if (failed(status)) {
+        (void)printf("%s\n", status.name != NULL ? status.name : "");
     }
     const struct slice text = failed(status) ? slice_of(status.message) : buffer_slice(&answer);
     if (fwrite(text.data, 1, text.size, stdout) != text.size || fflush(stdout) != 0) {

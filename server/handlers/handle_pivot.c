@@ -16,7 +16,6 @@
 #include "withheld_view.h"
 
 #define SPARE_MS 500U /* Before the call's deadline, so that a partial answer still arrives. */
-#define INTERNAL "this is an internal address: it is never looked up in the cloud"
 
 /* ---- pivot.find ---- */
 
@@ -316,7 +315,8 @@ static bool read_one(struct call *call, struct record_observable *out)
     struct status status =
         pivot_normalise(params.observable.type, params.observable.value, &call->arena, out);
     if (!failed(status) && out->internal) {
-        status = fail(STATUS_INVALID, INTERNAL);
+        status = fail_as("internal_address", STATUS_INVALID,
+                         "this is an internal address: it is never looked up in the cloud");
     }
     if (failed(status)) {
         call_fail(call, status);

@@ -240,7 +240,7 @@ void handle_pivot_act(struct call *call)
     struct status status =
         pivot_normalise(asked->type, asked->value, &call->arena, &state->observable);
     if (!failed(status) && state->observable.internal) {
-        status = fail(STATUS_INVALID, "this is an internal address");
+        status = fail_as("internal_address", STATUS_INVALID, "this is an internal address");
     }
     if (failed(status)) {
         call_fail(call, status);

@@ -17,6 +17,7 @@ ROWS = [
     ("credentials.add", {"name": "main", "client_id": "id", "password": "", "region": "EUROPE"},
      "credential_empty", []),
     ("records.search", {"key": "query", "value": "since:1d since:2d"}, "search_period", ["since"]),
+    ("pivot.menu", {"observable": {"type": "ip", "value": "10.0.0.7"}}, "internal_address", []),
     ("registration.enable", {"region": "EUROPE", "through": "pigeon"}, None, None),
 ]
 
@@ -41,6 +42,9 @@ def through_page(admin: Browser) -> None:
         check_equal(f"{method} {params}", named(admin.call(method, params)), (name, values))
     name, values = named(admin.call("records.search", {"key": "query", "value": "since:%s請求"}))
     check_equal("a time", (name, values), ("search_time", ["since"]))
+    for file, name in ((b"\x89PNG\r\n\x1a\n", "mail_unknown"), (bytes.fromhex("d0cf11e0a1b11ae1") * 9, "mail_outlook")):
+        status, _, answer = admin.ask("POST", "/api/v1/triage", file, {"Content-Type": "message/rfc822"})
+        check_equal("a file that is no mail", named((status, answer)), (name, []))
     viewer = Browser(admin.address)
     check_equal("vera signs in", viewer.sign_in("vera")[0], 200)
     name, values = named(viewer.call("registration.enable", APJC))

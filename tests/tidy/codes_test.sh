@@ -36,5 +36,6 @@ fails server/repair/restore_pause.c 's/"\[paused\]/"[halted]/' 'refusal halted: 
 fails server/https/region.c 's/"region_unsupported"/"region_closed"/' 'failure region_closed: a Japanese sentence is missing'
 fails server/https/region.c 's/"region %s is not supp/"this region is not supp/' 'failure region_unsupported: there is no value for {0}'
 fails server/https/oauth_grant.c 's/"wrong client password/"bad client password/' 'no source has these words'
+fails server/cloud/connector.c 's/"the connector refused/"it refused/' 'has no row in refusals.ts'
 fails server/appliance/gateway.c 's/"a term must be text"/"a term is no text"/' '"a term is no text" has no row in outcomes.ts'
 fails server/cloud/casebook.c 's/"it was deleted in the cloud"/"it is gone"/' '"it is gone" has no row in outcomes.ts'

@@ -91,6 +91,35 @@ test('Japanese: problems are worded from their values, and name the page’s but
   });
 });
 
+test('Japanese: the stored error of a registration is worded, and keeps the words of others', async () => {
+  const rows = [
+    [
+      'the connector program does not answer: Connection refused',
+      /コネクタプログラムが応答しません。.*\(Connection refused\)/,
+    ],
+    [
+      'deregistration pending: the API client lacks the scope integration',
+      /完了していません。API クライアントにスコープ integration が/,
+    ],
+    ['the API client belongs to EUROPE, and the registration to AMERICAS', /ヨーロッパのものですが.*アメリカです。/],
+  ] as const;
+  await stage.visit({ at: 'overview', ...ja }, async page => {
+    const notes = await showProblems(
+      page,
+      rows.map(([text]) => ({
+        code: 'registration_unchecked',
+        values: [{ name: 'reason', text }],
+        what: text,
+        remedy: '',
+      })),
+    );
+    const texts = await notes.allTextContents();
+    for (const [i, [, expected]] of rows.entries()) {
+      assert.match(texts[i] ?? '', expected);
+    }
+  });
+});
+
 test('Japanese: foreign words, and problems without a known code, are marked as English', async () => {
   await stage.visit({ at: 'overview', ...ja }, async page => {
     const notes = await showProblems(page, [

@@ -15,7 +15,7 @@ const load = name => {
   return import(`data:text/javascript,${encodeURIComponent(code)}`);
 };
 const { holes, problems, phrases, terms } = await load('problems');
-const { refusals, failures, reasons, kinds, findings } = await load('refusals');
+const { refusals, failures, reasons, cloudErrors, kinds, findings } = await load('refusals');
 const { outcomes } = await load('outcomes');
 const { sentences } = await load('sentences');
 
@@ -154,6 +154,27 @@ function checkOutcomes() {
   }
 }
 
+/* What these files say is stored with the registration or an API client. */
+const CLOUD_ERROR_SOURCES = [
+  'cloud/connector',
+  'cloud/cloud_connector',
+  'cloud/instance',
+  'musterd/life_connector',
+  'https/oauth_grant',
+];
+
+function checkCloudErrors() {
+  const beginnings = Object.keys({ ...reasons, ...cloudErrors }).map(asInSource);
+  for (const name of CLOUD_ERROR_SOURCES) {
+    for (const [words] of rowsOf(`server/${name}.c`, /\breason_say\(\s*[^,]+,\s*"([^"]{5,})"/g)) {
+      need(
+        beginnings.some(beginning => withoutFormats(words).startsWith(beginning)),
+        `server/${name}.c: "${words}" has no row in refusals.ts`,
+      );
+    }
+  }
+}
+
 /* A failure has a value for each conversion of its message, up to STATUS_VALUES_MAX. */
 function checkFailures(sources) {
   const named = all(sources, /\bfail_as\(\s*"(\w+)",[^"]+"((?:[^"\\]|\\.)*)"/g);
@@ -187,7 +208,7 @@ function checkRefusals() {
   ].map(source);
   checkFailures(server + aboutInput.join(''));
   const messages = withoutFormats(server + aboutInput.join(''));
-  for (const [beginning, row] of [...Object.entries(reasons), ...Object.entries(outcomes)]) {
+  for (const [beginning, row] of [...Object.entries(reasons), ...Object.entries({ ...outcomes, ...cloudErrors })]) {
     need(messages.includes(`"${asInSource(beginning)}`), `failure "${beginning}": no source has these words`);
     checkRow(`failure "${beginning}"`, [row].flat(), Array.isArray(row) ? 2 : 1, holesOf(beginning));
   }
@@ -201,6 +222,7 @@ checkProblems();
 checkTerms();
 checkRefusals();
 checkOutcomes();
+checkCloudErrors();
 for (const fault of new Set(faults)) {
   console.error(`check_codes: ${fault}`);
 }

@@ -220,6 +220,16 @@ export const failures = {
   search_too_long: ['検索条件は {0} 個までです。', '条件を減らしてください。'],
   search_period: ['期間は 1 つだけ指定できます。', 'since: と until: は 1 回ずつ、「-」なしで書いてください。'],
   mail_damaged: ['メールが破損しているか複雑すぎるため、読み取れません。', 'ヘッダーだけを貼り付けてください。'],
+  mail_outlook: [
+    'Outlook の .msg ファイルは読み取れません。',
+    'メールのヘッダー (ファイル、プロパティ) を貼り付けるか、msgconvert で .eml に変換してください。',
+  ],
+  mail_unknown: [
+    'これはメールではありません。',
+    '.eml ファイル、メールのヘッダー、または差出人と件名の行がある転送文を指定してください。',
+  ],
+  internal_address: ['これは内部のアドレスです。', '対象を確認してください。'],
+  own_domain: ['{0} は自組織のドメインのため、リストに追加できません。', '対象を確認してください。'],
   api_token_exists: ['API トークン {0} はすでにあります。', '別の名前にするか、先に取り消してください。'],
   region_unsupported: [
     '{0:region}のサーバでは、アプライアンスの統合はサポートされていません。',
@@ -326,19 +336,11 @@ export const failures = {
 };
 
 /*
- * Reasons that arrive as English text without a name, such as those stored with an API client, those in a result, and
- * those of muster-mime. Each is known by its beginning, with a placeholder for each % conversion in the C source.
+ * Reasons that arrive as English text without a name, because they are stored or stand in a result.
+ * Each is known by its beginning, with a placeholder for each % conversion in the C source.
  * tidy.codes fails if that text is gone from the source.
  */
 export const reasons = {
-  "Outlook's .msg cannot be read": [
-    'Outlook の .msg ファイルは読み取れません。',
-    'メールのヘッダー (ファイル、プロパティ) を貼り付けるか、msgconvert で .eml に変換してください。',
-  ],
-  'this is not a mail': [
-    'これはメールではありません。',
-    '.eml ファイル、メールのヘッダー、または差出人と件名の行がある転送文を指定してください。',
-  ],
   'the cloud does not know this client id in region {region}:': [
     '{region:region}のサーバは、このクライアント ID を認識できません。',
     'クライアント ID と、API クライアントを作成した地域を確認してください。',
@@ -348,16 +350,35 @@ export const reasons = {
     'API クライアントの作成時に表示されたクライアントパスワードを入力してください。',
   ],
   "the organisation's quota of API calls is used up": ['組織の API 呼び出しの割り当てを使い切りました。', LATER],
-  'this is an internal address': ['これは内部のアドレスです。', '対象を確認してください。'],
-  '{name} is your own domain, and cannot be listed': [
-    '{name} は自組織のドメインのため、リストに追加できません。',
-    '対象を確認してください。',
-  ],
-  'no appliance has REST access': [
-    'REST API を使えるアプライアンスがありません。',
-    '{@entries}で設定してください。',
-    'Set it up under {@entries}.',
-  ],
+  'this is an internal address': failures.internal_address,
+  '{0} is your own domain, and cannot be listed': failures.own_domain,
+  'no appliance has REST access': failures.no_rest_access,
+  'response actions need the role admin': failures.respond_role,
+  'there is no API client to ask': failures.credential_missing,
+  'the API client is being tested': failures.credential_untested,
+  'the API client lacks the scope {0}': failures.credential_scope,
+  'the cloud refuses the API client: {0}': failures.credential_refused,
+  'the API client belongs to {0}, and the registration to {1}': failures.relay_region,
+  "the relay's module is in the organisation {0}, and the selected API client belongs to {1}":
+    failures.relay_organisation,
+};
+
+/* Errors that are stored with the registration or an API client, in the form of outcomes.ts. */
+export const cloudErrors = {
+  'deregistration pending: {0}': '登録解除は完了していません。{0:reason}',
+  'no answer from the registered machine ({reason})': '登録アプライアンスが応答しません。{reason}',
+  'the registered machine is not a member': '登録アプライアンスはメンバーではありません。',
+  'the connector program does not answer': 'コネクタプログラムが応答しません。',
+  'the service at `connector_url` is not the connector, or is not ready ({number})':
+    'connector_url のサービスはコネクタプログラムではないか、準備ができていません ({number})。',
+  'the connector refused {0} ({number})': 'コネクタプログラムが要求を拒否しました ({number})。',
+  'the connector has an earlier context, perhaps of another region (see the manual, Registration): {0}':
+    '{0:reason} 別の地域の古いコンテキストが残っている可能性があります。マニュアルの Registration を参照してください。',
+  'the cloud cannot use the relay': 'クラウドからリレーを利用できません。',
+  'the cloud still lists a second module': 'クラウドに、このクラスタの統合モジュールがもう 1 つ残っています。',
+  'the token was refused in region {region}: {reason}': '{region:region}のサーバが認証を拒否しました。{reason}',
+  'the token endpoint gave': '認証サーバの応答を使用できません。',
+  'token endpoint': 'アクセストークンを取得できません。',
 };
 
 /* All others, by the number of the error: enum rpc_error. The English sentence follows as a detail. */

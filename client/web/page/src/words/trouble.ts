@@ -11,7 +11,7 @@ import type { CallError } from '../wire/call';
 import { code, type Finding, type Problem, type ProblemValue, type Registration } from '../wire/types';
 import { outcomes } from './outcomes';
 import { holes, phrases, problems, terms } from './problems';
-import { failures, findings, kinds, reasons, refusals } from './refusals';
+import { cloudErrors, failures, findings, kinds, reasons, refusals } from './refusals';
 import { number, sentenceFor, t, word } from './words';
 
 export interface Words {
@@ -84,28 +84,34 @@ function japanese([what = '', remedy = '']: string[], values: Values): Words {
   return { text: fill(what, values, details).trim(), helps: fill(remedy, values), detail: details.join(' ').trim() };
 }
 
+/* The name of a group cannot begin with a digit, as that of a hole can. */
 const patternsOf = (rows: [string, string[]][], end = '') =>
   rows.map(([beginning, row]) => {
     const escaped = beginning.replaceAll(/[.()]/g, '\\$&');
-    const source = escaped.replace(/\{(\w+)\}$/, '(?<$1>.+)').replaceAll(HOLE, '(?<$2>.+?)');
+    const source = escaped.replace(/\{(\w+)\}$/, '(?<_$1>.+)').replaceAll(HOLE, '(?<_$2>.+?)');
     return [new RegExp(`^${source}${end}`), row] as const;
   });
 const reasonPatterns = patternsOf(Object.entries(reasons));
 /* What follows a colon is the other side's own words. */
 const outcomePatterns = patternsOf(
-  Object.entries(outcomes).map(([beginning, text]) => [beginning, [`${text}{detail}`]]),
-  '(?:: (?<detail>.+))?',
+  Object.entries({ ...outcomes, ...cloudErrors }).map(([beginning, text]) => [beginning, [`${text}{detail}`]]),
+  '(?:: (?<_detail>.+))?',
 );
 
 function recognised(message: string, patterns = reasonPatterns): [string[], Values] | undefined {
   for (const [pattern, row] of patterns) {
     const match = pattern.exec(message);
     if (match) {
-      return [row, Object.fromEntries(Object.entries(match.groups ?? {}).map(([name, text]) => [name, { text }]))];
+      return [
+        row,
+        Object.fromEntries(Object.entries(match.groups ?? {}).map(([name, text]) => [name.slice(1), { text }])),
+      ];
     }
   }
   return undefined;
 }
+
+const recognisedStored = (error: string) => recognised(error, outcomePatterns) ?? recognised(error);
 
 /* Null if only the node's own sentences can be shown: it has sent no code, or one that this page does not know. */
 export function problemWords(problem: Problem): Words | null {
@@ -116,12 +122,14 @@ export function problemWords(problem: Problem): Words | null {
   }
   if (isJapanese()) {
     /* A reason that the page can word needs no English. */
-    const known = recognised(values.reason?.text ?? '');
-    const words = japanese(
-      row,
-      known || termOf('cloud_error', values.error_code?.text) ? { ...values, reason: {} } : values,
-    );
-    return known ? { ...words, text: words.text + japanese(...known).text } : words;
+    const term = termOf('cloud_error', values.error_code?.text);
+    const known = !term && recognisedStored(values.reason?.text ?? '');
+    const words = japanese(row, known || term ? { ...values, reason: {} } : values);
+    if (!known) {
+      return words;
+    }
+    const { text, detail } = japanese(...known);
+    return { ...words, text: words.text + text, detail: `${words.detail} ${detail}`.trim() };
   }
   const remedy = row[2] ?? rowOf(phrases, values.advice?.text)?.[1];
   return { text: problem.what, helps: remedy ? fill(remedy, values) : problem.remedy };
@@ -158,14 +166,14 @@ export function keptWords(message: string, otherwise: string): Words {
   if (!isJapanese()) {
     return { text: plain(message, VALUE_MAX) };
   }
-  const known = recognised(message);
+  const known = recognisedStored(message);
   return known ? japanese(...known) : { text: otherwise, detail: message };
 }
 
 /* The stored error of a case or an action, for a line of text. A module's or a gateway's own words stay as they are. */
 export function outcomeText(error = ''): string {
   const [, done, total, gateway = '', worst] = /^done on (\d+) of (\d+) gateways; (.+?): (.*)$/s.exec(error) ?? [];
-  const known = isJapanese() && (recognised(error, outcomePatterns) ?? recognised(error));
+  const known = isJapanese() && recognisedStored(error);
   if (isJapanese() && done) {
     return `${total} 台中 ${done} 台のゲートウェイで完了しました。${plain(gateway)}: ${outcomeText(worst)}`;
   }
