@@ -44,6 +44,12 @@ async function withUtf8() {
   if (picture) {
     await hana.screenshot({ path: picture });
   }
+  /* When Apache's session ends, the page signs in again only when it is told to. */
+  await hana.context().clearCookies({ name: 'mod_auth_openidc_session' });
+  await hana.keyboard.press('Enter');
+  const again = hana.getByRole('dialog').getByRole('button', { name: 'Sign in' });
+  await Promise.all([hana.waitForEvent('load'), again.click()]);
+  await hana.getByLabel('Sender, recipient or Message-ID').waitFor();
 
   const otto = await signIn('otto');
   await otto.getByRole('link', { name: 'Reports' }).waitFor();
@@ -54,8 +60,9 @@ async function withUtf8() {
   assert.equal(created, 200);
 
   const stranger = await signIn('stranger');
-  await stranger.locator('main.sign').waitFor();
+  await stranger.waitForURL(`${url}**`);
   assert.deepEqual(await forge(stranger), [401, undefined, undefined]);
+  await stranger.locator('main.sign').waitFor();
   /* Apache drops the headers that Connection names. Without the secret, the request would count as local. */
   const metrics = await stranger.request.get(`${url}metrics`, { headers: { Connection: 'X-Muster-Proxy-Secret' } });
   assert.equal(metrics.status(), 403);

@@ -13,7 +13,7 @@ const groups = {
   hana: ['staff', 'service-desk'],
   otto: ['Domänen-Benutzer', 'soc'],
   田中: [...many, 'メール'],
-  stranger: ['fun\\,soc'],
+  stranger: ['fun,soc', 'a,soc,b', 'fun\\,soc', 'fun, soc'],
 };
 
 const provider = new Provider(`https://localhost:${port}`, {

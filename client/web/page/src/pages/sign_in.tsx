@@ -75,8 +75,15 @@ export function PasswordDialog() {
     return null;
   }
   if (session.value?.proxy) {
-    location.reload(); /* Only the reverse proxy can sign this user in again. */
-    return null;
+    /* The reverse proxy signs the user in at a reload. An unasked reload would undo a sign-out. */
+    return (
+      <Dialog
+        title={t('session_over')}
+        ok={t('sign_in')}
+        onOk={async () => location.reload()}
+        onClose={() => passwordDone(false)}
+      />
+    );
   }
   const ask = async () => {
     try {
