@@ -9,12 +9,25 @@
 
 #include "protocol/web_messages.h"
 
+/* Some load balancers write "192.0.2.1:4711" and "[2001:db8::1]:4711". */
+static const char *remove_port(char *text)
+{
+    if (text[0] == '[') {
+        text[strcspn(text, "]")] = '\0';
+        return text + 1;
+    }
+    if (strchr(text, ':') == strrchr(text, ':')) {
+        text[strcspn(text, ":")] = '\0';
+    }
+    return text;
+}
+
 /* The proxy adds the address that it saw at the end; the client can write what stands before. */
 static bool read_address(struct slice header, char out[64])
 {
     const char *bytes = header.data;
     size_t start = header.size;
-    char text[INET6_ADDRSTRLEN];
+    char text[INET6_ADDRSTRLEN + sizeof "[]:65535"];
     struct sockaddr_in four = {.sin_family = AF_INET};
     struct sockaddr_in6 six = {.sin6_family = AF_INET6};
     while (start > 0 && bytes[start - 1] != ',' && bytes[start - 1] != ' ') {
@@ -24,10 +37,11 @@ static bool read_address(struct slice header, char out[64])
         !slice_to_text((struct slice){bytes + start, header.size - start}, text, sizeof text)) {
         return false;
     }
-    if (inet_pton(AF_INET, text, &four.sin_addr) == 1) {
+    const char *host = remove_port(text);
+    if (inet_pton(AF_INET, host, &four.sin_addr) == 1) {
         return web_host_address((const struct sockaddr *)&four, out);
     }
-    return inet_pton(AF_INET6, text, &six.sin6_addr) == 1 &&
+    return inet_pton(AF_INET6, host, &six.sin6_addr) == 1 &&
            web_host_address((const struct sockaddr *)&six, out);
 }
 

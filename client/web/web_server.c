@@ -33,7 +33,7 @@
 #define STACK_SIZE ((size_t)1 << 20U)
 #define SESSION_SIZE 32
 #define BEARER "Bearer "
-#define PROXY_SECRET "X-Muster-Proxy-Secret"
+#define PROXY_USER "X-Forwarded-User"
 #define BLOCK_SIZE 4096
 
 static const char policy[] =
@@ -294,7 +294,7 @@ static const char *bearer_of(struct MHD_Connection *connection)
 {
     const char *header = header_of(connection, MHD_HTTP_HEADER_AUTHORIZATION);
     return header != NULL && strncasecmp(header, BEARER, strlen(BEARER)) == 0
-               ? header + strlen(BEARER)
+               ? header + strlen(BEARER) + strspn(header + strlen(BEARER), " ")
                : NULL;
 }
 
@@ -311,7 +311,7 @@ static const char *token_of(struct MHD_Connection *connection)
 static bool is_anonymous_script(struct MHD_Connection *connection)
 {
     return header_of(connection, MHD_HTTP_HEADER_ORIGIN) == NULL &&
-           header_of(connection, PROXY_SECRET) == NULL &&
+           header_of(connection, PROXY_USER) == NULL &&
            MHD_lookup_connection_value(connection, MHD_COOKIE_KIND, COOKIE) == NULL;
 }
 
@@ -348,8 +348,8 @@ static enum MHD_Result note_header(void *context, enum MHD_ValueKind kind, const
         const char *name;
         struct slice *value;
     } rows[] = {
-        {PROXY_SECRET, &headers->secret},
-        {"X-Forwarded-User", &headers->user},
+        {"X-Muster-Proxy-Secret", &headers->secret},
+        {PROXY_USER, &headers->user},
         {"X-Forwarded-Groups", &headers->groups},
     };
     (void)kind;

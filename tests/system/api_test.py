@@ -69,6 +69,7 @@ def tokens(leader: Node, other: Node, viewer: Script, admin: Script) -> None:
     check_equal("a password for a token", admin.call("session.confirm", {"password": "x" * 20})[0], 400)
     for wrong in ("nonsense", viewer.token[:-1], "muster_api_" + "A" * 43):
         check_equal(f"the token {wrong[:12]}", Script(viewer.address, wrong).call("cluster.status")[0], 401)
+    check_equal("two blanks (RFC 6750, 2.1)", Script(viewer.address, f" {viewer.token}").call("cluster.status")[0], 200)
     as_cookie = Browser(viewer.address)
     as_cookie.cookie = viewer.token.removeprefix("muster_api_")
     check_equal("a token as a cookie", as_cookie.call("cluster.status")[0], 401)

@@ -70,6 +70,7 @@ def encodings(address: str, secret: str) -> None:
 def without_origin(address: str, secret: str) -> None:
     status, headers, _ = Browser(address).ask("POST", "/api/v1/call/alert.list", {}, {"Origin": None})
     check_equal("no credentials", (status, headers["WWW-Authenticate"]), (401, "Bearer"))
+    check_equal("a proxy without sign-on", Proxied(address, secret).call("alert.list", Origin=None)[0], 401)
     check_equal("the proxy's user", Proxied(address, secret, "otto", "soc").call("alert.list", Origin=None)[0], 403)
     status, headers, _ = Browser(address).ask("POST", "/api/v1/session",
                                               {"name": "adam", "password": password_of("adam")}, {"Origin": None})
@@ -85,6 +86,11 @@ def addresses(node: Node, address: str, secret: str) -> None:
     origins = {one["name"]: one["origin"] for one in node.call("session.list")["sessions"]}
     check_equal("the origins", (origins["adam"], origins["oscar"]), ("203.0.113.9", "127.0.0.1"))
     check_equal("metrics", neighbour.ask("GET", "/metrics")[0], 403)
+    for number, (client, wanted) in enumerate((("203.0.113.7:80", "203.0.113.7"), ("[2001:db8::7]:443", "2001:db8::7"),
+                                               ("2001:db8::7:443", "2001:db8::7:443"), ("[", "127.0.0.1"))):
+        Proxied(address, secret, f"user{number}", "soc", client).role()
+        check_equal(f"the client {client}", [one["origin"] for one in node.call("session.list")["sessions"]
+                                             if one["name"] == f"user{number}"], [wanted])
     script = new_script(node, address, "soar", "viewer")
     check_equal("a token goes first", script.ask("GET", "/api/v1/session", None,
                                                  Proxied(address, secret, "ann", "soc").added)[2]["role"], "viewer")
