@@ -21,7 +21,11 @@
 /* ---- The question ---- */
 
 #define KEY_COUNT 3
-#define BLANKS " \t\r"
+/* A '>' closes an address, or begins a quoted line. */
+#define BLANKS " \t\r>"
+#define GAPS BLANKS "\n,;"
+/* With the words of a name, which are dropped when its address follows. */
+#define TYPED_WORDS_MAX 32
 
 static const char *const keys[KEY_COUNT] = {"from", "to", "message_id"};
 
@@ -31,13 +35,18 @@ struct word {
     struct slice value;
     /* It is an alternative to the word before it. */
     bool follows_or;
-    /* It has no key, and has its line to itself. */
+    /* It has no key, and shares its line only with alternatives. */
     bool is_listed;
+    bool begins_line;
+    bool is_quoted;
+    bool is_bracketed;
 };
 
 struct words {
-    struct word items[RPC_DELIVERY_WORDS_MAX];
+    struct word items[TYPED_WORDS_MAX];
     size_t count;
+    /* The words from this index on may be a name, as in "Lee, Ann <ann@example.com>". */
+    size_t name_index;
 };
 
 static struct status refuse_text(void)
@@ -47,109 +56,207 @@ static struct status refuse_text(void)
                                 "or just the value.");
 }
 
-/* Up to the end of the line, or to a comma or a semicolon behind an address. */
-static size_t piece_size_of(const char *text)
+static struct status refuse_count(void)
 {
-    bool is_address = false;
-    size_t size = 0;
-    for (; strchr(is_address ? "\n,;" : "\n", text[size]) == NULL; size++) {
-        is_address = text[size] == '@' || (is_address && strchr(BLANKS "\"", text[size]) == NULL);
-    }
-    return size;
+    return fail(STATUS_INVALID, "give at most %d addresses", RPC_DELIVERY_WORDS_MAX);
 }
 
-/* Pasted text has no-break spaces, Japanese spaces and curly quotes. */
+static bool has(struct slice text, char byte)
+{
+    return text.size > 0 && memchr(text.data, byte, text.size) != NULL;
+}
+
+static bool says(struct slice text, const char *word)
+{
+    return text.size == strlen(word) && strncasecmp(text.data, word, text.size) == 0;
+}
+
+static void replace_all(char *text, const char *mark, char plain)
+{
+    for (char *at = strcasestr(text, mark); at != NULL; at = strcasestr(at, mark)) {
+        const char *rest = at + strlen(mark);
+        *at = plain;
+        memmove(at + 1, rest, strlen(rest) + 1);
+    }
+}
+
+/* Japanese keyboards type U+FF01 to U+FF5E for ASCII. Mail programs put a scheme before an address. */
 static void make_plain(char *text)
 {
     static const char *const marks[][2] = {
-        {"\xc2\xa0", " "}, {"\xe3\x80\x80", " "}, {"“", "\""}, {"”", "\""}};
+        {"\xc2\xa0", " "}, {"\xe3\x80\x80", " "}, {"“", "\""},   {"”", "\""},
+        {"、", ","},       {"mailto:", " "},      {"smtp:", " "}};
+    for (unsigned i = 0x01; i <= 0x5e; i++) {
+        const char wide[] = {'\xef', (char)(0xbc + i / 64), (char)(0x80 + i % 64), '\0'};
+        replace_all(text, wide, (char)(' ' + i));
+    }
     for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
-        for (char *at = strstr(text, marks[i][0]); at != NULL; at = strstr(at, marks[i][0])) {
-            const char *rest = at + strlen(marks[i][0]);
-            *at = marks[i][1][0];
-            memmove(at + 1, rest, strlen(rest) + 1);
-        }
+        replace_all(text, marks[i][0], marks[i][1][0]);
     }
 }
 
 /* The size of the "key:" that a text begins with, or 0. */
 static size_t key_size_of(const char *text)
 {
-    size_t size = 0;
-    while (isalpha((unsigned char)text[size]) || text[size] == '_' || text[size] == '-') {
-        size++;
-    }
+    const size_t size = strcspn(text, GAPS ":<\"@.0123456789");
     return size > 0 && text[size] == ':' ? size + 1 : 0;
 }
 
-static const char *find_key(const char *text, size_t key_size)
+static const char *find_key(struct slice name)
 {
-    static const char header[] = "Message-ID:";
-    for (size_t i = 0; i < KEY_COUNT; i++) {
-        if (key_size == strlen(keys[i]) + 1 && strncasecmp(text, keys[i], key_size - 1) == 0) {
-            return keys[i];
+    static const char *const names[][2] = {
+        {"from", "from"},
+        {"差出人", "from"},
+        {"to", "to"},
+        {"cc", "to"},
+        {"bcc", "to"},
+        {"宛先", "to"},
+        {"message_id", "message_id"},
+        {"message-id", "message_id"},
+    };
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (says(name, names[i][0])) {
+            return names[i][1];
         }
     }
-    return strncasecmp(text, header, sizeof header - 1) == 0 ? "message_id" : NULL;
+    return NULL;
 }
 
-/* Of a pasted "From: Ann Lee <ann@example.com>", the name does not count. */
-static void remove_name(char *line)
+static struct slice trim(const char *first, const char *end, const char *before, const char *after)
 {
-    const char *open = strrchr(line, '<');
-    const size_t key_size = key_size_of(line);
-    char *name = line + key_size;
-    const bool follows_name =
-        open != NULL && open > name && open[-1] == ' ' && strchr(line, '@') > open;
-    const bool has_criterion = key_size > 0 && *name != ' ' && *name != '"';
-    if (follows_name && !has_criterion) {
-        memset(name, ' ', (size_t)(open - name));
+    while (first < end && strchr(before, *first) != NULL) {
+        first++;
     }
+    while (end > first && strchr(after, end[-1]) != NULL) {
+        end--;
+    }
+    return (struct slice){first, (size_t)(end - first)};
 }
 
-/* `*at` moves to the next word. A quote that is not closed ends with the line. */
-static struct status read_word(const char **at, struct word *out)
+/* Returns what follows the value. A quote or a bracket that is not closed ends with the line. */
+static const char *read_value(const char *at, struct word *out)
 {
-    const size_t key_size = key_size_of(*at);
-    const char *value = *at + key_size + strspn(*at + key_size, BLANKS);
-    const bool is_quoted = *value == '"';
-    const bool excludes = **at == '-';
-    out->key = find_key(*at, key_size);
-    value += is_quoted;
-    const char *end = value + strcspn(value, is_quoted ? "\"" : BLANKS);
-    out->value = (struct slice){value, (size_t)(end - value)};
-    end += is_quoted && *end == '"';
-    *at = end + strspn(end, BLANKS);
-    const bool is_other_key = key_size > 0 && out->key == NULL;
-    return is_other_key || excludes || out->value.size == 0 ? refuse_text() : OK;
-}
-
-static struct status read_line(const char *line, struct words *words, bool *follows_or)
-{
-    for (const char *at = line; *at != '\0';) {
-        const bool begins_line = at == line;
-        if (words->count > 0 && strcspn(at, BLANKS) == 2 && strncasecmp(at, "or", 2) == 0) {
-            *follows_or = true;
-            at += 2 + strspn(at + 2, BLANKS);
+    static const char *const pairs[][2] = {
+        {"\"", "\"\n"}, {"<", "><\n"}, {"[", "]\n"}, {"(", ")\n"}};
+    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
+        if (*at != pairs[i][0][0]) {
             continue;
         }
-        if (words->count == RPC_DELIVERY_WORDS_MAX) {
-            return fail(STATUS_INVALID, "give at most %d addresses", RPC_DELIVERY_WORDS_MAX);
+        const char *end = at + 1 + strcspn(at + 1, pairs[i][1]);
+        out->value = trim(at + 1, end, " ", " \r");
+        out->is_quoted = *at == '"';
+        out->is_bracketed = !out->is_quoted && has(out->value, '@') && !has(out->value, ' ');
+        end += *end == pairs[i][1][0];
+        if (!out->is_quoted && !out->is_bracketed) {
+            out->value = (struct slice){at, (size_t)(end - at)};
         }
-        struct word *word = &words->items[words->count++];
-        const struct status status = read_word(&at, word);
+        return end;
+    }
+    const char *end = at + strcspn(at, GAPS "<");
+    out->value = trim(at, end, "'", "'.");
+    return end;
+}
+
+/* An address in brackets takes the place of its name, or of a copy of itself. */
+static void add_word(struct words *words, struct word word)
+{
+    if (word.is_bracketed && words->name_index < words->count) {
+        words->items[words->name_index].value = word.value;
+        words->items[words->name_index].is_bracketed = true;
+        words->count = words->name_index + 1;
+    } else if (word.key != NULL || word.follows_or || words->count == 0 ||
+               !slice_equal(word.value, words->items[words->count - 1].value)) {
+        words->items[words->count++] = word;
+    }
+}
+
+/* "from:ann <1@example.com>" has two criteria, and "From: Ann <ann@example.com>" has one. */
+static bool may_be_name(const struct word *word, bool touches_key)
+{
+    const bool is_address = has(word->value, '@');
+    if (word->is_quoted) {
+        return !touches_key || !is_address;
+    }
+    return !touches_key && !is_address;
+}
+
+/* `*at` moves behind the word. `gap` is what stands before it. */
+static struct status read_word(const char **at, struct slice gap, bool follows_or,
+                               struct words *words)
+{
+    const size_t key_size = key_size_of(*at);
+    const size_t blank_count = strspn(*at + key_size, BLANKS "\n");
+    const char *value = *at + key_size + blank_count;
+    struct word word = {.follows_or = follows_or,
+                        .begins_line = words->count == 0 || has(gap, '\n')};
+    if (key_size > 0) {
+        word.key = find_key((struct slice){*at, key_size - 1});
+        if (word.key == NULL || key_size_of(value) > 0) {
+            return refuse_text();
+        }
+    }
+    *at = read_value(value, &word);
+    if (words->count > 0 && (has(gap, ',') || has(gap, ';'))) {
+        word.follows_or |=
+            word.key == NULL || says(slice_of(words->items[words->count - 1].key), word.key);
+    }
+    if (word.key != NULL || follows_or || word.begins_line) {
+        words->name_index = words->count;
+    }
+    add_word(words, word);
+    if (!may_be_name(&word, key_size > 0 && blank_count == 0)) {
+        words->name_index = words->count;
+    }
+    return OK;
+}
+
+static struct status read_words(const char *text, struct words *words)
+{
+    bool follows_or = false;
+    for (const char *at = text; at[strspn(at, GAPS)] != '\0';) {
+        const struct slice gap = {at, strspn(at, GAPS)};
+        at += gap.size;
+        const struct slice next = {at, strcspn(at, GAPS)};
+        if (words->count > 0 && (says(next, "or") || says(next, "and"))) {
+            follows_or = says(next, "or");
+            at += next.size;
+            continue;
+        }
+        if (words->count == TYPED_WORDS_MAX) {
+            return refuse_count();
+        }
+        const struct status status = read_word(&at, gap, follows_or, words);
         if (failed(status)) {
             return status;
         }
-        word->is_listed = begins_line && *at == '\0' && word->key == NULL;
-        word->follows_or =
-            *follows_or || (word->is_listed && words->count > 1 && word[-1].is_listed);
+        follows_or = false;
+    }
+    return OK;
+}
+
+/* Wildcards, exclusions and groups would find nothing, which reads as "there was no such mail". */
+static bool is_value(const struct word *word)
+{
+    const struct slice value = word->value;
+    if (value.size == 0 || word->is_quoted || word->is_bracketed) {
+        return value.size > 0;
+    }
+    const bool is_operator = word->key == NULL && (says(value, "not") || find_key(value) != NULL);
+    return !is_operator && !has(value, '*') && strchr("-([", *(const char *)value.data) == NULL;
+}
+
+/* Values on lines of their own are alternatives, and an alternative inherits a key. */
+static void join_words(struct words *words)
+{
+    for (size_t i = 0; i < words->count; i++) {
+        struct word *word = &words->items[i];
+        word->is_listed = word->key == NULL && (word->begins_line || word->follows_or) &&
+                          (i + 1 == words->count || word[1].begins_line || word[1].follows_or);
+        word->follows_or |= i > 0 && word->is_listed && word[-1].is_listed;
         if (word->follows_or && word->key == NULL) {
             word->key = word[-1].key;
         }
-        *follows_or = false;
     }
-    return OK;
 }
 
 static bool print_criterion(struct buffer *out, const char *joint, const char *key,
@@ -169,8 +276,10 @@ static bool print_word(struct buffer *out, const struct word *word)
     if (word->key != NULL) {
         return print_criterion(out, joint, word->key, word->value);
     }
+    /* The last key is message_id, which takes no blank. */
+    const size_t key_count = has(word->value, ' ') ? KEY_COUNT - 1 : KEY_COUNT;
     bool done = true;
-    for (size_t i = 0; i < KEY_COUNT && done; i++) {
+    for (size_t i = 0; i < key_count && done; i++) {
         done = print_criterion(out, i > 0 ? " or " : joint, keys[i], word->value);
     }
     return done;
@@ -180,22 +289,20 @@ static struct status print_query(struct slice typed, struct buffer *out)
 {
     char text[RECORD_KEY_SIZE_MAX + 1] = "";
     struct words words = {0};
-    bool follows_or = false;
     (void)slice_to_text(typed, text, sizeof text);
     make_plain(text);
-    for (char *line = text; *line != '\0';) {
-        const size_t size = piece_size_of(line);
-        const char end = line[size];
-        line[size] = '\0';
-        remove_name(line + strspn(line, BLANKS));
-        const struct status status = read_line(line + strspn(line, BLANKS), &words, &follows_or);
-        if (failed(status)) {
-            return status;
-        }
-        follows_or = follows_or || (words.count > 0 && (end == ',' || end == ';'));
-        line += size + (end != '\0');
+    const struct status status = read_words(text, &words);
+    if (failed(status)) {
+        return status;
     }
+    if (words.count > RPC_DELIVERY_WORDS_MAX) {
+        return refuse_count();
+    }
+    join_words(&words);
     for (size_t i = 0; i < words.count; i++) {
+        if (!is_value(&words.items[i])) {
+            return refuse_text();
+        }
         if (!print_word(out, &words.items[i])) {
             return fail(STATUS_NO_MEMORY, "search");
         }

@@ -17,6 +17,13 @@ AT_MS = 1767323045000
 SHOWN = {"at", "sender", "from", "recipients", "message_id", "serial", "mid", "results", "findings"}
 KEYS = ("subject", "word", "file", "url", "domain", "sha256", "threat", "policy", "user", "category", "class",
         "verdict", "ip", "mid", "filter", "address", "query")
+TO_CARLA = ("from:ann@example.org, to:carla", "from:example.org, to:carla", "from:ann and to:carla",
+            "from: example.org to: Carla Ruiz <carla@example.com>", "Ruiz<carla@example.com>",
+            "From: Lee, Ann <lee@example.org> To: Ruiz, Carla <carla@example.com>", "'carla@example.com'",
+            "carla@example.com.", "mailto:carla@example.com", "SMTP:carla@example.com", "> Cc: carla@example.com",
+            "To: Ruiz [mailto:carla@example.com]", "Ruiz <carla@example.com<mailto:carla@example.com>>",
+            "Ruiz (carla@example.com)", 'To: "boss@example.com" <carla@example.com>', "宛先：ｃａｒｌａ＠example.com",
+            "To: Ruiz and Sons - Back to School (Sales) <carla@example.com>", "carla[@]example[.]com")
 
 
 def mail(mid: int, word: str, digit: str, outcomes: list[tuple[str, str, str]]) -> dict:
@@ -76,7 +83,10 @@ def finding(node: Node, hana: Browser) -> None:
                        ("From: Carla Ruiz <carla@example.com>", []), ('To: "Ruiz, C" <carla@example.com>', [2]),
                        ("carla@example.com,", [2]), ("carla@example.com, bob@example.com", [4, 3, 2, 1]),
                        ('To: "Ruiz, C" <carla@example.com>; Bob <bob@example.com>', [4, 3, 2, 1]),
-                       ("Message-ID: <3@example.org>", [3])):
+                       ("Message-ID: <3@example.org>", [3]), ("Message-ID:\r\n <3@example.org>", [3]),
+                       ("carla or <3@example.org>", [3, 2]), ("from:bob <3@example.org>", []),
+                       ("to:carla, to:bob", [4, 3, 2, 1]), ("carla, bob", [4, 3, 2, 1]), ('"Ann Lee" dora', [2]),
+                       ("from: nobody to: Carla <carla@example.com>", []), *((one, [2]) for one in TO_CARLA)):
         status, answer = hana.call("delivery.search", {"text": text})
         check_equal(f"{text}: {status} {answer}", [one["mid"] for one in answer.get("messages", [{"mid": 0}])], mids)
     found = hana.call("delivery.search", {"text": "ann", "since_ms": AT_MS + 2})[1]["messages"]
@@ -87,7 +97,9 @@ def finding(node: Node, hana: Browser) -> None:
                 [[("quarantined", ["bob@example.com"], "", "Policy", "")],
                  [("dropped", ["bob@example.com"], "virus", "", "")],
                  [("bounced", ["carla@example.com", "dora@example.com"], "", "", "5.1.1")]])
-    for text in (" ", '""', "from:", "ann -bob", "Subject: ann", "a\nb\nc\nd\ne"):
+    for text in (" ", '""', "from:", "ann -bob", "Subject: ann", "a\nb\nc\nd\ne", "*@example.org", "ann not bob",
+                 "from ann to bob", "to:(carla or bob)", "from: to:bob", "件名： ann", "subject:x <3@example.org>",
+                 "a " * 100, "<", "'.", "mailto:", "to:(carla@example.com or bob@example.com)"):
         check_equal(f"refused: {text!r}", hana.call("delivery.search", {"text": text})[0], 400)
     entries = node.call("access.list", {"text": "nobody@example.com", "action": "search"})["entries"]
     check_equal("the access log", [one["actor"] for one in entries], ["operator hana"])
