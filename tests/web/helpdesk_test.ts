@@ -20,6 +20,11 @@ test('help desk: the page is one box, and explains a bounce', async () => {
     await box.fill('ann@example.com');
     await box.press('Enter');
     await page.getByText('the mailbox is full (5.2.2)').waitFor();
+    const text = await page.locator('.desk-message').innerText();
+    assert.match(text, /Continued as another message for ann@example.com/);
+    assert.match(text, /The log names no outcome for ann@example.com/);
+    assert.doesNotMatch(text, /Dropped/);
+    assert.match(text, /ESA1 · MID 7/);
     assert.equal(await page.getByRole('navigation').count(), 0);
   });
 });

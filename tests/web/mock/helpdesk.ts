@@ -12,9 +12,15 @@ export function deliveries(text: string): Deliveries {
   const at = ago(60_000);
   const recipients = [RECIPIENT];
   const result = { disposition: 'bounced', recipients, at, quarantine: '', cause: '', name: '', code: '5.2.2' };
-  const message = { at, sender: 'bob@example.org', from: '', recipients, message_id: '', serial: 'S', mid: 7 };
+  const message = { at, sender: 'bob@example.org', from: '', recipients, message_id: '', serial: 'ESA1', mid: 7 };
+  const results = [
+    result,
+    { ...result, disposition: 'split', code: '' },
+    { ...result, disposition: 'finished', code: '' },
+    { ...result, disposition: 'dropped', cause: 'expired', quarantine: 'Policy', code: '' },
+  ].map(one => ({ ...one, unlisted: 0 }));
   return {
-    messages: text === RECIPIENT ? [{ ...message, results: [{ ...result, unlisted: 0 }], findings: [] }] : [],
+    messages: text === RECIPIENT ? [{ ...message, results, findings: [] }] : [],
     more: false,
     incomplete: false,
     deleted_before: null,

@@ -6,18 +6,16 @@
 import { useState } from 'preact/hooks';
 import { useReply } from '../live/reply';
 import { Button, Field } from '../show/controls';
-import { Foreign, plain } from '../show/foreign';
+import { Foreign } from '../show/foreign';
 import { Brand, Icon } from '../show/icon';
 import { Moment, moment } from '../show/time';
 import type { Deliveries, DeliveryResult, MailDelivery, Time } from '../wire/types';
-import { parts, t, word } from '../words/words';
+import { t, word } from '../words/words';
 import { NoticeLine, Person } from './frame';
 import { Failed } from './freshness';
-import { whyOf } from './result_text';
+import { sentenceOf, whyOf } from './result_text';
 import { anyOfLines } from './search_key';
 import { PasswordDialog } from './sign_in';
-
-const told = ['delivered', 'quarantined', 'pending', 'dropped', 'bounced', 'rejected', 'aborted'] as const;
 
 /* Status codes of RFC 3463 that a caller can do something about. */
 const codes = [
@@ -29,22 +27,6 @@ const codes = [
 function reasonOf({ cause, name, quarantine, code }: DeliveryResult): string {
   const sentence = codes.find(([pattern]) => pattern.test(code))?.[1] ?? 'desk_code';
   return whyOf({ cause, name, quarantine }) || (code && t(sentence, { code }));
-}
-
-function Result({ result }: { result: DeliveryResult }) {
-  const known = result.recipients.length > 0 && told.find(one => one === result.disposition);
-  const who = (
-    <b>
-      <Foreign text={result.recipients.join(', ')} max={4000} />
-      {result.unlisted > 0 && ` ${t('and_more', { n: result.unlisted })}`}
-    </b>
-  );
-  let what: preact.ComponentChildren = known ? parts(`result_${known}`, { who }) : word('outcome', result.disposition);
-  if (known === 'quarantined' && result.quarantine) {
-    what = parts('result_held_in', { who, quarantine: plain(result.quarantine, 80) });
-  }
-  const why = reasonOf(result);
-  return <p>{why ? parts('result_why', { what, why }) : parts('result_alone', { what })}</p>;
 }
 
 function Message({ message }: { message: MailDelivery }) {
@@ -61,12 +43,14 @@ function Message({ message }: { message: MailDelivery }) {
       </p>
       <div class="answer">
         {message.results.map(result => (
-          <Result result={result} />
+          <p>{sentenceOf(result, reasonOf(result), result.recipients.length)}</p>
         ))}
       </div>
       <p class="dim">
         <Foreign
-          text={[message.from, message.message_id, message.mid && `MID ${message.mid}`].filter(Boolean).join(' · ')}
+          text={[message.from, message.message_id, message.serial, message.mid && `MID ${message.mid}`]
+            .filter(Boolean)
+            .join(' · ')}
           max={600}
         />
       </p>

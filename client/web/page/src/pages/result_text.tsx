@@ -9,6 +9,7 @@ import type { MessageRecord, RecordResult, StoredRecord } from '../wire/types';
 import { parts, sentenceFor, t, word } from '../words/words';
 
 const RECIPIENTS_SHOWN = 3;
+const ADDRESS_SIZE_MAX = 330;
 
 /* The cause in words, else the log's own; empty if there are none. */
 export function whyOf({ cause = '', name = '', quarantine = '', response = '' }: Partial<RecordResult>): string {
@@ -22,11 +23,11 @@ export function whyOf({ cause = '', name = '', quarantine = '', response = '' }:
   return about ? t('why_named', { why: word('cause', cause), name: plain(about, 80) }) : word('cause', cause);
 }
 
-function Who({ recipients, unlisted }: { recipients: string[]; unlisted: number }) {
-  const more = Math.max(recipients.length - RECIPIENTS_SHOWN, 0) + unlisted;
+function Who({ result: { recipients = [], unlisted = 0 }, max }: { result: RecordResult; max: number }) {
+  const more = Math.max(recipients.length - max, 0) + unlisted;
   return (
     <b title={more > 0 ? plain(recipients.join(', '), 4000) : undefined}>
-      <Foreign text={recipients.slice(0, RECIPIENTS_SHOWN).join(', ')} max={1000} />
+      <Foreign text={recipients.slice(0, max).join(', ')} max={max * ADDRESS_SIZE_MAX} />
       {more > 0 && ` ${t('and_more', { n: more })}`}
     </b>
   );
@@ -44,26 +45,23 @@ const told = [
   'finished',
 ] as const;
 
-function whatOf(record: MessageRecord, { disposition, recipients = [], unlisted = 0, quarantine }: RecordResult) {
-  const known = told.find(one => one === disposition);
-  if (!known || recipients.length === 0) {
-    return word(record.direction === 'web' ? 'web' : 'outcome', disposition);
-  }
-  const who = <Who recipients={recipients} unlisted={unlisted} />;
-  return known === 'quarantined' && quarantine
-    ? parts('result_held_in', { who, quarantine: plain(quarantine, 80) })
-    : parts(`result_${known}`, { who });
-}
-
-/* What happened later belongs into the sentence itself. */
-function sequelOf({ cause, recipients = [], unlisted = 0, quarantine }: RecordResult) {
-  const who = recipients.length > 0 && <Who recipients={recipients} unlisted={unlisted} />;
+/* It names up to `max` recipients. What happened later belongs into the sentence itself, in place of `why`. */
+export function sentenceOf(result: RecordResult, why: string, max: number, kind: 'web' | 'outcome' = 'outcome') {
+  const { disposition, cause, recipients = [] } = result;
+  const quarantine = plain(result.quarantine ?? '', 80);
+  const who = recipients.length > 0 && <Who result={result} max={max} />;
   if (who && cause === 'removed') {
-    return parts('result_removed', { who });
+    return parts('result_alone', { what: parts('result_removed', { who }) });
   }
-  return who && cause === 'expired' && quarantine
-    ? parts('result_expired', { who, quarantine: plain(quarantine, 80) })
-    : null;
+  if (who && cause === 'expired' && quarantine) {
+    return parts('result_alone', { what: parts('result_expired', { who, quarantine }) });
+  }
+  const known = who && told.find(one => one === disposition);
+  let what: preact.ComponentChildren = known ? parts(`result_${known}`, { who }) : word(kind, disposition);
+  if (known === 'quarantined' && quarantine) {
+    what = parts('result_held_in', { who, quarantine });
+  }
+  return why ? parts('result_why', { what, why }) : parts('result_alone', { what });
 }
 
 function Copies({ record }: { record: MessageRecord }) {
@@ -85,18 +83,13 @@ export function Results({ of: { record, results = [] } }: { of: StoredRecord }) 
   return (
     <div class="answer">
       {results.map(result => {
-        const sequel = sequelOf(result);
-        if (sequel) {
-          return <p>{parts('result_alone', { what: sequel })}</p>;
-        }
-        const what = whatOf(record, result);
         const needsReason = record.direction !== 'web' && ['quarantined', 'dropped'].includes(result.disposition);
         const why =
           whyOf(record.direction === 'web' ? { ...result, response: '' } : result) ||
-          (needsReason && t('held_no_reason'));
+          (needsReason ? t('held_no_reason') : '');
         return (
           <p>
-            {why ? parts('result_why', { what, why }) : parts('result_alone', { what })}
+            {sentenceOf(result, why, RECIPIENTS_SHOWN, record.direction === 'web' ? 'web' : 'outcome')}
             {result.disposition === 'split' && <Copies record={record} />}
           </p>
         );
