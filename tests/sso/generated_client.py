@@ -4,18 +4,21 @@ SPDX-License-Identifier: Apache-2.0
 """
 import json
 import os
+import pathlib
+import shutil
 import subprocess
 import sys
 
 from api_test import new_script
-from muster_cluster import Cluster, World
+from muster_cluster import Cluster, Node, World
 from muster_slapd import make_certificate
 from muster_wait import Failure, check, check_equal, wait_for
 from web_test import begin
 
+MANUAL = pathlib.Path(__file__).parents[2] / "docs/api.md"
 BAIT = "https://wage-desk.test/in"
 REPORTED = f"From: a@bulk.test\r\nTo: ann@example.com\r\nSubject: 給与\r\nMessage-ID: <1@bulk.test>\r\n\r\n{BAIT}\r\n"
-AT_MS = 1767225600000
+AT_MS = 1769904000000  # 2026-02-01
 COMMON = {"revision": 1, "complete": True, "disposition": "delivered",
           "observables": [{"type": "url", "value": BAIT}, {"type": "domain", "value": "wage-desk.test"}]}
 RECORDS = [{**COMMON, "serial": "ESA1", "mid": 1, "start_ms": AT_MS, "last_ms": AT_MS, "direction": "incoming",
@@ -23,6 +26,21 @@ RECORDS = [{**COMMON, "serial": "ESA1", "mid": 1, "start_ms": AT_MS, "last_ms": 
             "message_id": "<1@bulk.test>"},
            {**COMMON, "serial": "WSA1", "mid": 0, "icid": 1, "start_ms": AT_MS + 60000, "last_ms": AT_MS + 60000,
             "direction": "web", "request": {"user": "ann", "method": "GET", "url": BAIT, "status": 200}}]
+
+
+def type_examples(world: World, node: Node, address: str, certificate: str) -> None:
+    """The manual's commands, with only the host and the domain replaced. This site has no gateway and no alert."""
+    lines = [line for line in MANUAL.read_text().split("## Calls")[0].splitlines() if line.startswith("    ")]
+    script = "\n".join(lines).replace("mx1.example.com:8443", address).replace("evil.example", "wage-desk.test")
+    shutil.copy(certificate, os.path.join(world.directory, "muster-ca.pem"))
+    pathlib.Path(world.directory, "reported.eml").write_text(REPORTED)
+    muster = f'muster() {{ "{world.program("muster")}" --socket "{node.socket}" "$@"; }}\n'
+    result = subprocess.run(["bash", "-c", muster + script], cwd=world.directory, env={"PATH": os.environ["PATH"]},
+                            capture_output=True, text=True, check=False)
+    check_equal("curl's failures", [line for line in result.stderr.splitlines() if line.startswith("curl:")],
+                ["curl: (22) The requested URL returned error: 404"] * 2)
+    for wanted in ("a@bulk.test\t給与\n", "time,appliance", "\nann\n", "no_rest_access", "no alert 7"):
+        check(wanted in result.stdout, f"{wanted!r} in {result.stdout} {result.stderr}")
 
 
 def main(work: str) -> None:
@@ -34,8 +52,9 @@ def main(work: str) -> None:
         key = os.path.join(world.directory, "page.key")
         os.chmod(key, 0o644)
         address = begin(world, node, "--certificate", certificate, "--key", key).address
-        token = wait_for("a token", lambda: new_script(node, address, "soar", "viewer"), 30, (Failure,)).token
+        token = wait_for("a token", lambda: new_script(node, address, "reports", "viewer"), 30, (Failure,)).token
         node.call("records.submit", {"feed": "test", "records": RECORDS})
+        type_examples(world, node, address, certificate)
         for command in (["curl", "-fsS", "--noproxy", "*", "--cacert", certificate, "-o", "openapi.json",
                          f"https://{address}/api/v1/openapi.json"],
                         ["node_modules/.bin/openapi-typescript", "openapi.json", "-o", "muster.d.ts"],
