@@ -227,9 +227,9 @@ void readiness_finish(struct readiness *readiness)
         }
         struct need *need =
             add_need(readiness, "quarantine", is_spam ? REMEDY_SPAM : own->quarantine);
-        if (own->result != TRIAL_HOLDS &&
-            (central->result == TRIAL_HOLDS ||
-             (central->result > TRIAL_REFUSED && own->result != TRIAL_FAILED))) {
+        /* The mail in a central quarantine may be that of other gateways, so it excuses no failure. */
+        if (own->result != TRIAL_HOLDS && own->result != TRIAL_FAILED &&
+            central->result > TRIAL_REFUSED) {
             settle_quarantine(need, central, "on the management appliance", false);
         } else {
             settle_quarantine(need, own, "", is_spam || readiness->may_be_local);

@@ -302,7 +302,9 @@ class Test:
         contains(self.muster("appliance", "check", "sma", "--rest", expect=EXIT_UNREACHABLE), "HTTP 404", "/sma")
         self.add_manager("--replace", path="/sma/api/v2.0")
         check_equal("what is lacking", (self.needs(0, "sma"), self.needs(0)), ({}, {}))
-        self.state(absent=["Policy", "Phish", ""],
+        self.state(absent=[""], denied=["Policy"])
+        contains(self.needs(EXIT_UNREACHABLE)["quarantine Policy"], "failed", "privilege")
+        self.state(absent=["Policy", "Phish", ""], denied=[],
                    filters=[OF_SENDERS, rule("u", f"dictionary-match('{URLS}')", "quarantine('Phish');")])
         self.sma.state(denied=["Phish"])
         for name in "sma", "esa":
