@@ -113,6 +113,40 @@ test('triage: a stored message and a search lead to it', async () => {
   await stage.visit({ who: 'analyst', at: 'triage?mid=1' }, page => page.getByText('No matching messages').waitFor());
 });
 
+test('triage: it begins neither with a forward, nor with another message of the same MID', async () => {
+  await stage.visit({ who: 'analyst' }, async page => {
+    const { mail } = stage.mock.world;
+    const first = mail.find(one => one.record.sender?.endsWith(wave.domain));
+    assert.ok(first);
+    const add = (subject: string, direction: string, mid: number, minutes: number) => {
+      const start = new Date(Date.parse(first.record.start ?? '') + minutes * 60_000).toISOString();
+      const record = { ...first.record, sender: 'x@again.example', subject, direction, mid, start, last: start };
+      mail.push({ ...first, sequence: mail.length + 1, record });
+    };
+    add('Original', 'incoming', 7, 0);
+    add('After a reset', 'incoming', 7, 1);
+    add('Forward', 'outgoing', 8, 2);
+    const open = (to: string) => page.evaluate(hash => location.assign(hash), to);
+    const subjectAfter = async (step: () => Promise<void>) => {
+      const [request] = await Promise.all([page.waitForRequest(/report.triage/), step()]);
+      return /"subject":"(.*?)"/.exec(request.postData() ?? '')?.[1];
+    };
+    assert.equal(await subjectAfter(() => open('#/triage?sender=x@again.example')), 'Original');
+    await open('#/triage?mid=8');
+    await page.getByText('This is outgoing mail').waitFor();
+    await open('#/messages?mid=7');
+    await page
+      .getByRole('row', { name: /After a reset/ })
+      .locator('a.row-link')
+      .click();
+    await page.locator('.one header button.pivot').click();
+    assert.equal(
+      await subjectAfter(() => page.getByRole('button', { name: 'Find its wave' }).click()),
+      'After a reset',
+    );
+  });
+});
+
 test('triage: a guess, a mail that is not found and a refusal never show the wave before them', async () => {
   await stage.visit({ who: 'analyst' }, async page => {
     await dropFile(page, mail().replace(/Message-ID.*\n/, ''));

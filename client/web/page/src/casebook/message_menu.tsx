@@ -9,7 +9,7 @@ import { Popup } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { address, go } from '../show/route';
 import { exists, mayCall } from '../wire/session';
-import type { StoredRecord } from '../wire/types';
+import type { MessageRecord, StoredRecord } from '../wire/types';
 import { errorWords } from '../words/trouble';
 import { t, word } from '../words/words';
 import { acts, messageName, type RecordAct } from './held_act';
@@ -58,6 +58,12 @@ function Actions({ of, next }: ActionsProps) {
   return <>{items}</>;
 }
 
+/* With its period, because a gateway may give a MID again. */
+function triageOf({ mid, serial, start, last }: MessageRecord): string {
+  const period = start ? { from: start, until: new Date(Date.parse(last ?? start) + 1000).toISOString() } : {};
+  return address('triage', '', { mid: String(mid), serial, ...period });
+}
+
 export function MessageMenu({ of, anchor, next }: ActionsProps & { anchor: Element }) {
   const { record } = of;
   const { message_id, sender, serial, mid } = record;
@@ -81,7 +87,7 @@ export function MessageMenu({ of, anchor, next }: ActionsProps & { anchor: Eleme
         {t(message_id ? 'show_same_id' : 'show_messages')}
       </Item>
       {exists('report.triage') && record.direction !== 'outgoing' && (
-        <Item icon="tray" act={() => go(address('triage', '', { mid: String(mid), serial }))}>
+        <Item icon="tray" act={() => go(triageOf(record))}>
           {t('triage_this')}
         </Item>
       )}

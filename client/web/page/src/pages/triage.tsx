@@ -1,6 +1,6 @@
 /*
  * Triage: from a reported mail to its wave and its people. The mail is the one that was dropped or pasted, or the
- * newest message of the search in the address: #/triage?mid=4711&serial=... or #/triage?q=...
+ * first incoming message of the search in the address: #/triage?mid=4711&serial=... or #/triage?q=...
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -27,6 +27,7 @@ import { type Choices, Features, searchAddress } from './triage_features';
 
 const FILE_SIZE_MAX = 50 * 2 ** 20;
 const DAY_MS = 86_400_000;
+const CANDIDATES_MAX = 100;
 
 async function triageFile(file: Blob): Promise<Triage> {
   if (file.size > FILE_SIZE_MAX) {
@@ -40,11 +41,16 @@ async function triageFile(file: Blob): Promise<Triage> {
   return answer;
 }
 
+/* A forward has the links and files of its original, but comes later. */
 async function triageStored(search: Search): Promise<Triage> {
   const also = [...(search.also ?? []), { key: 'class', value: 'mail' }];
-  const record = (await read('records.search', { ...search, also, limit: 1 })).records?.[0]?.record;
+  const { records = [] } = await read('records.search', { ...search, also, limit: CANDIDATES_MAX });
+  const messages = records.map(one => one.record).filter(one => one.mid);
+  const [record] = messages
+    .filter(one => one.direction !== 'outgoing')
+    .sort((one, other) => Date.parse(one.start ?? '') - Date.parse(other.start ?? ''));
   if (!record) {
-    throw new CallError(code.notFound, t('nothing_found'));
+    throw new CallError(code.notFound, t(messages.length > 0 ? 'triage_only_outgoing' : 'nothing_found'));
   }
   const { message_id = '', sender = '', subject = '', mid, start } = record;
   const recipients = record.recipients?.slice(0, 1) ?? [];
