@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "cli_output.h"
+#include "cli_search.h"
 #include "cmd.h"
 #include "cmd_records.h"
 #include "protocol/wave.h"
@@ -56,6 +57,8 @@ struct containment {
     /* delete, release or keep. */
     struct slice held;
     struct slice reason;
+    /* The wave has more to block, of what was asked for, than the plan. */
+    bool lacks_blocks;
 };
 
 static const struct codec_field containment_fields[] = {
@@ -156,6 +159,17 @@ static const char *explain_guess(const struct rpc_held_copy *copy, bool is_chose
                      : "one there looks the same; --guessed includes it";
 }
 
+static bool stays_held(const struct item *item)
+{
+    return item->copy != NULL && item->copy->also_in.size > 0 && is(item->what, "release");
+}
+
+static struct slice explain_staying(struct cli *cli, const struct rpc_held_copy *copy)
+{
+    return record_text(cli, "it stays held: the quarantine %.*s has it too",
+                       SLICE_ARG(copy->also_in));
+}
+
 static struct item choose_copy(struct cli *cli, const struct rpc_held_copy *copy, struct slice held)
 {
     const bool is_guess = is(copy->state, "guessed");
@@ -171,7 +185,12 @@ static struct item choose_copy(struct cli *cli, const struct rpc_held_copy *copy
         .detail = copy->error,
         .copy = copy,
     };
-    if (is_guess) {
+    if (copy->further && is(held, "delete")) {
+        item.state = slice_of("left");
+        item.detail = slice_of("deleting it from one quarantine is enough");
+    } else if (is_chosen && stays_held(&item)) {
+        item.detail = explain_staying(cli, copy);
+    } else if (is_guess) {
         item.detail = slice_of(explain_guess(copy, is_chosen));
     } else if (is(copy->state, "gone")) {
         item.detail = slice_of("the quarantine no longer shows it");
@@ -180,6 +199,19 @@ static struct item choose_copy(struct cli *cli, const struct rpc_held_copy *copy
                                                          : "the log does not name the quarantine");
     }
     return item;
+}
+
+static bool lacks_blocks(const struct cli *cli, const struct containment *containment,
+                         unsigned kinds)
+{
+    const struct rpc_wave_plan *plan = &containment->plan;
+    const struct slice *types = plan->more_blocks.items;
+    for (size_t i = 0; i < plan->more_blocks.count; i++) {
+        if ((kinds >> find_kind((struct slice){0}, types[i]) & 1U) != 0) {
+            return true;
+        }
+    }
+    return plan->more_telling && !cli_has(cli, CLI_BLOCK) && !is(containment->held, "release");
 }
 
 /* The block list comes first: it stops what is still arriving. */
@@ -196,6 +228,7 @@ static bool choose(struct cli *cli, struct containment *containment, unsigned ki
                        : choose_copy(cli, &copies[i - plan->blocks.count], containment->held);
     }
     containment->items = (struct codec_list){items, count};
+    containment->lacks_blocks = lacks_blocks(cli, containment, kinds);
     return items != NULL;
 }
 
@@ -266,6 +299,15 @@ static void print_plan(struct cli *cli, const struct containment *containment)
             print_group(cli, &containment->items, &items[i]);
         }
     }
+    for (size_t i = 0; i < plan->more_blocks.count; i++) {
+        const size_t kind =
+            find_kind((struct slice){0}, ((const struct slice *)plan->more_blocks.items)[i]);
+        (void)fprintf(
+            stderr,
+            "The wave has more %ss than one step lists. Contain the rest with a narrower search.\n",
+            kind < COUNT(block_kinds) ? block_kinds[kind].words : "value");
+    }
+    cli_note_gaps(cli, &(struct answer_gaps){.freshness = wave->gaps});
     if (plan->more_copies) {
         (void)fprintf(stderr, "More copies are held than one step takes. Run it again once the "
                               "logs have these, or with an earlier --until.\n");
@@ -417,6 +459,11 @@ static void take_answer(struct cli *cli, const struct rpc_pivot_answer *answer, 
     item->action = answer->id;
     item->state = is(answer->state, "asked") ? slice_of("unknown") : answer->state;
     item->detail = detail_of(cli, answer);
+    if (is(item->state, "done") && stays_held(item)) {
+        const struct slice staying = explain_staying(cli, item->copy);
+        item->detail = record_text(cli, "%.*s%s%.*s", SLICE_ARG(staying),
+                                   item->detail.size > 0 ? "; " : "", SLICE_ARG(item->detail));
+    }
     if (item->copy != NULL && is(answer->state, "unknown")) {
         look_for_copy(cli, item);
     }
@@ -488,19 +535,26 @@ static void act(struct cli *cli, struct containment *containment)
     cmd_progress_end(last);
 }
 
+static bool may_be_left(const struct item *item)
+{
+    if (item->copy == NULL || (item->copy->further && is(item->what, "delete"))) {
+        return false;
+    }
+    return stays_held(item) || (is(item->state, "left") && !is(item->copy->state, "gone"));
+}
+
 static int exit_of(const struct containment *containment)
 {
     const struct item *items = containment->items.items;
     const bool wants_copies = !is(containment->held, "keep");
     bool has_failed = false;
-    bool is_left = wants_copies && containment->plan.more_copies;
+    bool is_left = containment->lacks_blocks || (wants_copies && containment->plan.more_copies);
     for (size_t i = 0; i < containment->items.count; i++) {
         if (is(items[i].state, "unknown")) {
             return CLI_EXIT_UNKNOWN;
         }
         has_failed = has_failed || is(items[i].state, "failed");
-        is_left = is_left || (wants_copies && items[i].copy != NULL && is(items[i].state, "left") &&
-                              !is(items[i].copy->state, "gone"));
+        is_left = is_left || (wants_copies && may_be_left(&items[i]));
     }
     if (containment->plan.no_actions.size > 0) {
         return CLI_EXIT_REFUSED;

@@ -207,17 +207,22 @@ struct slice message_quarantine_name(struct slice text)
     return close == NULL ? (struct slice){0} : (struct slice){open + 1, (size_t)(close - open - 1)};
 }
 
+bool message_event_holds(const struct message_record *record, size_t index)
+{
+    const struct quarantine_event *events = record->quarantine_events.items;
+    bool holds = message_disposition_is(events[index].action, MESSAGE_QUARANTINED);
+    for (size_t later = index + 1; holds && later < record->quarantine_events.count; later++) {
+        holds = !slice_equal(message_quarantine_name(events[later].text),
+                             message_quarantine_name(events[index].text));
+    }
+    return holds;
+}
+
 const struct quarantine_event *message_last_hold(const struct message_record *record)
 {
     const struct quarantine_event *events = record->quarantine_events.items;
-    const size_t count = record->quarantine_events.count;
-    for (size_t i = count; i > 0; i--) {
-        bool holds = message_disposition_is(events[i - 1].action, MESSAGE_QUARANTINED);
-        for (size_t later = i; holds && later < count; later++) {
-            holds = !slice_equal(message_quarantine_name(events[later].text),
-                                 message_quarantine_name(events[i - 1].text));
-        }
-        if (holds) {
+    for (size_t i = record->quarantine_events.count; i > 0; i--) {
+        if (message_event_holds(record, i - 1)) {
             return &events[i - 1];
         }
     }

@@ -54,6 +54,7 @@ static const struct codec_field wave_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_wave, 10, lists, CODEC_LIST, WAVE_LISTS_MAX, &list_codec),
     CODEC_OPTIONAL(struct rpc_wave, 11, has_web, CODEC_BOOL, 1),
     CODEC_FIELD(struct rpc_wave, 12, complete, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave, 13, gaps, CODEC_MESSAGE, 0, &rpc_freshness_codec),
 };
 const struct codec rpc_wave_codec = CODEC(struct rpc_wave, "wave", wave_fields);
 
@@ -112,6 +113,8 @@ static const struct codec_field copy_fields[] = {
     CODEC_OPTIONAL(struct rpc_held_copy, 10, sender, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 11, subject, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 12, unlike, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_held_copy, 13, further, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_held_copy, 14, also_in, CODEC_TEXT, RPC_NAME_SIZE_MAX),
 };
 const struct codec rpc_held_copy_codec = CODEC(struct rpc_held_copy, "held_copy", copy_fields);
 
@@ -139,6 +142,8 @@ static const struct codec_field plan_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_plan, 7, gateways, CODEC_TEXTS, PIVOT_ROWS_MAX),
     CODEC_OPTIONAL(struct rpc_wave_plan, 8, no_actions, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_NESTED(struct rpc_wave_plan, 9, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_OPTIONAL(struct rpc_wave_plan, 10, more_blocks, CODEC_TEXTS, WAVE_BLOCKS_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_plan, 11, more_telling, CODEC_BOOL, 1),
 };
 const struct codec rpc_wave_plan_codec = CODEC(struct rpc_wave_plan, "wave_plan", plan_fields);
 

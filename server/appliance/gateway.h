@@ -22,6 +22,7 @@
 #ifndef SERVER_GATEWAY_H
 #define SERVER_GATEWAY_H
 
+#include "protocol/remedy.h"
 #include "visit.h"
 
 /* ---- Dictionaries ---- */
@@ -90,9 +91,6 @@ MUST_USE struct status gateway_read_filters(struct visit *visit, struct arena *a
 /* ---- Quarantines ---- */
 
 #define QUARANTINE_ROWS_MAX 100
-
-/* A policy quarantine may be called "Spam", as users call the spam quarantine. This before such a name tells it apart. */
-#define QUARANTINE_POLICY_MARK "policy:"
 
 /* Whether a name is "spam", in any letter case. */
 bool quarantine_is_called_spam(struct slice name);

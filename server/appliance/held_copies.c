@@ -18,12 +18,15 @@
 #define NEAR_MS UINT64_C(600000)
 /* A log may have been read in the wrong time zone. */
 #define FAR_MS UINT64_C(86400000)
+/* In UTF-8. A text is cut between characters. */
+#define CHARACTER_SIZE_MAX 4
 
 /* Of several appliances, the one that comes last here says what became of a message. */
 enum copy_state {
     COPY_NO_ACCESS,
     COPY_GONE,
     COPY_UNREAD,
+    COPY_UNSURE,
     COPY_GUESSED,
     COPY_FOUND,
     /* It is the copy of another recipient of the same message. */
@@ -35,6 +38,12 @@ struct finding {
     struct quarantine_query query;
     uint64_t id;
     struct slice error;
+    /* Why a row that no message has is not taken for this one; NULL if there is no such row. */
+    const char *doubt;
+    /* Such a row fits as well as that of `id`. */
+    bool has_twin;
+    /* As in struct rpc_held_copy. */
+    char also_in[RPC_NAME_SIZE_MAX + 1];
 };
 
 struct lookup;
@@ -89,49 +98,152 @@ static bool is_within(const struct quarantine_row *row, const struct held_messag
            row->received_ms <= held->last_ms + span_ms;
 }
 
-static bool has_recipient(const struct quarantine_row *row, struct slice recipient)
+enum agreement { AGREEMENT_NO, AGREEMENT_UNKNOWN, AGREEMENT_YES };
+
+static enum agreement compare_recipients(const struct quarantine_row *row, struct codec_list logged)
 {
+    const struct slice *names = logged.items;
     for (size_t i = 0; i < row->recipient_count; i++) {
-        if (is_same(row->recipients[i], recipient)) {
+        for (size_t j = 0; j < logged.count; j++) {
+            if (is_same(row->recipients[i], names[j])) {
+                return AGREEMENT_YES;
+            }
+        }
+    }
+    const bool is_whole = row->recipient_count > 0 && row->recipient_count == row->recipient_total;
+    return is_whole && logged.count > 0 ? AGREEMENT_NO : AGREEMENT_UNKNOWN;
+}
+
+/* Folding changes the blanks of a header. */
+static void remove_blanks(struct slice text, char out[WAVE_TEXT_SIZE_MAX + 1])
+{
+    const char *bytes = text.data;
+    size_t size = 0;
+    for (size_t i = 0; i < text.size && size < WAVE_TEXT_SIZE_MAX; i++) {
+        if ((unsigned char)bytes[i] > ' ') {
+            out[size++] = bytes[i];
+        }
+    }
+    out[size] = '\0';
+}
+
+/* A gateway puts tags such as [SPAM] before a subject after it has logged it. Whether a quarantine
+ * decodes encoded words is not published. */
+static enum agreement compare_subjects(const struct quarantine_row *row, struct slice subject)
+{
+    char shown[WAVE_TEXT_SIZE_MAX + 1];
+    char logged[WAVE_TEXT_SIZE_MAX + 1];
+    const bool is_cut = row->subject.size + CHARACTER_SIZE_MAX > GATEWAY_TEXT_SIZE_MAX;
+    remove_blanks(row->subject, shown);
+    remove_blanks(subject, logged);
+    const char *rest = shown;
+    while (strncmp(rest, logged, is_cut && rest[0] != '\0' ? strlen(rest) : sizeof logged) != 0) {
+        const char *tag_end = rest[0] == '[' ? strchr(rest, ']') : NULL;
+        if (tag_end == NULL) {
+            const bool is_readable = logged[0] != '\0' && strstr(shown, "=?") == NULL;
+            return is_readable ? AGREEMENT_NO : AGREEMENT_UNKNOWN;
+        }
+        rest = tag_end + 1;
+    }
+    return AGREEMENT_YES;
+}
+
+struct likeness {
+    enum copy_state state;
+    /* Of COPY_UNSURE. */
+    const char *why;
+};
+
+static struct likeness compare_spam(const struct quarantine_row *row,
+                                    const struct held_message *held)
+{
+    const bool has_sender =
+        is_same(row->sender, held->from) || is_same(row->sender, held->message->sender);
+    const enum agreement recipients = compare_recipients(row, held->recipients);
+    const enum agreement subjects = compare_subjects(row, held->message->subject);
+    if (recipients == AGREEMENT_NO || subjects == AGREEMENT_NO) {
+        return (struct likeness){.state = COPY_GONE};
+    }
+    if (has_sender && row->sender.size > 0 && recipients == AGREEMENT_YES &&
+        subjects == AGREEMENT_YES) {
+        return (struct likeness){.state = COPY_GUESSED};
+    }
+    /* The quarantine shows the From header, which not every log has. */
+    if (has_sender || held->from.size == 0) {
+        return (struct likeness){COPY_UNSURE,
+                                 "it holds a similar message, but too little can be compared"};
+    }
+    return (struct likeness){.state = COPY_GONE};
+}
+
+static struct likeness compare_by_mid(const struct lookup_visit *own,
+                                      const struct quarantine_row *row,
+                                      const struct held_message *held)
+{
+    const struct rpc_wave_message *message = held->message;
+    const bool has_sender = is_same(row->sender, message->sender);
+    if (row->esa_mid != message->mid || (!has_sender && message->sender.size > 0)) {
+        return (struct likeness){.state = COPY_GONE};
+    }
+    const struct slice serial =
+        own->is_manager ? origins_find(&own->lookup->origins, row->esa_host) : own->serial;
+    if (serial.size > 0 && !entry_serials_equal(serial, message->serial)) {
+        return (struct likeness){.state = COPY_GONE};
+    }
+    const enum agreement recipients = compare_recipients(row, held->recipients);
+    const enum agreement subjects = compare_subjects(row, message->subject);
+    if (!has_sender) {
+        return (struct likeness){COPY_UNSURE,
+                                 "its message with this MID has a sender, and the log has none"};
+    }
+    if (recipients == AGREEMENT_NO) {
+        return (struct likeness){COPY_UNSURE, "its message with this MID has other recipients"};
+    }
+    if (subjects == AGREEMENT_NO) {
+        return (struct likeness){COPY_UNSURE, "its message with this MID has another subject"};
+    }
+    const bool is_sure =
+        serial.size > 0 && recipients == AGREEMENT_YES && subjects == AGREEMENT_YES;
+    return (struct likeness){.state = is_sure ? COPY_FOUND : COPY_GUESSED};
+}
+
+/* `is_timely`: the appliance was asked for this message's period. It matters if the row has no time. */
+static struct likeness compare(const struct lookup_visit *own, const struct quarantine_row *row,
+                               const struct held_message *held, bool is_timely)
+{
+    const bool is_spam = held_message_is_spam(held);
+    /* The appliance tells whole minutes. */
+    const uint64_t span_ms = (is_spam ? NEAR_MS : FAR_MS) + 60000;
+    if (row->received_ms == 0 ? !is_timely : !is_within(row, held, span_ms)) {
+        return (struct likeness){.state = COPY_GONE};
+    }
+    return is_spam ? compare_spam(row, held) : compare_by_mid(own, row, held);
+}
+
+static bool is_logged_in(const struct lookup *lookup, const struct held_message *held,
+                         struct slice name)
+{
+    for (size_t i = 0; i < lookup->count; i++) {
+        if (lookup->messages[i].message == held->message &&
+            remedy_quarantine_is(lookup->messages[i].quarantine, name)) {
             return true;
         }
     }
     return false;
 }
 
-static bool looks_like(const struct quarantine_row *row, const struct held_message *held)
+static void note_other_quarantine(struct lookup_visit *own, const struct quarantine_row *row,
+                                  size_t index)
 {
-    const struct rpc_wave_message *message = held->message;
-    return row->sender.size > 0 &&
-           (is_same(row->sender, held->from) || is_same(row->sender, message->sender)) &&
-           slice_equal(row->subject, slice_cut(message->subject, GATEWAY_TEXT_SIZE_MAX)) &&
-           has_recipient(row, held->recipient);
-}
-
-/* `is_timely`: the appliance was asked for this message's period. It matters if the row has no time. */
-static enum copy_state compare(const struct lookup_visit *own, const struct quarantine_row *row,
-                               const struct held_message *held, bool is_timely)
-{
-    const struct rpc_wave_message *message = held->message;
-    const bool is_spam = held_message_is_spam(held);
-    /* The appliance tells whole minutes. */
-    const uint64_t span_ms = (is_spam ? NEAR_MS : FAR_MS) + 60000;
-    if (row->received_ms == 0 ? !is_timely : !is_within(row, held, span_ms)) {
-        return COPY_GONE;
+    struct finding *finding = &own->findings[index];
+    struct slice rest = row->quarantines;
+    struct slice name;
+    while (remedy_quarantine_next(&rest, &name)) {
+        if (!is_logged_in(own->lookup, &own->lookup->messages[index], name)) {
+            (void)slice_to_text(slice_cut(name, RPC_NAME_SIZE_MAX), finding->also_in,
+                                sizeof finding->also_in);
+        }
     }
-    if (is_spam) {
-        return looks_like(row, held) ? COPY_GUESSED : COPY_GONE;
-    }
-    if (row->esa_mid != message->mid ||
-        (message->sender.size > 0 && !is_same(row->sender, message->sender))) {
-        return COPY_GONE;
-    }
-    const struct slice serial =
-        own->is_manager ? origins_find(&own->lookup->origins, row->esa_host) : own->serial;
-    if (serial.size == 0) {
-        return COPY_GUESSED;
-    }
-    return entry_serials_equal(serial, message->serial) ? COPY_FOUND : COPY_GONE;
 }
 
 /* The message that already has this number of the quarantine; NULL if none does. */
@@ -155,7 +267,7 @@ static void match_rows(struct lookup_visit *own, const struct quarantine_query *
     struct finding *finding = &own->findings[index];
     for (size_t i = 0; i < rows->count && finding->state < COPY_FOUND; i++) {
         const struct quarantine_row *row = &rows->rows[i];
-        const enum copy_state state = compare(own, row, held, is_timely);
+        const enum copy_state state = compare(own, row, held, is_timely).state;
         if (state < COPY_GUESSED || state <= finding->state) {
             continue;
         }
@@ -163,8 +275,36 @@ static void match_rows(struct lookup_visit *own, const struct quarantine_query *
         if (owner == NULL || owner->message == held->message) {
             *finding = (struct finding){
                 .state = owner == NULL ? state : COPY_SHARED, .query = *query, .id = row->mid};
+            note_other_quarantine(own, row, index);
         }
     }
+}
+
+/* After match_rows() for all messages: look at the rows that are left over. */
+static void note_doubts(struct lookup_visit *own, const struct quarantine_rows *rows, size_t index,
+                        bool is_timely)
+{
+    const struct held_message *held = &own->lookup->messages[index];
+    struct finding *finding = &own->findings[index];
+    for (size_t i = 0; i < rows->count && !finding->has_twin; i++) {
+        const struct likeness likeness = compare(own, &rows->rows[i], held, is_timely);
+        if (likeness.state == COPY_GONE ||
+            find_owner(own, held->quarantine, rows->rows[i].mid) != NULL) {
+            continue;
+        }
+        if (likeness.state == COPY_UNSURE) {
+            finding->doubt = likeness.why;
+        } else if (likeness.state == finding->state) {
+            finding->doubt = "several of its messages fit this one equally";
+            finding->has_twin = true;
+        }
+    }
+}
+
+static bool is_searched(const struct lookup_visit *own, size_t index, struct slice quarantine)
+{
+    const struct held_message *held = &own->lookup->messages[index];
+    return may_hold(own, held) && is_same(held->quarantine, quarantine);
 }
 
 static struct quarantine_query query_for(const struct held_message *held, struct slice name,
@@ -196,9 +336,13 @@ static bool search(struct lookup_visit *own, size_t index, struct slice name, bo
         own->failed_quarantine = name;
     }
     for (size_t i = 0; i < lookup->count && !failed(status); i++) {
-        if (may_hold(own, &lookup->messages[i]) &&
-            is_same(lookup->messages[i].quarantine, held->quarantine)) {
+        if (is_searched(own, i, held->quarantine)) {
             match_rows(own, &query, &rows, i, i == index);
+        }
+    }
+    for (size_t i = 0; i < lookup->count && !failed(status); i++) {
+        if (is_searched(own, i, held->quarantine)) {
+            note_doubts(own, &rows, i, i == index);
         }
     }
     arena_release(&arena);
@@ -260,6 +404,13 @@ static void run_visit(struct visit *visit)
     for (size_t i = 0; i < own->lookup->count && is_identified; i++) {
         look_for(own, i);
     }
+    for (size_t i = 0; i < own->lookup->count; i++) {
+        struct finding *finding = &own->findings[i];
+        if (finding->doubt != NULL && (finding->has_twin || finding->state < COPY_GUESSED)) {
+            finding->state = COPY_UNSURE;
+            finding->error = slice_of(finding->doubt);
+        }
+    }
 }
 
 /* ---- On the loop ---- */
@@ -284,6 +435,7 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
     static const char *const names[] = {
         [COPY_NO_ACCESS] = "no_access", [COPY_GONE] = "gone",   [COPY_UNREAD] = "unread",
         [COPY_GUESSED] = "guessed",     [COPY_FOUND] = "found", [COPY_SHARED] = "",
+        [COPY_UNSURE] = "unsure",
     };
     const struct held_message *held = &lookup->messages[index];
     const struct lookup_visit *best = NULL;
@@ -307,11 +459,12 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
         .subject = held->message->subject,
         .unlike = held->is_unlike,
     };
-    if (best != NULL && finding.state == COPY_UNREAD) {
+    if (best != NULL && (finding.state == COPY_UNREAD || finding.state == COPY_UNSURE)) {
         out->error = explain_unread(&lookup->call->arena, best, &finding);
     }
     if (best != NULL && finding.state >= COPY_GUESSED) {
         out->id = finding.id;
+        out->also_in = slice_of(best->findings[index].also_in);
         out->generation = best->visit.entry.generation;
         out->search = (struct rpc_quarantine_search){
             .quarantine = held_message_is_spam(held) ? held->quarantine : finding.query.quarantine,
@@ -333,8 +486,16 @@ static void finish(const struct lookup *lookup)
         call_fail(lookup->call, fail(STATUS_NO_MEMORY, "look for held copies"));
         return;
     }
+    /* The last message of which a policy, virus or outbreak quarantine has a copy. */
+    const struct rpc_wave_message *last = NULL;
     for (size_t i = 0; i < lookup->count; i++) {
-        count += show_copy(lookup, i, &copies[count]);
+        const struct held_message *held = &lookup->messages[i];
+        struct rpc_held_copy *copy = &copies[count];
+        count += show_copy(lookup, i, copy);
+        if (copy->id != 0 && !held_message_is_spam(held)) {
+            copy->further = held->message == last;
+            last = held->message;
+        }
     }
     lookup->found(lookup->call, (struct codec_list){copies, count});
 }

@@ -1,10 +1,16 @@
 /*
  * Finding messages that the logs call held among those that the appliances hold now.
  *
- * A MID is unique only on one gateway, and begins again when that is reset. So a copy is found only if
- * serial number, MID and envelope sender agree, within a day of the logged time. The spam quarantine tells
- * no MID: there, a copy with the same recipient, subject and sender within 10 minutes is a guess. So is
- * one in a central quarantine whose gateway muster cannot name.
+ * A MID is unique only on one gateway, and begins again when that is reset. So a row of a quarantine is
+ * compared with the log by gateway, MID, envelope sender, recipients, subject and time:
+ *
+ *   found    all agree
+ *   guessed  none differs, but one cannot be compared. The spam quarantine tells no MID, so there
+ *            sender, recipient and subject must agree, within 10 minutes
+ *   unsure   it has the MID, but another recipient or subject, or only one side has a sender; or two
+ *            rows fit equally. The answer has no number, so that nobody acts on it
+ *
+ * The page compares a single message likewise (held_match.ts). tests/web/held_cases.json tests both.
  *
  * Each appliance is visited once. One search by sender usually shows many of the messages.
  *
@@ -28,6 +34,8 @@ struct held_message {
     /* If the name is in capitals, as CEF logs write every name: its likely spelling. Otherwise empty. */
     struct slice respelt;
     struct slice recipient;
+    /* Texts: all for whom this copy is held. */
+    struct codec_list recipients;
     /* See wave_likeness.h. Then its copy is at best a guess. */
     bool is_unlike;
 };

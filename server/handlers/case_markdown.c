@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "case_view.h"
+#include "protocol/answer_gaps.h"
 #include "protocol/markdown.h"
 
 /* No row begins after so many bytes of a section. The rest of its share is for its last row. */
@@ -184,6 +185,19 @@ static void put_people(struct writer *writer, const struct rpc_wave *wave)
     }
 }
 
+static void put_gaps(struct writer *writer, const struct rpc_wave *wave)
+{
+    const struct answer_gaps gaps = {.freshness = wave->gaps};
+    for (int gap = 0; gap < GAP_COUNT; gap++) {
+        char text[ANSWER_GAP_TEXT_SIZE];
+        if (answer_gap_text(&gaps, (enum answer_gap)gap, clock_format, text)) {
+            put(writer, "**Messages or people may be missing:** ");
+            put(writer, text);
+            put(writer, ".\n\n");
+        }
+    }
+}
+
 static void put_summary(struct writer *writer, const struct rpc_case *casebook,
                         const struct rpc_wave *wave)
 {
@@ -206,6 +220,7 @@ static void put_summary(struct writer *writer, const struct rpc_case *casebook,
     put(writer, wave->complete ? "\n\n"
                                : "\n\n**These numbers are too low:** not all messages, recipients "
                                  "or web requests could be read.\n\n");
+    put_gaps(writer, wave);
     put_examples(writer, wave, "- Subject: ", offsetof(struct rpc_wave_message, subject));
     put_examples(writer, wave, "- From header: ", offsetof(struct rpc_wave_message, from));
     put_examples(writer, wave, "- Envelope sender: ", offsetof(struct rpc_wave_message, sender));

@@ -51,7 +51,9 @@ struct wave_job {
     uint64_t end_at_ms;
     struct report report;
     struct wave_reading reading;
-    struct codec_list blocks;
+    /* Of the wave's own period: the block list also reads earlier mail. */
+    struct rpc_deleted deleted;
+    struct wave_blocks offer;
 };
 
 /* ---- The question ---- */
@@ -301,9 +303,18 @@ static void add_held(struct holding *holding, struct held_message held, struct c
             return;
         }
     }
+    struct slice *copies = arena_alloc(holding->arena, names.count, sizeof *copies);
+    if (copies == NULL) {
+        holding->has_no_memory = true;
+        return;
+    }
+    for (size_t i = 0; i < names.count; i++) {
+        copies[i] = copy_text(holding, ((const struct slice *)names.items)[i]);
+    }
     for (size_t i = 0; i == 0 || (is_spam && i < names.count); i++) {
         if (i < names.count) {
-            held.recipient = copy_text(holding, ((const struct slice *)names.items)[i]);
+            held.recipient = copies[i];
+            held.recipients = (struct codec_list){&copies[i], is_spam ? 1 : names.count};
         }
         holding->size += COPY_SIZE + 2 * held.recipient.size + 3 * held.message->sender.size +
                          held.message->subject.size;
@@ -418,7 +429,11 @@ static void make_plan(struct call *call, struct wave_job *job)
     if (failed(allowed)) {
         plan->no_actions = view_text(&call->arena, "%s", allowed.message);
     } else if (!failed(status)) {
-        plan->blocks = plan->gateways.count > 0 ? job->blocks : (struct codec_list){0};
+        if (plan->gateways.count > 0) {
+            plan->blocks = job->offer.blocks;
+            plan->more_blocks = job->offer.more_blocks;
+            plan->more_telling = job->offer.more_telling;
+        }
         status = list_held(call, &job->reading);
     }
     if (!failed(status)) {
@@ -445,10 +460,11 @@ static void run_job(struct read_job *read)
         containing->query.observables.count > 0 || containing->query.subject.size > 0;
     wave_read(&job->report, &containing->search, is_told ? &containing->observables : NULL,
               &job->reading);
+    job->deleted = read->reach.deleted;
     if (job->is_plan && !failed(job->report.status)) {
         wave_likeness_mark(&job->report, &job->reading, containing->query.subject,
                            containing->observables);
-        job->blocks = wave_blocks(&job->report, &job->reading, containing->observables);
+        job->offer = wave_blocks(&job->report, &job->reading, containing->observables);
     }
     read->status = job->report.status;
 }
@@ -461,6 +477,8 @@ static void use_wave(struct call *call, struct wave_job *job)
     wave->since_ms = containing->search.period.from_ms;
     wave->until_ms = period_last_ms(containing->search.period);
     wave->complete = wave->complete && job->read.reach.missing.until_ms == 0;
+    wave->gaps = reads_freshness(&job->read);
+    wave->gaps.deleted = job->deleted;
     if (wave->search.data == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "read a wave"));
     } else if (wave->message_count == 0) {

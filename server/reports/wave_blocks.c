@@ -10,7 +10,9 @@
 #include "search_count.h"
 
 /* So that a wave with many senders leaves room for its links. */
-#define OF_KIND_MAX 10
+#define OF_KIND_MAX 25
+/* The places after so many are kept for values that tell the wave. */
+#define UNTELLING_MAX 10
 #define COUNT_READING_MS 300
 
 enum block_kind { BLOCK_SENDER, BLOCK_FROM, BLOCK_DOMAIN, BLOCK_LINK, BLOCK_KIND_COUNT };
@@ -32,6 +34,8 @@ struct choosing {
     struct codec_list observables;
     struct rpc_wave_block blocks[BLOCK_KIND_COUNT][OF_KIND_MAX];
     size_t counts[BLOCK_KIND_COUNT];
+    bool has_more[BLOCK_KIND_COUNT];
+    bool has_more_telling;
 };
 
 /* A domain includes those below it, as in a search. */
@@ -61,7 +65,7 @@ static bool is_named(const struct choosing *choosing, enum block_kind kind, stru
 
 /* NULL if the text is not of that kind, or there are too many. */
 static struct rpc_wave_block *find_or_add(struct choosing *choosing, enum block_kind kind,
-                                          struct slice text)
+                                          struct slice text, bool tells)
 {
     struct rpc_wave_block *blocks = choosing->blocks[kind];
     char buffer[RECORD_KEY_SIZE_MAX + 1];
@@ -73,7 +77,9 @@ static struct rpc_wave_block *find_or_add(struct choosing *choosing, enum block_
             return &blocks[i];
         }
     }
-    if (choosing->counts[kind] == OF_KIND_MAX) {
+    if (choosing->counts[kind] >= (tells ? OF_KIND_MAX : UNTELLING_MAX)) {
+        choosing->has_more[kind] = true;
+        choosing->has_more_telling |= tells;
         return NULL;
     }
     struct rpc_wave_block *block = &blocks[choosing->counts[kind]++];
@@ -88,7 +94,7 @@ static struct rpc_wave_block *find_or_add(struct choosing *choosing, enum block_
 static void count_message(struct choosing *choosing, enum block_kind kind, struct slice text,
                           bool tells)
 {
-    struct rpc_wave_block *block = find_or_add(choosing, kind, text);
+    struct rpc_wave_block *block = find_or_add(choosing, kind, text, tells);
     if (block != NULL) {
         block->messages++;
         block->suggested |= tells;
@@ -202,7 +208,7 @@ static void add_named_links(struct choosing *choosing)
     const struct observable *all = choosing->observables.items;
     for (size_t i = 0; i < choosing->observables.count; i++) {
         struct rpc_wave_block *block = slice_equal(all[i].type, slice_of("url"))
-                                           ? find_or_add(choosing, BLOCK_LINK, all[i].value)
+                                           ? find_or_add(choosing, BLOCK_LINK, all[i].value, true)
                                            : NULL;
         if (block != NULL) {
             block->suggested = true;
@@ -210,16 +216,18 @@ static void add_named_links(struct choosing *choosing)
     }
 }
 
-struct codec_list wave_blocks(struct report *report, const struct wave_reading *reading,
-                              struct codec_list observables)
+struct wave_blocks wave_blocks(struct report *report, const struct wave_reading *reading,
+                               struct codec_list observables)
 {
     struct choosing choosing = {.report = report, .observables = observables};
     struct rpc_wave_block *blocks = arena_alloc(&report->arena, WAVE_BLOCKS_MAX, sizeof *blocks);
+    struct slice *more = arena_alloc(&report->arena, BLOCK_KIND_COUNT, sizeof *more);
+    size_t more_count = 0;
     size_t count = 0;
     _Static_assert(BLOCK_KIND_COUNT * OF_KIND_MAX <= WAVE_BLOCKS_MAX, "a plan has all");
-    if (blocks == NULL) {
+    if (blocks == NULL || more == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "read a wave");
-        return (struct codec_list){0};
+        return (struct wave_blocks){0};
     }
     /* A gateway need not log links, so these come whether a message has them or not. */
     add_named_links(&choosing);
@@ -231,6 +239,9 @@ struct codec_list wave_blocks(struct report *report, const struct wave_reading *
         }
     }
     for (size_t kind = 0; kind < BLOCK_KIND_COUNT; kind++) {
+        if (choosing.has_more[kind]) {
+            more[more_count++] = slice_of(kinds[kind].type);
+        }
         for (size_t i = 0; i < choosing.counts[kind]; i++) {
             blocks[count] = choosing.blocks[kind][i];
             blocks[count].unlike =
@@ -238,5 +249,5 @@ struct codec_list wave_blocks(struct report *report, const struct wave_reading *
             judge(report, (enum block_kind)kind, reading->wave.first_ms, &blocks[count++]);
         }
     }
-    return (struct codec_list){blocks, count};
+    return (struct wave_blocks){{blocks, count}, {more, more_count}, choosing.has_more_telling};
 }

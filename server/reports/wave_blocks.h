@@ -17,9 +17,16 @@
 
 #include "wave_reading.h"
 
-/* `observables` is a list of struct observable in their one form. The result is a list of struct
- * rpc_wave_block in the report's arena, without refusals. */
-struct codec_list wave_blocks(struct report *report, const struct wave_reading *reading,
-                              struct codec_list observables);
+/* In the report's arena. The last two are as in struct rpc_wave_plan. */
+struct wave_blocks {
+    /* Of struct rpc_wave_block, without refusals. */
+    struct codec_list blocks;
+    struct codec_list more_blocks;
+    bool more_telling;
+};
+
+/* `observables` is a list of struct observable in their one form. */
+struct wave_blocks wave_blocks(struct report *report, const struct wave_reading *reading,
+                               struct codec_list observables);
 
 #endif

@@ -10,6 +10,7 @@
 #include "affected_people.h"
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "search/message_finder.h"
 
@@ -119,7 +120,8 @@ static struct codec_list holds_of(struct walk *walk, const struct message_record
     struct codec_list results = {0};
     walk->has_no_memory |= !record_results(record, &arena, &results);
     const struct record_result *all = results.items;
-    struct record_result *holds = allocate(walk, results.count, sizeof *holds);
+    struct record_result *holds =
+        allocate(walk, results.count + record->quarantine_events.count, sizeof *holds);
     size_t count = 0;
     for (size_t i = 0; !walk->has_no_memory && i < results.count; i++) {
         if (slice_equal(all[i].disposition, slice_of("quarantined"))) {
@@ -127,6 +129,17 @@ static struct codec_list holds_of(struct walk *walk, const struct message_record
                 .quarantine = keep(walk, all[i].quarantine, RPC_NAME_SIZE_MAX),
                 .response = keep(walk, all[i].response, RPC_NAME_SIZE_MAX),
                 .recipients = keep_addresses(walk, all[i].recipients, MESSAGE_RECIPIENTS_MAX)};
+        }
+    }
+    /* A result names only the last of the quarantines that hold the message. */
+    const struct quarantine_event *events = record->quarantine_events.items;
+    for (size_t i = 0; count > 0 && i < record->quarantine_events.count; i++) {
+        const struct slice name = message_quarantine_name(events[i].text);
+        if (name.size > 0 && message_event_holds(record, i)) {
+            holds[count++] =
+                (struct record_result){.quarantine = keep(walk, name, RPC_NAME_SIZE_MAX),
+                                       .response = keep(walk, events[i].text, RPC_NAME_SIZE_MAX),
+                                       .recipients = holds[0].recipients};
         }
     }
     arena_release(&arena);

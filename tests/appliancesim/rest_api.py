@@ -4,7 +4,8 @@ a gateway, or a management appliance with the quarantines of several.
 Routes and replies follow published clients and their recorded outputs. The vendor publishes that a bad date gives 404,
 and that a quarantine must be granted to an operator. INFERRED are: the words of all errors; 404 for other bad
 parameters; the status of a missing right; what happens to a duplicate or missing term, or at a level without the
-dictionary; what a gateway says of a quarantine that is central; and that a management appliance has no `health`.
+dictionary; what a gateway says of a quarantine that is central; that commas separate a message's quarantines; and that
+a management appliance has no `health`.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -253,9 +254,10 @@ class RestApi:
 
     def row_of(self, message: dict[str, Any]) -> dict[str, Any]:
         if message["quarantine"]:
+            names = [one["quarantine"] for one in self.state.quarantined if one["mid"] == message["mid"]]
             own = {"esaMid": message["esa_mid"], "esaHostName": message.get("esa_host", self.state.host),
                    "sender": message["sender"],
-                   "inQuarantines": message["quarantine"], "recipient": message["recipients"],
+                   "inQuarantines": ", ".join(filter(None, names)), "recipient": message["recipients"],
                    "originatingEsaIp": "127.0.0.1", "quarantineForReason": ["A filter"],
                    "quarantineForReasonDict": [{"quarantineName": message["quarantine"], "reason": ["A filter"]}],
                    "received": self.local_time(message["received"]),

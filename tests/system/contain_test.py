@@ -257,6 +257,66 @@ class Test:
         check_equal("suggested", [one["value"] for one in done["plan"]["blocks"] if one["suggested"]],
                     ["mail.caps.example", "https://www.caps.example/"])
 
+    def identity(self) -> None:
+        """Each row of the table has its own MID: at its gateway, and then centrally, from an unknown one."""
+        table = json.loads(pathlib.Path(__file__).parents[1].joinpath("web/held_cases.json").read_text())
+        long = {"logged": {"subject": "長" * 200}, "shown": {"subject": "[SPAM] " + "長" * 200}, "state": "found"}
+        cases, link, text = dict(enumerate([*table["cases"], long], 200)), "https://twin.example/", ""
+        for mid, case in cases.items():
+            mail = {**table["mail"], **case["logged"]}
+            more = "".join(f"MID {mid} ICID {mid} RID 1 To: <{one}>\n" for one in mail["recipients"][1:])
+            text += lines(mid, "ann", more + HELD, mail["sender"], link, mail["subject"])
+        self.feed("MX2", text)
+        rows = [held(mid, mid, "ann", **{**table["mail"], **case["shown"]}) for mid, case in cases.items()]
+        manager = Appliance(self.world, "sma", "SMA")
+        manager.state(product="sma")
+        manager.add_rest(self.node, "--rest-url", manager.endpoint("rest") + "/sma")
+        for holder, best in ((self.two, "found"), (manager, "guessed")):
+            holder.state(deleted=[], quarantined=[{**row, "esa_host": "elsewhere.example"} for row in rows])
+            done = self.contain(f"url:{link}", "--guessed", "--block", "none", *ACT, expect=EXIT_LEFT)
+            check_equal("the copies", {one["mid"]: one["state"] for one in done["plan"]["copies"]},
+                        {mid: case["state"].replace("found", best) for mid, case in cases.items()})
+            check_equal("deleted", sorted(holder.state(quarantined=[])["deleted"]),
+                        [mid for mid, case in cases.items() if case["state"] in ("found", "guessed")])
+            contains(str(done["items"]), "has another subject", "has other recipients", "the log has none")
+        self.node.muster("appliance", "remove", "sma", "--yes")
+
+    def twins(self) -> None:
+        """Two messages look the same in the spam quarantine. Only if both are in the wave may they go."""
+        sender = "a@pair.example"
+        self.feed("MX2", "".join(lines(mid, "ann", "ISQ: Quarantined MID {mid}", sender, f"https://pair.example/{mid}")
+                                 for mid in (250, 251)))
+        self.two.state(deleted=[], quarantined=[held(n, 0, "ann", sender=sender, quarantine="") for n in (1, 2)])
+        options = ("--guessed", "--block", "none", *ACT)
+        contains(str(self.contain("url:https://pair.example/250", *options, expect=EXIT_LEFT)), "fit this one equally")
+        check_equal("deleted", self.two.state()["deleted"], [])
+        self.contain(f"sender:{sender}", *options)
+        check_equal("deleted", sorted(self.two.state()["deleted"]), [1, 2])
+
+    def several_quarantines(self) -> None:
+        sender = "a@both.example"
+        self.feed("MX2", lines(260, "ann", f"{HELD}\n{HELD.replace('Policy', 'Virus')}", sender, "https://b.example/"))
+        rows = [held(7, 260, "ann", sender=sender, quarantine=name) for name in ("Policy", "Virus", "Unlogged")]
+        for act, count, code, left in (("release", 2, 0, 0), ("delete", 2, 0, 1), ("release", 3, EXIT_LEFT, 1)):
+            self.two.state(quarantined=rows[:count])
+            done = self.contain(f"sender:{sender}", "--held", act, "--block", "none", *ACT, expect=code)
+            check_equal(f"{act} from {count}", len(self.two.state()["quarantined"]), left)
+        contains(str(done["items"]), "the quarantine Unlogged has it too")
+        self.two.state(quarantined=rows[:2])
+        contains(self.world.muster(self.node, "quarantine", "release", "Policy", "mx2", "7", *ACT)[2],
+                 "until the quarantine Virus releases it")
+
+    def many_blocks(self) -> None:
+        """Own addresses are refused, so that no time goes into listing them."""
+        self.feed("MX2", "".join(lines(mid, "ann", DELIVERED, f"s{mid}@corp.example", f"https://lots.example/{mid}")
+                                 for mid in range(300, 326)))
+        plan = self.contain("domain:lots.example", "--block", "sender", *ACT, expect=EXIT_LEFT)["plan"]
+        check_equal("what is offered", (sum(one["suggested"] for one in plan["blocks"]), plan["more_blocks"],
+                                        plan["more_telling"]), (25, ["email", "url"], True))
+        contains(self.node.muster("case", "contain", "domain:lots.example", "--reason", "why", expect=EXIT_USAGE),
+                 "more envelope senders than", "more links than")
+        self.contain("domain:lots.example", "--block", "domain", *ACT)
+
     def many_copies(self) -> None:
         """A gateway shows only its newest 100."""
         mids = range(1000, 1120)
@@ -296,6 +356,13 @@ class Test:
         wait_for("the records are deleted", lambda: self.node.call("report.count", search)["count"] == 0, 90)
         who = self.report[self.report.index("## What happened"):self.report.index("## What was done")]
         contains(self.node.muster("case", "report", "1"), who, self.report[self.report.index("## Messages"):])
+        self.feed("MX2", lines(41, "joe", DELIVERED), int(time.time()) - 600)
+        for period, has_gap in (((), True), (("--since", "1d"), False)):
+            done = self.contain(SEARCH, *period, "--block", "none", *ACT)
+            deleted = done["plan"]["wave"]["gaps"].get("deleted") or {}
+            check_equal(f"a gap in the report and the plan of {period}",
+                        ("has deleted mail from before" in self.node.muster("case", "report", done["case"]),
+                         bool(deleted.get("mail_before"))), (has_gap, has_gap))
 
     def after_a_restore(self) -> None:
         path, key = (os.path.join(self.world.directory, name) for name in ("snapshot", "key"))
@@ -350,7 +417,8 @@ def main() -> None:
         test = Test(world)
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers,
-                     test.click_before_the_mail, test.names_in_capitals, test.many_copies,
+                     test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
+                     test.several_quarantines, test.many_blocks, test.many_copies,
                      test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):
             print(step.__name__, flush=True)
             step()

@@ -63,6 +63,31 @@ for (const { name: by, press } of hands) {
   });
 }
 
+test('contain: it says what one step leaves, and deletes a message from one quarantine only', async () => {
+  await stage.visit(HELD, async page => {
+    await page.route(
+      /case.plan/,
+      async route => {
+        const response = await route.fetch();
+        const json = await response.json();
+        json.copies.push({ ...json.copies[0], quarantine: 'Virus', further: true, also_in: 'Outbreak' });
+        json.more_blocks = ['url'];
+        json.wave.gaps = { deleted: { mail_before: '2026-01-15T12:00:00Z' } };
+        await route.fulfill({ response, json });
+      },
+      { times: 1 },
+    );
+    const dialog = await openPlan(page);
+    await dialog.getByLabel('Release 3 held copies').check();
+    await dialog.getByText('the quarantine Outbreak has it too').waitFor();
+    await dialog.getByText(/deleted.*before|before.*deleted/).waitFor();
+    await dialog.getByLabel('Delete 2 held copies').check();
+    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
+    await dialog.getByText('2 of 2 actions completed.').waitFor();
+    await dialog.getByText('more than one step lists').waitFor();
+  });
+});
+
 test('contain: a release blocks nothing, and a guess is taken only if it is ticked', async () => {
   await stage.visit(HELD, async page => {
     const dialog = await openPlan(page);

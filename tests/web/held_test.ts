@@ -6,7 +6,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
+import { compareByMid } from '../../client/web/page/src/casebook/held_match';
+import type { MessageRecord } from '../../client/web/page/src/wire/types';
 import { atRest, hands, stage } from './harness';
+import table from './held_cases.json';
 import { heldMessage } from './mock/held';
 
 const HELD = { at: 'messages?message_id=<same@evil.example>', who: 'analyst', state: 'held mail' };
@@ -61,6 +64,15 @@ for (const { name: by, press, write } of hands) {
     });
   });
 }
+
+test('a held message is compared with its record as the node does it', () => {
+  for (const { name, logged, shown, state } of table.cases) {
+    const held = heldMessage(1, 0, { mid: 5, ...table.mail, ...shown });
+    const record = { serial: held.serial, mid: 5, ...table.mail, ...logged } as MessageRecord;
+    assert.equal(compareByMid(record, held), state, name);
+    assert.equal(compareByMid(record, { ...held, serial: '' }), state.replace('found', 'guessed'), name);
+  }
+});
 
 test('a held message is deleted from its details, and released from the list of quarantines', async () => {
   await stage.visit(HELD, async page => {
@@ -133,6 +145,8 @@ test('nothing can be confirmed unless the gateway shows this very held message',
     /* The name has come to stand for another gateway. */
     world.held = [heldMessage(11, 30, { mid: 501, serial: 'ANOTHER' })];
     await refuses('Wanted', /does not show this message/);
+    world.held = [heldMessage(11, 30, { mid: 501, subject: 'After a reset' })];
+    await refuses('Wanted', /It may be another mail/);
     world.held = Array.from({ length: 101 }, (_, i) => heldMessage(i + 1, 30, { mid: 601 - i }));
     await refuses('Wanted', /It may still be there/);
   });
@@ -187,11 +201,14 @@ test('the menus of a sender and a recipient lead to their held messages', async 
 test('a held message is found in a central quarantine, and told from those of other gateways', async () => {
   await stage.visit(HELD, async page => {
     const { world } = stage.mock;
-    const central = (id: number, gateway: string, serial: string) =>
-      heldMessage(id, 30, { appliance: 'sma', mid: 501, gateway, serial });
+    const central = (id: number, gateway: string, serial: string, subject: string) =>
+      heldMessage(id, 30, { appliance: 'sma', mid: 501, gateway, serial, subject });
     world.entries.push({ name: 'sma', serial: 'SMA', rest: 'ok', management: true });
-    world.held = [central(31, 'mx2', '564D0A1B2C3D-0002'), central(32, 'mx1', '564D0A1B2C3D-0001')];
-    world.held.push(central(33, 'mx9', ''));
+    world.held = [
+      central(31, 'mx2', '564D0A1B2C3D-0002', 'Without REST'),
+      central(32, 'mx1', '564D0A1B2C3D-0001', 'Wanted'),
+    ];
+    world.held.push(central(33, 'mx9', '', 'On a silent gateway'), central(34, 'mx9', '', 'Wanted'));
     await page.reload();
     const release = async (subject: string, says: RegExp, id?: number) => {
       const dialog = await begin(page, subject);

@@ -37,6 +37,9 @@ void message_record_settle(struct message_record *record);
 /* What stands in quotes in a line about a quarantine; empty if it names none. */
 struct slice message_quarantine_name(struct slice text);
 
+/* Whether by this event the message entered a quarantine that it has not left. */
+bool message_event_holds(const struct message_record *record, size_t index);
+
 /* The last event by which the message entered a quarantine that it has not left; NULL if none. */
 const struct quarantine_event *message_last_hold(const struct message_record *record);
 

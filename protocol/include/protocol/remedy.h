@@ -16,6 +16,9 @@
 /* The name of the spam quarantine. */
 #define REMEDY_SPAM "spam"
 
+/* A policy quarantine may be called "Spam", as users call the spam quarantine. This before such a name tells it apart. */
+#define QUARANTINE_POLICY_MARK "policy:"
+
 /* ---- dictionary.add, dictionary.remove and dictionary.show ---- */
 
 struct rpc_dictionary_change {
@@ -87,6 +90,12 @@ struct rpc_quarantine_message {
     bool from_header;
 };
 extern const struct codec rpc_quarantine_message_codec;
+
+/* Take the next name off a message's `quarantines`. That commas separate them is inferred. */
+bool remedy_quarantine_next(struct slice *rest, struct slice *out);
+
+/* Whether `asked`, the quarantine of a search, is the one that an appliance calls `name`. */
+bool remedy_quarantine_is(struct slice asked, struct slice name);
 
 struct rpc_quarantine_messages {
     struct codec_list messages; /* rpc_quarantine_message, newest first. */

@@ -24,7 +24,7 @@
 
 /* Of one plan. */
 #define WAVE_COPIES_MAX 500
-#define WAVE_BLOCKS_MAX 40
+#define WAVE_BLOCKS_MAX 100
 
 #define WAVE_ACTIONS_MAX 700
 #define CASE_REPORT_SIZE_MAX (RPC_FORWARD_SIZE_MAX - 4096U)
@@ -84,6 +84,8 @@ struct rpc_wave {
     bool has_web;
     /* If false, the counts are too low. */
     bool complete;
+    /* What the logs lacked when it was read: see answer_gaps.h. */
+    struct rpc_freshness gaps;
 };
 extern const struct codec rpc_wave_codec;
 
@@ -110,8 +112,9 @@ extern const struct codec rpc_wave_query_codec;
 
 /* A message that the logs call held, and what the appliances say of it now. */
 struct rpc_held_copy {
-    /* found      it has the logged gateway, MID and envelope sender
-     * guessed    it only looks the same: it is spam, or its gateway is not named. Or it is `unlike`
+    /* found      it has the logged gateway, MID, envelope sender, recipient and subject
+     * guessed    it only looks the same: one of these cannot be compared. Or it is `unlike`
+     * unsure     what an appliance shows may be another mail; see `error`
      * gone       no appliance shows it
      * unread     an appliance did not answer, or has too many similar messages; see `error`
      * no_access  muster cannot ask its gateway, or the log names no quarantine */
@@ -132,6 +135,10 @@ struct rpc_held_copy {
     struct slice subject;
     /* It shares neither with the reported mail, or without one with most of the wave. */
     bool unlike;
+    /* An earlier copy is the same message in another quarantine. A release needs both, a deletion only that. */
+    bool further;
+    /* A quarantine that holds it too, of which the logs do not tell. A release leaves it there. */
+    struct slice also_in;
 };
 extern const struct codec rpc_held_copy_codec;
 
@@ -165,6 +172,9 @@ struct rpc_wave_plan {
     bool more_copies;
     struct codec_list blocks;   /* struct rpc_wave_block */
     struct codec_list gateways; /* Texts: those that have a block list. */
+    /* Texts: the types of which the wave has more than `blocks`; and whether one that is left out tells the wave. */
+    struct codec_list more_blocks;
+    bool more_telling;
     /* Why the caller's actions would be refused. Then there are no copies and no blocks. */
     struct slice no_actions;
     struct rpc_freshness freshness;

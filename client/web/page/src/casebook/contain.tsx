@@ -49,6 +49,27 @@ function isTaken(copy: HeldCopy, choices: Choices): boolean {
   return guess ? choices[guess] : copy.state === 'found';
 }
 
+/* Every quarantine must release a message, but one is enough to delete it. */
+const copiesFor = (act: Held, copies: HeldCopy[], choices: Choices) =>
+  copies.filter(one => isTaken(one, choices) && (act === 'release' || !one.further));
+
+/* What the step cannot do. It stays in view beside the outcomes. */
+function Remainder({ plan, choices }: { plan: WavePlan; choices: Choices }) {
+  const { copies = [], more_copies, more_blocks = [] } = plan;
+  const staying = choices.held === 'release' ? copies.filter(one => one.also_in && isTaken(one, choices)) : [];
+  return (
+    <>
+      {staying.map(one => (
+        <p class="danger">{t('contain_also_in', { name: copyName(one), quarantine: plain(one.also_in ?? '') })}</p>
+      ))}
+      {more_copies && <p class="danger">{t('contain_more')}</p>}
+      {more_blocks.length > 0 && (
+        <p class="danger">{t('contain_more_blocks', { kinds: more_blocks.map(type => kindName(type)).join(', ') })}</p>
+      )}
+    </>
+  );
+}
+
 /* The block list comes first: it stops what is still arriving. */
 function itemsOf({ copies = [] }: WavePlan, choices: Choices): Item[] {
   const { held, blocks } = choices;
@@ -60,15 +81,13 @@ function itemsOf({ copies = [] }: WavePlan, choices: Choices): Item[] {
   if (held === 'keep') {
     return listings;
   }
-  const acts = copies
-    .filter(one => isTaken(one, choices))
-    .map<Item>(one => ({
-      name: `${word('remedy', held)}: ${copyName(one)}`,
-      copy: one,
-      state: 'unsent',
-      send: (to, options) =>
-        call(`quarantine.${held}`, { ...to, search: one.search, id: one.id, generation: one.generation }, options),
-    }));
+  const acts = copiesFor(held, copies, choices).map<Item>(one => ({
+    name: `${word('remedy', held)}: ${copyName(one)}`,
+    copy: one,
+    state: 'unsent',
+    send: (to, options) =>
+      call(`quarantine.${held}`, { ...to, search: one.search, id: one.id, generation: one.generation }, options),
+  }));
   return [...listings, ...acts];
 }
 
@@ -129,11 +148,15 @@ function Groups({ of }: { of: HeldCopy[] }) {
   );
 }
 
-function Copies({ plan: { copies = [], more_copies }, choices, choose }: ChoiceProps) {
+function Copies({ plan: { copies = [] }, choices, choose }: ChoiceProps) {
   const { held } = choices;
   const left = copies.filter(one => !isTaken(one, choices));
   const n = copies.length - left.length;
-  const names = { delete: t('contain_delete', { n }), release: t('contain_release', { n }), keep: t('contain_keep') };
+  const names = {
+    delete: t('contain_delete', { n: copiesFor('delete', copies, choices).length }),
+    release: t('contain_release', { n }),
+    keep: t('contain_keep'),
+  };
   return (
     <fieldset class="choice">
       <legend>{t('contain_copies')}</legend>
@@ -148,7 +171,7 @@ function Copies({ plan: { copies = [], more_copies }, choices, choose }: ChoiceP
           {names[one]}
         </label>
       ))}
-      <Groups of={copies.filter(one => one.state === 'found')} />
+      <Groups of={copies.filter(one => one.state === 'found' && (held === 'release' || !one.further))} />
       {(['guessed', 'unlike'] as const).map(guess => {
         const all = copies.filter(one => guessOf(one) === guess);
         return (
@@ -164,7 +187,6 @@ function Copies({ plan: { copies = [], more_copies }, choices, choose }: ChoiceP
         );
       })}
       {n > 0 && held !== 'keep' && <p class="dim">{t('contain_final')}</p>}
-      {more_copies && <p class="danger">{t('contain_more')}</p>}
       {left.length > 0 && (
         <details>
           <summary>{t('contain_left', { n: left.length })}</summary>
@@ -286,6 +308,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
       {!plan && !problem && <p role="status">{t('contain_asking')}</p>}
       {problem && <Problem {...problem} />}
       {plan && !made && <Plan plan={plan} choices={choices} choose={change => setChoices({ ...choices, ...change })} />}
+      {plan && <Remainder plan={plan} choices={choices} />}
       {!made && items.length > 0 && <ReasonField value={reason} onValue={setReason} />}
       {made && <Results {...made} again={() => act(made.id, made.items)} />}
     </Dialog>

@@ -15,7 +15,7 @@ import { CallError, call } from '../wire/call';
 import { type Answer, code, type HeldMessage, type HeldSearch, type MessageRecord } from '../wire/types';
 import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
-import { type Hold, isSame, type Match, matchOf, searchesFor } from './held_match';
+import { compareByMid, type Hold, isSame, type Match, matchOf, searchesFor } from './held_match';
 import { ReasonField, useRestEntries } from './remedy';
 
 export const acts = ['release', 'delete'] as const;
@@ -142,6 +142,7 @@ type Absence = Notice | 'cut' | 'gone';
 
 async function lookAt({ record, hold }: RecordAct, appliance: string): Promise<Found | Absence> {
   let isCut = false;
+  let differs = false;
   for (const search of searchesFor(record, hold, appliance)) {
     const { messages = [], faults = [], more = false } = await call('quarantine.search', search, { reads: true });
     if (faults[0]) {
@@ -152,6 +153,10 @@ async function lookAt({ record, hold }: RecordAct, appliance: string): Promise<F
       return { ...match, search };
     }
     isCut ||= more;
+    differs ||= messages.some(one => compareByMid(record, one) === 'unsure');
+  }
+  if (differs) {
+    return { text: t('held_differs', { appliance: plain(appliance) }) };
   }
   return isCut ? 'cut' : 'gone';
 }

@@ -2,9 +2,9 @@
  * Finding the message of a record among those that its gateway or a management appliance holds now.
  *
  * A Message-ID is never used: the sender chooses it. A MID is unique only on one appliance, and begins again when that
- * is reset, so serial number and sender must agree too, and the search is bounded in time. The spam quarantine tells
- * no MID. Its messages can only resemble a record, and the user must choose. So it is with a message in a central
- * quarantine whose gateway muster cannot name.
+ * is reset, so gateway, sender, recipient and subject must agree too, and the search is bounded in time. The rule is
+ * that of server/appliance/held_copies.h, and tests/web/held_cases.json tests both. If something cannot be compared,
+ * the user must choose. So it always is in the spam quarantine, which tells no MID.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -79,13 +79,52 @@ export interface Match {
   isSure: boolean;
 }
 
-export function matchOf(record: MessageRecord, held: HeldMessage[]): Match {
-  const own = held.filter(one => !one.serial || isSame(one.serial, record.serial));
-  const same = own.filter(one => one.mid === record.mid && (!record.sender || isSame(one.sender, record.sender)));
-  const named = same.filter(one => one.serial);
-  if (same.length > 0) {
-    return { messages: named.length > 0 ? named : same, isSure: named.length === 1 };
+/* The node cuts a quarantine's texts between characters, at 255 bytes. */
+const CUT_SIZE_MIN = 252;
+
+/* This and the next: undefined if they cannot be compared. */
+function hasRecipient({ recipients = [], recipient_count = 0 }: HeldMessage, logged: string[] = []) {
+  const isWhole = recipients.length > 0 && recipients.length >= recipient_count && logged.length > 0;
+  return recipients.some(one => logged.some(other => isSame(one, other))) || (isWhole ? false : undefined);
+}
+
+/* A gateway puts tags such as [SPAM] before a subject after it has logged it. */
+function hasSubject({ subject = '' }: HeldMessage, logged = '') {
+  const isCut = new TextEncoder().encode(subject).length >= CUT_SIZE_MIN;
+  const wanted = logged.replace(/[ \t\r\n]/g, '');
+  let rest: string | undefined = subject.replace(/[ \t\r\n]/g, '');
+  while (rest !== undefined) {
+    if (isCut && rest ? wanted.startsWith(rest) : wanted === rest) {
+      return true;
+    }
+    rest = /^\[.*?\](.*)/s.exec(rest)?.[1];
   }
+  return wanted && !subject.includes('=?') ? false : undefined;
+}
+
+export function compareByMid(record: MessageRecord, held: HeldMessage): 'found' | 'guessed' | 'unsure' | 'gone' {
+  const hasSender = isSame(held.sender, record.sender);
+  const hasGateway = held.serial ? isSame(held.serial, record.serial) : undefined;
+  if (held.mid !== record.mid || hasGateway === false || (record.sender && !hasSender)) {
+    return 'gone';
+  }
+  const all = [hasGateway, hasSender, hasRecipient(held, record.recipients), hasSubject(held, record.subject)];
+  if (all.includes(false)) {
+    return 'unsure';
+  }
+  return all.includes(undefined) ? 'guessed' : 'found';
+}
+
+export function matchOf(record: MessageRecord, held: HeldMessage[]): Match {
+  for (const state of ['found', 'guessed']) {
+    const messages = held.filter(one => compareByMid(record, one) === state);
+    if (messages.length > 0) {
+      return { messages, isSure: state === 'found' && messages.length === 1 };
+    }
+  }
+  const own = held.filter(
+    one => (!one.serial || isSame(one.serial, record.serial)) && hasRecipient(one, record.recipients) !== false,
+  );
   const senders = [record.sender, record.from?.replace(/^.*<(.*)>$/s, '$1')];
   const resembles = ({ sender, subject }: HeldMessage) =>
     (subject && subject === record.subject) || (sender && senders.some(one => isSame(one, sender)));

@@ -3,13 +3,15 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import { FLAGS } from '../live/missing';
 import { Foreign } from '../show/foreign';
+import { moment } from '../show/time';
 import type { Wave } from '../wire/types';
 import { number, t, word } from '../words/words';
 
 const EXAMPLES_MAX = 3;
 
-export function WaveFacts({ of: { messages = [], lists = [], has_web, complete } }: { of: Wave }) {
+export function WaveFacts({ of: { messages = [], lists = [], has_web, complete, gaps } }: { of: Wave }) {
   const examples = (name: string, field: 'subject' | 'from' | 'sender') => {
     const all = [...new Set(messages.flatMap(one => one[field] || []))];
     return (
@@ -42,6 +44,11 @@ export function WaveFacts({ of: { messages = [], lists = [], has_web, complete }
         ))}
       </dl>
       {!has_web && <p class="dim">{t('affected_no_web')}</p>}
+      {(['mail', 'web'] as const).map(kind => {
+        const time = gaps?.deleted?.[`${kind}_before`];
+        return time && <p class="danger">{t(`deleted_${kind}`, { time: moment(time) })}</p>;
+      })}
+      {FLAGS.map(flag => gaps?.[flag] && <p class="danger">{t(flag)}</p>)}
       {!complete && <p class="danger">{t('affected_incomplete')}</p>}
     </>
   );
