@@ -10,6 +10,7 @@
 #include "affected_tally.h"
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "merge/message_inherit.h"
 #include "protocol/link.h"
 #include "protocol/record_result.h"
 
@@ -18,6 +19,8 @@
 
 /* Copies of copies that are followed from one message. */
 #define COPIES_MAX 64
+/* From an original's last line to the first of its copy. */
+#define COPY_DELAY_MAX_MS UINT64_C(600000)
 
 /* The first walk leaves this much of the report's time to the others. */
 #define LINKS_MS 1500
@@ -367,9 +370,18 @@ static void add_message(struct gathering *gathering, const struct message_story 
     add_links(gathering, record);
 }
 
-/* The appliance may have used the MID before. `*out` stays NULL if the copy is not stored. */
-static struct status find_copy(const struct report *report, const struct message_story *original,
-                               uint64_t mid, struct arena *arena, const struct message_story **out)
+/* The appliance may have used the MID before, or again later. */
+static bool is_copy_of(const struct message_record *copy, const struct message_record *original)
+{
+    return copy->last_ms >= original->start_ms &&
+           (copy->start_ms <= original->last_ms + COPY_DELAY_MAX_MS ||
+            (message_original(copy) == original->mid &&
+             slice_equal(copy->sender, original->sender)));
+}
+
+struct status affected_find_copy(const struct report *report, const struct message_story *original,
+                                 uint64_t mid, struct arena *arena,
+                                 const struct message_story **out)
 {
     char id[RECORD_ID_SIZE];
     const struct story_query query = {
@@ -384,7 +396,7 @@ static struct status find_copy(const struct report *report, const struct message
                     : message_stories(report->store, arena, &query, &list);
     const struct message_story *stories = list.items;
     for (size_t i = 0; !failed(status) && i < list.count && *out == NULL; i++) {
-        *out = stories[i].whole.last_ms >= original->whole.start_ms ? &stories[i] : NULL;
+        *out = is_copy_of(&stories[i].whole, &original->whole) ? &stories[i] : NULL;
     }
     return status;
 }
@@ -415,7 +427,8 @@ static struct status add_copies(struct gathering *gathering, const struct messag
             !slice_equal(relations[i].relation, slice_of("rewritten_as"))) {
             continue;
         }
-        status = find_copy(gathering->report, story, relations[i].mid, &family->arena, &copy);
+        status =
+            affected_find_copy(gathering->report, story, relations[i].mid, &family->arena, &copy);
         if (copy != NULL && family->count == COPIES_MAX) {
             gathering->is_complete = false;
         } else if (copy != NULL && !is_excluded(&gathering->plan->terms, &copy->whole)) {

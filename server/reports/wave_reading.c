@@ -8,7 +8,6 @@
 #include <stdlib.h>
 
 #include "affected_people.h"
-#include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
@@ -169,29 +168,6 @@ static void add_member(struct walk *walk, const struct message_story *story)
     walk->has_no_memory |= !buffer_append(&walk->members, &member, sizeof member);
 }
 
-/* The appliance may have used the MID before. `*out` stays NULL if the copy is not stored. */
-static struct status find_copy(const struct report *report, const struct message_story *original,
-                               uint64_t mid, struct arena *arena, const struct message_story **out)
-{
-    char id[RECORD_ID_SIZE];
-    const struct story_query query = {
-        .kind = original->newest.kind,
-        .serial = original->newest.serial,
-        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
-    struct codec_list list;
-    const struct status status =
-        original->whole.start_ms < archive_reach_cut_ms(report->reach, ARCHIVE_MAIL)
-            ? archive_reach_stories(report->reach, report->store, arena, &query, &list)
-            : message_stories(report->store, arena, &query, &list);
-    for (size_t i = 0; !failed(status) && i < list.count && *out == NULL; i++) {
-        const struct message_story *story = (const struct message_story *)list.items + i;
-        if (story->whole.last_ms >= original->whole.start_ms) {
-            *out = story;
-        }
-    }
-    return status;
-}
-
 /* A copy need not have the link that found its original. But it must be for a recipient who was asked
  * for, and nothing that the search excludes. */
 static bool belongs(const struct search_terms *terms, const struct message_record *copy)
@@ -223,7 +199,8 @@ static struct status add_with_copies(struct walk *walk, const struct message_sto
         const struct message_story *copy = NULL;
         if (slice_equal(relations[i].relation, slice_of("split_into")) ||
             slice_equal(relations[i].relation, slice_of("rewritten_as"))) {
-            status = find_copy(walk->report, story, relations[i].mid, &family->arena, &copy);
+            status =
+                affected_find_copy(walk->report, story, relations[i].mid, &family->arena, &copy);
         }
         has_copy |= copy != NULL;
         if (copy != NULL && family->count == COPIES_MAX) {

@@ -293,6 +293,16 @@ class Test:
         self.contain(f"sender:{sender}", *options)
         check_equal("deleted", sorted(self.two.state()["deleted"]), [1, 2])
 
+    def copy_that_is_not_stored(self) -> None:
+        """A stranger's mail has got its MID since."""
+        self.node.call("records.submit", {"feed": "test", "records": [{
+            **record("MX2", 255), "sender": "a@lost.example", "start_ms": START_S * 1000, "last_ms": START_S * 1000,
+            "relations": [{"relation": "split_into", "mid": 256}]}]})
+        self.feed("MX2", lines(256, "zoe", HELD, "friend@good.example", "https://good.example/"), START_S + 86400)
+        plan = self.contain("sender:a@lost.example", "--check")["plan"]
+        check_equal("copies, and people for whom they are held",
+                    (plan["copies"], [one for one in plan["wave"]["lists"] if one["list"] == "held"]), ([], []))
+
     def several_quarantines(self) -> None:
         sender = "a@both.example"
         self.feed("MX2", lines(260, "ann", f"{HELD}\n{HELD.replace('Policy', 'Virus')}", sender, "https://b.example/"))
@@ -418,7 +428,7 @@ def main() -> None:
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers,
                      test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
-                     test.several_quarantines, test.many_blocks, test.many_copies,
+                     test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,
                      test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):
             print(step.__name__, flush=True)
             step()
