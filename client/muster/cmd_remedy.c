@@ -289,10 +289,11 @@ static bool confirm_message(struct cli *cli, enum rpc_method method,
         method == RPC_QUARANTINE_RELEASE ? "" : " No other quarantine can deliver it then.");
 }
 
-static void warn_of_other_quarantines(struct cli *cli, struct slice asked, struct slice all)
+static void warn_of_other_quarantines(struct cli *cli, enum rpc_method method, struct slice asked,
+                                      struct slice all)
 {
     struct slice name;
-    while (remedy_quarantine_next(&all, &name)) {
+    while (method == RPC_QUARANTINE_RELEASE && remedy_quarantine_next(&all, &name)) {
         if (!remedy_quarantine_is(asked, name)) {
             (void)fprintf(stderr,
                           "Warning: it is not delivered until the quarantine %s releases it too.\n",
@@ -323,9 +324,7 @@ static int act_on_message(struct cli *cli, enum rpc_method method)
         if (messages[i].id == act.id) {
             act.generation =
                 cli_has(cli, CLI_HELD_GENERATION) ? act.generation : messages[i].generation;
-            if (method == RPC_QUARANTINE_RELEASE) {
-                warn_of_other_quarantines(cli, act.search.quarantine, messages[i].quarantines);
-            }
+            warn_of_other_quarantines(cli, method, act.search.quarantine, messages[i].quarantines);
             return confirm_message(cli, method, &messages[i], &exit_code)
                        ? ask_for_remedy(cli, method, &act, &act.request_id)
                        : exit_code;

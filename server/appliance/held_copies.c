@@ -98,16 +98,24 @@ static bool is_within(const struct quarantine_row *row, const struct held_messag
            row->received_ms <= held->last_ms + span_ms;
 }
 
+static bool has_recipient(const struct quarantine_row *row, struct slice recipient)
+{
+    for (size_t i = 0; i < row->recipient_count; i++) {
+        if (is_same(row->recipients[i], recipient)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum agreement { AGREEMENT_NO, AGREEMENT_UNKNOWN, AGREEMENT_YES };
 
 static enum agreement compare_recipients(const struct quarantine_row *row, struct codec_list logged)
 {
     const struct slice *names = logged.items;
-    for (size_t i = 0; i < row->recipient_count; i++) {
-        for (size_t j = 0; j < logged.count; j++) {
-            if (is_same(row->recipients[i], names[j])) {
-                return AGREEMENT_YES;
-            }
+    for (size_t i = 0; i < logged.count; i++) {
+        if (has_recipient(row, names[i])) {
+            return AGREEMENT_YES;
         }
     }
     const bool is_whole = row->recipient_count > 0 && row->recipient_count == row->recipient_total;

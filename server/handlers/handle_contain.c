@@ -267,6 +267,19 @@ static struct slice copy_text(struct holding *holding, struct slice text)
     return copy;
 }
 
+static struct codec_list copy_texts(struct holding *holding, struct codec_list texts)
+{
+    struct slice *copies = arena_alloc(holding->arena, texts.count, sizeof *copies);
+    if (copies == NULL) {
+        holding->has_no_memory = true;
+        return (struct codec_list){0};
+    }
+    for (size_t i = 0; i < texts.count; i++) {
+        copies[i] = copy_text(holding, ((const struct slice *)texts.items)[i]);
+    }
+    return (struct codec_list){copies, texts.count};
+}
+
 /* "File Analysis" for "FILE ANALYSIS". That of a built-in quarantine is sure. */
 static void respell(struct holding *holding, struct held_message *held)
 {
@@ -303,18 +316,13 @@ static void add_held(struct holding *holding, struct held_message held, struct c
             return;
         }
     }
-    struct slice *copies = arena_alloc(holding->arena, names.count, sizeof *copies);
-    if (copies == NULL) {
-        holding->has_no_memory = true;
-        return;
-    }
-    for (size_t i = 0; i < names.count; i++) {
-        copies[i] = copy_text(holding, ((const struct slice *)names.items)[i]);
-    }
+    names = copy_texts(holding, names);
+    struct slice *copies = names.items;
+    const size_t per_copy = is_spam ? 1 : names.count;
     for (size_t i = 0; i == 0 || (is_spam && i < names.count); i++) {
         if (i < names.count) {
             held.recipient = copies[i];
-            held.recipients = (struct codec_list){&copies[i], is_spam ? 1 : names.count};
+            held.recipients = (struct codec_list){&copies[i], per_copy};
         }
         holding->size += COPY_SIZE + 2 * held.recipient.size + 3 * held.message->sender.size +
                          held.message->subject.size;

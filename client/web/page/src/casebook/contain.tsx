@@ -12,6 +12,7 @@ import { address } from '../show/route';
 import { CallError, call, randomId } from '../wire/call';
 import { exists } from '../wire/session';
 import { code, type HeldCopy, type Observable, type WaveBlock, type WavePlan } from '../wire/types';
+import { outcomeText } from '../words/trouble';
 import { number, t, word } from '../words/words';
 import { carryOut, type Item, persist } from './contain_items';
 import { took } from './current';
@@ -193,7 +194,7 @@ function Copies({ plan: { copies = [] }, choices, choose }: ChoiceProps) {
           {left.map(one => (
             <p class="dim foreign">
               {copyName(one)}: {guessOf(one) === 'unlike' ? t('triage_guess') : word('copy', one.state)}{' '}
-              <Foreign text={one.error} max={256} />
+              <Foreign text={outcomeText(one.error)} max={256} />
             </p>
           ))}
         </details>
