@@ -8,8 +8,8 @@
 #include <stdlib.h>
 
 #include "affected_people.h"
-#include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "search/message_finder.h"
 
@@ -119,7 +119,8 @@ static struct codec_list holds_of(struct walk *walk, const struct message_record
     struct codec_list results = {0};
     walk->has_no_memory |= !record_results(record, &arena, &results);
     const struct record_result *all = results.items;
-    struct record_result *holds = allocate(walk, results.count, sizeof *holds);
+    struct record_result *holds =
+        allocate(walk, results.count + record->quarantine_events.count, sizeof *holds);
     size_t count = 0;
     for (size_t i = 0; !walk->has_no_memory && i < results.count; i++) {
         if (slice_equal(all[i].disposition, slice_of("quarantined"))) {
@@ -127,6 +128,17 @@ static struct codec_list holds_of(struct walk *walk, const struct message_record
                 .quarantine = keep(walk, all[i].quarantine, RPC_NAME_SIZE_MAX),
                 .response = keep(walk, all[i].response, RPC_NAME_SIZE_MAX),
                 .recipients = keep_addresses(walk, all[i].recipients, MESSAGE_RECIPIENTS_MAX)};
+        }
+    }
+    /* A result names only the last of the quarantines that hold the message. */
+    const struct quarantine_event *events = record->quarantine_events.items;
+    for (size_t i = 0; count > 0 && i < record->quarantine_events.count; i++) {
+        const struct slice name = message_quarantine_name(events[i].text);
+        if (name.size > 0 && message_event_holds(record, i)) {
+            holds[count++] =
+                (struct record_result){.quarantine = keep(walk, name, RPC_NAME_SIZE_MAX),
+                                       .response = keep(walk, events[i].text, RPC_NAME_SIZE_MAX),
+                                       .recipients = holds[0].recipients};
         }
     }
     arena_release(&arena);
@@ -154,29 +166,6 @@ static void add_member(struct walk *walk, const struct message_story *story)
         .holds = holds_of(walk, record),
     };
     walk->has_no_memory |= !buffer_append(&walk->members, &member, sizeof member);
-}
-
-/* The appliance may have used the MID before. `*out` stays NULL if the copy is not stored. */
-static struct status find_copy(const struct report *report, const struct message_story *original,
-                               uint64_t mid, struct arena *arena, const struct message_story **out)
-{
-    char id[RECORD_ID_SIZE];
-    const struct story_query query = {
-        .kind = original->newest.kind,
-        .serial = original->newest.serial,
-        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
-    struct codec_list list;
-    const struct status status =
-        original->whole.start_ms < archive_reach_cut_ms(report->reach, ARCHIVE_MAIL)
-            ? archive_reach_stories(report->reach, report->store, arena, &query, &list)
-            : message_stories(report->store, arena, &query, &list);
-    for (size_t i = 0; !failed(status) && i < list.count && *out == NULL; i++) {
-        const struct message_story *story = (const struct message_story *)list.items + i;
-        if (story->whole.last_ms >= original->whole.start_ms) {
-            *out = story;
-        }
-    }
-    return status;
 }
 
 /* A copy need not have the link that found its original. But it must be for a recipient who was asked
@@ -210,7 +199,8 @@ static struct status add_with_copies(struct walk *walk, const struct message_sto
         const struct message_story *copy = NULL;
         if (slice_equal(relations[i].relation, slice_of("split_into")) ||
             slice_equal(relations[i].relation, slice_of("rewritten_as"))) {
-            status = find_copy(walk->report, story, relations[i].mid, &family->arena, &copy);
+            status =
+                affected_find_copy(walk->report, story, relations[i].mid, &family->arena, &copy);
         }
         has_copy |= copy != NULL;
         if (copy != NULL && family->count == COPIES_MAX) {
