@@ -139,6 +139,7 @@ void handle_records_submit(struct call *call)
         .list = call->daemon->ingests,
         .feed = params.feed,
         .records = params.records,
+        .shifts_zones = params.feed.size > 0,
         .ops = &ops,
         .context = call,
     };

@@ -106,6 +106,8 @@ static struct status propose(struct ingest *ingest, enum ingest_state state)
         .in_flight = request->list->in_flight,
         .size_max = PUTS_SIZE_MAX,
         .looks_up_all = state == INGEST_RAISING,
+        .shifted_count =
+            request->shifts_zones && state == INGEST_STORING ? &ingest->shifted_count : NULL,
     };
     become(ingest, state);
     arena_release(&ingest->arena);

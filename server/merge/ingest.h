@@ -23,6 +23,7 @@
  *   twice. On writing, a part is merged with the parts that are stored, in flight, or earlier in
  *   its batch (record_lookup.c). On reading, all stored revisions are merged (message_story.c).
  *   Even a complete record is looked up: another log may tell of its message, or a later line.
+ *   A part that was read in another time zone first takes that of the others (zone_shift.h).
  *
  * What is stored? (record_puts.c)
  *   The search keys and the start time are always those of the merged message. So is the body,
@@ -117,6 +118,8 @@ struct ingest_request {
     struct slice feed;
     /* 1 to STORE_RECORDS_MAX of struct message_record, not checked yet. */
     struct codec_list records;
+    /* The records are read from a log, and may be changed: see zone_shift.h. */
+    bool shifts_zones;
     const struct ingest_ops *ops;
     void *context;
 };
@@ -131,8 +134,8 @@ enum ingest_state {
     INGEST_STATE_COUNT,
 };
 
-/* One submission. The caller allocates it, does not move it, and reads nothing but `request` and `expired`;
- * and `batch`, while it proposes that. */
+/* One submission. The caller allocates it, does not move it, and reads nothing but `request`, `expired` and
+ * `shifted_count`; and `batch`, while it proposes that. */
 struct ingest {
     struct ingest_request request;
     enum ingest_state state;
@@ -160,6 +163,7 @@ struct ingest {
     bool is_accepted[STORE_RECORDS_MAX];
     /* Of the request's records, new or not. */
     struct expired_tally expired;
+    size_t shifted_count;
 };
 
 /* On the leader's loop. OK: `done` is called exactly once, later. On failure it is never called and

@@ -5,8 +5,11 @@
  */
 #include "record_lookup.h"
 
+#include <stdlib.h>
+
 #include "message_inherit.h"
 #include "message_merge.h"
+#include "zone_shift.h"
 
 /* Parts that one record is merged with: a supplement for each file, and as many again. */
 #define PARTS_MAX ((size_t)2 * MESSAGE_ATTACHMENTS_MAX)
@@ -46,12 +49,24 @@ static struct message_record *new_record(const struct record_lookup *lookup)
     return arena_alloc(lookup->reader.arena, 1, sizeof(struct message_record));
 }
 
+static void note_shift(const struct message_record *part, const struct message_record *record,
+                       struct lookup_result *found)
+{
+    int64_t shift_ms = 0;
+    if (zone_shift_is_possible(record) && zone_shift_find(part, record, &shift_ms) &&
+        (!found->has_shift || llabs(shift_ms) < llabs(found->shift_ms))) {
+        found->has_shift = true;
+        found->shift_ms = shift_ms;
+    }
+}
+
 /* Merge `part` into what was found for a record, unless it is of another message with the MID. */
 static struct status merge_part(const struct record_lookup *lookup, size_t index,
                                 const struct message_record *part)
 {
     struct lookup_result *found = &lookup->batch->found[index];
     const struct message_record *known = found->merged;
+    note_shift(part, &lookup->batch->records[index], found);
     bool is_later = part->revision > lookup->batch->records[index].revision;
     if (is_later ? !message_continues(known, part) : !message_continues(part, known)) {
         return OK;

@@ -15,6 +15,9 @@ struct lookup_result {
     const struct message_record *merged;
     /* An earlier record that is not applied yet has the same identity. */
     bool is_duplicate;
+    /* Another part shows the same event; of several, the nearest counts. See zone_shift.h. */
+    bool has_shift;
+    int64_t shift_ms;
 };
 
 /* The records of one command. */
@@ -48,7 +51,7 @@ void record_lookup_init(struct record_lookup *lookup, struct store *store, struc
 /* False for a web request, and for a complete record without a MID. */
 bool record_needs_lookup(const struct message_record *record);
 
-/* Set `found[index]` of the batch; `index` rises from call to call. Once the reader is spent, the
+/* Set `found[index]` of the batch; `index` never falls. Once the reader is spent, the
  * result may lack parts. On the thread that applies. */
 MUST_USE struct status record_lookup(struct record_lookup *lookup, size_t index);
 

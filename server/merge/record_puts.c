@@ -9,6 +9,7 @@
 #include "record_puts.h"
 
 #include "record_revision.h"
+#include "zone_shift.h"
 
 /* Bytes of msgpack around the texts of a put and of a key, at most. */
 #define PUT_OVERHEAD_SIZE 64U
@@ -137,18 +138,34 @@ static size_t size_of(const struct record_put *put)
     return size;
 }
 
+static struct status look_up(const struct record_puts_options *options,
+                             struct record_lookup *lookup, size_t index,
+                             struct message_record *record)
+{
+    const struct status status = record_lookup(lookup, index);
+    const int64_t shift_ms = lookup->batch->found[index].shift_ms;
+    if (failed(status) || options->shifted_count == NULL || shift_ms == 0) {
+        return status;
+    }
+    zone_shift_apply(record, shift_ms);
+    (*options->shifted_count)++;
+    return record_lookup(lookup, index);
+}
+
 /* Look the record up if it needs that, and make its put. */
 static struct status make_merged_put(const struct record_puts_options *options,
                                      struct record_lookup *lookup, size_t index,
-                                     struct record_put *out)
+                                     struct message_record *record, struct record_put *out)
 {
-    const struct message_record *record = &lookup->batch->records[index];
-    if (!options->looks_up_all && !record_needs_lookup(record)) {
-        return make_put(options, record, record, out);
-    }
-    struct status status = record_lookup(lookup, index);
+    const bool is_merged = options->looks_up_all || record_needs_lookup(record);
+    const bool may_shift = options->shifted_count != NULL && zone_shift_is_possible(record);
+    struct status status = is_merged || may_shift ? look_up(options, lookup, index, record) : OK;
     if (failed(status)) {
         return status;
+    }
+    if (!is_merged) {
+        lookup->batch->found[index] = (struct lookup_result){0};
+        return make_put(options, record, record, out);
     }
     const struct message_record *merged = lookup->batch->found[index].merged;
     status = make_put(options, record, merged, out);
@@ -167,10 +184,10 @@ static struct status check_record(const struct message_record *record, uint64_t 
     return status;
 }
 
-/* Fill `puts`; `*count` gets how many records the command takes. */
+/* Fill `puts` from `records`, which are those of the batch; `*count` gets how many records the command takes. */
 static struct status make_puts(const struct record_puts_options *options,
-                               const struct record_batch *batch, struct record_put *puts,
-                               size_t *count)
+                               const struct record_batch *batch, struct message_record *records,
+                               struct record_put *puts, size_t *count)
 {
     struct record_lookup lookup;
     size_t size = 0;
@@ -180,7 +197,7 @@ static struct status make_puts(const struct record_puts_options *options,
         /* Records after a split are checked, too, so that a bad one refuses the whole batch. */
         struct status status = check_record(&batch->records[i], options->level);
         if (!failed(status) && i < *count) {
-            status = make_merged_put(options, &lookup, i, &puts[i]);
+            status = make_merged_put(options, &lookup, i, &records[i], &puts[i]);
             size += size_of(&puts[i]);
         }
         if (failed(status)) {
@@ -209,7 +226,7 @@ struct status record_puts_make(const struct record_puts_options *options,
     if (puts == NULL || batch->found == NULL) {
         return fail(STATUS_NO_MEMORY, "take records");
     }
-    struct status status = make_puts(options, batch, puts, &out->count);
+    struct status status = make_puts(options, batch, records->items, puts, &out->count);
     if (failed(status)) {
         return status;
     }

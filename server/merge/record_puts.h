@@ -24,6 +24,8 @@ struct record_puts_options {
     size_t size_max;
     /* Rejected connections are looked up, too: each record is known to have other parts. */
     bool looks_up_all;
+    /* Not NULL: records take the zone of their stored message, in place, and are counted here. */
+    size_t *shifted_count;
 };
 
 /* From a list of struct message_record make one of struct record_put, of at least the first record.

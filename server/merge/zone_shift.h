@@ -1,0 +1,27 @@
+/*
+ * Recognising a message that was read in two time zones.
+ *
+ * CEF and syslog state no zone, and a log may be imported again with another one. The times of two records of one
+ * message then differ by whole quarters of an hour, and the later would pass for a new message with a reused MID.
+ * Stored records never change, and nothing says which zone is right. So the submitted record takes the zone of the
+ * stored one, and its feed is told.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ZONE_SHIFT_H
+#define SERVER_ZONE_SHIFT_H
+
+#include "protocol/record.h"
+
+/* Whether the record has a MID or an ICID, and times that can be shifted. */
+bool zone_shift_is_possible(const struct message_record *record);
+
+/* Whether two records with the same serial and id show the same event. `*shift_ms` then leads from the times of
+ * `record` to those of `known`, and is 0 within one zone. */
+bool zone_shift_find(const struct message_record *known, const struct message_record *record,
+                     int64_t *shift_ms);
+
+/* Also changes the record's lists, in place. */
+void zone_shift_apply(struct message_record *record, int64_t shift_ms);
+
+#endif
