@@ -78,6 +78,7 @@ enum cli_option {
     CLI_LOG_SERIAL,
     CLI_TIMEZONE,
     CLI_FORCE_TIMEZONE,
+    CLI_YEAR,
     CLI_YES,
     CLI_DRY_RUN,
     CLI_RECOVERY_KEY_FILE,

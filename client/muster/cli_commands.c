@@ -68,6 +68,7 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
                       "Zone for times that have none: +09:00, or esa1=Asia/Tokyo,esa2=UTC"},
     [CLI_FORCE_TIMEZONE] = {"force-timezone", "NAME",
                             "The same, but it overrides the log's header and a syslog relay"},
+    [CLI_YEAR] = {"year", "YEAR", "Year for dates that have none (the most recent that fits)"},
     [CLI_YES] = {"yes", NULL, "Do not ask for confirmation; required without a terminal"},
     [CLI_RECOVERY_KEY_FILE] = {"recovery-key-file", "FILE",
                                "Read the recovery key from FILE, or from stdin if it is -"},

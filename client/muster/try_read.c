@@ -80,6 +80,7 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
         {"--key", cli->connect.key_path},
         {"--default-timezone", cli->values[CLI_TIMEZONE]},
         {"--force-timezone", cli->values[CLI_FORCE_TIMEZONE]},
+        {"--year", cli->values[CLI_YEAR]},
         {"--format", source->format},
         {"--subfolder", source->subfolder},
         {"--batch", "1000"},
@@ -98,36 +99,32 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
     return try_start(out, argv, NULL);
 }
 
-static bool has_format(const struct try_sources *sources, enum input_format format)
+/* A message keeps the zone of the log that is read first, and only a mail log states its zone. */
+static size_t order_sources(const struct try_sources *sources,
+                            const struct try_source *out[TRY_SOURCES_MAX])
 {
-    bool found = false;
-    for (size_t i = 0; i < sources->count; i++) {
-        const char *name = sources->all[i].format;
-        found = found || (name != NULL && strcmp(name, input_format_name(format)) == 0);
+    size_t count = 0;
+    for (int pass = 0; pass < 2; pass++) {
+        for (size_t i = 0; i < sources->count; i++) {
+            const char *name = sources->all[i].format;
+            const bool is_cef = name != NULL && strcmp(name, input_format_name(INPUT_CEF)) == 0;
+            if (is_cef == (pass == 1)) {
+                out[count++] = &sources->all[i];
+            }
+        }
     }
-    return found;
-}
-
-/* A mail log states its zone, and CEF does not. Two parts of a message that are hours apart do not
- * come together. */
-static void warn_of_zone(const struct cli *cli, const struct try_sources *sources)
-{
-    if (cli->values[CLI_TIMEZONE] == NULL && cli->values[CLI_FORCE_TIMEZONE] == NULL &&
-        has_format(sources, INPUT_MAIL_LOGS) && has_format(sources, INPUT_CEF)) {
-        (void)fprintf(stderr,
-                      "\nIf an appliance wrote both a mail log and a CEF log, and is in another "
-                      "time zone than\nthis machine, its messages may count twice. Give its "
-                      "zone with --timezone.\n");
-    }
+    return count;
 }
 
 struct status try_read(const struct cli *cli, const struct try_sources *sources,
                        bool makes_up_serials, int *exit_code)
 {
     struct status status = OK;
+    const struct try_source *ordered[TRY_SOURCES_MAX];
+    const size_t count = order_sources(sources, ordered);
     *exit_code = 0;
-    for (size_t i = 0; i < sources->count && !failed(status) && !try_is_interrupted(); i++) {
-        const struct try_source *source = &sources->all[i];
+    for (size_t i = 0; i < count && !failed(status) && !try_is_interrupted(); i++) {
+        const struct try_source *source = ordered[i];
         struct try_program feed = {0};
         struct naming naming = {0};
         const bool is_inside =
@@ -142,6 +139,5 @@ struct status try_read(const struct cli *cli, const struct try_sources *sources,
         try_stop(&feed);
         *exit_code = *exit_code != 0 ? *exit_code : feed.exit_code;
     }
-    warn_of_zone(cli, sources);
     return status;
 }

@@ -10,7 +10,8 @@
 #include "try_sources.h"
 
 #define TRY_READ_OPTIONS                                                                           \
-    (CLI_TAKES(CLI_LOG_SERIAL) | CLI_TAKES(CLI_TIMEZONE) | CLI_TAKES(CLI_FORCE_TIMEZONE))
+    (CLI_TAKES(CLI_LOG_SERIAL) | CLI_TAKES(CLI_TIMEZONE) | CLI_TAKES(CLI_FORCE_TIMEZONE) |         \
+     CLI_TAKES(CLI_YEAR))
 
 /* The sources that the arguments name. */
 MUST_USE struct status try_read_arguments(struct cli *cli, struct try_sources *out);

@@ -24,6 +24,7 @@
 #include "tail/log_survey.h"
 
 #define DEPTH_MAX 8
+#define SAMPLE_YEAR 2000 /* Any will do, but lines without a year need one. */
 
 /* Of the logs of one format in a folder. */
 struct beginning {
@@ -66,7 +67,7 @@ static struct status ignore_record(void *context, const struct message_record *r
 static bool lacks_serial(enum input_format format, struct slice head)
 {
     const struct input_start start = {.format = format};
-    const struct mail_logs_options options = {.now_ms = clock_now_ms()};
+    const struct mail_logs_options options = {.year = SAMPLE_YEAR};
     struct input *input = NULL;
     if (failed(input_create(&start, &options, NULL, ignore_record, &input))) {
         return false;
@@ -129,7 +130,8 @@ static void add_part(struct group *group, enum input_format format, const struct
     }
     group->has_format[format] = true;
     group->has_serial[format] |= !lacks;
-    group->has_hosts[format] |= part->has_hosts;
+    group->has_hosts[format] |=
+        part->has_hosts || (lacks && head.names_appliance && !head.has_header);
 }
 
 static struct status on_part(void *context, const struct log_part *part)

@@ -21,7 +21,7 @@ struct try_source {
         [TRY_SERIAL_SIZE]; /* Made up from the folder's name if the logs have none; else empty. */
     /* The oldest log has no serial number, and the later ones name one appliance. */
     bool is_named_late;
-    bool has_hosts; /* It is an export that names the hosts of its lines. */
+    bool has_hosts; /* It is an export, or syslog, that names the hosts of its lines. */
 };
 
 struct try_sources {
