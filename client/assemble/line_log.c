@@ -211,5 +211,6 @@ const struct mail_logs_counts *line_log_counts(struct line_log *log)
     log->counts.lines_cut = log->reader.lines_cut;
     log->counts.lines_repaired = log->reader.lines_repaired;
     log->counts.lines_recoded = log->reader.lines_recoded;
+    log->counts.lines_escaped = log->reader.escapes.doubtful_count;
     return &log->counts;
 }

@@ -837,6 +837,7 @@ const struct mail_logs_counts *mail_logs_counts(struct mail_logs *logs)
     logs->memory.counts.lines_cut = logs->reader.lines_cut;
     logs->memory.counts.lines_repaired = logs->reader.lines_repaired;
     logs->memory.counts.lines_recoded = logs->reader.lines_recoded;
+    logs->memory.counts.lines_escaped = logs->reader.escapes.doubtful_count;
     return &logs->memory.counts;
 }
 

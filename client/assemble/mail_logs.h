@@ -104,6 +104,7 @@ struct mail_logs_counts {
     uint64_t lines_unknown;   /* Log lines of an unknown shape. */
     uint64_t lines_cut;       /* Too long; counted among the others too. */
     uint64_t lines_repaired;  /* Had bytes that are no text; counted among the others too. */
+    uint64_t lines_escaped;   /* In doubt (parse/html_escapes.h). This count can fall. */
     uint64_t lines_recoded;   /* Read in the code page; counted among the others too. */
     uint64_t lines_no_serial; /* About a message, before any header said whose. */
     uint64_t records;         /* Given out. */

@@ -114,6 +114,13 @@ struct status feed_losses_note(struct feed_losses *losses, const struct mail_log
     if (!failed(status) && counts->lines_no_serial > losses->lines_no_serial) {
         status = log_follow_keep(follow, position, position, LOG_KEEP_NO_SERIAL);
     }
+    /* These are known lines, which --remove-unknown does not give up. */
+    const uint64_t unusable =
+        counts->lines_no_time + counts->lines_no_fields + counts->lines_escaped;
+    if (!failed(status) && unusable > losses->lines_unusable) {
+        status = log_follow_keep(follow, position, position, LOG_KEEP_PART);
+    }
+    losses->lines_unusable = unusable;
     losses->lines_unknown = unknown;
     losses->lines_no_serial = counts->lines_no_serial;
     return status;
@@ -137,6 +144,12 @@ static struct status check_lines(const struct mail_logs_counts *counts)
                     "lines of a W3C log skipped for lack of a #Fields line: %llu; give the names "
                     "of its fields with --fields",
                     (unsigned long long)counts->lines_no_fields);
+    }
+    if (counts->lines_escaped > 0) {
+        return fail(STATUS_INVALID,
+                    "lines that may have the escapes of HTML, and were read as they are: %llu; "
+                    "export the log as plain text",
+                    (unsigned long long)counts->lines_escaped);
     }
     return OK;
 }

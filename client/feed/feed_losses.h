@@ -22,6 +22,7 @@ struct feed_losses {
     /* The reader's counts at the last call of feed_losses_note(). */
     uint64_t lines_unknown;
     uint64_t lines_no_serial;
+    uint64_t lines_unusable;
     /* Files of the folder that were found to be no log. */
     uint64_t no_logs;
     /* Files that were skipped as LOG_KEEP_AMBIGUOUS. */

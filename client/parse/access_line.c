@@ -245,6 +245,7 @@ bool access_scan_verdicts(struct slice *rest, struct access_line *out)
     if (!scan_literal(&at, "<") && !scan_literal(&at, "&lt;")) {
         return false;
     }
+    out->has_escaped_brackets = scan_begins(*rest, "&");
     bool goes_on = true;
     bool has_amp = false;
     bool has_file = false;

@@ -37,6 +37,7 @@ struct access_line {
     bool has_unnamed_fields;
 
     /* Of the part in angle brackets. */
+    bool has_escaped_brackets;
     struct slice category;
     struct slice reputation;
     struct slice threat;        /* Named by AMP, with its file. */

@@ -8,6 +8,8 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "access_line.h"
+#include "cef_line.h"
 #include "line_kind.h"
 #include "text_scan.h"
 #include "utf16.h"
@@ -47,6 +49,18 @@ static uint32_t character_of(struct slice name)
     return *end == '\0' && is_printable(number) ? (uint32_t)number : 0;
 }
 
+/* Take the rest of a reference, which follows its "&". 0 if there is none. */
+static uint32_t scan_reference(struct slice *rest)
+{
+    struct slice near = {rest->data, rest->size < REFERENCE_SIZE ? rest->size : REFERENCE_SIZE};
+    struct slice name = {0};
+    const uint32_t character = scan_until(&near, ";", &name) ? character_of(name) : 0;
+    if (character != 0) {
+        *rest = (struct slice){near.data, rest->size - name.size - 1};
+    }
+    return character;
+}
+
 /* `kept` are characters whose references stay. */
 static bool decode(struct slice rest, const char *kept, struct buffer *out)
 {
@@ -55,12 +69,11 @@ static bool decode(struct slice rest, const char *kept, struct buffer *out)
     while (scan_until(&rest, "&", &before)) {
         char text[UTF16_UNIT_TEXT_SIZE_MAX] = "&";
         size_t size = 1;
-        struct slice near = {rest.data, rest.size < REFERENCE_SIZE ? rest.size : REFERENCE_SIZE};
-        struct slice name = {0};
-        const uint32_t character = scan_until(&near, ";", &name) ? character_of(name) : 0;
+        struct slice behind = rest;
+        const uint32_t character = scan_reference(&behind);
         if (character > 0x7f || strchr(kept, (int)character) == NULL) {
             size = utf16_write_character(character, text);
-            rest = (struct slice){near.data, rest.size - name.size - 1};
+            rest = behind;
         }
         if (!buffer_append(out, before.data, before.size) || !buffer_append(out, text, size)) {
             return false;
@@ -69,38 +82,100 @@ static bool decode(struct slice rest, const char *kept, struct buffer *out)
     return buffer_append(out, rest.data, rest.size);
 }
 
-/* What shows escaped brackets: nothing, this line for itself, or an envelope for the lines behind it too. */
-enum sign { SIGN_NONE, SIGN_LINE, SIGN_ENVELOPE };
+/* What the bytes of a line say, whoever wrote them. */
+enum look { LOOK_NEUTRAL, LOOK_PLAIN, LOOK_ESCAPED };
 
-/* Of a line with "&lt;", and without a bare bracket. CEF has no sign, because a sender could write any. */
-static enum sign sign_of(struct slice line)
+static enum look look_of(struct slice rest)
 {
-    const struct line_kind what = line_kind_of(line);
-    const enum mail_event_kind event = what.event.kind;
-    if (event == MAIL_FROM || event == MAIL_TO || event == MAIL_TO_REJECTED ||
-        event == MAIL_READY) {
-        return SIGN_ENVELOPE;
+    enum look look = LOOK_NEUTRAL;
+    struct slice before;
+    while (scan_until(&rest, "&", &before)) {
+        const uint32_t character = scan_reference(&rest);
+        if (character == '<' || character == '"' || character == '\'') {
+            look = LOOK_ESCAPED;
+        } else if (character == 0 && !scan_contains(slice_cut(rest, REFERENCE_SIZE), ";")) {
+            return LOOK_PLAIN;
+        }
     }
-    if (what.kind == LOG_KIND_ACCESS) {
-        return scan_contains(line, " &lt;") ? SIGN_LINE : SIGN_NONE;
+    return look;
+}
+
+static bool begins_with_escaped_quote(struct slice text)
+{
+    return scan_literal(&text, "&") && scan_reference(&text) == '\'';
+}
+
+/* The appliance quotes the Message-ID and the names in tables. Not every release quotes the subject. */
+static bool is_escaped_cef(struct slice line)
+{
+    static const char *const tables[] = {"ESAAttachmentDetails", "ESAURLDetails", "ESASPFVerdict"};
+    struct cef_line cef;
+    if (scan_contains(line, "'") || scan_contains(line, "\"") || !cef_line_parse(line, &cef)) {
+        return false;
     }
-    return event == MAIL_MESSAGE_ID ? SIGN_LINE : SIGN_NONE;
+    for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
+        struct slice value = cef_value(&cef, tables[i], NULL);
+        if (scan_literal(&value, "{") && begins_with_escaped_quote(value)) {
+            return true;
+        }
+    }
+    return begins_with_escaped_quote(cef_value(&cef, "cs4", NULL));
+}
+
+/* Some collectors take the brackets off, and an address may have "&lt;" within it. */
+static bool has_escaped_envelope(const struct line_kind *what)
+{
+    const enum mail_event_kind event = what->event.kind;
+    struct slice rest = what->frame.text;
+    struct slice front;
+    if (event != MAIL_FROM && event != MAIL_TO && event != MAIL_TO_REJECTED &&
+        event != MAIL_READY && event != MAIL_ICID_SENDER) {
+        return false;
+    }
+    return scan_until(&rest, " &lt;", &front) && !scan_contains(front, "\"") &&
+           !scan_contains(front, "@") && scan_contains(rest, "&gt;");
+}
+
+static bool is_escaped(struct html_escapes *escapes, struct slice line,
+                       const struct line_kind *what)
+{
+    struct access_line access;
+    if (what->kind == LOG_KIND_CEF) {
+        return is_escaped_cef(line);
+    }
+    if (what->kind == LOG_KIND_ACCESS) {
+        return access_line_parse(line, &access) && access.has_escaped_brackets;
+    }
+    if (has_escaped_envelope(what)) {
+        escapes->is_escaped = true;
+        escapes->is_plain = false;
+    }
+    return escapes->is_escaped;
 }
 
 bool html_escapes_undo(struct html_escapes *escapes, struct slice *line)
 {
     /* A relay may have put a priority, such as "<166>", in front. */
-    if (line->size > 1 && memchr((const char *)line->data + 1, '<', line->size - 1) != NULL) {
-        escapes->is_escaped = false;
+    const bool has_bracket =
+        line->size > 1 && memchr((const char *)line->data + 1, '<', line->size - 1) != NULL;
+    const enum look look = has_bracket ? LOOK_PLAIN : look_of(*line);
+    escapes->is_escaped = escapes->is_escaped && !has_bracket;
+    if (look == LOOK_PLAIN && !escapes->is_escaped) {
+        escapes->is_plain = true;
+        escapes->doubtful_count = 0;
+    }
+    /* Some programs escape only the brackets. */
+    if (has_bracket || !scan_contains(*line, "&") ||
+        (look != LOOK_ESCAPED && !escapes->is_escaped && !scan_contains(*line, "&lt;"))) {
         return true;
     }
-    const enum sign sign = scan_contains(*line, "&lt;") ? sign_of(*line) : SIGN_NONE;
-    escapes->is_escaped |= sign == SIGN_ENVELOPE;
-    if ((sign == SIGN_NONE && !escapes->is_escaped) || !scan_contains(*line, "&")) {
+    const struct line_kind what = line_kind_of(*line);
+    if (!is_escaped(escapes, *line, &what)) {
+        escapes->doubtful_count += look == LOOK_ESCAPED && !escapes->is_plain;
         return true;
     }
     /* In CEF, an escape must not make fields. */
-    if (!decode(*line, scan_contains(*line, "CEF:") ? "=|\\" : "", &escapes->text)) {
+    if (!decode(*line, what.kind == LOG_KIND_CEF ? "=|\\" : "", &escapes->text)) {
         return false;
     }
     *line = buffer_slice(&escapes->text);

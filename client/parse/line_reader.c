@@ -9,6 +9,7 @@
 #include <iconv.h>
 #include <string.h>
 
+#include "line_kind.h"
 #include "siem_csv.h"
 #include "text_scan.h"
 
@@ -213,7 +214,7 @@ struct slice text_without_written_end(struct slice text, bool is_expected)
     return follows_blank && !is_expected ? text : bare;
 }
 
-/* A log line begins with a time, a priority or "CEF:". */
+/* Most log lines begin with a time, a priority or "CEF:". */
 static bool may_begin_table(struct slice text)
 {
     const char *bytes = text.data;
@@ -228,7 +229,8 @@ static bool is_in_table(struct line_reader *reader, struct slice text)
         siem_csv_count(text, reader->delimiter) < reader->delimiter_count) {
         reader->delimiter = 0;
     }
-    if (reader->delimiter == 0 && may_begin_table(text)) {
+    if (reader->delimiter == 0 && may_begin_table(text) && siem_csv_is_header(text) &&
+        line_kind_of(text).kind == LOG_KIND_UNKNOWN) {
         reader->delimiter = siem_csv_delimiter(text);
         reader->delimiter_count = siem_csv_count(text, reader->delimiter);
     }

@@ -123,6 +123,13 @@ static bool is_column(struct slice rest)
     return rest.size > 0 && !scan_is(rest, "\t") && !scan_is(rest, "\r");
 }
 
+/* Whether what follows `front` may be a stranger's text within another line. */
+static bool is_within_line(struct slice front)
+{
+    return scan_contains(front, "MID") || line_kind_of(front).kind != LOG_KIND_UNKNOWN ||
+           scan_contains(front, "://");
+}
+
 static bool has_columns_behind(struct slice head)
 {
     struct slice line;
@@ -132,8 +139,26 @@ static bool has_columns_behind(struct slice head)
         line = text_without_written_end(line, true);
         if (scan_until(&line, "Info: ", &front) && scan_literal(&line, "Start MID ") &&
             scan_number(&line, UINT64_MAX, &number) && scan_literal(&line, " ICID ") &&
-            scan_number(&line, UINT64_MAX, &number)) {
+            scan_number(&line, UINT64_MAX, &number) && !is_within_line(front)) {
             return is_column(line);
+        }
+    }
+    return false;
+}
+
+/* Whether the brackets around a sender are left from JSON, or were escaped twice for HTML. */
+static bool has_unknown_escapes(struct slice head)
+{
+    struct slice line;
+    for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
+        if (scan_contains(line, " From: ") && line_kind_of(line).event.kind == MAIL_FROM) {
+            const char *at = memrchr(line.data, '@', line.size);
+            if (at != NULL) {
+                const struct slice domain = {at,
+                                             line.size - (size_t)(at - (const char *)line.data)};
+                return !scan_contains(domain, ">") &&
+                       (scan_mentions(domain, "\\u003e") || scan_contains(domain, "&amp;gt;"));
+            }
         }
     }
     return false;
@@ -146,7 +171,7 @@ static bool has_tabs_behind_cef(struct slice head)
     struct slice front;
     size_t count = 0;
     for (size_t i = 0; i < LINES_MAX && scan_until(&head, "\n", &line); i++) {
-        if (!scan_until(&line, "CEF:0|", &front)) {
+        if (!scan_until(&line, "CEF:0|", &front) || is_within_line(front)) {
             continue;
         }
         if (!scan_until(&line, "\t", &front) || line.size == 0 || scan_is(line, "\r")) {
@@ -204,7 +229,7 @@ static enum log_kind kind_of_text(struct slice head)
     }
     const bool has_columns = (kind != LOG_KIND_UNKNOWN && is_table(head)) ||
                              has_columns_behind(head) || has_tabs_behind_cef(head);
-    return has_columns ? LOG_KIND_WRAPPED : kind;
+    return has_columns || has_unknown_escapes(head) ? LOG_KIND_WRAPPED : kind;
 }
 
 /* Most of a tar file is the text of its members, so it would pass for a log. POSIX has the first

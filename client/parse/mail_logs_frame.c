@@ -285,6 +285,44 @@ static bool scan_iso(struct slice *rest, struct mail_time *out)
     return true;
 }
 
+const char *mail_time_offset_of(struct slice name)
+{
+    static const char *const rows[][2] = {
+        {"WET", "+0000"},  {"WEST", "+0100"}, {"BST", "+0100"},  {"CET", "+0100"},
+        {"CEST", "+0200"}, {"EET", "+0200"},  {"EEST", "+0300"}, {"MSK", "+0300"},
+        {"HKT", "+0800"},  {"JST", "+0900"},  {"KST", "+0900"},  {"AWST", "+0800"},
+        {"ACST", "+0930"}, {"ACDT", "+1030"}, {"AEST", "+1000"}, {"AEDT", "+1100"},
+        {"NZST", "+1200"}, {"NZDT", "+1300"}, {"EST", "-0500"},  {"EDT", "-0400"},
+        {"CDT", "-0500"},  {"MST", "-0700"},  {"MDT", "-0600"},  {"PST", "-0800"},
+        {"PDT", "-0700"},
+    };
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        if (scan_is(name, rows[i][0])) {
+            return rows[i][1];
+        }
+    }
+    return NULL;
+}
+
+/* "2025-06-03 12:00:00 CEST", behind the day's name, as journalctl -o short-full writes it. */
+static bool scan_journal_time(struct slice *rest, struct mail_time *out)
+{
+    struct slice name;
+    int64_t offset_ms = 0;
+    if (!scan_iso(rest, out) || out->kind != MAIL_TIME_LOCAL || !scan_word(rest, &name)) {
+        return false;
+    }
+    const char *offset = mail_time_offset_of(name);
+    struct slice zone = slice_of(offset != NULL ? offset : "");
+    if (!scan_zone(&zone, &offset_ms) || (int64_t)out->ms < offset_ms) {
+        return false;
+    }
+    out->kind = MAIL_TIME_UTC;
+    out->offset_s = (int32_t)(offset_ms / 1000);
+    out->ms = (uint64_t)((int64_t)out->ms - offset_ms);
+    return true;
+}
+
 bool mail_time_scan(struct slice *rest, struct mail_time *out)
 {
     struct slice at = *rest;
@@ -300,6 +338,12 @@ bool mail_time_scan(struct slice *rest, struct mail_time *out)
     }
     if (scan_usual_civil(&at, out) || scan_civil(&at, out)) {
         *rest = at;
+        return true;
+    }
+    struct mail_time journal = {0};
+    if (at.size < rest->size && scan_journal_time(&at, &journal)) {
+        *rest = at;
+        *out = journal;
         return true;
     }
     return rest->size > 0 && *(const char *)rest->data >= '1' && *(const char *)rest->data <= '9' &&

@@ -62,6 +62,9 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out);
 /* Take a time off the front, in any of the forms that a frame may have. */
 bool mail_time_scan(struct slice *rest, struct mail_time *out);
 
+/* "+0200" for "CEST". NULL for an unknown name, or one that is common in several places, as CST and IST are. */
+const char *mail_time_offset_of(struct slice name);
+
 enum mail_event_kind {
     MAIL_UNKNOWN, /* A shape we do not know. `mid` is set if it begins with one. */
 

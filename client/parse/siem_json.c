@@ -7,13 +7,24 @@
 
 #include <ctype.h>
 
+#include "mail_logs_line.h"
 #include "text_scan.h"
 
 #define FRONT_SIZE_MAX 512 /* Bytes in front of a row: a time and a tag. */
+#define TABLE_DEPTH 2      /* An array in the object at the top. */
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* Lists of rows in the answers of Elasticsearch, Kibana, Splunk and Graylog. */
 static const char *const lists[] = {"hits.hits", "rawResponse.hits.hits", "responses.hits.hits",
                                     "results", "messages"};
+
+/* What those answers say of the search itself. It may quote a line. */
+static const char *const descriptions[] = {"query",        "built_query", "fields",
+                                           "used_indices", "schema",      "columns"};
+
+/* The tables of Splunk's json_rows, Graylog's scripting API, and Elasticsearch's SQL and ES|QL. */
+static const char *const titles[] = {"fields", "fields.name", "schema.name", "columns.name"};
+static const char *const tables[] = {"rows", "datarows", "values"};
 
 static bool is_blank(char byte)
 {
@@ -43,6 +54,15 @@ static bool scan_front(struct slice front, struct slice *time)
         return rest.size == 0 && time->size > 0 && isdigit(*(const unsigned char *)time->data) &&
                !scan_contains(*time, ": ") && !scan_contains(tag, " ");
     }
+    /* Fluentd's standard output: "2025-06-03 10:00:00.000000000 +0000 tag: ". */
+    struct mail_time shown;
+    rest = front;
+    if (scan_contains(front, " +") || scan_contains(front, " -")) {
+        const bool has_time = mail_time_scan(&rest, &shown);
+        *time = (struct slice){front.data, front.size - rest.size};
+        return has_time && scan_until(&rest, ": ", &tag) && rest.size == 0 &&
+               !scan_contains(tag, " ");
+    }
     return scan_until(&front, ": [", &tag) && !scan_contains(tag, " ") &&
            scan_until(&front, ", ", time) && front.size == 0 && !scan_contains(*time, " ");
 }
@@ -71,6 +91,7 @@ static void give_up_row(struct siem_json *json, char byte)
     siem_rows_end_damaged(json->rows);
     buffer_clear(&json->text);
     buffer_clear(&json->bytes);
+    json->is_in_cells = false;
     json->depth = 0;
     json->path_size = 0;
     json->state = byte == '\n' ? SIEM_JSON_OUTSIDE : SIEM_JSON_SKIPPING;
@@ -87,6 +108,53 @@ static struct slice path_in_row(struct siem_json *json)
     return (struct slice){json->path + begin, json->path_size - begin};
 }
 
+static bool is_at(const struct siem_json *json, const char *const *paths, size_t count)
+{
+    for (size_t i = 0; json->path_size > 0 && i < count; i++) {
+        if (json->path[0] == paths[i][0] &&
+            scan_is((struct slice){json->path, json->path_size}, paths[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_description(const struct siem_json *json)
+{
+    return is_at(json, descriptions, COUNT(descriptions));
+}
+
+static struct siem_column column_of_cell(const struct siem_json *json)
+{
+    struct siem_column column = {0};
+    if (json->cell_index < json->titles.size / sizeof column) {
+        memcpy(&column, json->titles.data + json->cell_index * sizeof column, sizeof column);
+    }
+    return column;
+}
+
+/* Whether an array that begins here is a row. */
+static bool begins_cells(struct siem_json *json)
+{
+    return json->depth == TABLE_DEPTH && innermost(json)->is_array && json->titles.size > 0 &&
+           json->rows->ranks[SIEM_LINE] == 0 && is_at(json, tables, COUNT(tables));
+}
+
+static struct siem_column column_here(struct siem_json *json)
+{
+    if (json->is_in_cells) {
+        return column_of_cell(json);
+    }
+    struct slice name = path_in_row(json);
+    struct slice front;
+    struct siem_column column = siem_column_of(name);
+    while (column.rank == 0 && innermost(json)->is_listed && scan_until(&name, ".", &front)) {
+        const struct siem_column inner = siem_column_of(name);
+        column.is_nested_line |= inner.rank > 0 && inner.field == SIEM_LINE;
+    }
+    return column;
+}
+
 /* Whether an object that begins here is a row. */
 static bool begins_row(struct siem_json *json)
 {
@@ -101,7 +169,11 @@ static bool begins_row(struct siem_json *json)
             return true;
         }
     }
-    return false;
+    /* Graylog's views: "results.ID.search_types.ID.messages". */
+    struct slice rest = path_in_row(json);
+    struct slice id;
+    return scan_literal(&rest, "results.") && scan_until(&rest, ".search_types.", &id) &&
+           scan_until(&rest, ".", &id) && scan_is(rest, "messages");
 }
 
 static void open_level(struct siem_json *json, char bracket)
@@ -111,11 +183,21 @@ static void open_level(struct siem_json *json, char bracket)
         return;
     }
     struct siem_json_level level = {.is_array = bracket == '[', .path_size = json->path_size};
-    level.is_row = !level.is_array && begins_row(json);
+    level.is_row = level.is_array ? begins_cells(json) : begins_row(json);
+    if (json->depth == 0) {
+        buffer_clear(&json->titles);
+    } else if (level.is_row && level.is_array) {
+        json->is_in_cells = true;
+        json->cell_index = 0;
+    }
     level.path_begin =
         level.is_row || json->depth == 0 ? json->path_size : innermost(json)->path_begin;
+    if (!level.is_row && json->depth > 0) {
+        level.is_listed = innermost(json)->is_array || innermost(json)->is_listed;
+        json->rows->has_other_list |= innermost(json)->is_array && !is_description(json);
+    }
     if (level.is_row && json->depth > 0) {
-        siem_rows_clear(json->rows);
+        siem_rows_end_envelope(json->rows);
         for (size_t i = 0; i < json->depth; i++) {
             json->levels[i].has_rows = true;
         }
@@ -136,12 +218,13 @@ static void close_level(struct siem_json *json, char bracket)
         siem_rows_offer(json->rows, siem_column_of(path_in_row(json)), buffer_slice(&json->bytes));
         buffer_clear(&json->bytes);
     }
-    if (level.is_row && level.has_rows) {
-        siem_rows_clear(json->rows);
-    } else if (level.is_row) {
+    if (level.is_row && !level.has_rows) {
         siem_rows_end(json->rows);
+    } else if (level.is_row || json->depth == 1) {
+        siem_rows_end_envelope(json->rows);
     }
     json->depth--;
+    json->is_in_cells = json->is_in_cells && json->depth > TABLE_DEPTH;
     buffer_clear(&json->text);
     json->state = json->depth == 0 ? SIEM_JSON_OUTSIDE : SIEM_JSON_AFTER_VALUE;
 }
@@ -159,7 +242,12 @@ static void append_to_path(struct siem_json *json, struct slice text)
 static void end_string(struct siem_json *json)
 {
     if (!json->is_key) {
-        siem_rows_offer(json->rows, json->column, buffer_slice(&json->text));
+        if (is_at(json, titles, COUNT(titles))) {
+            const struct siem_column column = siem_column_of(buffer_slice(&json->text));
+            siem_rows_append(json->rows, &json->titles, &column, sizeof column);
+        } else if (!is_description(json)) {
+            siem_rows_offer(json->rows, json->column, buffer_slice(&json->text));
+        }
         json->state = SIEM_JSON_AFTER_VALUE;
         return;
     }
@@ -204,7 +292,7 @@ static bool is_of_word(char byte)
 
 static void read_outside(struct siem_json *json, char byte)
 {
-    const struct siem_column in_front = {SIEM_TIME, SIEM_RANK_FRONT};
+    const struct siem_column in_front = {.field = SIEM_TIME, .rank = SIEM_RANK_FRONT};
     struct slice time;
     if (byte == '\0') { /* It ends a message of GELF. */
         byte = '\n';
@@ -241,10 +329,10 @@ static void read_value(struct siem_json *json, char byte)
     } else if (byte == ']') {
         close_level(json, byte);
     } else if (byte == '"') {
-        json->column = siem_column_of(path_in_row(json));
+        json->column = column_here(json);
         json->state = SIEM_JSON_STRING;
     } else if (is_of_word(byte)) {
-        json->column = siem_column_of(path_in_row(json));
+        json->column = column_here(json);
         json->state = SIEM_JSON_WORD;
         keep(json, &byte, 1);
     } else {
@@ -275,6 +363,7 @@ static void read_colon(struct siem_json *json, char byte)
 static void read_after_value(struct siem_json *json, char byte)
 {
     if (byte == ',') {
+        json->cell_index += json->depth == TABLE_DEPTH + 1;
         json->state = innermost(json)->is_array ? SIEM_JSON_VALUE : SIEM_JSON_KEY;
     } else {
         close_level(json, byte);
@@ -404,4 +493,5 @@ void siem_json_finish(struct siem_json *json)
     }
     buffer_release(&json->text);
     buffer_release(&json->bytes);
+    buffer_release(&json->titles);
 }

@@ -6,6 +6,7 @@
  *     {"_raw": ...}  {"_raw": ...}                 on one line each or on many
  *     [{"_raw": ...}, {"_raw": ...}]
  *     {"hits": {"hits": [{"_source": {...}}]}}
+ *     {"fields": ["_raw"], "rows": [[...]]}        a table, whose rows are arrays
  *     2025-06-03T10:00:00Z <tab> tag <tab> {...}   Fluentd
  *     tag: [1748944800.0, {...}]                   Fluent Bit
  *
@@ -24,7 +25,7 @@
 #include "utf16.h"
 
 #define SIEM_JSON_DEPTH_MAX 64      /* A deeper row is damaged. */
-#define SIEM_JSON_PATH_SIZE_MAX 128 /* Bytes. No column of use has a longer path. */
+#define SIEM_JSON_PATH_SIZE_MAX 256 /* Bytes. No column of use has a longer path. */
 
 enum siem_json_state {
     SIEM_JSON_OUTSIDE, /* Of any value. */
@@ -44,6 +45,7 @@ struct siem_json_level {
     bool is_array;
     bool is_row;
     bool has_rows;     /* It is only their envelope. */
+    bool is_listed;    /* It lies in a list within the row. */
     size_t path_size;  /* Of its own path. */
     size_t path_begin; /* Where the part of the path begins that lies within the row. */
 };
@@ -57,6 +59,9 @@ struct siem_json {
     char path[SIEM_JSON_PATH_SIZE_MAX];
     size_t path_size;
     struct siem_column column; /* Of the value being read. */
+    struct buffer titles;      /* struct siem_column, of a table. */
+    bool is_in_cells;          /* Within a row of that table. */
+    size_t cell_index;
     bool is_key;
     struct buffer text;  /* The key, the value, or what stands in front of a row. */
     struct buffer bytes; /* journald writes a line that is not UTF-8 as an array of numbers. */

@@ -54,34 +54,13 @@ static void drop_kibana_marks(char *text)
     }
 }
 
-/* Splunk's REST interface ends a time with such a name. One that is common in several places, as CST and IST are, is not
- * here: the time is then read as a local one. */
-static const char *offset_of_name(const char *name)
-{
-    static const char *const rows[][2] = {
-        {"WET", "+0000"},  {"WEST", "+0100"}, {"BST", "+0100"},  {"CET", "+0100"},
-        {"CEST", "+0200"}, {"EET", "+0200"},  {"EEST", "+0300"}, {"MSK", "+0300"},
-        {"HKT", "+0800"},  {"JST", "+0900"},  {"KST", "+0900"},  {"AWST", "+0800"},
-        {"ACST", "+0930"}, {"ACDT", "+1030"}, {"AEST", "+1000"}, {"AEDT", "+1100"},
-        {"NZST", "+1200"}, {"NZDT", "+1300"}, {"EST", "-0500"},  {"EDT", "-0400"},
-        {"CDT", "-0500"},  {"MST", "-0700"},  {"MDT", "-0600"},  {"PST", "-0800"},
-        {"PDT", "-0700"},
-    };
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        if (strcmp(name, rows[i][0]) == 0) {
-            return rows[i][1];
-        }
-    }
-    return NULL;
-}
-
 /* " CEST", " GMT+02:00" and "+02" at the end become offsets as mail_time_scan() reads them. */
 static void spell_zone(char text[TIME_TEXT_SIZE])
 {
     char *blank = strrchr(text, ' ');
     if (blank != NULL && isupper((unsigned char)blank[1]) != 0) {
         char *name = blank + 1;
-        const char *offset = offset_of_name(name);
+        const char *offset = mail_time_offset_of(slice_of(name));
         if (offset != NULL) {
             (void)snprintf(name, TIME_TEXT_SIZE - (size_t)(name - text), "%s", offset);
         } else if ((strncmp(name, "GMT", 3) == 0 || strncmp(name, "UTC", 3) == 0) &&
@@ -354,5 +333,5 @@ bool siem_line_unwrap(struct slice line, struct buffer *out)
     siem_json_read(&json, line);
     siem_json_finish(&json);
     siem_rows_release(&rows);
-    return !failed(rows.status) && rows.count == 1 && rows.damaged == 0;
+    return !failed(rows.status) && rows.count == 1 && rows.damaged == 0 && rows.misplaced == 0;
 }

@@ -11,6 +11,7 @@
 #include "text_scan.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define TITLE_SIZE_MAX 64
 
 /* Earlier names win. The line as it came stands before what a product has left of it. */
 static const struct {
@@ -75,16 +76,34 @@ static struct slice without_keyword(struct slice name)
     return name;
 }
 
+/* OpenSearch Dashboards puts a backslash before the dots of a title. */
+static struct slice without_backslashes(struct slice name, char room[TITLE_SIZE_MAX])
+{
+    const char *bytes = name.data;
+    size_t size = 0;
+    if (name.size > TITLE_SIZE_MAX || !scan_contains(name, "\\")) {
+        return name;
+    }
+    for (size_t i = 0; i < name.size; i++) {
+        if (bytes[i] != '\\') {
+            room[size++] = bytes[i];
+        }
+    }
+    return (struct slice){room, size};
+}
+
 struct siem_column siem_column_of(struct slice name)
 {
-    name = without_keyword(name);
+    char room[TITLE_SIZE_MAX] = "";
+    name = without_keyword(without_backslashes(name, room));
     for (size_t i = 0; i < COUNT(containers); i++) {
         (void)scan_literal(&name, containers[i]);
     }
     for (size_t i = 0; name.size > 0 && i < COUNT(columns); i++) {
         bool may_fit = (*(const char *)name.data | ' ') == (columns[i].name[0] | ' ');
         if (may_fit && scan_is_caseless(name, columns[i].name)) {
-            return (struct siem_column){columns[i].field, (unsigned)(COUNT(columns) - i)};
+            return (struct siem_column){.field = columns[i].field,
+                                        .rank = (unsigned)(COUNT(columns) - i)};
         }
     }
     return (struct siem_column){0};
@@ -160,8 +179,25 @@ static void unbreak_blanks(struct buffer *line)
     line->size = size;
 }
 
+static bool includes(struct slice text, struct slice part)
+{
+    return part.size == 0 ||
+           (text.size >= part.size && memmem(text.data, text.size, part.data, part.size) != NULL);
+}
+
+/* A column may have several values. Logstash adds what it has left of the line as a second one. */
+static bool is_second_line(const struct siem_rows *rows, struct siem_column column,
+                           struct slice value)
+{
+    const bool is_repeated =
+        column.field == SIEM_LINE && column.rank > 0 && column.rank == rows->ranks[SIEM_LINE];
+    return (is_repeated || column.is_nested_line) &&
+           !includes(buffer_slice(&rows->values[SIEM_LINE]), value) && is_log_text(value);
+}
+
 void siem_rows_offer(struct siem_rows *rows, struct siem_column column, struct slice value)
 {
+    rows->has_second_line = rows->has_second_line || is_second_line(rows, column, value);
     if (column.rank == 0) {
         rows->has_other_text =
             rows->has_other_text || (siem_rows_want(rows, column) && is_log_text(value));
@@ -191,6 +227,8 @@ void siem_rows_clear(struct siem_rows *rows)
     }
     rows->is_oversized = false;
     rows->has_other_text = false;
+    rows->has_second_line = false;
+    rows->has_other_list = false;
 }
 
 /* Graylog's "source" is a host. Splunk's is a file or a port. */
@@ -211,11 +249,23 @@ void siem_rows_end(struct siem_rows *rows)
     if (rows->is_oversized) {
         rows->damaged++;
     } else if (row.line.size == 0) {
-        rows->without_line++;
+        rows->without_line += !rows->has_other_text;
         rows->misplaced += rows->has_other_text;
     } else if (!failed(rows->status)) {
         rows->count++;
+        rows->misplaced += rows->has_second_line;
         rows->status = rows->on_row(rows->context, &row);
+    }
+    siem_rows_clear(rows);
+}
+
+void siem_rows_end_envelope(struct siem_rows *rows)
+{
+    if (rows->has_other_text || rows->has_second_line ||
+        (rows->ranks[SIEM_LINE] > 0 && is_log_text(buffer_slice(&rows->values[SIEM_LINE])))) {
+        rows->misplaced++;
+    } else if (rows->has_other_list || rows->ranks[SIEM_LINE] > 0) {
+        rows->without_line++;
     }
     siem_rows_clear(rows);
 }

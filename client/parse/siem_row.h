@@ -22,6 +22,8 @@ enum siem_field { SIEM_LINE, SIEM_TIME, SIEM_HOST, SIEM_FIELD_COUNT };
 struct siem_column {
     enum siem_field field;
     unsigned rank; /* The highest wins. 0: the column is of no use. */
+    bool
+        is_nested_line; /* Of no use, but named like a line, in a list of objects within the row. */
 };
 
 /* Ranks of times, below those of all names: one without a year, and one in front of a row. */
@@ -46,21 +48,23 @@ struct siem_rows {
     siem_row_fn on_row;
     void *context;
     struct status status;
-    uint64_t count; /* Rows that had a line. */
-    uint64_t without_line;
-    uint64_t misplaced; /* Of these, the rows with log text in a column of an unknown name. */
+    uint64_t count;        /* Rows that had a line. */
+    uint64_t without_line; /* And without other log text. */
+    uint64_t misplaced;    /* Rows and envelopes with log text that was not read. */
     uint64_t damaged;
 
     struct buffer values[SIEM_FIELD_COUNT];
     unsigned ranks[SIEM_FIELD_COUNT];
     bool is_oversized;
     bool has_other_text;
+    bool has_second_line;
+    bool has_other_list; /* Set by the decoder: a list of objects or lists that are no rows. */
 };
 
 /* Whether siem_rows_offer() has a use for the values of this column. */
 static inline bool siem_rows_want(const struct siem_rows *rows, struct siem_column column)
 {
-    return column.rank > 0 || rows->ranks[SIEM_LINE] == 0;
+    return column.rank > 0 || column.is_nested_line || rows->ranks[SIEM_LINE] == 0;
 }
 
 /* Append to a value that is being decoded, up to one byte beyond SIEM_VALUE_SIZE_MAX. */
@@ -71,6 +75,7 @@ void siem_rows_offer(struct siem_rows *rows, struct siem_column column, struct s
 /* Each of these forgets the values that were offered. */
 void siem_rows_end(struct siem_rows *rows);
 void siem_rows_end_damaged(struct siem_rows *rows);
+void siem_rows_end_envelope(struct siem_rows *rows); /* The values stood around the rows. */
 void siem_rows_clear(struct siem_rows *rows);
 
 void siem_rows_release(struct siem_rows *rows);

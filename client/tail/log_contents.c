@@ -106,17 +106,17 @@ static struct status visit_export(struct walk *walk, enum log_kind kind)
     if (failed(rows->status) || is_stopped(walk)) {
         return rows->status;
     }
-    if (rows->count == 0 && rows->without_line > 0) {
+    if (rows->count == 0 && rows->without_line + rows->misplaced > 0) {
         skip(walk, LOG_SKIP_UNREADABLE,
              kind == LOG_KIND_JSON ? "it is JSON, but has no log line in a field such as _raw, "
                                      "message, event.original or full_log"
                                    : "it is CSV, but its column of log lines is empty");
     } else {
-        skip_some(walk, LOG_SKIP_ASIDE, "rows without a log line",
-                  rows->without_line - rows->misplaced);
-        skip_some(walk, LOG_SKIP_UNREADABLE,
-                  "rows with their log line in an unknown field (rename it to _raw)",
-                  rows->misplaced);
+        skip_some(walk, LOG_SKIP_NO_LOG, "rows without a log line", rows->without_line);
+        skip_some(
+            walk, LOG_SKIP_UNREADABLE,
+            "rows with a log line in an unknown list or in an unknown field (rename it to _raw)",
+            rows->misplaced);
     }
     skip_some(walk, LOG_SKIP_UNREADABLE,
               kind == LOG_KIND_JSON ? "rows that are not valid JSON"
@@ -221,7 +221,7 @@ static struct status visit_member(struct walk *walk)
         return OK;
     }
     if (member->type == LOG_MEMBER_SPECIAL) {
-        skip(walk, LOG_SKIP_ASIDE, "it is a link or a special file, which is not read");
+        skip(walk, LOG_SKIP_NO_LOG, "it is a link or a special file, which is not read");
         return OK;
     }
     struct status status = member->type == LOG_MEMBER_FILE ? visit_file(walk) : OK;
@@ -251,7 +251,7 @@ struct status log_contents_walk(int file, const struct log_contents_visitor *vis
         status = fail(STATUS_IO, "interrupted while unpacking");
     }
     walk->member.path = "";
-    skip_some(walk, LOG_SKIP_ASIDE, "files of a file manager, which are not read",
+    skip_some(walk, LOG_SKIP_NO_LOG, "files of a file manager, which are not read",
               walk->litter_count);
     skip_some(walk, LOG_SKIP_UNREADABLE,
               "hidden files, which are not read (see --subfolder for a hidden folder)",

@@ -13,8 +13,10 @@
 
 #define LOG_SUBFOLDER_TOP "."
 
+/* Each but the first keeps the file from being removed. Only the last is a failure. */
 enum log_skip {
-    LOG_SKIP_ASIDE, /* No log is lost: .DS_Store, a link, a row without log text, a repeated line. */
+    LOG_SKIP_ASIDE, /* Nothing of the file is unread: a repeated line, a guessed order. */
+    LOG_SKIP_NO_LOG, /* Unread, and not taken for a log: .DS_Store, a link, a row without log text. */
     LOG_SKIP_OTHER_FORMAT, /* Another run can read it. */
     LOG_SKIP_UNREADABLE,
 };

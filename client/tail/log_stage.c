@@ -32,6 +32,8 @@ struct log_stage {
 
     struct siem_sort *sort;
     uint64_t other_counts[LOG_KIND_COUNT]; /* Lines of the export being read. */
+    struct buffer head;                    /* Its first lines of a mail log. */
+    bool has_wrapped_export;
 };
 
 static void skip(void *context, const char *path, enum log_skip kind, const char *why)
@@ -63,6 +65,8 @@ static struct status on_log(void *context, const struct log_member *member, enum
     const volatile sig_atomic_t *stop = stage->options.stop;
     char why[STATUS_MESSAGE_SIZE];
     if (kind == LOG_KIND_UNKNOWN && stage->options.kind != LOG_KIND_MAIL) {
+        skip(stage, member->path, LOG_SKIP_NO_LOG,
+             "it has a header, but its first lines are not of this format");
         return OK;
     }
     if (kind != LOG_KIND_UNKNOWN && kind != stage->options.kind) {
@@ -112,6 +116,11 @@ static struct status on_line(void *context, const struct siem_line *line)
         stage->other_counts[line->what.kind]++;
         return OK;
     }
+    if (line->what.has_frame && stage->head.size < LOG_ENDS_SIZE &&
+        !(buffer_append(&stage->head, line->text.data, line->text.size) &&
+          buffer_append(&stage->head, "\n", 1))) {
+        return fail(STATUS_NO_MEMORY, "sort an export");
+    }
     if (stage->sort == NULL) {
         stage->sort = siem_sort_create(SIEM_SORT_RUN_SIZE);
     }
@@ -126,6 +135,13 @@ static struct status on_export_end(void *context, const struct log_member *membe
     if (stage->sort != NULL) {
         siem_sort_end_export(stage->sort);
     }
+    if (stage->head.size > 0 && log_kind_of(buffer_slice(&stage->head)) == LOG_KIND_WRAPPED) {
+        stage->has_wrapped_export = true;
+        skip(stage, member->path, LOG_SKIP_UNREADABLE,
+             "its column has escapes or further values beside each log line, so no export in this "
+             "file is read; export the lines as they were logged");
+    }
+    buffer_clear(&stage->head);
     for (unsigned kind = 0; kind < LOG_KIND_COUNT; kind++) {
         if (kind != LOG_KIND_UNKNOWN && stage->other_counts[kind] > 0) {
             (void)snprintf(why, sizeof(why), "lines of %s: %llu; see --format",
@@ -301,10 +317,11 @@ struct status log_stage_create(int file, const struct log_stage_options *options
                                                  .on_export_end = on_export_end,
                                                  .on_skip = skip};
     struct status status = log_contents_walk(file, &visitor);
-    if (!failed(status) && stage->sort != NULL) {
+    if (!failed(status) && stage->sort != NULL && !stage->has_wrapped_export) {
         status = add_exports(stage);
     }
     siem_sort_destroy(stage->sort);
+    buffer_release(&stage->head);
     if (failed(status)) {
         log_stage_destroy(stage);
         return status;
