@@ -84,6 +84,17 @@ void feed_link_begin(struct feed_link *link, const struct feed_batch *batch)
     link->has_begun = true;
 }
 
+static void note_shifted(struct feed_link *link, uint64_t count)
+{
+    if (count > 0 && link->shifted == 0) {
+        (void)fputs("muster-feed: warning: messages of this log are already stored in another time "
+                    "zone. They count once, and keep their stored times. Check --timezone for "
+                    "each log of this appliance\n",
+                    stderr);
+    }
+    link->shifted += count;
+}
+
 static struct status try_once(struct feed_link *link, const struct feed_batch *batch, size_t from,
                               size_t to)
 {
@@ -98,6 +109,7 @@ static struct status try_once(struct feed_link *link, const struct feed_batch *b
         report_recovery(link);
         link->accepted += submitted.accepted;
         link->duplicates += submitted.duplicates;
+        note_shifted(link, submitted.shifted);
         feed_old_note_answer(&link->old, &submitted, &batch->records[from], to - from);
     }
     if (submitted.at_limit && submitted.accepted > 0 && !link->has_told_limit) {

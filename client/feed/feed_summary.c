@@ -50,6 +50,7 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
         {"no_connection", "Messages without their connection", log->no_connection, true},
         {"accepted", "Stored by the cluster", link->accepted, false},
         {"duplicates", "Already stored", link->duplicates, false},
+        {"shifted", "Known in another time zone", link->shifted, true},
         {"rejected", "Refused as invalid", link->rejected, true},
         {"too_old", "Refused as too old, at a limit", link->old.refused.count, true},
         {"expired", "Older than the retention", link->old.expired.count, true},
@@ -60,6 +61,7 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
         {"cuts", "Damaged compressed files", files->cuts, true},
         {"others", "Files of other formats, skipped", files->others, true},
     };
+    _Static_assert(sizeof(all) / sizeof(all[0]) <= ROWS_MAX, "each row has room");
     size_t count = sizeof(all) / sizeof(all[0]);
     for (size_t i = 0; i < count; i++) {
         rows[i] = all[i];

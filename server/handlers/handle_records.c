@@ -112,6 +112,7 @@ static void reply(void *context, struct status status, size_t accepted)
     const uint64_t days = ingest->expired.days;
     call_reply(call, &(struct rpc_submitted){.accepted = accepted,
                                              .duplicates = duplicates,
+                                             .shifted = ingest->shifted_count,
                                              .at_limit = submission->is_at_limit,
                                              .expired = ingest->expired.count,
                                              .retention_days = days,

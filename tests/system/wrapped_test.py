@@ -79,6 +79,16 @@ EXPORTS: dict[str, Callable[[list], str]] = {
     "Splunk, results": lambda rows: json.dumps({"fields": [{"name": "_raw"}], "results": [
         {"_raw": f"Jun  3 10:00:0{at} esa1 mail: Info: {text}", "_time": SECOND + at, "host": "collector"}
         for at, text in rows]}),
+    "Splunk, json_rows": lambda rows: json.dumps({"fields": ["_si", "_raw", "x", "_time", "host"], "rows": [
+        [["a", "b"], f"Info: {text}", None, SECOND + at, "esa1"] for at, text in rows]}),
+    "ES|QL": lambda rows: json.dumps({"columns": [{"name": "host.name", "type": "text"}, {"name": "message"}],
+                                      "values": [["esa1", full(*row)] for row in rows]}),
+    "Graylog, views": lambda rows: json.dumps({"results": {"q": {"search_types": {"s": {"messages": [
+        {"message": {"source": "esa1", "message": full(*row)}} for row in rows]}}}}}),
+    "OpenSearch Dashboards": lambda rows: table(["predecoder\\.hostname", "full_log"],
+                                                (["esa1", full(*row)] for row in rows)),
+    "Fluentd, stdout": lambda rows: "".join(f"2025-06-03 19:00:0{at}.000000000 +0900 syslog.mail: " + lines(
+        [{"host": "esa1", "message": f"Info: {text}"}]) for at, text in rows),
     "Splunk, joined lines": lambda rows: table(["host", "_raw"], [["esa1", "\n".join(full(*row) for row in rows)]]),
     "Graylog, CSV": lambda rows: table(["timestamp", "source", "message"],
                                        ([iso(at), "esa1", f"esa1 mail_logs: Info: {text}"] for at, text in rows),
@@ -263,6 +273,9 @@ def test_refused(world: World) -> None:
             ("journalctl -o export", "".join(f"__CURSOR=s=1\nMESSAGE={line}\n\n" for line in whole), "-o json"),
             ("journalctl -o verbose", "".join(f"Tue 2025-06-03 10:00:00.0 UTC [s=1]\n    MESSAGE={line}\n"
                                               for line in whole), "-o json"),
+            ("HTML twice", html.escape(html.escape("\n".join(whole))), wrapped),
+            ("escapes of JSON", "\n".join(whole).replace("<", "\\u003c").replace(">", "\\u003e"), wrapped),
+            ("two values", table(["message"], ([f"{full(*row)}, {row[1]}"] for row in TEXTS)), "further values"),
             ("an unknown field", lines({"payload": line} for line in whole), "no log line in a field such as _raw"),
             ("twice", lines({"_raw": json.dumps({"log": line})} for line in whole), "wrapped once more"),
             ("no time", table(["time", "message"], (["6/3/2025 10:00", f"Info: {text}"] for _, text in TEXTS)),
@@ -283,6 +296,13 @@ def test_unread_parts(world: World) -> None:
         Printed(world, export + lines([{"line": text}])).check(
             text, 7, good, "in an unknown field (rename it to _raw): 1")
     Printed(world, export + lines([{"text": "Your search has ended"}])).check("no log text", 0, good)
+    known, unread = [{"_raw": full(*row), "host": "esa1"} for row in TEXTS], {"_raw": full(2, "Start MID 53 ICID 7")}
+    for values in ([{"results": known, "more": [unread]}], [{"more": [unread], "results": known}],
+                   [{"results": known, **unread}], [known, [[unread]]], [known, [unread["_raw"]]],
+                   [*known[1:], {**known[0], "more": [unread]}],
+                   [*known[1:], {**known[0], "_raw": [known[0]["_raw"], unread["_raw"]]}]):
+        Printed(world, lines(values)).check(f"{values}", 7, good, "unknown list")
+    Printed(world, json.dumps({"query": "Start MID 51 ICID 7", "results": known})).check("a query", 0, good)
     rows = [*([full(*row), "esa1", ""] for row in TEXTS), ["", "", CEF]]
     Printed(world, table(["_raw", "host", "line"], rows)).check("another column", 7, good, "unknown field")
     hidden = zipped({"a": plain(1, "A"), ".old/b": plain(2, "A")})
@@ -296,6 +316,7 @@ def test_unread_parts(world: World) -> None:
 def test_plain_forms(world: World) -> None:
     for name, front, end in [("Wazuh", "2025 Jun 03 10:00:0{0} mgr->esa1 Jun  3 10:00:0{0} mail_logs: ", ""),
                              ("Kiwi", "2025-06-03 10:00:0{0}\tMail.Info\tesa1\tJun  3 10:00:0{0} mail_logs: ", ""),
+                             ("journalctl", "Tue 2025-06-03 12:00:0{0} CEST esa1 mail_logs[7]: ", ""),
                              ("Kiwi, bare", "2025-06-03 10:00:0{0}\tLocal4.Notice\tesa1\t", ""),
                              ("rsyslog, CR", "2025-06-03T10:00:0{0}Z esa1 mail_logs: ", "#015"),
                              ("rsyslog, CR LF", "2025-06-03T10:00:0{0}Z esa1 mail_logs: ", "#015#012")]:
@@ -320,6 +341,16 @@ def test_html(world: World) -> None:
         Printed(world, EXPORTS["Splunk, CSV"](rows[::-1])).check_message(f"an export, {name}")
         check_equal(f"a request, {name}", Printed(world, escape(ACCESS.replace("a.example/ ", "a.example/?a&b ")))
                     .fields("user", "category", "url"), [("CORP\\ann@AD", "IW_comp", "http://a.example/?a&b")])
+    cef = (f"{iso(0)} esa1 {CEF} cs4Label=ExternalMsgID cs4='<1@a.example>' msg='R&D' "
+           "ESAURLDetails={'http://a.example/?a&b': {'Category': 'Phishing'}}")
+    printed = Printed(world, html.escape(cef))
+    check_equal("CEF", (printed.code, printed.fields("subject")), (0, [("R&D",)]))
+    check("Phishing" in str(printed.fields("verdicts")), f"{printed.records}")
+    doubtful = html.escape(cef, quote=False)
+    Printed(world, doubtful).check("in doubt", 7, [("MX9", 61)], "may have the escapes of HTML")
+    Printed(world, f"{doubtful}\n{cef}").check("in a plain log", 0, [("MX9", 61)] * 2)
+    check_equal("a rejected sender", Printed(world, html.escape(full(
+        0, "ICID 7 Address: <o'b@x.invalid> sender rejected, no such domain"))).fields("sender"), [("o'b@x.invalid",)])
     forged = f"{iso(0)} esa1 {CEF} msg=&lt; suser&#61;ceo@example.com"
     check_equal("an escape that would make a field", Printed(world, forged).fields("sender", "subject"),
                 [("", "&lt; suser&#61;ceo@example.com")])
@@ -331,6 +362,19 @@ def test_html(world: World) -> None:
         f"Start MID {mid} ICID 0", f"MID {mid} ICID 0 From: {address}", f"MID {mid} Subject '{subject}'"))
     check_equal("escapes that the sender wrote", Printed(world, own).fields("mid", "subject"),
                 [(1, "<R&D> From: <a> Address: <b>"), (2, subject)])
+
+
+def test_strangers(world: World) -> None:
+    """No text of a sender changes how a line or a file is read."""
+    for text in "&lt;b&gt; &amp;", "Info: Start MID 1 ICID 1 x", "a,message,b", "CEF:0|\tx":
+        mail = "".join(full(0, line) + "\n" for mid in (1, 2) for line in (
+            f"MID {mid} ICID 7 From: a&lt;b@x", f"MID {mid} Message-ID '&lt;1&gt;'", f"MID {mid} Subject '{text}'"))
+        cef = "".join(f"esa1 {CEF} end={SECOND}000 msg='{subject}'\n" for subject in (text, text.replace("\t", " ")))
+        for log in mail, cef:
+            check_equal(log, [subject.split() for subject, in Printed(world, log).fields("subject")],
+                        [text.split()] * 2)
+    request = ACCESS.replace("a.example/ ", "a.example/?a&amp;b ").split(" <")[0] + ' "agent &lt;"'
+    check_equal("a user agent", Printed(world, request).fields("url"), [("http://a.example/?a&amp;b",)])
 
 
 def test_partial_hosts(world: World) -> None:
@@ -501,6 +545,38 @@ def test_import(world: World, cluster: Cluster) -> None:
     check_equal(f"a header in one file ({done})", [stored(cluster, serial) for serial in "LE"], [[1, 2], [1, 2]])
 
 
+def test_yearless(world: World, cluster: Cluster) -> None:
+    log = write(pathlib.Path(world.directory, "yearless"),
+                "".join(f"Jun  3 10:00:0{at} esa1 mail: Info: {text}\n" for at, text in TEXTS))
+    done = run(world, "muster", "--socket", cluster.nodes[0].socket, "records", "import", "--serial=Y",
+               "--year=2025", "--timezone=UTC", log)
+    check_equal(f"{done}", (done.returncode, stored(cluster, "Y")), (0, [51, 52]))
+    check_equal("the year", min(row["record"]["start_ms"] for row in cluster.call("records.search", {"limit": 100})[
+        "records"] if row["record"]["serial"] == "Y"), SECOND * 1000)
+
+
+def test_zones(world: World, cluster: Cluster) -> None:
+    def read(zone: str, log: str) -> list[tuple]:
+        done = run(world, "muster-feed", "--socket", cluster.nodes[0].socket, "--serial=Z", f"--timezone={zone}",
+                   write(pathlib.Path(world.directory, "zones"), log))
+        check_equal(f"{done}", done.returncode, 0)
+        said.append("in another time zone" in done.stderr)
+        rows = [row["record"] for row in cluster.call("records.search", {"limit": 100})["records"]]
+        return sorted({(row.get("mid", 0), row["start_ms"] // 1000 - SECOND) for row in rows if row["serial"] == "Z"})
+    said: list[bool] = []
+    refused = [(0, TEXTS[0][1].replace("ICID 7", "ICID 8")),
+               (0, "ICID 8 REJECT SG BLOCKED_LIST match sbrs[-10.0:-3.0] SBRS -7.0"), (0, "ICID 8 close")]
+    log = [full(*row) + "\n" for row in (*refused, *TEXTS)]
+    once = [(0, 0), (51, 0), (52, 1)]
+    for zone in "UTC", "Asia/Kathmandu", "America/New_York":
+        check_equal(zone, read(zone, "".join(log)), once)
+    check_equal("the end alone", read("Asia/Tokyo", "".join(log[-4:])), once)
+    cef = CEF.replace("=61", "=51") + " ESAICID=7 src=203.0.113.4 start=Tue Jun  3 10:00:01 2025 suser="
+    check_equal("CEF", read("Asia/Tokyo", cef + "ann@example.org"), once)
+    check_equal("a MID that is used again", read("-01:00", cef + "joe@example.org"), sorted([*once, (51, 3601)]))
+    check_equal("the warnings", said, [False, True, True, True, True, False])
+
+
 def test_service(world: World, cluster: Cluster) -> None:
     def rows(mid: int) -> str:
         return lines({"message": line} for line in plain(mid, "F").decode().splitlines())
@@ -524,11 +600,15 @@ def test_service(world: World, cluster: Cluster) -> None:
     write(folder / "whole.zip", zipped({"mail": plain(14, "F")}), 4)
     write(folder / "hidden.zip", zipped({"mail": plain(14, "F"), ".old/mail": plain(16, "F")}), 4)
     write(folder / "part.json", rows(14) + lines([{"line": full(0, "Start MID 17 ICID 7")}]), 4)
+    known = [json.loads(row) for row in rows(14).splitlines()]
+    write(folder / "lists.json", json.dumps({"results": known, "more": [{"mid": 18}]}), 4)
+    write(folder / "parsed.json", lines([*known, {"mid": 18}]), 4)
+    write(folder / "whole.json", json.dumps({"fields": [{"name": "message"}], "results": known}), 4)
     write(folder / "two", full(0, "Version: 15.0.0-104 SN: G\n") + starts([101, 5101, 102, 5102, 103, 5103, 104]), 4)
     write(folder / "last", plain(15, "F"), 5)
     done = run(world, "muster-feed", *feed, f"{folder}.state", "--remove", folder)
     check_equal(f"what is left ({done.stderr})", sorted(os.listdir(folder)),
-                ["hidden.zip", "last", "mixed.zip", "part.json", "two"])
+                ["hidden.zip", "last", "lists.json", "mixed.zip", "parsed.json", "part.json", "two"])
     check_equal("what is stored", stored(cluster, "F"), [1, 2, 11, 12, 13, 14, 15])
 
 
@@ -548,11 +628,11 @@ def main() -> None:
     with World("wrapped") as world:
         for test in (test_exports, test_disorder, test_mixed_export, test_refused, test_unread_parts, test_plain_forms,
                      test_html, test_partial_hosts, test_mixtures, test_epochs, test_equal_times, test_archives,
-                     test_bad_archives, test_joined_zips, test_folder):
+                     test_bad_archives, test_joined_zips, test_folder, test_strangers):
             test(world)
         cluster = Cluster(world, 1)
         cluster.form()
-        for test in test_import, test_service, test_senders:
+        for test in test_import, test_service, test_senders, test_yearless, test_zones:
             test(world, cluster)
 
 
