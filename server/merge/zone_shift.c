@@ -75,6 +75,24 @@ static bool end_alike(const struct message_record *known, const struct message_r
            slice_equal(known->disposition, record->disposition);
 }
 
+/* The same lines of a message whose beginning is in no log. A delay is none: each retry looks alike. */
+static bool are_same_fragment(const struct message_record *known,
+                              const struct message_record *record)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        if (outcomes[i].response.size > 0 &&
+            disposition_of_name(outcomes[i].disposition) == MESSAGE_PENDING) {
+            return false;
+        }
+    }
+    return known->started == record->started && known->finished == record->finished &&
+           known->last_ms - known->start_ms == record->last_ms - record->start_ms &&
+           known->verdicts.count == record->verdicts.count && record->deliveries.count == 0 &&
+           slice_equal(known->disposition, record->disposition) &&
+           slice_equal(known->overall.response, record->overall.response);
+}
+
 bool zone_shift_find(const struct message_record *known, const struct message_record *record,
                      int64_t *shift_ms)
 {
@@ -94,7 +112,7 @@ bool zone_shift_find(const struct message_record *known, const struct message_re
         return are_zones_apart(known->start_ms, record->start_ms, skew_max_ms, shift_ms);
     }
     const bool precedes_start = known->started && record->last_ms < known->start_ms;
-    return (precedes_start || end_alike(known, record)) &&
+    return (precedes_start || end_alike(known, record) || are_same_fragment(known, record)) &&
            are_zones_apart(known->last_ms, record->last_ms, skew_max_ms, shift_ms);
 }
 

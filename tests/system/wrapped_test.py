@@ -566,8 +566,8 @@ def test_zones(world: World, cluster: Cluster) -> None:
     said: list[bool] = []
     refused = [(0, TEXTS[0][1].replace("ICID 7", "ICID 8")),
                (0, "ICID 8 REJECT SG BLOCKED_LIST match sbrs[-10.0:-3.0] SBRS -7.0"), (0, "ICID 8 close")]
-    log = [full(*row) + "\n" for row in (*refused, *TEXTS)]
-    once = [(0, 0), (51, 0), (52, 1)]
+    log = [full(*row) + "\n" for row in (*refused, (0, "MID 40 antivirus negative"), *TEXTS)]
+    once = [(0, 0), (40, 0), (51, 0), (52, 1)]
     for zone in "UTC", "Asia/Kathmandu", "America/New_York":
         check_equal(zone, read(zone, "".join(log)), once)
     check_equal("the end alone", read("Asia/Tokyo", "".join(log[-4:])), once)
