@@ -99,18 +99,24 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
     return try_start(out, argv, NULL);
 }
 
+static bool is_cef(const struct try_source *source)
+{
+    return source->format != NULL && strcmp(source->format, input_format_name(INPUT_CEF)) == 0;
+}
+
 /* A message keeps the zone of the log that is read first, and only a mail log states its zone. */
 static size_t order_sources(const struct try_sources *sources,
                             const struct try_source *out[TRY_SOURCES_MAX])
 {
     size_t count = 0;
-    for (int pass = 0; pass < 2; pass++) {
-        for (size_t i = 0; i < sources->count; i++) {
-            const char *name = sources->all[i].format;
-            const bool is_cef = name != NULL && strcmp(name, input_format_name(INPUT_CEF)) == 0;
-            if (is_cef == (pass == 1)) {
-                out[count++] = &sources->all[i];
-            }
+    for (size_t i = 0; i < sources->count; i++) {
+        if (!is_cef(&sources->all[i])) {
+            out[count++] = &sources->all[i];
+        }
+    }
+    for (size_t i = 0; i < sources->count; i++) {
+        if (is_cef(&sources->all[i])) {
+            out[count++] = &sources->all[i];
         }
     }
     return count;

@@ -151,14 +151,11 @@ static bool has_unknown_escapes(struct slice head)
 {
     struct slice line;
     for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
-        if (scan_contains(line, " From: ") && line_kind_of(line).event.kind == MAIL_FROM) {
-            const char *at = memrchr(line.data, '@', line.size);
-            if (at != NULL) {
-                const struct slice domain = {at,
-                                             line.size - (size_t)(at - (const char *)line.data)};
-                return !scan_contains(domain, ">") &&
-                       (scan_mentions(domain, "\\u003e") || scan_contains(domain, "&amp;gt;"));
-            }
+        const char *at = scan_contains(line, " From: ") ? memrchr(line.data, '@', line.size) : NULL;
+        if (at != NULL && line_kind_of(line).event.kind == MAIL_FROM) {
+            const struct slice domain = {at, line.size - (size_t)(at - (const char *)line.data)};
+            return !scan_contains(domain, ">") &&
+                   (scan_mentions(domain, "\\u003e") || scan_contains(domain, "&amp;gt;"));
         }
     }
     return false;

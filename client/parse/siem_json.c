@@ -176,31 +176,38 @@ static bool begins_row(struct siem_json *json)
            scan_until(&rest, ".", &id) && scan_is(rest, "messages");
 }
 
+static void nest_level(struct siem_json *json, struct siem_json_level *level)
+{
+    const struct siem_json_level *outer = innermost(json);
+    if (!level->is_row) {
+        level->path_begin = outer->path_begin;
+        level->is_listed = outer->is_array || outer->is_listed;
+        json->rows->has_other_list |= outer->is_array && !is_description(json);
+        return;
+    }
+    if (level->is_array) {
+        json->is_in_cells = true;
+        json->cell_index = 0;
+    }
+    siem_rows_end_envelope(json->rows);
+    for (size_t i = 0; i < json->depth; i++) {
+        json->levels[i].has_rows = true;
+    }
+}
+
 static void open_level(struct siem_json *json, char bracket)
 {
     if (json->depth == SIEM_JSON_DEPTH_MAX) {
         give_up_row(json, bracket);
         return;
     }
-    struct siem_json_level level = {.is_array = bracket == '[', .path_size = json->path_size};
+    struct siem_json_level level = {
+        .is_array = bracket == '[', .path_size = json->path_size, .path_begin = json->path_size};
     level.is_row = level.is_array ? begins_cells(json) : begins_row(json);
     if (json->depth == 0) {
         buffer_clear(&json->titles);
-    } else if (level.is_row && level.is_array) {
-        json->is_in_cells = true;
-        json->cell_index = 0;
-    }
-    level.path_begin =
-        level.is_row || json->depth == 0 ? json->path_size : innermost(json)->path_begin;
-    if (!level.is_row && json->depth > 0) {
-        level.is_listed = innermost(json)->is_array || innermost(json)->is_listed;
-        json->rows->has_other_list |= innermost(json)->is_array && !is_description(json);
-    }
-    if (level.is_row && json->depth > 0) {
-        siem_rows_end_envelope(json->rows);
-        for (size_t i = 0; i < json->depth; i++) {
-            json->levels[i].has_rows = true;
-        }
+    } else {
+        nest_level(json, &level);
     }
     json->levels[json->depth++] = level;
     json->state = level.is_array ? SIEM_JSON_VALUE : SIEM_JSON_KEY;
