@@ -112,6 +112,7 @@ static void reply(void *context, struct status status, size_t accepted)
     const uint64_t days = ingest->expired.days;
     call_reply(call, &(struct rpc_submitted){.accepted = accepted,
                                              .duplicates = duplicates,
+                                             .shifted = ingest->shifted_count,
                                              .at_limit = submission->is_at_limit,
                                              .expired = ingest->expired.count,
                                              .retention_days = days,
@@ -139,6 +140,7 @@ void handle_records_submit(struct call *call)
         .list = call->daemon->ingests,
         .feed = params.feed,
         .records = params.records,
+        .shifts_zones = params.feed.size > 0,
         .ops = &ops,
         .context = call,
     };
