@@ -345,7 +345,8 @@ class Checker:
             if late := [item for item in gone if item.kind == kind and mark <= item.at <= model.fed[item]]:
                 yield f"{kind} is called complete from {mark}, but these are gone: {some(late)}"
             if model.are_clocks_right and mark > model.now + DAY + 2 * HOUR and not (
-                    any(item.kind == kind and item.at + 1 >= mark for item in model.fed)
+                    any(item.kind == kind and mark <= max([item.at, *model.counted_at.get(item, ())]) + STEP_S
+                        for item in model.fed)
                     and f"deletion:future:{kind}" in self.topics(view.node)):
                 yield f"{kind} is called complete only from {mark}, which is still to come"
             own = [item for item in left if item.kind == kind]

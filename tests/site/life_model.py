@@ -27,6 +27,7 @@ KINDS = ("web", "blocked", "mail")  # In the order in which a limit takes them.
 WEEK = 7 * DAY
 SMALL_PLAN_RECORDS = 500
 AHEAD_S_MAX, BEHIND_S_MAX = DAY, 3653 * DAY  # Beyond these, a date is in the future, or of an unset clock.
+YEAR_2020 = 1577836800
 STEP_S = 50 * 60  # The clocks run on during a step, but never into the next hour.
 
 # A limit may delete a little more than it must: this share of what it allows.
@@ -171,8 +172,8 @@ class Model:
                 or (self.archive is Outlet.FAILING and one.is_unarchived))
 
     def youngest(self, one: Stored) -> float:
-        """The latest time from which its age may count. A time of storing in the future deserves no trust."""
-        return max([at for at in one.ages_from if at <= self.now + AHEAD_S_MAX] or one.ages_from)
+        """The latest time from which its age may count."""
+        return max(one.ages_from)
 
     def may_be_due(self, item: Item, one: Stored, clock: int) -> bool:
         cutoff = self.cutoff(item.kind, clock)
@@ -291,11 +292,8 @@ class Model:
             one.stored_at += (clock,)
             if not -BEHIND_S_MAX <= item.at - clock <= AHEAD_S_MAX:
                 self.counted_at.setdefault(item, set()).add(clock)
-            if item.at < clock - BEHIND_S_MAX:
-                one.ages_from += (clock, clock + STEP_S)
-            # If the node's clock was the wrong one, muster may find that out later.
-            if item.at >= clock - BEHIND_S_MAX or clock != self.now:
-                one.ages_from += (item.at,)
+            is_unset = item.at < min(YEAR_2020, clock - BEHIND_S_MAX)
+            one.ages_from += (clock, clock + STEP_S) if is_unset else (item.at,)
 
     def feed_whole(self, item: Item) -> None:
         one = self.state.stored.get(item)
