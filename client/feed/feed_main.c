@@ -156,7 +156,8 @@ static struct status settle(struct feed *feed, struct feed_batch *batch)
         status = log_follow_keep(feed->follow, batch->position, batch->last, LOG_KEEP_TOO_OLD);
     }
     if (!failed(status) && has_records) {
-        log_follow_defer_removal(feed->follow, feed->link.old.is_import);
+        log_follow_defer_removal(feed->follow,
+                                 feed->link.old.is_import ? LOG_DEFER_IMPORT : LOG_DEFER_NONE);
     }
     if (!failed(status)) {
         feed_batch_clear(batch);
@@ -522,7 +523,7 @@ static struct status catch_up(struct feed *feed)
     struct status status = submit(feed);
     if (!failed(status) && !log_follow_waits(feed->follow)) {
         feed->link.old.is_import = false;
-        log_follow_defer_removal(feed->follow, false);
+        log_follow_defer_removal(feed->follow, LOG_DEFER_NONE);
     }
     status = failed(status) ? status : unblock_spool(feed);
     status = failed(status) ? status : save(feed);
@@ -567,7 +568,7 @@ static struct status read_file(struct feed *feed)
 /* A run is a success only if all of its input was a log, and is stored. */
 static struct status check_complete(struct feed *feed)
 {
-    log_follow_defer_removal(feed->follow, false);
+    log_follow_defer_removal(feed->follow, LOG_DEFER_NONE);
     struct status status = feed->follow == NULL ? OK : log_follow_sweep(feed->follow);
     if (failed(status)) {
         return status;
@@ -677,7 +678,7 @@ static struct status choose_files(struct feed *feed)
     bool is_folder = log_follow_is_folder(feed->follow);
     struct status status = log_follow_choose(feed->follow, &options);
     /* The last run may have ended within an import. */
-    log_follow_defer_removal(feed->follow, true);
+    log_follow_defer_removal(feed->follow, LOG_DEFER_UNSURE);
     feed->losses.is_staged = !is_folder && log_follow_is_staged(feed->follow);
     feed->options.mail_logs.in_turns = (is_folder && !is_spool) || feed->losses.is_staged;
     feed->options.mail_logs.is_open = is_spool;

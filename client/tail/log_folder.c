@@ -180,12 +180,15 @@ static void remove_read(const struct look *look, int folder, const char *name,
                         struct log_read_file *known, const struct stat *info)
 {
     const struct log_folder_options *options = &look->folder->options;
+    const enum log_deferral deferral = look->folder->deferral;
     if (!options->removes || is_needed(look, info) ||
-        ((known->stays || look->folder->defers) && look->folder->count <= LOG_FOLDER_KEPT_MAX) ||
+        ((known->stays || deferral != LOG_DEFER_NONE) &&
+         look->folder->count <= LOG_FOLDER_KEPT_MAX) ||
         (!options->is_live && may_grow(folder, name, info))) {
         return;
     }
-    bool is_gone = known->stays ? move_kept(folder, name) : unlinkat(folder, name, 0) == 0;
+    const bool is_kept = known->stays || deferral == LOG_DEFER_IMPORT;
+    bool is_gone = is_kept ? move_kept(folder, name) : unlinkat(folder, name, 0) == 0;
     if (is_gone) {
         *known = (struct log_read_file){.identity = known->identity};
     }

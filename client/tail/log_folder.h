@@ -53,6 +53,15 @@ enum log_keep {
     LOG_KEEP_MIXED = 1 << 13,   /* Lines of several gateways seem to go by one host. */
 };
 
+/* Whether files that were read stay for the present. The folder has room for LOG_FOLDER_KEPT_MAX of them. */
+enum log_deferral {
+    LOG_DEFER_NONE,
+    /* They may be of an import. More are removed. */
+    LOG_DEFER_UNSURE,
+    /* More are moved like kept files. */
+    LOG_DEFER_IMPORT,
+};
+
 struct log_folder_options {
     enum log_kind kind; /* Of the files to be read; LOG_KIND_UNKNOWN: all of them. */
     bool removes;       /* Files that nobody needs any more. */
@@ -88,8 +97,8 @@ struct log_folder_begin {
 
 struct log_folder {
     struct log_folder_options options;
-    bool waits;      /* A file is still being written. */
-    bool defers;     /* Files that were read are not removed yet, up to LOG_FOLDER_KEPT_MAX. */
+    bool waits; /* A file is still being written. */
+    enum log_deferral deferral;
     uint64_t others; /* Files of other kinds, left out. */
     /* Hash of the first serial number in a header that this run saw; 0: none. */
     uint64_t serial_hash;

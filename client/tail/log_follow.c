@@ -388,17 +388,18 @@ struct status log_follow_keep(struct log_follow *follow, uint64_t first, uint64_
     return status;
 }
 
-void log_follow_defer_removal(struct log_follow *follow, bool defers)
+void log_follow_defer_removal(struct log_follow *follow, enum log_deferral deferral)
 {
-    if (follow != NULL && follow->folder != NULL) {
-        follow->folder->defers = defers && !follow->folder->options.is_live;
+    if (follow != NULL && follow->folder != NULL && !follow->folder->options.is_live) {
+        follow->folder->deferral = deferral;
     }
 }
 
 void log_follow_keep_deferred(struct log_follow *follow, enum log_keep reason)
 {
     struct log_folder *folder = follow->folder;
-    for (size_t i = 0; folder != NULL && folder->defers && i < folder->count; i++) {
+    for (size_t i = 0; folder != NULL && folder->deferral != LOG_DEFER_NONE && i < folder->count;
+         i++) {
         struct log_read_file *file = &folder->files[i];
         if (file->size > 0 && file->offset > 0) {
             file->stays = true;

@@ -84,8 +84,8 @@ MUST_USE struct status log_follow_choose(struct log_follow *follow,
 MUST_USE struct status log_follow_keep(struct log_follow *follow, uint64_t first, uint64_t last,
                                        enum log_keep reason);
 
-/* While `defers`, the files of a folder that were read are not removed. A spool does not defer. */
-void log_follow_defer_removal(struct log_follow *follow, bool defers);
+/* Whether the files of a folder that were read stay for the present. A spool does not defer. */
+void log_follow_defer_removal(struct log_follow *follow, enum log_deferral deferral);
 
 /* The files whose removal was deferred must stay. */
 void log_follow_keep_deferred(struct log_follow *follow, enum log_keep reason);
