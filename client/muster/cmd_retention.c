@@ -118,7 +118,9 @@ static bool add_reason_text(const struct rpc_retention *retention,
         }
     }
     if (is(plan->reason, "future")) {
-        return buffer_print(out, "in the future by the leader's clock");
+        const bool is_archived = retention->has_archive && plan->records > 0;
+        return buffer_print(out, "in the future by the leader's clock%s",
+                            is_archived ? " (searches will not find these in the archive)" : "");
     }
     return buffer_print(out, "beyond %s",
                         is(plan->reason, "space") ? "store_size_max_mib" : "records_max");

@@ -91,9 +91,20 @@ def check_copies(cluster: Cluster, archive: Archive) -> None:
     check(hit["_source"]["event"]["kind"] == "alert", f"{hit}")
 
 
+def check_future_date(cluster: Cluster, archive: Archive, clock: Clock) -> None:
+    """Searches ask the archive only about the past, and the question must not promise more."""
+    node = cluster.leader()
+    submit(cluster, [message(500, NOW + 400 * DAY)])
+    archive.wait_complete()
+    clock.set((NOW + 9 * DAY) // 1000)
+    check("searches will not find" in node.muster("retention", "confirm", "future", expect=2), "the question")
+    node.muster("retention", "confirm", "future", "--yes")
+    wait_for("only the archive has it", lambda: "archived" in node.muster("records", "show", "500"), 120, poll_s=0.1)
+
+
 def test_overlapping(ports: list[int]) -> None:
     with World("archive") as world:
-        Clock(world, NOW // 1000)
+        clock = Clock(world, NOW // 1000)
         cluster, archive = start(world, ports)
         archive.enable(cluster.leader())
         submit(cluster, [message(4, MARCH + 1, recipients=["copy@example.com"],
@@ -107,6 +118,7 @@ def test_overlapping(ports: list[int]) -> None:
         check(DIGEST not in json.dumps(copy), "the copy lacks the digest")
         for step in (check_release_waits, check_stale_import, check_lost_import, check_copies):
             step(cluster, archive)
+        check_future_date(cluster, archive, clock)
 
 
 def make_undated_index(archive: Archive, index: str) -> None:

@@ -72,6 +72,9 @@ interface Chosen {
 
 /* The plans of one limit share their id, and are confirmed together. */
 function ConfirmPlan({ id, retention, onClose }: Chosen & { onClose: () => void }) {
+  const plans = retention.plans?.filter(plan => plan.id === id) ?? [];
+  /* Searches ask the archive only about the past. */
+  const isFinal = plans.some(plan => plan.reason === 'future');
   const confirm = async () => {
     await call('retention.confirm', { id });
     tell({ text: t('deletion_confirmed') });
@@ -79,14 +82,14 @@ function ConfirmPlan({ id, retention, onClose }: Chosen & { onClose: () => void 
   return (
     <Dialog
       title={t('delete_records_title')}
-      about={consequenceOf(retention)}
+      about={isFinal ? t('deletion_final') : consequenceOf(retention)}
       ok={t('delete_records')}
       danger
       does="retention.confirm"
       onOk={confirm}
       onClose={onClose}
     >
-      <Figures plans={retention.plans?.filter(plan => plan.id === id) ?? []} retention={retention} />
+      <Figures plans={plans} retention={retention} />
     </Dialog>
   );
 }
