@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "forecast.h"
 #include "problem_list.h"
-#include "retention/deleter.h"
+#include "retention/intake.h"
 #include "store/archive.h"
 
 #define WARNING_DAYS 7U
@@ -78,8 +78,14 @@ static void look_at_deleter(struct daemon *daemon, struct problem_list *list)
         severe(list);
     }
     for (size_t i = 0; i < deleter->plans.count; i++) {
-        if (deleter->plans.items[i].waits) {
-            look_at_plan(list, &deleter->plans.items[i]);
+        const struct deletion_plan *plan = &deleter->plans.items[i];
+        const bool stops_feeds =
+            deleter->has_refused_current && intake_is_filled_by(plan, daemon->store);
+        if (plan->waits || stops_feeds) {
+            look_at_plan(list, plan);
+        }
+        if (stops_feeds) {
+            severe(list);
         }
     }
     for (size_t i = 0; i < deleter->plans.expired_count; i++) {

@@ -87,6 +87,8 @@ struct deleter {
     bool is_stuck;
     /* The last submission found no room. */
     bool is_refusing;
+    /* The last current mail at a limit had to wait, because of mail that is dated in the future. */
+    bool has_refused_current;
     /* As of the last round, no submission can reach a limit before the next. */
     bool is_far_from_limits;
     /* Of the last round; the second is 0 before the first. */

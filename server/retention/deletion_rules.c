@@ -73,8 +73,10 @@ static struct future_rules read_future(const struct retention_class_view *view,
     if (view->count > 0 && (view->oldest_ms < kept_from_ms || view->has_misdated)) {
         rules.stored_before_ms = kept_from_ms;
     }
-    if (view->complete_from_ms > all->future_from_ms &&
-        view->complete_from_ms > state->complete_floor_ms[retention_class] + RETENTION_DAY_MS) {
+    /* It is 0 while only earlier releases have deleted. */
+    const uint64_t floor_ms = state->complete_floor_ms[retention_class];
+    if (floor_ms != 0 && view->complete_from_ms > all->future_from_ms &&
+        view->complete_from_ms > floor_ms + RETENTION_DAY_MS) {
         rules.complete_from_ms = view->complete_from_ms;
     }
     if (confirmed->record_count > 0) {

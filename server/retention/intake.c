@@ -20,6 +20,9 @@
 /* Until it is compressed, a record takes at most so many times its bytes: a large one has pages of its own. */
 #define GROWTH_FACTOR 3U
 
+/* Of all records. If more are dated in the future, today's mail is deleted soon after its storing. */
+#define FUTURE_PERCENT_MAX 90U
+
 /* One submission at a time always fits below the limit, so a large one does not wait for ever. */
 static bool has_room(const struct intake *intake, const struct store_size *size, uint64_t size_max)
 {
@@ -28,12 +31,19 @@ static bool has_room(const struct intake *intake, const struct store_size *size,
            (size->used <= size_max && intake->in_flight_size == 0);
 }
 
-/* The time from which on a record of this kind pushes out nothing newer; 0 if none does. It must be no older than
- * all that could make room for it, nor much older than what goes first. */
-static uint64_t find_oldest_taken(const struct oldest_lot oldest[RETENTION_CLASS_COUNT],
-                                  uint64_t kind)
+/* Today's traffic, or the backlog of a feed. */
+static bool is_current(const struct record_put *put, uint64_t now_ms)
 {
-    const unsigned last = kind == RECORD_WEB ? RETENTION_BLOCKED : RETENTION_MAIL;
+    return put->observed_at_ms + INTAKE_LATE_MS >= now_ms &&
+           put->observed_at_ms <= now_ms + RETENTION_DAY_MS;
+}
+
+/* The time from which on this record pushes out nothing newer; 0 if none does. It must be no older than all that
+ * could make room for it. Unless it is current, it must not be much older than what goes first either. */
+static uint64_t find_oldest_taken(const struct oldest_lot oldest[RETENTION_CLASS_COUNT],
+                                  const struct record_put *put, uint64_t now_ms)
+{
+    const unsigned last = put->kind == RECORD_WEB ? RETENTION_BLOCKED : RETENTION_MAIL;
     uint64_t first_ms = UINT64_MAX;
     uint64_t any_ms = UINT64_MAX;
     for (unsigned i = RETENTION_CLASS_COUNT; i-- > last;) {
@@ -47,7 +57,10 @@ static uint64_t find_oldest_taken(const struct oldest_lot oldest[RETENTION_CLASS
     if (any_ms == UINT64_MAX) {
         return 0;
     }
-    return first_ms - any_ms > INTAKE_LATE_MS ? first_ms - INTAKE_LATE_MS : any_ms;
+    if (first_ms - any_ms <= INTAKE_LATE_MS || is_current(put, now_ms)) {
+        return any_ms;
+    }
+    return first_ms - INTAKE_LATE_MS;
 }
 
 /* News of a stored message belongs to it, however old that is; and a duplicate takes no room. */
@@ -81,15 +94,58 @@ static void read_oldest(struct store *store, struct oldest_lot oldest[RETENTION_
     }
 }
 
+bool intake_is_filled_by(const struct deletion_plan *plan, struct store *store)
+{
+    struct store_size size;
+    if (plan == NULL || plan->reason != DELETION_FUTURE ||
+        plan->retention_class != RETENTION_MAIL) {
+        return false;
+    }
+    store_size(store, &size);
+    return plan->count * 100 > size.record_count * FUTURE_PERCENT_MAX;
+}
+
+static bool has_current_mail(const struct records_put *put)
+{
+    const struct record_put *records = put->records.items;
+    const uint64_t now_ms = clock_now_ms();
+    for (size_t i = 0; i < put->records.count; i++) {
+        if (records[i].kind != RECORD_WEB && is_current(&records[i], now_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* For current mail. If a limit has deleted mail of the future, the next survey is sure to make a plan. */
+static struct status check_future(struct intake *intake, const char *limit)
+{
+    struct deleter *deleter = intake->deleter;
+    const struct deletion_rules *rules = &deleter->round.rules;
+    const struct deletion_plan *plan =
+        deletion_plans_find(&deleter->plans, DELETION_FUTURE, RETENTION_MAIL);
+    if (plan == NULL && rules->can_delete &&
+        rules->classes[RETENTION_MAIL].future.complete_from_ms != 0) {
+        return fail(STATUS_BUSY, "the cluster is at %s, and counts its records", limit);
+    }
+    deleter->has_refused_current = intake_is_filled_by(plan, intake->store);
+    if (deleter->has_refused_current) {
+        return fail(STATUS_FULL, "mail that is dated in the future fills %s: see `muster status`",
+                    limit);
+    }
+    return OK;
+}
+
 static struct status check_ages(struct store *store, const struct records_put *put,
                                 const char *limit)
 {
+    const uint64_t now_ms = clock_now_ms();
     const struct record_put *records = put->records.items;
     struct oldest_lot oldest[RETENTION_CLASS_COUNT];
     char time[CLOCK_TEXT_SIZE];
     read_oldest(store, oldest);
     for (size_t i = 0; i < put->records.count; i++) {
-        const uint64_t from_ms = find_oldest_taken(oldest, records[i].kind);
+        const uint64_t from_ms = find_oldest_taken(oldest, &records[i], now_ms);
         if (records[i].observed_at_ms < from_ms && !is_of_stored_message(store, &records[i])) {
             return fail(STATUS_INVALID,
                         RPC_SUBMIT_TOO_OLD "the cluster is at %s, and takes none from before %s",
@@ -128,5 +184,7 @@ struct status intake_admit(struct intake *intake, const struct records_put *put)
     if (!intake->is_at_limit) {
         return OK;
     }
-    return check_ages(intake->store, put, is_full ? "store_size_max_mib" : "records_max");
+    const char *limit = is_full ? "store_size_max_mib" : "records_max";
+    const struct status status = has_current_mail(put) ? check_future(intake, limit) : OK;
+    return failed(status) ? status : check_ages(intake->store, put, limit);
 }

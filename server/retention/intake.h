@@ -29,4 +29,8 @@ struct intake {
  */
 MUST_USE struct status intake_admit(struct intake *intake, const struct records_put *put);
 
+/* Is this the plan for mail that is dated in the future, and is that nearly all of the store? At a limit, rightly
+ * dated mail then gets STATUS_FULL. `plan` may be NULL. */
+bool intake_is_filled_by(const struct deletion_plan *plan, struct store *store);
+
 #endif

@@ -147,7 +147,7 @@ static uint64_t remove_records(struct removal *removal, const struct records_del
 }
 
 static void account(struct apply *apply, const struct records_delete *command,
-                    uint64_t pending_count)
+                    uint64_t pending_count, uint64_t complete_from_ms)
 {
     struct txn *txn = apply->txn;
     struct deletion_view row;
@@ -174,6 +174,10 @@ static void account(struct apply *apply, const struct records_delete *command,
     }
     uint64_t *floor_ms = &row.complete_floor_ms[command->retention_class];
     const uint64_t past_ms = line.newest_ms < line.ended_ms ? line.newest_ms + 1 : line.ended_ms;
+    if (*floor_ms == 0) {
+        /* Earlier releases have deleted up to here. */
+        *floor_ms = complete_from_ms;
+    }
     if (past_ms > *floor_ms) {
         *floor_ms = past_ms;
     }
@@ -199,7 +203,8 @@ enum refusal apply_records_delete(struct apply *apply, const struct records_dele
     removal_begin(&removal, txn, apply->stamp->at_ms);
     inventory_extend(&removal.inventory, REMOVAL_COUNTED_MAX);
     if (command->records.count > 0) {
-        account(apply, command, remove_records(&removal, command));
+        account(apply, command, remove_records(&removal, command),
+                retention.complete_from_ms[command->retention_class]);
     }
     if (command->records.count > 0 && command->reason != DELETION_FUTURE) {
         retention_row_note_time(&retention, (enum retention_class)command->retention_class,
@@ -222,7 +227,8 @@ static void lower_complete_from(struct apply *apply, uint64_t retention_class, u
     const uint64_t from_ms = floor_ms > now_ms ? floor_ms : now_ms;
     struct retention_row retention;
     retention_row_get(apply->txn, now_ms, &retention);
-    if (retention.complete_from_ms[retention_class] > from_ms + RECORD_AHEAD_MS_MAX) {
+    if (floor_ms != 0 &&
+        retention.complete_from_ms[retention_class] > from_ms + RECORD_AHEAD_MS_MAX) {
         retention.complete_from_ms[retention_class] = from_ms;
         retention.is_noted = true;
         retention_row_put(apply->txn, &retention);

@@ -207,6 +207,25 @@ def future_dates(cluster: Cluster) -> None:
     check_equal("the deletion log", (line["reason"], line["records"]), ("future", 300))
 
 
+def filled_by_future_dates(cluster: Cluster) -> None:
+    """After future_dates(). Today's mail would be deleted at once, so it is not acknowledged."""
+    node = cluster.nodes[0]
+    submit_mail(cluster, 30001, 1000, -900)
+    wait_kept(cluster, mail=1000, blocked=0, web=0)
+    wait_for("the problem", lambda: "1000 mail records are dated in the future" in node.muster("status"))
+    log = pathlib.Path(cluster.world.directory, "today")
+    log.write_text("".join(f"{time.asctime(time.gmtime(time.time() + 3600))} Info: {text}\n"
+                           for text in ("Start MID 40001 ICID 0", "Message finished MID 40001 done")))
+    journal = log.with_name("today.log")
+    feed = cluster.world.spawn([cluster.world.program("muster-feed"), "--socket", node.socket, "--serial=S",
+                                "--timezone=UTC", str(log)], journal)
+    wait_for("the feed waits", lambda: "dated in the future" in journal.read_text())
+    check(any(one.get("severe") for one in node.status()["problems"]), "that is a failure")
+    node.muster("retention", "confirm", "future", "--yes")
+    check_equal("the feed's exit code", feed.wait(60), 0)
+    wait_kept(cluster, mail=1, blocked=0, web=0)
+
+
 def main() -> None:
     with World("retention") as world:
         cluster = Cluster(world, 3, export_reports_s=0)
@@ -217,6 +236,7 @@ def main() -> None:
         cluster.form()
         by_number(cluster)
         future_dates(cluster)
+        filled_by_future_dates(cluster)
     for test in lowered_limit, saved_summaries, old_logs:
         with World("retention-alone") as world:
             cluster = Cluster(world, 1)

@@ -377,6 +377,69 @@ static void test_limit_deletes_future_date(void **state)
     end();
 }
 
+/* 0.3.0 has deleted rightly dated mail. After the upgrade the leader falls a year behind. */
+static void test_earlier_deletion_stays_noted(void **state)
+{
+    (void)state;
+    begin((struct config){0});
+    add_mail(10, START_MS - HOUR_MS);
+    add_mail(1, START_MS);
+    APPLY(PENDING_TRIM, .pending_trim = {.sequence = 11});
+    fixture.at_ms -= 365 * DAY_MS;
+    keep_up();
+    CHECK_U64(deleter.plans.count, 0);
+    for (unsigned i = 0; i < 2; i++) {
+        add_mail(1, START_MS + DAY_MS);
+        fixture.at_ms += HOUR_MS;
+        keep_up();
+        confirm_first_plan();
+        keep_up();
+        CHECK_U64(export_now().retained, 1);
+        CHECK(kept(RETENTION_MAIL).complete_from_ms > START_MS - HOUR_MS + 9);
+    }
+    end();
+}
+
+/* Today's mail would be the oldest, and be deleted as soon as it is stored. */
+static void test_future_dates_fill_limit(void **state)
+{
+    const struct arrival today = {RECORD_MESSAGE, 1, START_MS + HOUR_MS, 0};
+    (void)state;
+    begin((struct config){.records_max = 1024});
+    add_mail(1100, START_MS + 400 * DAY_MS);
+    fixture.at_ms += HOUR_MS;
+    keep_up();
+    CHECK_U64(admit(today).code, STATUS_FULL);
+    check_row("a backlog waits, too");
+    CHECK_U64(admit((struct arrival){RECORD_MESSAGE, 1, START_MS - DAY_MS, 0}).code, STATUS_FULL);
+    check_row("the wrong clock may be the leader's");
+    CHECK_OK(admit((struct arrival){RECORD_MESSAGE, 1, START_MS + 401 * DAY_MS, 0}));
+    check_row("a new leader has not finished its survey");
+    deleter.plans.count = 0;
+    CHECK_U64(admit(today).code, STATUS_BUSY);
+    keep_up();
+    confirm_first_plan();
+    keep_up();
+    CHECK_OK(admit(today));
+    end();
+}
+
+/* A time server had put the leader and a proxy a year ahead. Only the requests of that moment are left. */
+static void test_future_requests_refuse_no_mail(void **state)
+{
+    (void)state;
+    begin((struct config){.records_max = 1024});
+    fixture.at_ms = START_MS + 365 * DAY_MS;
+    add((struct arrival){RECORD_WEB, 5, fixture.at_ms, 1});
+    fixture.at_ms = START_MS;
+    add_mail(1019, START_MS - 30 * DAY_MS);
+    keep_up();
+    CHECK_OK(admit((struct arrival){RECORD_MESSAGE, 1, START_MS - HOUR_MS, 0}));
+    CHECK_U64(admit((struct arrival){RECORD_MESSAGE, 1, START_MS - 9 * DAY_MS, 0}).code,
+              STATUS_INVALID);
+    end();
+}
+
 /* The leader was a year behind when it stored the mail. Then it was right, and now it is 20 days behind. */
 static void test_clock_is_set_back_twice(void **state)
 {
@@ -800,6 +863,9 @@ int main(void)
         cmocka_unit_test(test_wrong_dates),
         cmocka_unit_test(test_future_dates_wait),
         cmocka_unit_test(test_limit_deletes_future_date),
+        cmocka_unit_test(test_earlier_deletion_stays_noted),
+        cmocka_unit_test(test_future_dates_fill_limit),
+        cmocka_unit_test(test_future_requests_refuse_no_mail),
         cmocka_unit_test(test_clock_is_set_back_twice),
         cmocka_unit_test(test_clock_stays_behind),
         cmocka_unit_test(test_export_and_records_max),
