@@ -145,16 +145,19 @@ static struct status plan_future(struct store *store, const struct deletion_rule
                                              .before_ms = rules->stored_before_ms,
                                              .sequence = all->last_sequence,
                                              .limit = all->future_from_ms};
-    struct due_tally tally;
+    struct due_tally tally = {0};
     struct due_tally confirmed;
-    struct status status = count_due(store, &confirm, all, &tally);
+    /* In this order, records that are deleted between the counts do not seem unconfirmed. */
+    struct status status = count_due(store, &rules->confirmed, all, &confirmed);
+    if (!failed(status)) {
+        status = count_due(store, &confirm, all, &tally);
+    }
     if (failed(status) || (tally.count == 0 && rules->complete_from_ms == 0)) {
         return status;
     }
     if (tally.count == 0) {
         tally.oldest_ms = tally.newest_ms = rules->complete_from_ms - 1;
     }
-    status = count_due(store, &rules->confirmed, all, &confirmed);
     plans->items[plans->count++] = (struct deletion_plan){.reason = DELETION_FUTURE,
                                                           .retention_class = retention_class,
                                                           .count = tally.count,
