@@ -107,6 +107,9 @@ void cmd_print_retention_line(struct cli *cli, const struct rpc_retention *reten
     print_outlook(retention);
 }
 
+#define FUTURE_ADVICE                                                                              \
+    "For dates in the future, check the leader's clock, then: muster retention confirm future"
+
 static bool add_reason_text(const struct rpc_retention *retention,
                             const struct rpc_deletion_plan *plan, struct buffer *out)
 {
@@ -150,17 +153,23 @@ void cmd_print_plans(struct cli *cli, const struct rpc_retention *retention, FIL
 {
     const struct rpc_deletion_plan *plans = retention->plans.items;
     bool any_waits = false;
+    bool future_waits = false;
     for (size_t i = 0; i < retention->plans.count; i++) {
         struct buffer text = {0};
         (void)add_plan_text(cli, retention, &plans[i], &text);
         (void)fprintf(out, "%s %.*s\n", plans[i].waits ? "waiting " : "due     ",
                       SLICE_ARG(buffer_slice(&text)));
-        any_waits = any_waits || plans[i].waits;
+        const bool is_future = is(plans[i].reason, "future");
+        any_waits = any_waits || (plans[i].waits && !is_future);
+        future_waits = future_waits || (plans[i].waits && is_future);
         buffer_release(&text);
     }
     if (any_waits) {
         (void)fprintf(out, "\nA plan that waits needs a confirmation. If the figures are right: "
                            "muster retention confirm\n");
+    }
+    if (future_waits) {
+        (void)fputs("\n" FUTURE_ADVICE "\n", out);
     }
 }
 
@@ -338,7 +347,11 @@ static int run_set(struct cli *cli)
 /* A limit is confirmed as a whole, so a kind selects only among the plans by age. A reason selects its plans. */
 static bool is_selected(const struct rpc_deletion_plan *plan, struct slice word)
 {
-    return word.size == 0 || slice_equal(plan->reason, word) ||
+    /* Under a clock that is behind, these are the newest records. Nobody must agree to that in passing. */
+    if (word.size == 0) {
+        return !is(plan->reason, "future");
+    }
+    return slice_equal(plan->reason, word) ||
            (is(plan->reason, "age") && slice_equal(plan->kind, word));
 }
 
@@ -388,7 +401,7 @@ static int run_confirm(struct cli *cli)
         return exit_code;
     }
     describe_selected(cli, &retention, kind, &losses);
-    if (losses.size == 0 && retention.plans.count > 0) {
+    if (losses.size == 0 && retention.plans.count > 0 && kind.size > 0) {
         return cli_usage(cli, "there is no such plan; `muster retention status` shows the others");
     }
     if (losses.size > 0 && ask_to_delete(cli, &retention, &losses, &exit_code)) {
@@ -398,6 +411,9 @@ static int run_confirm(struct cli *cli)
         const char *nothing = is(retention.outlook, "converting")
                                   ? "what is due is not known until the upgrade has ended"
                                   : "nothing is due to be deleted";
+        if (retention.plans.count > 0) {
+            nothing = "nothing is confirmed. " FUTURE_ADVICE;
+        }
         (void)printf("%s%.*s\n", losses.size > 0 ? "deleting " : nothing,
                      SLICE_ARG(buffer_slice(&losses)));
     }

@@ -200,6 +200,7 @@ def future_dates(cluster: Cluster) -> None:
     wait_for("the problem", lambda: "300 mail records are dated in the future" in node.muster("status"))
     wait_kept(cluster, mail=1000, blocked=0, web=0)
     check("no such plan" in node.muster("retention", "confirm", "mail", "--yes", expect=2), "a kind means its age")
+    check("confirm future" in node.muster("retention", "confirm", "--yes"), "the reason must be named")
     check("300 mail records" in node.muster("retention", "confirm", "future", expect=2), "it asks with the figures")
     node.muster("retention", "confirm", "future", "--yes")
     wait_kept(cluster, mail=700, blocked=0, web=0)
