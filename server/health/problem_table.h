@@ -395,12 +395,12 @@ PROBLEM(DATED_IN_FUTURE,
     "{count} {kind} records are dated in the future, from {from} to {until}: they outlast the "
     "retention, and a limit deletes today's records before them",
     "If {now} is not the time, correct the leader's clock. Otherwise correct the appliance's, "
-    "and delete them: `muster retention confirm`.")
+    "and delete them: `muster retention confirm future`.")
 PROBLEM(DELETED_IN_FUTURE,
     "{kind} records that were dated in the future have been deleted, so every period before "
     "{until} is called incomplete",
     "If {now} is not the time, correct the leader's clock. Otherwise confirm that those dates "
-    "were wrong: `muster retention confirm`.")
+    "were wrong: `muster retention confirm future`.")
 PROBLEM(ARRIVE_EXPIRED,
     "records of {name} arrive older than the retention of {kind}: the last one, stored at "
     "{at}, is dated {from}",

@@ -269,7 +269,8 @@ class Model:
                                                  (one.is_unarchived and self.archive is Outlet.ON))
             one.is_unexported &= self.export is not Outlet.ON
             one.is_unarchived &= self.archive is not Outlet.ON
-            one.may_lack_archive |= self.archive is Outlet.OFF
+            # Searches do not ask the archive about the future.
+            one.may_lack_archive |= self.archive is Outlet.OFF or one.is_called_misdated
         if self.is_mixed:
             return
         if self.records_at_most(stored) >= self.records_max:
@@ -496,7 +497,7 @@ class Model:
             one = state.stored.pop(item)
             if not one.may_be_refused:
                 state.deleted.add(item)
-            if self.archive is Outlet.FAILING and not one.may_be_refused:
+            if self.archive is Outlet.FAILING and not (one.may_be_refused or one.is_called_misdated):
                 self.archived[item] = one
         state.deleted -= left
         state.remnants = {key: item for key, item in state.remnants.items()

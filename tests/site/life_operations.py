@@ -143,6 +143,9 @@ def confirm(site: Site, _chance: random.Random) -> str:
         return "this release has no such command"
     site.model.confirm_all()
     site.muster("retention", "confirm", "--yes")
+    if any(plan["reason"] == "future" and plan["waits"]
+           for plan in site.cluster.call("retention.status").get("plans", [])):
+        site.muster("retention", "confirm", "future", "--yes")
     return "all plans"
 
 
