@@ -5,8 +5,10 @@
  */
 #include "arrivals.h"
 
+#include "base/clock.h"
 #include "base/crc32c.h"
 #include "node/daemon.h"
+#include "store/appliance.h"
 
 #define PROPOSE_EVERY_MS 2000
 /* Older lines are an import. A day leaves room for a wrong time zone. */
@@ -171,6 +173,54 @@ void arrivals_remove(struct arrivals *arrivals, struct slice serial)
     struct arrival *arrival = find(arrivals, serial);
     if (arrival != NULL) {
         *arrival = arrivals->items[--arrivals->count];
+    }
+}
+
+static void on_announced(void *argument, struct status status, struct apply_outcome outcome)
+{
+    (void)argument;
+    (void)status;
+    (void)outcome;
+}
+
+static bool is_unlisted(struct store *store, struct slice serial)
+{
+    struct arena arena = {0};
+    struct appliance_view view;
+    const struct status status = store_appliance(store, &arena, clock_now_ms(), serial, &view);
+    arena_release(&arena);
+    return status.code == STATUS_NOT_FOUND;
+}
+
+void arrivals_announce(struct daemon *daemon, struct slice feed, struct codec_list records)
+{
+    const struct message_record *items = records.items;
+    struct slice seen[STORE_APPLIANCES_MAX];
+    struct appliance_arrival unlisted[STORE_APPLIANCES_MAX];
+    size_t seen_count = 0;
+    size_t count = 0;
+    for (size_t i = 0; i < records.count && seen_count < STORE_APPLIANCES_MAX; i++) {
+        const struct slice serial = items[i].serial;
+        size_t at = 0;
+        while (at < seen_count && !slice_equal(seen[at], serial)) {
+            at++;
+        }
+        if (at < seen_count || serial.size == 0) {
+            continue;
+        }
+        seen[seen_count++] = serial;
+        if (is_unlisted(daemon->store, serial)) {
+            unlisted[count++] =
+                (struct appliance_arrival){.serial = serial, .logs = bit_of_feed(feed)};
+        }
+    }
+    const struct command command = {
+        .type = COMMAND_APPLIANCES_NOTE,
+        .body.appliances_note.arrivals = {.items = unlisted, .count = count},
+    };
+    /* If this fails, the appliances are listed with their counts. */
+    if (count > 0) {
+        (void)failed(daemon_propose(daemon, &command, on_announced, NULL));
     }
 }
 

@@ -3,7 +3,8 @@
  *
  * A batch of records or a feed's report only adds to counters in memory. The first arrival after a
  * pause, and the first of an appliance, are proposed with the next tick, and those that follow together every few
- * seconds. A leader that fails loses the counts of these seconds; no record depends on them.
+ * seconds. A leader that fails loses the counts of these seconds; no record depends on them. An appliance
+ * that is not listed yet is proposed before its records, so that it is not lost with these counts.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -45,6 +46,9 @@ struct arrivals {
     /* Never written to the state. */
     struct feed_troubles troubles;
 };
+
+/* Call it before these records (struct message_record) are proposed. */
+void arrivals_announce(struct daemon *daemon, struct slice feed, struct codec_list records);
 
 /* Records (struct message_record) were submitted, and `new_count` of them were no duplicates. The
  * store does not say which: appliances that share the batch get that number in proportion. */
