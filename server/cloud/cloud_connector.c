@@ -13,7 +13,7 @@
  *
  * A context holds the region and the device's id, and cannot be read or changed. So one that was made for a
  * refused token is deleted again. An earlier one may be another program's: it stays, and a registration with it
- * is not confirmed.
+ * is not confirmed. One whose creation got no clear answer cannot be told from an earlier one.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -160,37 +160,25 @@ static void on_context_deleted(struct connector_call *call, const struct connect
 static void on_activation(struct cloud *cloud, struct connector_answer answer)
 {
     struct connector *connector = &cloud->connector;
+    const bool is_own = connector->context_epoch == connector->epoch;
 
-    if (answer.result == CONNECTOR_REFUSED && connector->origin == CONTEXT_MADE) {
+    if (answer.result == CONNECTOR_REFUSED && is_own) {
         connector->refusal = answer;
         if (!failed(connector_start(&connector->call, cloud->http, cloud->context.connector_url,
                                     CONNECTOR_DELETE, NULL, on_context_deleted))) {
             return;
         }
-    } else if (answer.result == CONNECTOR_REFUSED && connector->origin == CONTEXT_EARLIER) {
+    } else if (answer.result == CONNECTOR_REFUSED) {
         const struct connector_answer refusal = answer;
         (void)snprintf(answer.code, sizeof answer.code, "connector_earlier");
         reason_say(answer.reason,
                    "the connector has an earlier context, perhaps of another region (see the "
                    "manual, Registration): %s",
                    refusal.reason);
-    } else if (answer.result == CONNECTOR_DONE && connector->origin == CONTEXT_EARLIER) {
+    } else if (answer.result == CONNECTOR_DONE && !is_own) {
         answer.result = CONNECTOR_ALREADY;
     }
     end(connector, &answer);
-}
-
-static void note_origin(struct connector *connector, enum connector_result creation)
-{
-    if (connector->origin_epoch != connector->epoch) {
-        connector->origin_epoch = connector->epoch;
-        connector->origin = CONTEXT_EARLIER;
-    }
-    if (creation == CONNECTOR_DONE) {
-        connector->origin = CONTEXT_MADE;
-    } else if (creation == CONNECTOR_FAILED && connector->origin == CONTEXT_EARLIER) {
-        connector->origin = CONTEXT_ASKED;
-    }
 }
 
 static void on_step(struct connector_call *call, const struct connector_answer *answer)
@@ -203,8 +191,8 @@ static void on_step(struct connector_call *call, const struct connector_answer *
         on_activation(cloud, *answer);
         return;
     }
-    if (step == CONNECTOR_CREATE) {
-        note_origin(connector, answer->result);
+    if (step == CONNECTOR_CREATE && answer->result == CONNECTOR_DONE) {
+        connector->context_epoch = connector->epoch;
     }
     if (answer->result == CONNECTOR_REFUSED || answer->result == CONNECTOR_FAILED ||
         connector->at + 1 == plan_size(connector->state)) {

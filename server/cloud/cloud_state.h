@@ -93,13 +93,6 @@ struct cloud_trial {
     void *argument;
 };
 
-/* Who made the connector's context. */
-enum context_origin {
-    CONTEXT_EARLIER, /* If there is one, it was there before this registration. */
-    CONTEXT_ASKED,   /* This registration asked for it, and got no clear answer. */
-    CONTEXT_MADE,
-};
-
 /* What this machine does with its connector program: see cloud_connector.c. */
 struct connector {
     uint64_t epoch; /* Of the registration that it is done for; 0: nothing to tell. */
@@ -107,8 +100,7 @@ struct connector {
     size_t at;      /* The step of the plan. */
     struct connector_answer answer;
     struct connector_answer refusal; /* The answer, once the context is deleted again. */
-    enum context_origin origin;
-    uint64_t origin_epoch; /* The registration that `origin` speaks of. */
+    uint64_t context_epoch;          /* The registration that is known to have made the context. */
     char guid[CONNECTOR_GUID_SIZE];
     struct connector_call call;
 };

@@ -222,7 +222,7 @@ static void test_what_may_pass(void **state)
     } rows[] = {
         {"{\"call\":\"look\",\"status\":503,\"text\":\"<html>\"}", false},
         {"{\"call\":\"look\",\"action\":\"close\"}", false},
-        {"{\"call\":\"create\",\"action\":\"close_after\"}", false},
+        {"{\"call\":\"create\",\"action\":\"close_after\"}", true},
         {"{\"call\":\"activate\",\"status\":404,\"text\":\"404 page not found\"}", false},
         {"{\"call\":\"activate\",\"status\":500}", false},
         {"{\"call\":\"activate\",\"status\":302}", false},
@@ -306,6 +306,7 @@ static void test_earlier_context(void **state)
     assert_string_equal(seen.code, "connector_earlier");
     CHECK(has_context(world));
     end_faults(world);
+    fault(world, "{\"call\":\"create\",\"status\":503}"); /* Asking does not make it ours. */
     register_anew(world);
     world_until(world, world_registered, "registered");
     CHECK(look(world).unconfirmed);
