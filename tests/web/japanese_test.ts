@@ -120,6 +120,20 @@ test('Japanese: the stored error of a registration is worded, and keeps the word
   });
 });
 
+test('Japanese: why an appliance cannot be reached or checked', async () => {
+  await stage.visit({ at: 'cloud', ...ja }, async page => {
+    const [entry] = stage.mock.world.entries;
+    assert.ok(entry);
+    Object.assign(entry, { registration: 'unreachable', detail: 'connect by SSH: no answer in time' });
+    await page.reload();
+    await page.getByText('SSH で接続できません。時間内に応答がありませんでした。', { exact: true }).waitFor();
+    await refuse(page, 'appliance.check', 1000, 'the appliance was removed meanwhile');
+    await page.getByRole('button', { name: `${entry.name} の操作` }).click();
+    await page.getByRole('menuitem').first().click();
+    await page.getByText('途中でアプライアンスが削除されました。').waitFor();
+  });
+});
+
 test('Japanese: foreign words, and problems without a known code, are marked as English', async () => {
   await stage.visit({ at: 'overview', ...ja }, async page => {
     const notes = await showProblems(page, [

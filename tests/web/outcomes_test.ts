@@ -19,6 +19,12 @@ const rows = [
     '3 台中 1 台のゲートウェイで完了しました。mx2: この隔離にそのメッセージはありません。',
   ],
   ["the organisation's quota of API calls is used up", '組織の API 呼び出しの割り当てを使い切りました。'],
+  ['mx2: its message with this MID has another subject', 'mx2:この MID のメッセージは、件名が異なります。'],
+  [
+    'listed, but its filter Hold does not quarantine, drop or bounce',
+    'フィルタを確認してください。フィルタ Hold:隔離、ドロップ、バウンスのいずれも行いません。',
+  ],
+  ['log in to the console first', 'log in to the console first'],
   ['Blocklist is full', 'Blocklist is full'],
 ];
 

@@ -16,7 +16,7 @@ const load = name => {
 };
 const { holes, problems, phrases, terms } = await load('problems');
 const { refusals, failures, reasons, cloudErrors, kinds, findings } = await load('refusals');
-const { outcomes } = await load('outcomes');
+const { outcomes, needNames } = await load('outcomes');
 const { sentences } = await load('sentences');
 
 /* Without comments that begin a line, and with adjacent strings joined. */
@@ -128,49 +128,70 @@ function checkTerms() {
   }
 }
 
-const withoutFormats = text => text.replaceAll(/%[.*\d]*(?:ll|z)?[sdu]/g, '%');
+const withoutFormats = text => text.replaceAll(/%[.*\d]*(?:ll?|z)?[sduc]/g, '%');
 const asInSource = beginning => beginning.replaceAll(/\{\w+\}/g, '%').replaceAll('"', '\\"');
 
-/* What fails in these files is stored with a case or an action. */
-const OUTCOME_SOURCES = [
-  ...['casebook_json', 'cloud_action'].map(name => `server/cloud/${name}.c`),
-  ...['gateway', 'gateway_reply', 'listing', 'remedies', 'rest', 'visit'].map(name => `server/appliance/${name}.c`),
+/* What these files say is stored or sent as English text: with a case, an action, an appliance, the export, the
+ * registration or an API client. The deprecated test protocol is left out. */
+const OUTCOME_SOURCES = {
+  appliance: readdirSync(join(root, 'server/appliance'))
+    .filter(name => name.endsWith('.c'))
+    .map(name => name.slice(0, -2)),
+  cloud: [
+    ...['bundle', 'casebook', 'casebook_json', 'cloud_action', 'cloud_casebook', 'cloud_connector', 'cloud_relay'],
+    ...['connector', 'ctia', 'exporter', 'instance', 'visibility'],
+  ],
+  https: ['authorised_call', 'oauth', 'oauth_grant'],
+  musterd: ['life_connector'],
+};
+
+/* Strings that are worded by a code, or are no messages for the page: by what precedes them, and one by one. */
+const BEFORE_OTHER =
+  /(STATUS_NO_MEMORY,|LOG_LEVEL_\w+,|fail_as\(\s*"\w+",\s*\w+,|"module_\w+",|\[EXPORTER_HOLD_\w+\] =)\s*$/;
+const OTHERS = [
+  /* Parts of messages that have a row. */
+  ...['% for that one, or ', 'the registration token', 'the request', 'has too many pages', 'cannot be read'],
+  ...['filter for', 'the API client lacks the scope casebook'],
+  /* States of the export. */
+  ...['not the leader', 'waiting to try again'],
+  /* Sent to others, or internal. */
+  ...[
+    'clustermode machine ',
+    'not answered',
+    'a key in hexadecimal',
+    'muster relay secret',
+    "derive the relay's secret",
+  ],
+  ...['muster cluster', 'registered appliance', 'muster cloud check', 'muster cloud check: test data'],
 ];
 
-function checkOutcomes() {
-  const beginnings = Object.keys(outcomes).map(asInSource);
-  const failing = /\b(?:fail\(\s*(?!STATUS_NO_MEMORY)|settle\(\w+, )\w+,\s*"((?:[^"\\]|\\.){5,})"/g;
-  const settling = /\bsettle\(casebook, \w+,\s*"(.+)"/g;
-  for (const [path, pattern] of [
-    ...OUTCOME_SOURCES.map(one => [one, failing]),
-    ['server/cloud/casebook.c', settling],
-  ]) {
-    for (const [words] of rowsOf(path, pattern)) {
-      need(
-        words.startsWith('%s\\n') || beginnings.some(beginning => withoutFormats(words).startsWith(beginning)),
-        `${path}: "${words}" has no row in outcomes.ts`,
-      );
-    }
-  }
+/* Every string of several words that begins as a message does, however it is passed on. */
+function messagesOf(path) {
+  const text = source(path);
+  return [...text.matchAll(/\/\*.*?\*\/|'(?:\\.|[^'])'|"((?:[^"\\]|\\.)*)"/gs)]
+    .filter(match => match[1] && !BEFORE_OTHER.test(text.slice(Math.max(0, match.index - 120), match.index)))
+    .map(match => withoutFormats(match[1]).replace(/^%(?=[a-z])|\\n.*/g, ''))
+    .filter(words => /^([a-z%]|`\w+`|Cisco)/.test(words) && /[a-zA-Z]{2}:? [a-zA-Z]/.test(words));
 }
 
-/* What these files say is stored with the registration or an API client. */
-const CLOUD_ERROR_SOURCES = [
-  'cloud/connector',
-  'cloud/cloud_connector',
-  'cloud/instance',
-  'musterd/life_connector',
-  'https/oauth_grant',
-];
+/* The last value of a message may be appended to its string elsewhere. */
+const stemsOf = beginning => [beginning.replace(/%$/, ''), beginning.replace(/: %$/, '')];
 
-function checkCloudErrors() {
-  const beginnings = Object.keys({ ...reasons, ...cloudErrors }).map(asInSource);
-  for (const name of CLOUD_ERROR_SOURCES) {
-    for (const [words] of rowsOf(`server/${name}.c`, /\breason_say\(\s*[^,]+,\s*"([^"]{5,})"/g)) {
-      need(
-        beginnings.some(beginning => withoutFormats(words).startsWith(beginning)),
-        `server/${name}.c: "${words}" has no row in refusals.ts`,
-      );
+function checkOutcomes() {
+  const beginnings = Object.keys({ ...outcomes, ...reasons, ...cloudErrors }).map(asInSource);
+  const whole = [...OTHERS, ...beginnings.flatMap(stemsOf)];
+  for (const parts of rowsOf('server/appliance/readiness.c', /\badd_need\(\w+, "(.+?)", (?:"(.+?)")?/g)) {
+    const name = parts.join(' ').trim();
+    need(needNames[name], `need "${name}" has no row in outcomes.ts`);
+  }
+  for (const [folder, names] of Object.entries(OUTCOME_SOURCES)) {
+    for (const path of names.map(name => `server/${folder}/${name}.c`)) {
+      for (const words of messagesOf(path)) {
+        need(
+          whole.includes(words) || beginnings.some(beginning => words.startsWith(beginning)),
+          `${path}: "${words}" has no row in outcomes.ts`,
+        );
+      }
     }
   }
 }
@@ -209,7 +230,12 @@ function checkRefusals() {
   checkFailures(server + aboutInput.join(''));
   const messages = withoutFormats(server + aboutInput.join(''));
   for (const [beginning, row] of [...Object.entries(reasons), ...Object.entries({ ...outcomes, ...cloudErrors })]) {
-    need(messages.includes(`"${asInSource(beginning)}`), `failure "${beginning}": no source has these words`);
+    const words = asInSource(beginning);
+    const forms = [`"${words}`, `"%${words}`, ...stemsOf(words).map(stem => `"${stem}"`)];
+    need(
+      forms.some(form => messages.includes(form)),
+      `failure "${beginning}": no source has these words`,
+    );
     checkRow(`failure "${beginning}"`, [row].flat(), Array.isArray(row) ? 2 : 1, holesOf(beginning));
   }
   const [[errors]] = rowsOf('protocol/include/protocol/protocol.h', /enum rpc_error \{(.*?)\};/gs);
@@ -222,7 +248,6 @@ checkProblems();
 checkTerms();
 checkRefusals();
 checkOutcomes();
-checkCloudErrors();
 for (const fault of new Set(faults)) {
   console.error(`check_codes: ${fault}`);
 }

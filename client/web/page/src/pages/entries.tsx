@@ -13,6 +13,7 @@ import { attempt, notice, tell } from '../show/notice';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
 import type { Entry, EntryChecked, EntryPins } from '../wire/types';
+import { needName, outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
 import { Failed } from './freshness';
 import { Command } from './members';
@@ -22,6 +23,15 @@ const DETAIL_MAX = 240;
 const isUnregistered = ({ registration }: Entry) => registration === 'not_registered' || registration === 'off';
 const isClear = (entry: Entry) => isUnregistered(entry) || entry.registration === 'registered';
 
+function Cause({ text }: { text: string | undefined }) {
+  const worded = outcomeText(text);
+  return (
+    <div class="dim" lang={worded === text ? 'en' : undefined}>
+      <Foreign text={worded} max={DETAIL_MAX} />
+    </div>
+  );
+}
+
 function Rest({ entry, needs = [] }: Pick<EntryChecked, 'entry' | 'needs'>) {
   if (!entry.rest) {
     return <span class="dim">{t('rest_none')}</span>;
@@ -29,9 +39,7 @@ function Rest({ entry, needs = [] }: Pick<EntryChecked, 'entry' | 'needs'>) {
   return (
     <>
       <b>{needs.some(one => one.state === 'failed') ? t('rest_not_ready') : word('rest', entry.rest)}</b>
-      <div class="dim" lang="en">
-        <Foreign text={entry.rest_error || (needs.length === 0 ? entry.filter_fault : '')} max={DETAIL_MAX} />
-      </div>
+      <Cause text={entry.rest_error || (needs.length === 0 ? entry.filter_fault : '')} />
     </>
   );
 }
@@ -42,10 +50,8 @@ function Needs({ needs = [] }: Pick<EntryChecked, 'needs'>) {
     <>
       {needs.map(({ name, state, detail }) => (
         <div>
-          <b lang="en">{plain(name)}</b> <span class={`tag ${kinds[state]}`}>{word('need', state)}</span>
-          <div class="dim" lang="en">
-            <Foreign text={detail} max={DETAIL_MAX} />
-          </div>
+          <b>{needName(name)}</b> <span class={`tag ${kinds[state]}`}>{word('need', state)}</span>
+          <Cause text={detail} />
         </div>
       ))}
     </>
@@ -61,9 +67,7 @@ function Sight({ entry }: { entry: Entry }) {
       <b>{word('sight', entry.registration)}</b>{' '}
       {isClear(entry) && <span class="tag">{t(entry.proven ? 'sight_proven' : 'sight_unproven')}</span>}
       {entry.stopped && <span class="tag bad">{t('logins_stopped')}</span>}
-      <div class="dim" lang="en">
-        <Foreign text={entry.detail} max={DETAIL_MAX} />
-      </div>
+      <Cause text={entry.detail} />
       {entry.accepted && (
         <div class="dim">
           {t('sight_accepted')} <Foreign text={entry.accepted} />

@@ -18,7 +18,7 @@ import { ago, day, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
 import { atLeast, exists } from '../wire/session';
 import type { Balance, ClusterStatus, Problem } from '../wire/types';
-import { problemWords, registrationWords } from '../words/trouble';
+import { outcomeText, problemWords, registrationWords } from '../words/trouble';
 import { number, t, word } from '../words/words';
 import { Appliances } from './appliances';
 import { Deeds, useLatest } from './audit';
@@ -192,7 +192,7 @@ function Refused({ onClose }: { onClose: () => void }) {
                   <Moment at={letter.at} />
                 </td>
                 <td>
-                  <Foreign text={letter.reason} max={512} />
+                  <Foreign text={outcomeText(letter.reason)} max={512} />
                 </td>
               </tr>
             ))}

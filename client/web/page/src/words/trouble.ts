@@ -9,7 +9,7 @@ import { language } from '../show/settings';
 import { moment, whole } from '../show/time';
 import type { CallError } from '../wire/call';
 import { code, type Finding, type Problem, type ProblemValue, type Registration } from '../wire/types';
-import { outcomes } from './outcomes';
+import { needNames, outcomes } from './outcomes';
 import { holes, phrases, problems, terms } from './problems';
 import { cloudErrors, failures, findings, kinds, reasons, refusals } from './refusals';
 import { number, sentenceFor, t, word } from './words';
@@ -81,7 +81,20 @@ function fill(sentence: string, values: Values, details: string[] = []): string 
 
 function japanese([what = '', remedy = '']: string[], values: Values): Words {
   const details: string[] = [];
-  return { text: fill(what, values, details).trim(), helps: fill(remedy, values), detail: details.join(' ').trim() };
+  const text = fill(what, values, details).trim();
+  /* A cause may be muster's own message, too. */
+  const causes = details.map((detail): Words => {
+    const known = recognisedStored(detail);
+    return known ? japanese(...known) : { text: '', detail };
+  });
+  return {
+    text: text + causes.map(cause => cause.text).join(''),
+    helps: fill(remedy, values),
+    detail: causes
+      .map(cause => cause.detail)
+      .join(' ')
+      .trim(),
+  };
 }
 
 /* The name of a group cannot begin with a digit, as that of a hole can. */
@@ -111,7 +124,15 @@ function recognised(message: string, patterns = reasonPatterns): [string[], Valu
   return undefined;
 }
 
-const recognisedStored = (error: string) => recognised(error, outcomePatterns) ?? recognised(error);
+/* The name of a gateway may stand before the message. */
+function recognisedStored(error: string): [string[], Values] | undefined {
+  const known = recognised(error, outcomePatterns) ?? recognised(error);
+  const [, name, reason = ''] = /^([\w.-]+): (.+)/.exec(error) ?? [];
+  if (known || !recognised(reason, outcomePatterns)) {
+    return known;
+  }
+  return [['{name}:{reason}'], { name: { text: name }, reason: { text: reason } }];
+}
 
 /* Null if only the node's own sentences can be shown: it has sent no code, or one that this page does not know. */
 export function problemWords(problem: Problem): Words | null {
@@ -157,6 +178,11 @@ export function errorWords(error: CallError): Words {
   if (row) {
     return japanese(row, values);
   }
+  const known = recognisedStored(error.message);
+  if (known) {
+    const words = japanese(...known);
+    return { ...words, detail: [words.detail, error.helps].filter(Boolean).join(' — ') };
+  }
   const kind = rowOf(kinds, Math.min(error.code, code.refused)) ?? kinds[code.internal];
   return { ...japanese(kind, {}), detail: [error.message, error.helps].filter(Boolean).join(' — ') };
 }
@@ -182,6 +208,11 @@ export function outcomeText(error = ''): string {
   }
   const { text, detail } = japanese(...known);
   return detail ? `${text} (${plain(detail, VALUE_MAX)})` : text;
+}
+
+export function needName(name: string): string {
+  const row = isJapanese() && Object.entries(needNames).find(([beginning]) => name.startsWith(beginning));
+  return plain(row ? name.replace(...row) : name);
 }
 
 export function registrationWords({ error, error_code }: Registration): Words {
