@@ -202,7 +202,7 @@ static void tell_saved(struct cli *cli, bool keep, char last[CMD_PROGRESS_SIZE],
                       "  how to fix: muster node saved submit, or muster node saved discard\n",
                       left, folder);
     } else if (folder[0] != '\0') {
-        (void)fprintf(stderr, "Its old data is kept in %s.\n", folder);
+        (void)fprintf(stderr, "What it had as a standalone node is kept in %s.\n", folder);
     }
 }
 

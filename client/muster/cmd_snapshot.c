@@ -256,8 +256,8 @@ static int save(struct cli *cli, const char *path, bool *quorum)
     *quorum = begun.quorum;
     if (exit_code == 0 && !begun.quorum) {
         (void)fprintf(stderr,
-                      "muster: warning: this node has no quorum that can write: changes that "
-                      "it has not received are not in its state\n");
+                      "muster: warning: this node has no quorum that can write: the snapshot "
+                      "may lack the latest changes\n");
     }
     if (exit_code == 0 && fetch(cli, begun.id, fd, &exit_code)) {
         exit_code = finish_save(cli, fd, temporary, path, begun.quorum);
