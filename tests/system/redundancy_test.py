@@ -13,6 +13,7 @@ import subprocess
 from make_line_logs import START, access_line, cef_line
 from make_mail_log import stamp
 from muster_cluster import PASSING, Cluster, Node, World
+from muster_ledger import record
 from muster_wait import check, check_equal, wait_for
 
 COUNT = 12  # Messages or requests in each log.
@@ -186,8 +187,13 @@ def appliances(site: Site) -> None:
     table = site.cluster.leader().muster("appliance", "list")
     check(any(row.startswith("gw-twice") and "4.0 %" in row for row in table.splitlines()), table)
 
-    site.cluster.leader().kill()
-    check_equal("the list of the next leader", wait_for("it answers", listed, ignore=PASSING), before)
+    leader = site.cluster.leader()
+    leader.call("records.submit", {"records": [record("LAST", 1)]})
+    leader.kill()
+    after = wait_for("it answers", listed, ignore=PASSING)
+    check("LAST" in after, "an appliance is unlisted, although its first record was acknowledged")
+    before["LAST"] = after["LAST"]  # Its count may be lost.
+    check_equal("the list of the next leader", after, before)
     site.cluster.leader().muster("appliance", "forget", "TWICE")
     check_equal("the others, and its records", (set(listed()), len(site.found("TWICE"))),
                 (set(before) - {"TWICE"}, COUNT))
