@@ -80,6 +80,8 @@ static struct status propose(void *context, struct command *command)
     if (failed(status)) {
         return status;
     }
+    const struct ingest *ingest = call->state;
+    arrivals_announce(call->daemon, ingest->request.feed, ingest->request.records);
     call->not_applied = on_not_applied;
     call_propose(call, command, on_applied);
     return call->answered ? answered() : OK;
