@@ -194,6 +194,7 @@ static void report_saved(struct cli *cli, const struct snapshot_header *header)
     struct connection_error error;
     if (failed(cli_try(cli, RPC_SNAPSHOT_SAVED, &saved, &done, &error)) &&
         error.code != RPC_UNKNOWN_METHOD && strstr(error.message, "[level]") == NULL) {
+        error.message[strcspn(error.message, "\n")] = '\0'; /* Its advice is to try again. */
         (void)fprintf(stderr,
                       "muster: warning: `muster status` may not know of this snapshot: %s\n",
                       output_safe(&cli->arena, slice_of(error.message)));
