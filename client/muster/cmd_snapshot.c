@@ -194,6 +194,7 @@ static void report_saved(struct cli *cli, const struct snapshot_header *header)
     struct connection_error error;
     if (failed(cli_try(cli, RPC_SNAPSHOT_SAVED, &saved, &done, &error)) &&
         error.code != RPC_UNKNOWN_METHOD && strstr(error.message, "[level]") == NULL) {
+        error.message[strcspn(error.message, "\n")] = '\0'; /* Its advice is to try again. */
         (void)fprintf(stderr,
                       "muster: warning: `muster status` may not know of this snapshot: %s\n",
                       output_safe(&cli->arena, slice_of(error.message)));
@@ -256,8 +257,8 @@ static int save(struct cli *cli, const char *path, bool *quorum)
     *quorum = begun.quorum;
     if (exit_code == 0 && !begun.quorum) {
         (void)fprintf(stderr,
-                      "muster: warning: this node has no quorum that can write: changes that "
-                      "it has not received are not in its state\n");
+                      "muster: warning: this node has no quorum that can write: the snapshot "
+                      "may lack the latest changes\n");
     }
     if (exit_code == 0 && fetch(cli, begun.id, fd, &exit_code)) {
         exit_code = finish_save(cli, fd, temporary, path, begun.quorum);
