@@ -158,7 +158,8 @@ add_program(muster
 
 # A hostile mail meets GMime in this program alone. `muster` and `muster-web` start it.
 add_library(mime STATIC mime/mime_date.c mime/mime_html.c mime/mime_mail.c mime/mime_text.c)
-target_link_libraries(mime PUBLIC protocol PRIVATE room_flags PkgConfig::GMIME)
+target_link_libraries(mime PUBLIC protocol PRIVATE client room_flags PkgConfig::GMIME)
+target_include_directories(mime PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 set_property(TARGET mime PROPERTY ROOM_FOLDERS ${CMAKE_CURRENT_SOURCE_DIR}/mime)
 
 add_executable(muster-mime mime/mime_main.c)

@@ -11,6 +11,7 @@
 #include "base/typed_text.h"
 #include "mime_html.h"
 #include "mime_text.h"
+#include "parse/encoded_words.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -67,6 +68,40 @@ static GMimeMessage *parse(struct slice bytes)
 static struct slice header_of(GMimeMessage *message, const char *name)
 {
     return slice_of(g_mime_object_get_header(GMIME_OBJECT(message), name));
+}
+
+/* Unfolded, but not decoded. Empty if there is none. The caller frees it. */
+static char *raw_header_of(GMimeObject *object, const char *name)
+{
+    GMimeHeader *header =
+        g_mime_header_list_get_header(g_mime_object_get_header_list(object), name);
+    const char *raw = header != NULL ? g_mime_header_get_raw_value(header) : NULL;
+    return g_strdelimit(g_mime_utils_header_unfold(raw != NULL ? raw : ""), "\t", ' ');
+}
+
+/* As the logs are decoded. GMime 3.2.13 drops the words after one with base64 padding, and lacks the
+ * characters that Windows adds to a character set. NULL if GMime must do it. The caller frees it. */
+static char *decode_words(struct slice raw)
+{
+    struct text_decoder decoder = {0};
+    struct slice text;
+    const bool is_decoded = slice_is_text(raw) && text_decode_words(&decoder, raw, &text) &&
+                            text.size > 0 && memmem(text.data, text.size, "=?", 2) == NULL;
+    char *copy = is_decoded ? g_strndup(text.data, text.size) : NULL;
+    text_decoder_release(&decoder);
+    return copy;
+}
+
+static struct slice subject_of(struct mime_reading *reading, GMimeMessage *message)
+{
+    char *raw = raw_header_of(GMIME_OBJECT(message), "Subject");
+    char *text = decode_words(slice_of(raw));
+    const struct slice subject =
+        mime_text_keep(reading, slice_of(text != NULL ? text : g_mime_message_get_subject(message)),
+                       MESSAGE_SUBJECT_SIZE_MAX);
+    g_free(text);
+    g_free(raw);
+    return subject;
 }
 
 /* NULL for a group. */
@@ -165,8 +200,7 @@ static void read_headers(struct mime_reading *reading, GMimeMessage *message,
     mail->sender = mime_text_address(reading, header_of(message, "Return-Path"));
     mail->from = first_address(reading, message, GMIME_ADDRESS_TYPE_FROM, "From");
     mail->reply_to = first_address(reading, message, GMIME_ADDRESS_TYPE_REPLY_TO, "Reply-To");
-    mail->subject = mime_text_keep(reading, slice_of(g_mime_message_get_subject(message)),
-                                   MESSAGE_SUBJECT_SIZE_MAX);
+    mail->subject = subject_of(reading, message);
     mail->sent_at_ms = time_of(g_mime_message_get_date(message));
     for (int i = 0; i < g_mime_header_list_get_count(headers); i++) {
         GMimeHeader *header = g_mime_header_list_get_header_at(headers, i);
@@ -213,13 +247,35 @@ static void add_file(struct body *body, const char *name, struct slice content)
     g_free(digest);
 }
 
+/* Many mail programs write a file's name as encoded words in quotes. */
+static void decode_filename(GMimeObject *part)
+{
+    const bool has_filename =
+        g_mime_object_get_content_disposition_parameter(part, "filename") != NULL;
+    char *header = raw_header_of(part, has_filename ? "Content-Disposition" : "Content-Type");
+    const struct slice raw = value_after(header, has_filename ? "filename=\"" : "name=\"", "\"");
+    char *name = memmem(raw.data, raw.size, "=?", 2) != NULL ? decode_words(raw) : NULL;
+    if (name != NULL) {
+        g_mime_part_set_filename(GMIME_PART(part), name);
+    }
+    g_free(name);
+    g_free(header);
+}
+
+/* What mail programs take it for. In iconv's own Shift_JIS, the "~" of a link is an overline. */
+static const char *charset_of(GMimeObject *part)
+{
+    const char *name = g_mime_object_get_content_type_parameter(part, "charset");
+    const char *known = name != NULL ? text_charset(name, strlen(name)) : NULL;
+    return known != NULL ? known : name;
+}
+
 /* In UTF-8, and without zero bytes, which would end it early. The caller frees it. */
 static char *decode_text(struct body *body, GMimeObject *part, struct slice content)
 {
     const bool is_wide = content.size >= 2 && (memcmp(content.data, "\xFF\xFE", 2) == 0 ||
                                                memcmp(content.data, "\xFE\xFF", 2) == 0);
-    const char *charset =
-        is_wide ? "UTF-16" : g_mime_object_get_content_type_parameter(part, "charset");
+    const char *charset = is_wide ? "UTF-16" : charset_of(part);
     GMimeFilter *filter = charset != NULL ? g_mime_filter_charset_new(charset, "UTF-8") : NULL;
     GMimeStream *memory = g_mime_stream_mem_new();
     GMimeStream *stream = g_mime_stream_filter_new(memory);
@@ -306,6 +362,7 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
 {
     GMimePart *part = GMIME_PART(object);
     GMimeDataWrapper *wrapper = g_mime_part_get_content(part);
+    decode_filename(object);
     const char *name = g_mime_part_get_filename(part);
     if (wrapper == NULL) {
         return;

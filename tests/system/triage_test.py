@@ -321,6 +321,18 @@ def hidden_links(analyst: Analyst) -> None:
     check("cut" in guesses(analyst.ask(unreadable, expect=1)), "a link that cannot be read is a guess")
 
 
+def encodings(analyst: Analyst) -> None:
+    """Several words with base64 padding, and Shift_JIS as Windows writes it."""
+    def words(*texts: str) -> str:
+        return "\r\n\t".join(f"=?shift_jis?B?{base64.b64encode(one.encode('cp932')).decode()}?=" for one in texts)
+
+    link, kind = "https://evil.test/~x", f'application/x; charset=shift_jis; name="{words("請求", "書.html")}"'
+    text = with_part("n@new.test", kind, f"①髙{link} ".encode("cp932"), Subject=words("請求", "書①"))
+    mail = analyst.ask(text, expect=1)["mails"][0]
+    check_equal("subject, file and link", (mail["subject"], mail["files"][0]["name"], mail["links"][1:]),
+                ("請求書①", "請求書.html", [link]))
+
+
 def forms(analyst: Analyst) -> None:
     headers = REPORTED.partition("\r\n\r\n")[0]
     renamed = source("x@y.test", "list@home.example", "Changed", "Text.", Message_ID="<new@exchange.test>",
@@ -489,8 +501,8 @@ def main() -> None:
         leader.call("records.submit", {"feed": "test", "records": LOGS.records})
         analyst = Analyst(follower)
         wait_for("the wrappers are indexed", lambda: analyst.ask(REPORTED)["messages"] == 3, 30, (Failure, ValueError))
-        for part in (wave, choices, harmless_features, hidden_members, hidden_links, forms, look_alikes, refusals,
-                     containment):
+        for part in (wave, choices, harmless_features, hidden_members, hidden_links, encodings, forms, look_alikes,
+                     refusals, containment):
             part(analyst)
         affected(follower)
         over_http(world, follower)
