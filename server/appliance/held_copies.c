@@ -5,6 +5,7 @@
  */
 #include "held_copies.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <strings.h>
 
@@ -135,8 +136,34 @@ static void remove_blanks(struct slice text, char out[WAVE_TEXT_SIZE_MAX + 1])
     out[size] = '\0';
 }
 
-/* A gateway puts tags such as [SPAM] before a subject after it has logged it. Whether a quarantine
- * decodes encoded words is not published. */
+/* Whether the text has only tags such as [SPAM]. If it `is_cut`, the last may lack its end. */
+static bool is_tags(const char *text, size_t size, bool is_cut)
+{
+    bool is_open = false;
+    for (size_t i = 0; i < size; i++) {
+        if (!is_open && text[i] != '[') {
+            return false;
+        }
+        is_open = text[i] != ']';
+    }
+    return !is_open || is_cut;
+}
+
+/* How a quarantine decodes and escapes a subject is not published, and a log's may be undecodable. */
+static bool is_readable(const char *subject)
+{
+    static const char *const marks[] = {"=?",    "??",   "\xEF\xBF\xBD", "&#",
+                                        "&amp;", "&lt;", "&gt;",         "&quot;"};
+    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+        if (strstr(subject, marks[i]) != NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* After logging a subject, a gateway may prepend or append any text (user guide, "Add Text to Subject").
+ * Only tags are surely the gateway's, and "Invoice 12" is not "Invoice 1" with an added text. */
 static enum agreement compare_subjects(const struct quarantine_row *row, struct slice subject)
 {
     char shown[WAVE_TEXT_SIZE_MAX + 1];
@@ -144,16 +171,21 @@ static enum agreement compare_subjects(const struct quarantine_row *row, struct 
     const bool is_cut = row->subject.size + CHARACTER_SIZE_MAX > GATEWAY_TEXT_SIZE_MAX;
     remove_blanks(row->subject, shown);
     remove_blanks(subject, logged);
-    const char *rest = shown;
-    while (strncmp(rest, logged, is_cut && rest[0] != '\0' ? strlen(rest) : sizeof logged) != 0) {
-        const char *tag_end = rest[0] == '[' ? strchr(rest, ']') : NULL;
-        if (tag_end == NULL) {
-            const bool is_readable = logged[0] != '\0' && strstr(shown, "=?") == NULL;
-            return is_readable ? AGREEMENT_NO : AGREEMENT_UNKNOWN;
+    const size_t end = strlen(shown);
+    const size_t logged_size = strlen(logged);
+    bool may_agree = !is_readable(shown) || !is_readable(logged);
+    for (size_t at = 0; at <= end; at++) {
+        const size_t left = end - at;
+        const size_t size = is_cut && left > at && left < logged_size ? left : logged_size;
+        if (size > left || memcmp(shown + at, logged, size) != 0) {
+            continue;
         }
-        rest = tag_end + 1;
+        if (is_tags(shown, at, false) && is_tags(shown + at + size, left - size, is_cut)) {
+            return AGREEMENT_YES;
+        }
+        may_agree = may_agree || !isdigit((unsigned char)shown[at + size]);
     }
-    return AGREEMENT_YES;
+    return may_agree ? AGREEMENT_UNKNOWN : AGREEMENT_NO;
 }
 
 struct likeness {
@@ -169,15 +201,16 @@ static struct likeness compare_spam(const struct quarantine_row *row,
         is_same(row->sender, held->from) || is_same(row->sender, held->message->sender);
     const enum agreement recipients = compare_recipients(row, held->recipients);
     const enum agreement subjects = compare_subjects(row, held->message->subject);
-    if (recipients == AGREEMENT_NO || subjects == AGREEMENT_NO) {
+    if (recipients == AGREEMENT_NO) {
         return (struct likeness){.state = COPY_GONE};
     }
     if (has_sender && row->sender.size > 0 && recipients == AGREEMENT_YES &&
         subjects == AGREEMENT_YES) {
         return (struct likeness){.state = COPY_GUESSED};
     }
-    /* The quarantine shows the From header, which not every log has. */
-    if (has_sender || held->from.size == 0) {
+    /* A filter may rewrite the subject or the From header, which not every log has. */
+    if (has_sender || subjects == AGREEMENT_YES ||
+        (subjects == AGREEMENT_UNKNOWN && held->from.size == 0)) {
         return (struct likeness){COPY_UNSURE,
                                  "it holds a similar message, but too little can be compared"};
     }
@@ -387,6 +420,11 @@ static void look_for(struct lookup_visit *own, size_t index)
 {
     const struct held_message *held = &own->lookup->messages[index];
     struct finding *finding = &own->findings[index];
+    /* The search for another message has covered only a part of the period in which a twin may be. */
+    if (finding->state == COPY_GUESSED && held_message_is_spam(held) &&
+        !has_failed_for(own, held->quarantine)) {
+        (void)search(own, index, held->quarantine, false);
+    }
     if (held->respelt.size > 0) {
         (void)look_in(own, index, held->respelt);
     }
@@ -394,7 +432,7 @@ static void look_for(struct lookup_visit *own, size_t index)
         return;
     }
     if (held->respelt.size == 0) {
-        finding->state = COPY_GONE;
+        finding->state = held->is_central && !own->is_manager ? COPY_NO_ACCESS : COPY_GONE;
     } else {
         finding->error =
             slice_of("it is gone, or the quarantine is not spelt as the log's capitals suggest");
@@ -437,6 +475,19 @@ static struct slice explain_unread(struct arena *arena, const struct lookup_visi
     return arena_copy(arena, slice_of(text));
 }
 
+/* A gateway and a management appliance may each hold a message that looks the same. */
+static bool has_twin_elsewhere(const struct lookup *lookup, const struct lookup_visit *best,
+                               size_t index)
+{
+    for (size_t i = 0; i < lookup->visit_count; i++) {
+        const struct finding *other = &lookup->visits[i].findings[index];
+        if (&lookup->visits[i] != best && (other->state == COPY_GUESSED || other->has_twin)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* False if another row has the copy. */
 static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held_copy *out)
 {
@@ -453,6 +504,10 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
             best = &lookup->visits[i];
             finding = best->findings[index];
         }
+    }
+    if (finding.state == COPY_GUESSED && has_twin_elsewhere(lookup, best, index)) {
+        finding.state = COPY_UNSURE;
+        finding.error = slice_of("another appliance holds a message that fits this one equally");
     }
     if (held->is_unlike && finding.state == COPY_FOUND) {
         finding.state = COPY_GUESSED;

@@ -8,7 +8,8 @@
  *   guessed  none differs, but one cannot be compared. The spam quarantine tells no MID, so there
  *            sender, recipient and subject must agree, within 10 minutes
  *   unsure   it has the MID, but another recipient or subject, or only one side has a sender; or two
- *            rows fit equally. The answer has no number, so that nobody acts on it
+ *            rows fit equally; or it is spam of which only the sender or only the subject agrees.
+ *            The answer has no number, so that nobody acts on it
  *
  * The page compares a single message likewise (held_match.ts). tests/web/held_cases.json tests both.
  *
@@ -36,6 +37,8 @@ struct held_message {
     struct slice recipient;
     /* Texts: all for whom this copy is held. */
     struct codec_list recipients;
+    /* The gateway has passed it to a management appliance, which alone can show that it is gone. */
+    bool is_central;
     /* See wave_likeness.h. Then its copy is at best a guess. */
     bool is_unlike;
 };

@@ -372,6 +372,8 @@ static void add_member(struct holding *holding, const struct wave_member *member
                                     .is_unlike = member->is_unlike,
                                     .from = copy_text(holding, member->from),
                                     .quarantine = name_quarantine(holding, &holds[i])};
+        /* An external spam quarantine answers "ok: Message 7 accepted". */
+        held.is_central = begins(holds[i].response, "enqueued") || begins(holds[i].response, "ok");
         respell(holding, &held);
         add_held(holding, held, holds[i].recipients);
     }

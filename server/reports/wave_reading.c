@@ -113,6 +113,20 @@ static struct codec_list links_of(struct walk *walk, const struct message_record
     return (struct codec_list){links, count};
 }
 
+/* A result that has a cause leaves the response out. */
+static struct slice logged_response(const struct message_record *record,
+                                    const struct record_result *result)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    const struct slice *recipients = result->recipients.items;
+    for (size_t i = 0; result->recipients.count > 0 && i < record->outcomes.count; i++) {
+        if (slice_equal(outcomes[i].recipient, recipients[0]) && outcomes[i].response.size > 0) {
+            return outcomes[i].response;
+        }
+    }
+    return record->response;
+}
+
 static struct codec_list holds_of(struct walk *walk, const struct message_record *record)
 {
     struct arena arena = {0};
@@ -126,7 +140,7 @@ static struct codec_list holds_of(struct walk *walk, const struct message_record
         if (slice_equal(all[i].disposition, slice_of("quarantined"))) {
             holds[count++] = (struct record_result){
                 .quarantine = keep(walk, all[i].quarantine, RPC_NAME_SIZE_MAX),
-                .response = keep(walk, all[i].response, RPC_NAME_SIZE_MAX),
+                .response = keep(walk, logged_response(record, &all[i]), RPC_NAME_SIZE_MAX),
                 .recipients = keep_addresses(walk, all[i].recipients, MESSAGE_RECIPIENTS_MAX)};
         }
     }

@@ -21,7 +21,7 @@ struct wave_member {
     struct slice from;
     /* Texts. */
     struct codec_list links;
-    /* Of struct record_result: those that are quarantined. */
+    /* Of struct record_result: those that are quarantined, with the response as it was logged. */
     struct codec_list holds;
     /* Set by wave_likeness_mark(). */
     bool is_unlike;

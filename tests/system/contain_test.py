@@ -279,7 +279,45 @@ class Test:
             check_equal("deleted", sorted(holder.state(quarantined=[])["deleted"]),
                         [mid for mid, case in cases.items() if case["state"] in ("found", "guessed")])
             contains(str(done["items"]), "has another subject", "has other recipients", "the log has none")
+        self.similar_spam(manager)
+        self.central_copies()
+
+    def states(self, search: str) -> list[tuple[int, str]]:
+        return sorted((one["mid"], one["state"]) for one in self.contain(search, "--check")["plan"]["copies"])
+
+    def similar_spam(self, manager: Appliance) -> None:
+        """240 has a twin at another appliance, and 241 a rewritten subject. The search for 242 shows the twin of 243,
+        but not 243. 244 is in a policy quarantine called Spam, and its twin in the spam quarantine."""
+        link, spam = "https://similar.example/", "ISQ: Quarantined MID {mid}"
+
+        def logged(mid: int, name: str, end: str = spam) -> str:
+            return lines(mid, name, end, "a@similar.example", link)
+
+        def row(number: int, name: str, **more: object) -> dict:
+            return {**held(number, 0, name, sender="a@similar.example", quarantine=""), **more}
+
+        self.feed("MX2", logged(243, "cat"), START_S - 900)
+        self.feed("MX2", logged(240, "ann") + logged(241, "ben") + logged(244, "dan", HELD.replace("Policy", "Spam"))
+                  + lines(242, "cat", spam, "a@similar.example", link, "B"))
+        manager.state(quarantined=[row(1, "ann")])
+        self.two.state(quarantined=[
+            row(1, "ann"), row(2, "ben", subject="Withheld"), row(3, "cat", subject="B [SPAM]"),
+            row(4, "cat", received=START_S - 480), row(5, "cat", received=START_S - 900),
+            row(6, "dan"), row(7, "dan", quarantine="Spam", esa_mid=244)])
+        check_equal("similar spam", self.states(f"url:{link}"),
+                    [(240, "unsure"), (241, "unsure"), (242, "guessed"), (243, "unsure"), (244, "found")])
+
+    def central_copies(self) -> None:
+        """Without the management appliance, nothing shows that they are gone."""
+        accepted = "\nMID {mid} RID [0] Response 'ok:  Message 7 accepted'"
+        ends = {245: HELD.replace("quarantined to", "enqueued for transfer to centralized quarantine")
+                + f"\n{DELIVERED} (centralized policy quarantine){accepted}",
+                246: f"ISQ: Tagging MID 246 for quarantine\n{DELIVERED} (external quarantine){accepted}"}
+        self.feed("MX2", "".join(lines(mid, "eve", end, "a@far.example", "https://far.example/")
+                                 for mid, end in ends.items()))
+        check_equal("with it", self.states("sender:a@far.example"), [(mid, "gone") for mid in ends])
         self.node.muster("appliance", "remove", "sma", "--yes")
+        check_equal("without it", self.states("sender:a@far.example"), [(mid, "no_access") for mid in ends])
 
     def twins(self) -> None:
         """Two messages look the same in the spam quarantine. Only if both are in the wave may they go."""

@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { compareByMid } from '../../client/web/page/src/casebook/held_match';
-import type { MessageRecord } from '../../client/web/page/src/wire/types';
+import { compareByMid, holdsOf, matchOf } from '../../client/web/page/src/casebook/held_match';
+import type { MessageRecord, StoredRecord } from '../../client/web/page/src/wire/types';
 import { atRest, hands, stage } from './harness';
 import table from './held_cases.json';
 import { heldMessage } from './mock/held';
@@ -72,6 +72,17 @@ test('a held message is compared with its record as the node does it', () => {
     assert.equal(compareByMid(record, held), state, name);
     assert.equal(compareByMid(record, { ...held, serial: '' }), state.replace('found', 'guessed'), name);
   }
+});
+
+test('a held message with a tag and another From header is offered from the spam quarantine', () => {
+  const held = heldMessage(1, 0, { ...table.mail, mid: 0, sender: 'a@b.example', subject: '[SPAM] Invoice 1' });
+  assert.deepEqual(matchOf({ serial: held.serial, mid: 5, ...table.mail } as MessageRecord, [held]).messages, [held]);
+});
+
+test('a held message in a policy quarantine called Spam is not sought in the spam quarantine', () => {
+  const results = [{ disposition: 'quarantined', quarantine: 'Spam', cause: 'filter' }];
+  const record = { quarantine_events: [{ action: 'quarantined', text: 'quarantined to "Spam" (content filter:A)' }] };
+  assert.equal(holdsOf({ record, results } as StoredRecord)[0]?.quarantine, 'policy:Spam');
 });
 
 test('a held message is deleted from its details, and released from the list of quarantines', async () => {

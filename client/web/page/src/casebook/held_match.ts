@@ -24,19 +24,20 @@ export interface Hold {
   recipient: string /* One for whom it is held. */;
 }
 
-/* Results call the spam quarantine "Spam", too. Only a policy quarantine has these responses. */
-function nameOf(logged: string, response: string): string {
+/* Results call the spam quarantine "Spam", too. The log has only a policy quarantine's name in quotes. */
+function nameOf(logged: string, { quarantine_events = [] }: MessageRecord): string {
   if (isSame(logged, 'spam')) {
-    return /^(quarantine|enqueued)/.test(response) ? `policy:${logged}` : 'spam';
+    const last = quarantine_events.filter(one => one.text?.includes(`"${logged}"`)).pop();
+    return last?.action === 'quarantined' ? `policy:${logged}` : 'spam';
   }
   return builtIn.find(name => name.toUpperCase() === logged) ?? logged;
 }
 
-export function holdsOf({ results = [] }: StoredRecord): Hold[] {
+export function holdsOf({ record, results = [] }: StoredRecord): Hold[] {
   const holds = results
     .filter(one => one.disposition === 'quarantined')
-    .map(({ quarantine = '', recipients = [], response = '' }) => ({
-      quarantine: nameOf(quarantine, response),
+    .map(({ quarantine = '', recipients = [] }) => ({
+      quarantine: nameOf(quarantine, record),
       recipient: recipients[0] ?? '',
     }));
   return holds.filter(one => one === holds.find(other => other.quarantine === one.quarantine));
@@ -88,18 +89,25 @@ function hasRecipient({ recipients = [], recipient_count = 0 }: HeldMessage, log
   return recipients.some(one => logged.some(other => isSame(one, other))) || (isWhole ? false : undefined);
 }
 
-/* A gateway puts tags such as [SPAM] before a subject after it has logged it. */
+const UNREADABLE = /[=?]\?|\ufffd|&(#|amp;|lt;|gt;|quot;)/;
+const isTags = (text: string) => /^(\[[^\]]*\])*$/.test(text);
+
+/* After logging a subject, a gateway may prepend or append any text. Only tags such as [SPAM] are surely its own. */
 function hasSubject({ subject = '' }: HeldMessage, logged = '') {
   const isCut = new TextEncoder().encode(subject).length >= CUT_SIZE_MIN;
   const wanted = logged.replace(/[ \t\r\n]/g, '');
-  let rest: string | undefined = subject.replace(/[ \t\r\n]/g, '');
-  while (rest !== undefined) {
-    if (isCut && rest ? wanted.startsWith(rest) : wanted === rest) {
+  const shown = subject.replace(/[ \t\r\n]/g, '');
+  let mayAgree = UNREADABLE.test(shown) || UNREADABLE.test(wanted);
+  for (let at = 0; at <= shown.length; at++) {
+    const rest = shown.slice(at);
+    const added = rest.slice(wanted.length);
+    const fits = rest.startsWith(wanted) || (isCut && rest.length > at && wanted.startsWith(rest));
+    if (fits && isTags(shown.slice(0, at)) && (isTags(added) || (isCut && isTags(`${added}]`)))) {
       return true;
     }
-    rest = /^\[.*?\](.*)/s.exec(rest)?.[1];
+    mayAgree ||= fits && !/^\d/.test(added);
   }
-  return wanted && !subject.includes('=?') ? false : undefined;
+  return mayAgree ? undefined : false;
 }
 
 export function compareByMid(record: MessageRecord, held: HeldMessage): 'found' | 'guessed' | 'unsure' | 'gone' {
@@ -126,8 +134,9 @@ export function matchOf(record: MessageRecord, held: HeldMessage[]): Match {
     one => (!one.serial || isSame(one.serial, record.serial)) && hasRecipient(one, record.recipients) !== false,
   );
   const senders = [record.sender, record.from?.replace(/^.*<(.*)>$/s, '$1')];
-  const resembles = ({ sender, subject }: HeldMessage) =>
-    (subject && subject === record.subject) || (sender && senders.some(one => isSame(one, sender)));
-  const rank = (one: HeldMessage) => Number(one.subject !== record.subject);
+  const resembles = (one: HeldMessage) =>
+    (record.subject && hasSubject(one, record.subject) !== false) ||
+    (one.sender && senders.some(sender => isSame(sender, one.sender)));
+  const rank = (one: HeldMessage) => Number(!hasSubject(one, record.subject));
   return { messages: own.filter(one => !one.mid && resembles(one)).sort((a, b) => rank(a) - rank(b)), isSure: false };
 }
