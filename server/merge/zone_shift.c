@@ -6,6 +6,7 @@
 #include "zone_shift.h"
 
 #include <stdlib.h>
+#include <strings.h>
 
 #include "message_merge.h"
 
@@ -45,32 +46,123 @@ static bool share_message_id(const struct message_record *one, const struct mess
     return one->message_id.size > 0 && slice_equal(one->message_id, other->message_id);
 }
 
-/* Two logs may spell a subject differently, or see a relay and the host behind it. */
+/* ---- Lists ---- */
+
+/* Whether `whole` has a match for each item of `part`. */
+static bool has_all(struct codec_list whole, struct codec_list part, size_t item_size,
+                    bool (*match)(const void *one, const void *other))
+{
+    for (size_t i = 0; i < part.count; i++) {
+        bool is_found = false;
+        for (size_t j = 0; j < whole.count && !is_found; j++) {
+            is_found = match((const char *)whole.items + j * item_size,
+                             (const char *)part.items + i * item_size);
+        }
+        if (!is_found) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Whether each list has an item that the other lacks. */
+static bool diverge(struct codec_list left, struct codec_list right, size_t item_size,
+                    bool (*match)(const void *one, const void *other))
+{
+    return !has_all(left, right, item_size, match) && !has_all(right, left, item_size, match);
+}
+
+static bool match_texts(const void *one, const void *other)
+{
+    const struct slice *left = one;
+    const struct slice *right = other;
+    return left->size == right->size &&
+           (left->size == 0 || strncasecmp(left->data, right->data, left->size) == 0);
+}
+
+static bool match_deliveries(const void *one, const void *other)
+{
+    const struct message_delivery *left = one;
+    const struct message_delivery *right = other;
+    return left->dcid == right->dcid;
+}
+
+static bool match_outcomes(const void *one, const void *other)
+{
+    const struct message_outcome *left = one;
+    const struct message_outcome *right = other;
+    return left->rid == right->rid && slice_equal(left->disposition, right->disposition) &&
+           !differ(left->response, right->response);
+}
+
+static bool match_events(const void *one, const void *other)
+{
+    const struct quarantine_event *left = one;
+    const struct quarantine_event *right = other;
+    return slice_equal(left->action, right->action) && slice_equal(left->text, right->text);
+}
+
+static bool match_observables(const void *one, const void *other)
+{
+    const struct record_observable *left = one;
+    const struct record_observable *right = other;
+    return slice_equal(left->value, right->value);
+}
+
+/* ---- Records ---- */
+
+/* Whether `whole` has all findings and results of `part`. Only logs of one format word them alike. */
+static bool includes(const struct message_record *whole, const struct message_record *part)
+{
+    return !differ(whole->overall.response, part->overall.response) &&
+           has_all(whole->verdicts, part->verdicts, sizeof(struct slice), match_texts) &&
+           has_all(whole->outcomes, part->outcomes, sizeof(struct message_outcome),
+                   match_outcomes) &&
+           has_all(whole->quarantine_events, part->quarantine_events,
+                   sizeof(struct quarantine_event), match_events) &&
+           has_all(whole->observables, part->observables, sizeof(struct record_observable),
+                   match_observables);
+}
+
+static bool names_dcid(const struct message_record *record)
+{
+    const struct message_delivery *deliveries = record->deliveries.items;
+    return record->deliveries.count > 0 && deliveries[0].dcid != 0;
+}
+
 static bool contradict(const struct message_record *one, const struct message_record *other)
 {
-    if (one->icid != 0 && other->icid != 0 && one->icid != other->icid) {
+    if ((one->icid != 0 && other->icid != 0 && one->icid != other->icid) ||
+        diverge(one->recipients, other->recipients, sizeof(struct slice), match_texts)) {
         return true;
     }
+    if (names_dcid(one) && names_dcid(other) &&
+        diverge(one->deliveries, other->deliveries, sizeof(struct message_delivery),
+                match_deliveries)) {
+        return true;
+    }
+    /* Two logs may spell a subject differently, or see a relay and the host behind it. */
     return !share_message_id(one, other) &&
            (differ(one->message_id, other->message_id) || differ(one->sender, other->sender) ||
             differ(one->sender_ip, other->sender_ip) || differ(one->subject, other->subject));
 }
 
+/* Whether the shifted record would be discarded as a duplicate, although it says something else. */
+static bool would_be_lost(const struct message_record *known, const struct message_record *record,
+                          int64_t shift_ms)
+{
+    return (int64_t)record->revision + shift_ms == (int64_t)known->revision &&
+           (differ(known->sender, record->sender) ||
+            (!share_message_id(known, record) && !includes(known, record) &&
+             !includes(record, known)));
+}
+
 /* Retries and releases come whole hours after an earlier end, but with another result or delivery. */
 static bool end_alike(const struct message_record *known, const struct message_record *record)
 {
-    const struct message_delivery *stored = known->deliveries.items;
-    const struct message_delivery *own = record->deliveries.items;
-    for (size_t i = 0; i < record->deliveries.count; i++) {
-        bool is_known = false;
-        for (size_t j = 0; j < known->deliveries.count; j++) {
-            is_known = is_known || stored[j].dcid == own[i].dcid;
-        }
-        if (!is_known) {
-            return false;
-        }
-    }
-    return known->finished && record->finished && record->quarantine_events.count == 0 &&
+    return has_all(known->deliveries, record->deliveries, sizeof(struct message_delivery),
+                   match_deliveries) &&
+           known->finished && record->finished && record->quarantine_events.count == 0 &&
            (record->deliveries.count > 0 || record->icid != 0) &&
            slice_equal(known->disposition, record->disposition);
 }
@@ -90,30 +182,53 @@ static bool are_same_fragment(const struct message_record *known,
            known->last_ms - known->start_ms == record->last_ms - record->start_ms &&
            known->verdicts.count == record->verdicts.count && record->deliveries.count == 0 &&
            slice_equal(known->disposition, record->disposition) &&
-           slice_equal(known->overall.response, record->overall.response);
+           slice_equal(known->overall.response, record->overall.response) &&
+           includes(known, record);
+}
+
+static bool is_identified(const struct message_record *known, const struct message_record *record)
+{
+    return share_message_id(known, record) ||
+           (record->mid != 0 && record->icid != 0 && known->icid == record->icid);
+}
+
+/* Of two records of which at least one lacks the message's beginning. */
+static bool show_same_end(const struct message_record *known, const struct message_record *record)
+{
+    if (known->started && record->last_ms < known->start_ms) {
+        return is_identified(known, record) || includes(known, record);
+    }
+    if (end_alike(known, record)) {
+        return is_identified(known, record) || includes(known, record) || includes(record, known);
+    }
+    return are_same_fragment(known, record);
 }
 
 bool zone_shift_find(const struct message_record *known, const struct message_record *record,
                      int64_t *shift_ms)
 {
-    if (!zone_shift_is_possible(known) || contradict(known, record)) {
+    if (!zone_shift_is_possible(known)) {
         return false;
     }
     if (known->supplement || record->supplement) {
-        /* The revision of a supplement includes a hash of its text. */
+        /* The revision of a supplement includes a short hash of its text. */
         return known->supplement && record->supplement &&
-               are_zones_apart(known->revision, record->revision, 0, shift_ms);
+               are_zones_apart(known->revision, record->revision, 0, shift_ms) &&
+               includes(known, record);
     }
-    const bool is_identified =
-        share_message_id(known, record) ||
-        (record->mid != 0 && record->icid != 0 && known->icid == record->icid);
-    const int64_t skew_max_ms = is_identified ? MESSAGE_SKEW_MAX_MS : SAME_SECOND_MS;
-    if (known->started && record->started) {
-        return are_zones_apart(known->start_ms, record->start_ms, skew_max_ms, shift_ms);
+    const int64_t skew_max_ms = is_identified(known, record) ? MESSAGE_SKEW_MAX_MS : SAME_SECOND_MS;
+    /* The revisions of a fragment begin with the same line, whenever they end. */
+    const bool by_start =
+        (known->started && record->started) || known->start_ms == record->start_ms;
+    if (by_start ? !are_zones_apart(known->start_ms, record->start_ms, skew_max_ms, shift_ms)
+                 : !are_zones_apart(known->last_ms, record->last_ms, skew_max_ms, shift_ms)) {
+        return false;
     }
-    const bool precedes_start = known->started && record->last_ms < known->start_ms;
-    return (precedes_start || end_alike(known, record) || are_same_fragment(known, record)) &&
-           are_zones_apart(known->last_ms, record->last_ms, skew_max_ms, shift_ms);
+    if (by_start && *shift_ms == 0) {
+        return true;
+    }
+    return !contradict(known, record) && !would_be_lost(known, record, *shift_ms) &&
+           (by_start || show_same_end(known, record));
 }
 
 /* 0 stays: it stands for no time. */
