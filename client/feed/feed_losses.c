@@ -103,6 +103,12 @@ void feed_losses_report_unused_zones(const struct feed_losses *losses,
     }
 }
 
+/* Of a log whose first lines did not show it, so that it was not sorted. Clocks are not set back so often. */
+static bool runs_backwards(uint64_t steps_back, uint64_t steps_forward)
+{
+    return steps_back > 2 * steps_forward + 2;
+}
+
 struct status feed_losses_note(struct feed_losses *losses, const struct mail_logs_counts *counts,
                                struct log_follow *follow, uint64_t position)
 {
@@ -117,10 +123,14 @@ struct status feed_losses_note(struct feed_losses *losses, const struct mail_log
     /* These are known lines, which --remove-unknown does not give up. */
     const uint64_t unusable =
         counts->lines_no_time + counts->lines_no_fields + counts->lines_escaped;
-    if (!failed(status) && unusable > losses->lines_unusable) {
+    const bool is_backward = runs_backwards(counts->steps_back - losses->steps_back,
+                                            counts->steps_forward - losses->steps_forward);
+    if (!failed(status) && (unusable > losses->lines_unusable || is_backward)) {
         status = log_follow_keep(follow, position, position, LOG_KEEP_PART);
     }
     losses->lines_unusable = unusable;
+    losses->steps_back = counts->steps_back;
+    losses->steps_forward = counts->steps_forward;
     losses->lines_unknown = unknown;
     losses->lines_no_serial = counts->lines_no_serial;
     return status;
@@ -150,6 +160,11 @@ static struct status check_lines(const struct mail_logs_counts *counts)
                     "lines that may have the escapes of HTML, and were read as they are: %llu; "
                     "export the log as plain text",
                     (unsigned long long)counts->lines_escaped);
+    }
+    if (runs_backwards(counts->steps_back, counts->steps_forward) &&
+        counts->complete < counts->records) {
+        return fail(STATUS_INVALID, "time runs backwards in this log, so messages lack facts; "
+                                    "export it as CSV or JSON, or with the oldest line first");
     }
     return OK;
 }

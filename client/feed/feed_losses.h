@@ -23,6 +23,8 @@ struct feed_losses {
     uint64_t lines_unknown;
     uint64_t lines_no_serial;
     uint64_t lines_unusable;
+    uint64_t steps_back;
+    uint64_t steps_forward;
     /* Files of the folder that were found to be no log. */
     uint64_t no_logs;
     /* Files that were skipped as LOG_KEEP_AMBIGUOUS. */

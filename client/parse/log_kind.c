@@ -21,6 +21,9 @@
 #define LINES_MAX 200      /* Looked at: a log may begin with lines of something else. */
 #define TITLE_LINES_MAX 10 /* Above the header of a table. */
 #define TABLE_ROWS_MIN 2
+#define EARLY_LINES_MIN 2 /* UDP may have swapped one pair. */
+#define EARLY_SHARE 4     /* One landmark in so many. */
+#define STEPS_BACK_MIN 4  /* For each step forward in time, as at New Year. */
 
 #define KIND_ROW(kind, format, name, text) [kind] = {text, LOG_CLASS_LOG, NULL},
 static const struct {
@@ -39,6 +42,7 @@ static const struct {
     [LOG_KIND_TAR] = {"a tar archive", LOG_CLASS_ARCHIVE, NULL},
     [LOG_KIND_JSON] = {"an export in JSON", LOG_CLASS_EXPORT, NULL},
     [LOG_KIND_CSV] = {"an export in CSV", LOG_CLASS_EXPORT, NULL},
+    [LOG_KIND_RAW] = {"a mail log with the newest line first", LOG_CLASS_EXPORT, NULL},
     [LOG_KIND_WRAPPED] = {"a log whose lines are wrapped in quotes, XML or unknown columns",
                           LOG_CLASS_OTHER, NULL},
     [LOG_KIND_JOURNAL] = {"a journal with one field on each line (use journalctl -o json)",
@@ -205,6 +209,70 @@ static enum log_kind kind_of_lines(struct slice head)
     return kind;
 }
 
+/* A line with a fixed place in its message or connection. */
+struct landmark {
+    uint64_t number; /* The MID or ICID; 0: the line is no landmark. */
+    bool is_of_message;
+    bool is_first;
+};
+
+static struct landmark landmark_of(const struct mail_event *event)
+{
+    const enum mail_event_kind kind = event->kind;
+    if (kind == MAIL_START || kind == MAIL_FROM || kind == MAIL_FINISHED) {
+        return (struct landmark){event->mid, true, kind == MAIL_START};
+    }
+    if (kind == MAIL_ICID_NEW || kind == MAIL_ICID_GROUP || kind == MAIL_ICID_CLOSE) {
+        return (struct landmark){event->icid, false, kind == MAIL_ICID_NEW};
+    }
+    return (struct landmark){0};
+}
+
+/* How many lines of a message or connection stand before `first`; 0 if its number is used again. */
+static size_t count_early(const struct landmark *before, size_t count, struct landmark first)
+{
+    size_t early = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (before[i].number == first.number && before[i].is_of_message == first.is_of_message) {
+            if (before[i].is_first) {
+                return 0;
+            }
+            early++;
+        }
+    }
+    return early;
+}
+
+/* Times alone do not tell: a clock may be set back, and a busy gateway logs all these lines in one second. */
+static bool is_reversed(struct slice head)
+{
+    struct landmark marks[LINES_MAX];
+    struct mail_frame last = {0};
+    struct slice line;
+    size_t count = 0;
+    size_t early = 0;
+    size_t forward = 0;
+    size_t back = 0;
+    (void)scan_literal(&head, "\xEF\xBB\xBF");
+    for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
+        const struct line_kind what = line_kind_of(text_without_written_end(line, false));
+        const struct landmark mark = landmark_of(&what.event);
+        if (mark.number == 0) {
+            continue;
+        }
+        if (count > 0 && slice_equal(what.frame.host, last.host)) {
+            forward += what.frame.time.ms > last.time.ms;
+            back += what.frame.time.ms < last.time.ms;
+        }
+        early += mark.is_first ? count_early(marks, count, mark) : 0;
+        marks[count++] = mark;
+        last = what.frame;
+    }
+    /* Within one second, a few lines out of place show nothing. */
+    return early >= EARLY_LINES_MIN && back >= forward * STEPS_BACK_MIN &&
+           (back > 0 || early * EARLY_SHARE >= count);
+}
+
 static enum log_kind kind_of_text(struct slice head)
 {
     if (siem_json_begins(head)) {
@@ -226,7 +294,10 @@ static enum log_kind kind_of_text(struct slice head)
     }
     const bool has_columns = (kind != LOG_KIND_UNKNOWN && is_table(head)) ||
                              has_columns_behind(head) || has_tabs_behind_cef(head);
-    return has_columns || has_unknown_escapes(head) ? LOG_KIND_WRAPPED : kind;
+    if (has_columns || has_unknown_escapes(head)) {
+        return LOG_KIND_WRAPPED;
+    }
+    return kind == LOG_KIND_MAIL && is_reversed(head) ? LOG_KIND_RAW : kind;
 }
 
 /* Most of a tar file is the text of its members, so it would pass for a log. POSIX has the first

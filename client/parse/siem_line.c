@@ -225,9 +225,11 @@ static struct parts parts_of(struct slice text, struct slice host, struct line_k
     }
     /* A collector takes "Info:" for the name of a program, and keeps it in another column. */
     struct mail_event event = mail_event_parse(text);
-    if (what->kind == LOG_KIND_UNKNOWN && event.kind >= MAIL_ICID_NEW) {
+    if (what->kind == LOG_KIND_UNKNOWN && event.kind != MAIL_UNKNOWN) {
         what->event = event;
-        what->kind = event.by_scanner ? LOG_KIND_SCANNER : LOG_KIND_MAIL;
+        if (event.kind >= MAIL_ICID_NEW) {
+            what->kind = event.by_scanner ? LOG_KIND_SCANNER : LOG_KIND_MAIL;
+        }
         return (struct parts){.level = slice_of("Info"), .text = text};
     }
     /* Graylog leaves the host in front of the text. */

@@ -30,6 +30,7 @@ static const struct {
     {"msg", SIEM_LINE},
     {"event", SIEM_LINE}, /* Splunk's event collector */
     {"event.message", SIEM_LINE},
+    {"cisco_secure_email_gateway.log.message", SIEM_LINE}, /* Elastic's integration */
 
     {"_time", SIEM_TIME},
     {"_source_realtime_timestamp", SIEM_TIME}, /* journald */
@@ -41,6 +42,7 @@ static const struct {
     {"time", SIEM_TIME},
     {"date", SIEM_TIME},
 
+    {"cisco_secure_email_gateway.log.host", SIEM_HOST},
     {"log.syslog.hostname", SIEM_HOST},
     {"observer.hostname", SIEM_HOST},
     {"predecoder.hostname", SIEM_HOST},

@@ -13,6 +13,8 @@
 #include "parse/siem_json.h"
 #include "parse/text_scan.h"
 
+#define YEAR_US (UINT64_C(366) * 86400 * 1000000)
+
 struct walk {
     const struct log_contents_visitor *visitor;
     struct log_layers *layers;
@@ -27,6 +29,8 @@ struct walk {
     struct buffer room;
     uint64_t timeless_count;
     uint64_t wrapped_count;
+    /* Of a raw export. */
+    uint64_t last_yearless_us;
 };
 
 struct slice log_contents_subfolder(const char *path)
@@ -74,6 +78,52 @@ static struct status on_row(void *context, const struct siem_row *row)
     return siem_line_split(row, &walk->room, walk, on_line);
 }
 
+/* Syslog has no year, and December must be sorted before the January above it. */
+static struct status on_raw_line(void *context, const struct siem_line *line)
+{
+    struct walk *walk = context;
+    struct siem_line dated = *line;
+    if (line->what.has_frame && line->what.frame.time.kind == MAIL_TIME_NO_YEAR) {
+        const uint64_t last_us = walk->last_yearless_us;
+        while (last_us > 0 && dated.own_us > last_us + YEAR_US / 2 && dated.own_us > YEAR_US) {
+            dated.own_us -= YEAR_US;
+        }
+        walk->last_yearless_us = dated.own_us;
+    }
+    return on_line(walk, &dated);
+}
+
+static void end_raw_line(struct walk *walk, struct buffer *line)
+{
+    struct siem_row row = {.line = buffer_slice(line)};
+    (void)scan_literal(&row.line, "\xEF\xBB\xBF");
+    if (!failed(walk->rows.status)) {
+        walk->rows.status = siem_line_split(&row, &walk->room, walk, on_raw_line);
+    }
+    buffer_clear(line);
+}
+
+static void decode_raw(struct walk *walk)
+{
+    struct buffer line = {0};
+    struct slice part;
+    bool is_truncated = false;
+    walk->last_yearless_us = 0;
+    for (struct slice chunk = log_layers_read(walk->layers);
+         chunk.size > 0 && !failed(walk->rows.status) && !is_stopped(walk);
+         chunk = log_layers_read(walk->layers)) {
+        while (scan_until(&chunk, "\n", &part)) {
+            siem_rows_append(&walk->rows, &line, part.data, part.size);
+            end_raw_line(walk, &line);
+        }
+        siem_rows_append(&walk->rows, &line, chunk.data, chunk.size);
+    }
+    if (!failed(log_layers_problem(walk->layers, &is_truncated))) {
+        end_raw_line(walk, &line);
+    }
+    buffer_release(&line);
+}
+
 static void decode(struct walk *walk, enum log_kind kind)
 {
     for (struct slice chunk = log_layers_read(walk->layers);
@@ -102,7 +152,11 @@ static struct status visit_export(struct walk *walk, enum log_kind kind)
     walk->csv = (struct siem_csv){.rows = &walk->rows};
     walk->timeless_count = 0;
     walk->wrapped_count = 0;
-    decode(walk, kind);
+    if (kind == LOG_KIND_RAW) {
+        decode_raw(walk);
+    } else {
+        decode(walk, kind);
+    }
     if (failed(rows->status) || is_stopped(walk)) {
         return rows->status;
     }

@@ -105,6 +105,8 @@ EXPORTS: dict[str, Callable[[list], str]] = {
         for at, text in rows]}}, ensure_ascii=False),
     "Elasticsearch, fields": lambda rows: json.dumps([
         {"fields": {"message": [full(at, text)], "host.name": ["esa1"]}} for at, text in rows], indent=1),
+    "Elastic's integration": lambda rows: lines({"@timestamp": iso(at), "cisco_secure_email_gateway": {
+        "log": {"host": "esa1", "message": text}}} for at, text in rows),
     "Wazuh": lambda rows: lines({"timestamp": f"2025-06-03T12:00:0{at}.000+0200", "agent": {"name": "manager"},
                                  "full_log": f"Info: {text}", "predecoder": {"hostname": "esa1"},
                                  "location": "/var/log/mail"} for at, text in rows),
@@ -208,6 +210,8 @@ def test_exports(world: World) -> None:
     for name, export in EXPORTS.items():
         for order, rows in ORDERS.items():
             Printed(world, export(rows)).check_message(f"{name}, {order}")
+    Printed(world, EXPORTS["Elastic's integration"]([(0, "Version: 15.0.0-104 SN: A"), *TEXTS])).check(
+        "a header without its level", 0, [("A", 51), ("A", 52)])
     data = EXPORTS["Splunk, CSV"](TEXTS[::-1]).encode()
     pages = {f"page{page}.json": EXPORTS["Wazuh"](TEXTS[::-1][page * 5:page * 5 + 5]).encode() for page in range(3)}
     for name, packed in {"plain": data, "gzip": gzip.compress(data), "UTF-16": data.decode().encode("utf-16"),
@@ -362,6 +366,24 @@ def test_html(world: World) -> None:
         f"Start MID {mid} ICID 0", f"MID {mid} ICID 0 From: {address}", f"MID {mid} Subject '{subject}'"))
     check_equal("escapes that the sender wrote", Printed(world, own).fields("mid", "subject"),
                 [(1, "<R&D> From: <a> Address: <b>"), (2, subject)])
+
+
+def test_newest_first(world: World) -> None:
+    """Splunk's raw export has the lines alone."""
+    def raw(rows: list, day: str = "Jun  3") -> str:
+        return "".join(f"{day} 10:00:0{at} esa1 mail: Info: {text}\n" for at, text in rows)
+    for order in "newest first", "seconds in reverse":
+        data = raw(ORDERS[order]).encode()
+        for packed in data, b"\xef\xbb\xbf" + data.replace(b"\n", b"\r\n").strip(), zipped({"raw": data}):
+            for piped in False, True:
+                Printed(world, packed, "--year=2025", piped=piped).check_message(order)
+    days = ["Dec 28", "Dec 29", "Dec 30", "Dec 31", "Jan  1"]
+    log = "".join(raw([(1, f"Message finished MID {mid} done"), (0, f"Start MID {mid} ICID 7")], day)
+                  for mid, day in reversed(list(enumerate(days, 1))))
+    check_equal("New Year", Printed(world, log, "--year=2024").fields("mid", "start")[3:],
+                [(4, "2024-12-31T10:00:00.000Z"), (5, "2025-01-01T10:00:00.000Z")])
+    late = Printed(world, raw([(2, "MID 9 antivirus negative")] * 200, "Jan  1") + log, "--year=2025")
+    check(late.code == 7 and "time runs backwards" in late.said, f"not seen in the first lines: {late.said}")
 
 
 def test_strangers(world: World) -> None:
@@ -577,6 +599,33 @@ def test_zones(world: World, cluster: Cluster) -> None:
     check_equal("the warnings", said, [False, True, True, True, True, False])
 
 
+def test_an_hour_later(world: World, cluster: Cluster) -> None:
+    """Another event of a MID is not taken for the first one in another zone."""
+    def at(hour: int, *texts: str) -> str:
+        return "".join(f"Tue Jun  3 {hour}:00:00 2025 Info: {text}\n" for text in texts)
+    end = ("Message done DCID 9 MID 5 to RID [0]", "Message finished MID 5 done")
+    mail = ("Start MID 5 ICID 7", "MID 5 ICID 7 From: <ann@example.org>", "MID 5 ICID 7 RID 0 To: <bob@example.com>",
+            "MID 5 Message-ID '<cron@example.org>'", *end)
+    virus = "MID 5 antivirus positive 'Eicar'"
+    bounce = "Bounced: 5:{0} From:<ann@example.org> To:<r{0}@example.com> Reason: 5.1.0 - unknown"
+    wrong = []
+    for name, logs in {
+            "recipient": [at(10, *mail), at(11, *mail).replace("bob", "eve")],
+            "sender": [at(10, *mail), at(11, *mail).replace("ann", "joe")],
+            "delivery": [at(10, *mail), at(11, *mail).replace("DCID 9", "DCID 12")],
+            "bounce": [at(10, bounce.format(0)), at(11, bounce.format(1))],
+            "verdict": [at(10, "MID 5 antivirus negative"), at(11, virus)],
+            "earlier": [at(11, *mail), at(10, virus, "Message aborted MID 5 Dropped by antivirus", end[1])],
+            "remediation": [at(10, *end) + at(11, "Message 5 was processed with 'Delete' remedial action. "
+                                                  "Status: Remediated.")]}.items():
+        for log in logs:
+            done = run(world, "muster-feed", "--socket", cluster.nodes[0].socket, f"--serial={name}", "--timezone=UTC",
+                       write(pathlib.Path(world.directory, "hour"), log))
+            if done.returncode != 0 or "another time zone" in done.stderr:
+                wrong.append(name)
+    check_equal("taken for a known event", wrong, [])
+
+
 def test_service(world: World, cluster: Cluster) -> None:
     def rows(mid: int) -> str:
         return lines({"message": line} for line in plain(mid, "F").decode().splitlines())
@@ -605,10 +654,12 @@ def test_service(world: World, cluster: Cluster) -> None:
     write(folder / "parsed.json", lines([*known, {"mid": 18}]), 4)
     write(folder / "whole.json", json.dumps({"fields": [{"name": "message"}], "results": known}), 4)
     write(folder / "two", full(0, "Version: 15.0.0-104 SN: G\n") + starts([101, 5101, 102, 5102, 103, 5103, 104]), 4)
+    write(folder / "backwards", plain(14, "F") + b"".join(
+        f"Tue Jun  3 10:13:0{at} 2025 Info: MID 14 antivirus negative\n".encode() for at in range(9, 0, -1)), 4)
     write(folder / "last", plain(15, "F"), 5)
     done = run(world, "muster-feed", *feed, f"{folder}.state", "--remove", folder)
     check_equal(f"what is left ({done.stderr})", sorted(os.listdir(folder)),
-                ["hidden.zip", "last", "lists.json", "mixed.zip", "parsed.json", "part.json", "two"])
+                ["backwards", "hidden.zip", "last", "lists.json", "mixed.zip", "parsed.json", "part.json", "two"])
     check_equal("what is stored", stored(cluster, "F"), [1, 2, 11, 12, 13, 14, 15])
 
 
@@ -628,11 +679,11 @@ def main() -> None:
     with World("wrapped") as world:
         for test in (test_exports, test_disorder, test_mixed_export, test_refused, test_unread_parts, test_plain_forms,
                      test_html, test_partial_hosts, test_mixtures, test_epochs, test_equal_times, test_archives,
-                     test_bad_archives, test_joined_zips, test_folder, test_strangers):
+                     test_bad_archives, test_joined_zips, test_folder, test_strangers, test_newest_first):
             test(world)
         cluster = Cluster(world, 1)
         cluster.form()
-        for test in test_import, test_service, test_senders, test_yearless, test_zones:
+        for test in test_import, test_service, test_senders, test_yearless, test_zones, test_an_hour_later:
             test(world, cluster)
 
 
