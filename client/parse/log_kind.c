@@ -233,12 +233,13 @@ static size_t count_early(const struct landmark *before, size_t count, struct la
 {
     size_t early = 0;
     for (size_t i = 0; i < count; i++) {
-        if (before[i].number == first.number && before[i].is_of_message == first.is_of_message) {
-            if (before[i].is_first) {
-                return 0;
-            }
-            early++;
+        if (before[i].number != first.number || before[i].is_of_message != first.is_of_message) {
+            continue;
         }
+        if (before[i].is_first) {
+            return 0;
+        }
+        early++;
     }
     return early;
 }
