@@ -107,6 +107,43 @@ const char *text_charset(const char *name, size_t size)
     return NULL;
 }
 
+/* Rows and cells count from 0. Shift_JIS has two rows for each first byte (JIS X 0208, annex 1). */
+static void write_shifted(unsigned row, unsigned cell, unsigned char out[2])
+{
+    const unsigned second = row % 2 * 94 + cell;
+    out[0] = (unsigned char)(row / 2 + (row < 62 ? 0x81 : 0xC1));
+    out[1] = (unsigned char)(second + (second < 63 ? 0x40 : 0x41));
+}
+
+size_t text_jis_to_cp932(const char *charset, struct slice text, unsigned char *out)
+{
+    const unsigned char *bytes = text.data;
+    const unsigned char *escape = (const unsigned char *)"(B";
+    bool is_extended = false;
+    size_t size = 0;
+    if (charset == NULL || strcmp(charset, "ISO-2022-JP") != 0) {
+        return 0;
+    }
+    for (size_t i = 0; i < text.size; i++) {
+        const unsigned row = bytes[i] - 0x21U;
+        if (bytes[i] == '\x1B' && i + 2 < text.size) {
+            escape = &bytes[i + 1];
+            i += 2;
+        } else if (escape[0] == '$' && row < 94 && i + 1 < text.size) {
+            /* The rows of NEC and IBM. */
+            is_extended = is_extended || row == 12 || row >= 88;
+            write_shifted(row, bytes[++i] - 0x21U, &out[size]);
+            size += 2;
+        } else if (escape[1] == 'I' && row < 63) {
+            is_extended = true;
+            out[size++] = bytes[i] | 0x80U;
+        } else {
+            out[size++] = bytes[i];
+        }
+    }
+    return is_extended ? size : 0;
+}
+
 /* The encoded word that `text` begins with. Blanks within it are against the rules, and happen. */
 static bool parse_word(struct slice text, struct word *out)
 {
@@ -187,6 +224,13 @@ static bool convert(struct text_decoder *decoder, const char *charset, bool *don
     size_t in_left = bytes.size;
     char *out = room;
     size_t out_left = sizeof(room);
+    unsigned char shifted[TEXT_SIZE_MAX];
+    const size_t shifted_size = text_jis_to_cp932(charset, bytes, shifted);
+    if (shifted_size > 0) {
+        charset = "CP932";
+        in = (char *)shifted;
+        in_left = shifted_size;
+    }
     *done = open_conversion(decoder, charset);
     if (!*done || in_left == 0) {
         return true;

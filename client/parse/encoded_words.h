@@ -24,6 +24,11 @@ struct text_decoder {
 /* What iconv calls a character set of mail, such as "shift_jis"; NULL if we do not read it. */
 const char *text_charset(const char *name, size_t size);
 
+/* Windows writes characters such as ①, ㈱ and narrow kana in ISO-2022-JP, where iconv loses them and
+ * what follows. If `text` is of that `charset` and has any, write it as CP932 to `out`, which has
+ * `text.size` bytes, and return the size. Otherwise return 0. `charset` may be NULL. */
+size_t text_jis_to_cp932(const char *charset, struct slice text, unsigned char *out);
+
 void text_decoder_release(struct text_decoder *decoder);
 
 /* The text with its encoded words decoded, in `*out`, valid until the next call; or `text` itself if

@@ -492,6 +492,8 @@ static void test_encoded_words(void **state)
         {"=?windows-1252?Q?5_=80?=", "5 \xE2\x82\xAC"},
         {"=?UTF-8?B?4oI=?= =?UTF-8?B?rA==?=", "\xE2\x82\xAC"}, /* One character in two words. */
         {"=?shift_jis?B?kL+LgY+R?=", "\xE8\xAB\x8B\xE6\xB1\x82\xE6\x9B\xB8"},
+        {"=?iso-2022-jp?Q?=1B$B-j|b@A5a=1B(B_1?=", "㈱髙請求 1"}, /* As Windows writes it. */
+        {"=?iso-2022-jp?Q?=1B(I1O=1B$B@A=1B(B?=", "ｱﾏ請"},
         {"=?no-such-set?Q?a?=", "=?no-such-set?Q?a?="},
         {"=?ISO-2022-CN-EXT?Q?a?=", "=?ISO-2022-CN-EXT?Q?a?="},
         {"=?utf-8?Q?a", "=?utf-8?Q?a"},
