@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "base/typed_text.h"
+#include "encoded_words.h"
 #include "mime_date.h"
 #include "protocol/link.h"
 #include "protocol/pivot.h"
@@ -168,8 +169,8 @@ static bool ends_link(const char *at, bool is_enclosed)
     if (byte <= ' ' || byte == '<' || byte == '>' || byte == '"') {
         return true;
     }
-    return !is_enclosed &&
-           (byte == 0xE3 || byte == 0xEF || begins(at, "\u00A0") || begins(at, "”"));
+    return !is_enclosed && (byte == 0xE3 || byte == 0xEF || begins(at, "\u00A0") ||
+                            begins(at, "”") || begins(at, "※"));
 }
 
 static bool begins_link(const char *text, const char *at)
@@ -262,7 +263,7 @@ enum field {
     FIELD_COUNT,
 };
 
-static const char *const labels[FIELD_COUNT][10] = {
+static const char *const labels[FIELD_COUNT][16] = {
     [FIELD_FROM] = {"From", "Von", "差出人", "送信者", "送信元"},
     [FIELD_SENT] = {"Sent", "Date", "Gesendet", "Datum", "送信日時", "送信済み", "日付", "日時"},
     [FIELD_TO] = {"To", "An", "宛先"},
@@ -270,7 +271,8 @@ static const char *const labels[FIELD_COUNT][10] = {
     [FIELD_SUBJECT] = {"Subject", "Betreff", "件名"},
     [FIELD_REPLY_TO] = {"Reply-To", "Antwort an", "返信先"},
     [FIELD_OTHER] = {"Importance", "Attachments", "Organization", "Priorität", "Wichtigkeit",
-                     "Anlagen", "重要度", "添付ファイル"},
+                     "Anlagen", "重要度", "添付ファイル", "Organisation", "組織", "Bcc", "Sender",
+                     "References", "Received"},
 };
 
 struct line {
@@ -291,6 +293,7 @@ static const char *after_label(const char *at, const char *label)
     }
     at += strlen(label);
     at += strspn(at, " *");
+    at += begins(at, "\u00A0") ? strlen("\u00A0") : 0;
     if (*at != ':' && !begins(at, "：")) {
         return NULL;
     }
@@ -307,6 +310,17 @@ static const char *after_labels(const char *at, enum field field)
     return value;
 }
 
+/* Such as "Message-ID:". A line with a link counts as text, so that the link is read. */
+static bool is_other_header(const struct line *line)
+{
+    const char *at = line->first;
+    while (g_ascii_isalnum(*at) || *at == '-') {
+        at++;
+    }
+    return *at == ':' && memchr(line->first, '-', (size_t)(at - line->first)) != NULL &&
+           memmem(at, (size_t)(line->end - at), "://", strlen("://")) == NULL;
+}
+
 static struct line read_line(const char *at)
 {
     struct line line = {.first = at + strspn(at, "> \t\r"), .field = FIELD_COUNT};
@@ -318,14 +332,29 @@ static struct line read_line(const char *at)
             return (struct line){value, line.end, line.next, field};
         }
     }
+    if (is_other_header(&line)) {
+        line.field = FIELD_OTHER;
+    }
     return line;
+}
+
+/* Gmail wraps a line before a long address, on either side of its bracket. */
+static bool continues(struct slice previous, const struct line *line)
+{
+    const char *text = previous.data;
+    size_t size = previous.size;
+    while (size > 1 && g_ascii_isspace(text[size - 1])) {
+        size--;
+    }
+    return previous.size >= WRAPPED_SIZE_MIN || text[size - 1] == '<' || *line->first == '<' ||
+           begins(line->first, "=?");
 }
 
 /* Read a block of headers, each with its continuation lines. Returns the end of the block. */
 static const char *read_block(const char *at, struct slice values[FIELD_COUNT])
 {
     enum field open = FIELD_COUNT;
-    size_t open_size = 0;
+    struct slice previous = slice_of(" ");
     while (*at != '\0') {
         const struct line line = read_line(at);
         if (line.field != FIELD_COUNT &&
@@ -334,19 +363,18 @@ static const char *read_block(const char *at, struct slice values[FIELD_COUNT])
             values[open] = between(line.first, line.end);
         } else if (line.field == FIELD_COUNT && line.first == line.end) {
             open = FIELD_COUNT;
-        } else if (line.field == FIELD_COUNT && open != FIELD_COUNT &&
-                   (open_size >= WRAPPED_SIZE_MIN || *line.first == '<')) {
+        } else if (line.field == FIELD_COUNT && open != FIELD_COUNT && continues(previous, &line)) {
             values[open] = between(values[open].data, line.end);
         } else {
             break;
         }
-        open_size = (size_t)(line.end - at);
+        previous = between(at, line.end);
         at = line.next;
     }
     return at;
 }
 
-/* A value in one line, with plain blanks. */
+/* A value in one line, with plain blanks. Pasted headers still have their encoded words. */
 static struct slice unfold(struct mime_reading *reading, struct slice value, size_t size_max)
 {
     char text[MESSAGE_SUBJECT_SIZE_MAX];
@@ -361,7 +389,14 @@ static struct slice unfold(struct mime_reading *reading, struct slice value, siz
         text[size++] = *(blank > 0 ? " " : at);
         at += blank > 0 ? blank : 1;
     }
-    return mime_text_keep(reading, (struct slice){text, size}, size_max);
+    struct text_decoder decoder = {0};
+    struct slice decoded;
+    if (!text_decode_words(&decoder, (struct slice){text, size}, &decoded)) {
+        reading->status = fail(STATUS_NO_MEMORY, "read the mail");
+    }
+    const struct slice kept = mime_text_keep(reading, decoded, size_max);
+    text_decoder_release(&decoder);
+    return kept;
 }
 
 void mime_text_find_quoted(struct mime_reading *reading, const char *text, struct slice reporter,
@@ -391,4 +426,20 @@ void mime_text_find_quoted(struct mime_reading *reading, const char *text, struc
         /* The sender of this mail received the next quoted mail. */
         reporter = mail->from;
     }
+}
+
+void mime_text_find_saved(struct mime_reading *reading, struct slice file)
+{
+    static const char subject_in_cp932[] = "\x8C\x8F\x96\xBC";
+    char *converted = NULL;
+    if (!g_utf8_validate_len(file.data, file.size, NULL)) {
+        const bool is_japanese =
+            memmem(file.data, file.size, subject_in_cp932, strlen(subject_in_cp932)) != NULL;
+        converted = g_convert(file.data, (gssize)file.size, "UTF-8",
+                              is_japanese ? "CP932" : "WINDOWS-1252", NULL, NULL, NULL);
+    }
+    const struct slice text =
+        mime_text_keep(reading, converted != NULL ? slice_of(converted) : file, SIZE_MAX);
+    g_free(converted);
+    mime_text_find_quoted(reading, text.data, (struct slice){0}, 0);
 }

@@ -43,4 +43,7 @@ void mime_text_find_links(struct mime_reading *reading, struct rpc_reported_mail
 void mime_text_find_quoted(struct mime_reading *reading, const char *text, struct slice reporter,
                            int offset_s);
 
+/* The same for a text file, which Outlook saves in the code page of Windows. */
+void mime_text_find_saved(struct mime_reading *reading, struct slice file);
+
 #endif

@@ -62,13 +62,29 @@ static bool is_inline(const struct rpc_reported_mail *mail)
 
 /* ---- Subjects ---- */
 
-/* Without blanks, which folding and quoting change, and in lower case. */
+/* The size of a wide or unbreakable blank at `at`, or of a dash that Windows and other systems decode
+ * differently from Japanese mail; otherwise 0. */
+static size_t unstable_size(const unsigned char *at, size_t size)
+{
+    static const char *const marks[] = {"\u00A0", "\u3000", "\u301C", "\uFF5E", "\u2212", "\uFF0D"};
+    for (size_t i = 0; i < COUNT(marks); i++) {
+        if (size >= strlen(marks[i]) && memcmp(at, marks[i], strlen(marks[i])) == 0) {
+            return strlen(marks[i]);
+        }
+    }
+    return 0;
+}
+
+/* Without what folding and quoting change, and in lower case. */
 static struct slice squeeze(struct slice text, char out[MESSAGE_SUBJECT_SIZE_MAX])
 {
     const unsigned char *bytes = text.data;
     size_t size = 0;
     for (size_t i = 0; i < text.size && size < MESSAGE_SUBJECT_SIZE_MAX; i++) {
-        if (bytes[i] > ' ') {
+        const size_t skipped = unstable_size(&bytes[i], text.size - i);
+        if (skipped > 0) {
+            i += skipped - 1;
+        } else if (bytes[i] > ' ') {
             out[size++] = (char)(bytes[i] >= 'A' && bytes[i] <= 'Z' ? bytes[i] | 0x20U : bytes[i]);
         }
     }

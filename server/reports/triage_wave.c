@@ -318,6 +318,15 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     guess_if(triage, replied > 0, "automatic", replied);
 }
 
+/* A report whose mail is zipped, pictured or quoted in an unknown way is all that was read. */
+static bool may_be_report(const struct triage *triage, const struct triage_identity *identity)
+{
+    const struct rpc_reported_mail *mail = triage->features.mail;
+    return triage->out->mails.count == 1 &&
+           (triage->out->found ? slice_equal(identity->record.direction, slice_of("outgoing"))
+                               : triage_is_own(mail->from, &mail->recipients));
+}
+
 /* ---- All together ---- */
 
 static void examine(struct triage *triage, const struct rpc_triage_query *asked,
@@ -334,6 +343,7 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
     choose_period(triage, asked->since_ms);
     out->features = (struct codec_list){features->items, features->count};
     guess_if(triage, features->is_cut || features->mail->cut, "cut", 0);
+    guess_if(triage, may_be_report(triage, identity), "own_sender", 0);
     if (!out->found) {
         for (size_t i = 0; i < features->count; i++) {
             features->items[i].used = false;
