@@ -77,6 +77,8 @@ test('neither the casebook nor a pivot menu covers the open message', async () =
       all,
       [...all].sort((a, b) => a - b),
     );
+    await page.setViewportSize({ width: 1200, height: 900 });
+    assert.equal((await page.locator('main h1').boundingBox())?.height, 28, 'the heading has one line');
   });
 });
 
