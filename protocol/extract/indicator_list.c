@@ -26,7 +26,7 @@ static const char column_names[] =
     " indicator indicators ioc iocs iocvalue indicatorvalue value observable observablevalue"
     " artifact url urls uri domain domains domainname host hostname fqdn ip ips ipv4 ipv6 ipaddress"
     " dstip srcip ipdst ipsrc sourceip destinationip sha256 sha256hash hash filehash email"
-    " emailaddress sender ";
+    " emailaddress sender wert indikator 値 インジケーター ドメイン メールアドレス ハッシュ値 ";
 
 /* A column with one of these names has all kinds, so that one called "url" beside it is a reference. */
 static const char general_names[] =
@@ -35,7 +35,8 @@ static const char general_names[] =
 
 static const char remark_names[] =
     " reference references ref link urlhauslink source reporter comment comments note notes"
-    " description context tags file filename name ";
+    " description context tags file filename name kommentar bemerkung beschreibung quelle"
+    " dateiname 備考 コメント 説明 出典 参考 参考url ファイル名 ";
 
 struct reading {
     struct arena *arena;
@@ -291,7 +292,7 @@ static struct slice take_cell(struct slice *row, char separator)
     return trim((struct slice){bytes, size}, " \t\r\n\"", " \t\r\n\"");
 }
 
-static bool is_name(struct slice cell, const char *names)
+static bool is_spelled(struct slice cell, const char *names, bool is_ascii_only)
 {
     char name[32] = " ";
     size_t size = 1;
@@ -300,12 +301,21 @@ static bool is_name(struct slice cell, const char *names)
     }
     for (size_t i = 0; i < cell.size && size < sizeof name - 2; i++) {
         const unsigned char byte = ((const unsigned char *)cell.data)[i];
-        if (isalnum(byte)) {
+        if (isalnum(byte) || (byte >= 0x80 && !is_ascii_only)) {
             name[size++] = (char)tolower(byte);
         }
     }
     name[size] = ' ';
     return size > 1 && strstr(names, name) != NULL;
+}
+
+/* "IPアドレス" is known by its ASCII letters, and "備考" as a whole. */
+static bool is_name(struct slice cell, const char *names)
+{
+    while (begins(cell, "\uFEFF")) {
+        cell = after(cell, strlen("\uFEFF"));
+    }
+    return is_spelled(cell, names, true) || is_spelled(cell, names, false);
 }
 
 /* 0 if the line has no titles with this separator. */

@@ -27,6 +27,8 @@ FORMS = [
     ('sep=;\n"Comment";"Domain name"\n"x; c.example";"a.example"\n5" disk;b.example', "a b", 0),
     ("# id,url,link\n# a comment\n1,a.example,https://reference.example/", "a", 0),
     ("C2 server,Domain,MD5,File name\n" f"a.example,b.example,{MD5},invoice.zip", "a b", 0),
+    ("\ufeff備考,ドメイン,参考URL\nb.example,a.example,https://reference.example/", "a", 0),
+    ("Typ;Wert;Kommentar\nDomain;a.example;wie b.example", "a", 0),
     ("type,value\nhostname,PC-17\ndomain,a.example", "a", 1),
     ("domain,a.example\ndomain,b.example\n", "a b", 0),
     ("seen\tIOC\n2026-01-02\ta.example\nseen\tIOC\n2026-01-03\tb.example", "a b", 0),
