@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "base/typed_text.h"
 #include "cli_output.h"
 #include "cmd.h"
+#include "cmd_indicators.h"
 #include "cmd_records.h"
 #include "protocol/alert_messages.h"
 #include "protocol/search_terms.h"
@@ -188,8 +188,7 @@ static int run_alert_done(struct cli *cli)
 static struct status read_indicators(const char *path, struct arena *arena, struct slice *out)
 {
     struct buffer text = {0};
-    struct status status = typed_text_read(strcmp(path, "-") == 0 ? "/dev/stdin" : path,
-                                           RPC_INDICATORS_SIZE_MAX, &text);
+    struct status status = cmd_indicators_read(path, &text);
     *out = arena_copy(arena, buffer_slice(&text));
     buffer_release(&text);
     if (failed(status)) {
@@ -198,9 +197,12 @@ static struct status read_indicators(const char *path, struct arena *arena, stru
     if (out->data == NULL) {
         return fail(STATUS_NO_MEMORY, "read the indicators");
     }
-    return out->size > 0 && slice_is_text(*out)
-               ? OK
-               : fail(STATUS_INVALID, "the list of indicators is empty, or not text in UTF-8");
+    if (out->size > RPC_INDICATORS_SIZE_MAX) {
+        return fail(STATUS_INVALID,
+                    "the list is larger than %u KiB\nKeep only the column with the indicators.",
+                    RPC_INDICATORS_SIZE_MAX >> 10U);
+    }
+    return out->size > 0 ? OK : fail(STATUS_INVALID, "the list of indicators is empty");
 }
 
 /* The arguments after the name, read as `records search` reads them, as one text. */

@@ -3,6 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "cmd_indicators.h"
+
 #include <errno.h>
 #include <iconv.h>
 #include <stdio.h>
@@ -91,7 +93,7 @@ static struct status convert(const char *encoding, struct buffer *text)
     return done ? OK : fail(STATUS_INVALID, "the list is no text\nSave it as CSV in UTF-8.");
 }
 
-static struct status read_list(const char *path, struct buffer *out)
+struct status cmd_indicators_read(const char *path, struct buffer *out)
 {
     struct status status = read_bytes(path, out);
     if (!failed(status) && out->size >= 4 &&
@@ -267,7 +269,7 @@ static int run_report_indicators(struct cli *cli)
         return CLI_EXIT_USAGE;
     }
     const struct status status = lookup.indicators.items != NULL && lookup.unread.items != NULL
-                                     ? read_list(cli->arguments[0], &text)
+                                     ? cmd_indicators_read(cli->arguments[0], &text)
                                      : fail(STATUS_NO_MEMORY, "read a list");
     cli->timeout_ms = cli->timeout_ms == 0 ? PATIENCE_MS : cli->timeout_ms;
     int exit_code = failed(status) ? cli_explain_status(cli, status)

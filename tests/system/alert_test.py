@@ -140,7 +140,8 @@ def test_table(cluster: Cluster) -> None:
     """Only its column of indicators counts; a range is a range, and a link is not its whole domain."""
     node, path = cluster.leader(), pathlib.Path(cluster.world.directory, "table")
     path.write_text("reference,ioc,seen\r\nhttps://cert.example/1,https://bad.example/a,today\r\n"
-                    "https://cert.example/2,198.51.100.0/25,today\r\n,share.example/s/bad,\r\n,10.0.0.0/8,\r\n")
+                    "https://cert.example/2,198.51.100.0/25,today\r\n,share.example/s/bad,\r\n,10.0.0.0/8,\r\n",
+                    encoding="utf-16")
     said = node.muster("watch", "add", "table", "--indicators", str(path))
     check("4 indicators; 1 line cannot be watched, such as: ,10.0.0.0/8," in said, said)
     seen = {"ann": ("url", "https://bad.example/a"), "ben": ("ip", "198.51.100.77"),
