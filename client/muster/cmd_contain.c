@@ -275,6 +275,19 @@ static void print_group(struct cli *cli, const struct codec_list *list, const st
     }
 }
 
+/* Its second line, if any, is the remedy. */
+static void print_refusal(struct cli *cli, struct slice refusal)
+{
+    const char *end = memchr(refusal.data, '\n', refusal.size);
+    const size_t size = end != NULL ? (size_t)(end - (const char *)refusal.data) : refusal.size;
+    (void)fprintf(stderr, "Nothing can be done at the gateways: %s\n",
+                  safe(cli, (struct slice){refusal.data, size}));
+    if (end != NULL) {
+        (void)fprintf(stderr, "  how to fix: %s\n",
+                      safe(cli, (struct slice){end + 1, refusal.size - size - 1}));
+    }
+}
+
 /* On stderr, as the question that follows it. */
 static void print_plan(struct cli *cli, const struct containment *containment)
 {
@@ -313,8 +326,7 @@ static void print_plan(struct cli *cli, const struct containment *containment)
                               "logs have these, or with an earlier --until.\n");
     }
     if (plan->no_actions.size > 0) {
-        (void)fprintf(stderr, "Nothing can be done at the gateways: %s\n",
-                      safe(cli, plan->no_actions));
+        print_refusal(cli, plan->no_actions);
     } else if (plan->gateways.count == 0) {
         (void)fprintf(stderr, "No gateway has REST access, so there is no block list.\n");
     }
