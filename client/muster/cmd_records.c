@@ -257,6 +257,11 @@ static bool is_folded(const struct codec_list *found, const struct message_recor
     return has_copy;
 }
 
+static bool is_for_people(const struct cli *cli)
+{
+    return cli->terminal && !cli->wide && !cli->csv && !cli->json;
+}
+
 static int list_for_people(struct cli *cli, const struct codec_list *found, struct found *rows)
 {
     struct codec_list list = {.items = rows};
@@ -283,7 +288,7 @@ static int list_messages(struct cli *cli, const struct codec_list *found, bool c
     if (!done) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
     }
-    if (cli->terminal && !cli->wide && !cli->csv) {
+    if (is_for_people(cli)) {
         return list_for_people(cli, found, rows);
     }
     const struct codec_list list = {.items = rows, .count = found->count};
@@ -480,6 +485,7 @@ static int run_records_search(struct cli *cli)
     if (search.limit == 0 || search.limit > SEARCH_ROWS_MAX) {
         return cli_usage(cli, "--limit must be 1 to %d, or all with -o csv", SEARCH_ROWS_MAX);
     }
+    search.hide_browsing = is_for_people(cli);
     int exit_code = find_records(cli, &search, &records);
     if (exit_code == 0 && !records.more) {
         /* There is no next page. Scripts find the lowest sequence here, as in earlier releases. */

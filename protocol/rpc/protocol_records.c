@@ -46,6 +46,7 @@ static const struct codec_field search_fields[] = {
     CODEC_OPTIONAL(struct rpc_search, 9, newest, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_search, 10, each_revision, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_search, 11, before_time_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_OPTIONAL(struct rpc_search, 12, hide_browsing, CODEC_BOOL, 1),
 };
 const struct codec rpc_search_codec = CODEC(struct rpc_search, "search", search_fields);
 

@@ -151,7 +151,7 @@ struct status search_plan_of(const struct rpc_search *search, struct arena *aren
     struct status status = out->serial.data != NULL ? search_terms_of(search, arena, &out->terms)
                                                     : fail(STATUS_NO_MEMORY, "plan a search");
     out->period = period_both(out->period, search_terms_period(&out->terms, clock_now_ms()));
-    if (!failed(status)) {
+    if (!failed(status) && search->hide_browsing) {
         status = hide_requests(out, arena);
     }
     return failed(status) ? status : search_plan_branch(out, arena);

@@ -43,7 +43,7 @@ struct search_plan {
     /* Of a report: the key of kind class that its messages have, such as "mail" or "incoming". A
      * message whose copies count instead has none. Empty in a search; a walk ignores it. */
     struct slice counted;
-    /* The search is only words without a key, so a term was added that excludes web requests. */
+    /* For `hide_browsing` of the request, a last term was added that excludes web requests. */
     bool hides_requests;
 
     const struct search_branch *branches;

@@ -71,8 +71,8 @@ def released_by(mid: int, copy: int, recipient: str) -> list[str]:
 
 
 class Gateway:
-    def __init__(self, site: Installation, serial: str) -> None:
-        self.site, self.serial = site, serial
+    def __init__(self, site: Installation, serial: str, **params: bool) -> None:
+        self.site, self.serial, self.params = site, serial, params
 
     def feed(self, lines: list[str], *options: str) -> None:
         """By a feed that knows nothing of the earlier files."""
@@ -81,7 +81,7 @@ class Gateway:
         self.site.run("muster-feed", *(options or ("--serial", self.serial)), log, zone="UTC")
 
     def call(self, method: str, text: str) -> Row:
-        return self.site.node.call(method, {"key": "query", "value": text, "serial": self.serial})
+        return self.site.node.call(method, {"key": "query", "value": text, "serial": self.serial, **self.params})
 
     def rows(self, text: str = "") -> list[Row]:
         """Oldest first. The count agrees."""
@@ -431,6 +431,12 @@ def a_name(one: Gateway) -> None:
     one.feed(at(0, *(line for mid, to in enumerate(("lena.fischer", "lena.fischer", "lfischer", "lena.fischerova"), 1)
                      for line in (*arrives(mid, "Order", f"{to}@corp.example"), *leaves(mid)))))
     one.feed([request(60, "lena.fischer", "http://news.test/")])
+    one.finds("Lena Fischer", 0)
+    words = ("records", "search", "Lena Fischer")
+    seen = [one.site.run("muster", *words, "--serial", one.serial), one.on_terminal(*words, "-o", "json"),
+            one.on_terminal(*words)]
+    one.same("who sees the browsing", ["news.test" in text for text in seen], [True, True, False])
+    one = Gateway(one.site, one.serial, hide_browsing=True)
     one.finds("Lena Fischer")
     one.same("the addresses", one.offers("Lena Fischer", "person"),
              {"lena.fischer@corp.example": 2, "lfischer@corp.example": 1})

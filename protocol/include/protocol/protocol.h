@@ -713,6 +713,8 @@ struct rpc_search {
     bool each_revision;
     /* `next_time_ms` of the answer. Without it, the record `before_sequence` must still be stored. */
     uint64_t before_time_ms;
+    /* A text of words alone finds no web requests. For people, who type a caller's name. */
+    bool hide_browsing;
 };
 extern const struct codec rpc_search_codec;
 

@@ -38,7 +38,7 @@ struct rpc_offer {
      *     without       the term `value` is left out
      *     any_time      no period
      *     person        `value` is an address that the typed name may stand for
-     *     browsing      the web requests that have the words `value`, which words alone do not show
+     *     browsing      the web requests that have the words `value`, which `hide_browsing` left out
      *     near_miss     `value`, an address or a domain, in place of what was typed for `key`
      *     connections   the rejected connections from the domain `value`, which have no sender
      */

@@ -95,6 +95,7 @@ export function searchOf(query: Query, range: Range | undefined): Search {
     ...named[0],
     ...(named.length > 1 ? { also: named.slice(1) } : {}),
     ...(range ? { since: range.from, until: last ?? null } : {}),
+    ...(query.q ? { hide_browsing: true } : {}),
     newest: true,
   };
 }

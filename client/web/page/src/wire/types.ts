@@ -434,6 +434,7 @@ export interface Search extends Partial<Key> {
   since?: Time;
   until?: Time;
   newest?: boolean /* Of each message its newest revision only. */;
+  hide_browsing?: boolean /* Words alone find no web requests. */;
   before_sequence?: number;
   before_time?: Time;
   limit?: number;
