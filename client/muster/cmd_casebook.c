@@ -13,6 +13,7 @@
 #include "cmd_domain.h"
 #include "protocol/cases.h"
 #include "protocol/ctim_casebook.h"
+#include "protocol/mail_report.h"
 #include "protocol/pivot.h"
 #include "protocol/wave.h"
 
@@ -120,7 +121,7 @@ static void show_list(struct cli *cli, const char *title, const char *field_name
     }
 }
 
-/* On the wire, `messages` includes the web requests. */
+/* On the wire, `messages` includes the web requests. Scripts count originals, as in a search. */
 static int show_observables(struct cli *cli, const struct rpc_case *casebook)
 {
     static const struct column columns[] = {
@@ -141,7 +142,9 @@ static int show_observables(struct cli *cli, const struct rpc_case *casebook)
     }
     for (size_t i = 0; i < shown.observables.count; i++) {
         rows[i] = items[i];
-        rows[i].messages -= items[i].requests;
+        rows[i].messages =
+            rpc_count_messages(items[i].messages, items[i].requests,
+                               cli->terminal && !cli->wide && !cli->csv ? items[i].uncounted : 0);
         rows[i].requests = items[i].messages == UINT64_MAX ? UINT64_MAX : items[i].requests;
     }
     shown.observables.items = rows;

@@ -13,6 +13,7 @@
 #include "cli_terms.h"
 #include "cmd.h"
 #include "protocol/csv.h"
+#include "protocol/mail_report.h"
 #include "protocol/record_outcome.h"
 #include "protocol/search_terms.h"
 
@@ -236,17 +237,18 @@ static int list_requests(struct cli *cli, const struct codec_list *found, bool c
                      : output_list(cli, &codec, &list, request_columns, count, "");
 }
 
-/* Whether the row's message was rewritten, and another row shows what became of it. */
+/* Whether the row's message was rewritten or split, and another row shows what became of it. */
 static bool is_folded(const struct codec_list *found, const struct message_record *original)
 {
     const struct message_relation *relations = original->relations.items;
     const struct rpc_record *rows = found->items;
     bool has_copy = false;
-    if (!message_was_rewritten(original) || !record_is_replaced(original)) {
+    if (!record_is_replaced(original)) {
         return false;
     }
     for (size_t i = 0; i < original->relations.count; i++) {
-        const bool is_to_copy = slice_equal(relations[i].relation, slice_of("rewritten_as"));
+        const bool is_to_copy = slice_equal(relations[i].relation, slice_of("rewritten_as")) ||
+                                slice_equal(relations[i].relation, slice_of("split_into"));
         for (size_t row = 0; is_to_copy && !has_copy && row < found->count; row++) {
             const struct message_record *copy = &rows[row].record;
             has_copy = copy->mid == relations[i].mid &&
@@ -426,7 +428,8 @@ static void print_offer(struct cli *cli, const struct rpc_offer *offer)
         (void)fprintf(stderr, "%s rejected connection%s from %s,",
                       output_count(offer->count, count), offer->count == 1 ? "" : "s", value);
     } else {
-        print_found(offer->count - offer->requests, offer->requests);
+        print_found(rpc_count_messages(offer->count, offer->requests, offer->uncounted),
+                    offer->requests);
     }
     (void)fprintf(
         stderr, " found by: %s%s\n", output_safe(&cli->arena, offer->query),

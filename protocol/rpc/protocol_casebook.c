@@ -108,6 +108,7 @@ const struct codec rpc_cases_codec = CODEC(struct rpc_cases, "cases", cases_fiel
 static const struct codec_field day_fields[] = {
     CODEC_FIELD(struct rpc_case_day, 1, messages, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_case_day, 2, requests, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_case_day, 3, uncounted, CODEC_U64, UINT64_MAX),
 };
 static const struct codec day_codec = CODEC(struct rpc_case_day, "case_day", day_fields);
 
@@ -123,6 +124,7 @@ static const struct codec_field case_observable_fields[] = {
                           &day_codec),
     CODEC_OPTIONAL(struct rpc_case_observable, 9, withheld, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_case_observable, 10, requests, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_case_observable, 11, uncounted, CODEC_U64, UINT64_MAX),
 };
 static const struct codec case_observable_codec =
     CODEC(struct rpc_case_observable, "case_observable", case_observable_fields);

@@ -9,6 +9,7 @@ static const struct codec_field count_fields[] = {
     CODEC_FIELD(struct rpc_count, 1, count, CODEC_U64, UINT64_MAX),
     CODEC_NESTED(struct rpc_count, 2, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
     CODEC_OPTIONAL(struct rpc_count, 3, requests, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_count, 4, uncounted, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_count_codec = CODEC(struct rpc_count, "count", count_fields);
 

@@ -20,6 +20,7 @@ static const struct codec_field offer_fields[] = {
     CODEC_FIELD(struct rpc_offer, 5, count, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_offer, 6, at_least, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_offer, 7, requests, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_offer, 8, uncounted, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_offer_codec = CODEC(struct rpc_offer, "offer", offer_fields);
 

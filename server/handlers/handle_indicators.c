@@ -93,7 +93,7 @@ static void count_row(struct report *report, const struct search_plan *plan,
     const struct search_count found = clock_monotonic_ms() < report->end_at_ms
                                           ? search_count(report, plan, COUNT_READING_MS)
                                           : (struct search_count){0};
-    row->messages = found.count - found.requests;
+    row->messages = rpc_count_messages(found.count, found.requests, found.uncounted);
     row->requests = found.requests;
     row->at_least =
         !found.is_exact || report->reach->missing.until_ms != 0 || failed(report->reach->status);

@@ -142,6 +142,7 @@ static void run_count(struct job *job)
     const struct search_count found = search_count(&job->report, &job->plan, COUNT_READING_MS);
     job->view.count.count = found.is_exact ? found.count : UINT64_MAX;
     job->view.count.requests = found.is_exact ? found.requests : 0;
+    job->view.count.uncounted = found.is_exact ? found.uncounted : 0;
 }
 
 void handle_report_count(struct call *call)

@@ -29,6 +29,7 @@ struct trend {
 
 struct day_count {
     const uint64_t *requests;
+    const uint64_t *counted;
     struct rpc_case_day *days;
 };
 
@@ -38,6 +39,8 @@ static void add_to_day(void *context, size_t word, uint64_t bits, uint64_t day)
     if (day < RPC_CASE_DAYS) {
         count->days[day].messages += word_count_bits(bits);
         count->days[day].requests += word_count_bits(bits & count->requests[word]);
+        count->days[day].uncounted +=
+            word_count_bits(bits & ~(count->requests[word] | count->counted[word]));
     }
 }
 
@@ -52,9 +55,13 @@ static bool add_messages(struct trend *trend, const struct search_plan *plan,
     search_select_until(report, plan, (clock_monotonic_ms() + report->end_at_ms) / 2, &set);
     const uint64_t total = selection_count(selection, set.messages);
     if (total > 0) {
-        struct day_count count = {report_requests(selection, set.messages), observable->days.items};
+        struct day_count count = {report_requests(selection, set.messages),
+                                  report_class(selection, set.messages, RECORD_CLASS_MAIL),
+                                  observable->days.items};
+        const uint64_t requests = selection_count(selection, count.requests);
         observable->messages += total;
-        observable->requests += selection_count(selection, count.requests);
+        observable->requests += requests;
+        observable->uncounted += total - requests - selection_count(selection, count.counted);
         observable->last_seen_ms = selection_newest(selection, set.messages).time_ms;
         selection_steps(selection, set.messages,
                         (struct selection_ruler){trend->days_from_ms, REPORT_DAY_MS}, &count,
@@ -82,6 +89,7 @@ static void count_in_cluster(struct trend *trend, struct search_choice choice, u
     if (failed(trend->report.status) || !add_messages(trend, &plan, observable)) {
         observable->messages = UINT64_MAX;
         observable->requests = 0;
+        observable->uncounted = 0;
         observable->last_seen_ms = 0;
         observable->days.count = 0;
     }

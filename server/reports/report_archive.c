@@ -101,10 +101,17 @@ static json_t *class_key(const char *class)
     return archive_query_key(RECORD_KEY_CLASS, slice_of(class));
 }
 
-/* Aggregations that count the web requests of a bucket as "requests". */
-static json_t *requests_among(void)
+static json_t *uncounted_mail(void)
 {
-    return json_pack("{s:o}", "requests", filter(class_key(RECORD_DIRECTION_WEB)));
+    return json_pack("{s:{s:[o,o]}}", "bool", "must_not", class_key(RECORD_CLASS_MAIL),
+                     class_key(RECORD_DIRECTION_WEB));
+}
+
+/* Aggregations for the parts of a bucket that struct search_count names. */
+static json_t *parts_among(void)
+{
+    return json_pack("{s:o,s:o}", "requests", filter(class_key(RECORD_DIRECTION_WEB)), "uncounted",
+                     filter(uncounted_mail()));
 }
 
 static uint64_t count_in(const json_t *parent, const char *name)
@@ -230,6 +237,7 @@ static bool add_to_count(void *context, const struct archive_hit *hit,
     (void)hit;
     count->count++;
     count->requests += record_form_of(message)->kind == RECORD_WEB;
+    count->uncounted += !record_is_counted(message);
     return true;
 }
 
@@ -249,9 +257,13 @@ static struct status discount_end(struct store *store, const struct search_plan 
     const struct message_story *stories = list.items;
     for (size_t i = 0; !failed(status) && i < list.count && count->count > count->requests; i++) {
         const uint64_t start_ms = stories[i].whole.start_ms;
-        count->count -= start_ms >= cut_ms && start_ms <= whole.whole.last_ms &&
-                        period_has(plan->period, start_ms) &&
-                        search_terms_match(&plan->terms, &stories[i].whole);
+        if (start_ms >= cut_ms && start_ms <= whole.whole.last_ms &&
+            period_has(plan->period, start_ms) &&
+            search_terms_match(&plan->terms, &stories[i].whole)) {
+            count->count--;
+            /* This may wrap, until the cluster's number is added. */
+            count->uncounted -= !record_is_counted(&stories[i].whole);
+        }
     }
     return status;
 }
@@ -275,6 +287,12 @@ static void discount_ends(struct report *report, const struct search_plan *plan,
     arena_release(&arena);
 }
 
+static uint64_t count_sure(const json_t *answer, const char *part)
+{
+    const uint64_t all = count_in(results_of(answer), part);
+    return all - at_most(count_in(json_object_get(results_of(answer), "doubtful"), part), all);
+}
+
 uint64_t report_archive_count(struct report *report, const struct search_plan *whole,
                               uint64_t reading_ms, struct search_count *out)
 {
@@ -285,19 +303,18 @@ uint64_t report_archive_count(struct report *report, const struct search_plan *w
     const struct search_plan before = plan_before(whole, cut_ms);
     const struct search_plan *plan = &before;
     const bool crosses = !period_is_empty(period_from(whole->period, cut_ms));
-    json_t *answer = aggregate(
-        report, search_archive_query(plan),
-        json_pack("{s:o,s:{s:o,s:o}}", "requests", filter(class_key(RECORD_DIRECTION_WEB)),
-                  "doubtful", "filter", search_archive_doubts(plan), "aggs", requests_among()));
+    json_t *answer =
+        aggregate(report, search_archive_query(plan),
+                  json_pack("{s:o,s:o,s:{s:o,s:o}}", "uncounted", filter(uncounted_mail()),
+                            "requests", filter(class_key(RECORD_DIRECTION_WEB)), "doubtful",
+                            "filter", search_archive_doubts(plan), "aggs", parts_among()));
     const uint64_t doubtful = count_in(results_of(answer), "doubtful");
-    const uint64_t requests = count_in(results_of(answer), "requests");
-    const uint64_t doubtful_requests =
-        count_in(json_object_get(results_of(answer), "doubtful"), "requests");
     const uint64_t total =
         json_number(json_object_get(json_object_get(answer, "hits"), "total"), "value", 0);
-    json_decref(answer);
     out->count = total > doubtful ? total - doubtful : 0;
-    out->requests = at_most(requests - at_most(doubtful_requests, requests), out->count);
+    out->requests = at_most(count_sure(answer, "requests"), out->count);
+    out->uncounted = at_most(count_sure(answer, "uncounted"), out->count - out->requests);
+    json_decref(answer);
     const uint64_t end_at_ms =
         doubtful > READ_COUNT_MAX ? 0 : clock_monotonic_ms() + READ_SLOWNESS * reading_ms;
     out->is_exact =
@@ -555,6 +572,7 @@ static void read_total(const json_t *bucket, uint64_t from_ms, struct rpc_case_o
     const json_t *days = buckets_in(json_object_get(bucket, "recent"), "days");
     total->messages = json_number(bucket, "doc_count", 0);
     total->requests = at_most(count_in(bucket, "requests"), total->messages);
+    total->uncounted = at_most(count_in(bucket, "uncounted"), total->messages - total->requests);
     total->last_seen_ms = time_in(bucket, "last");
     total->days.count = RPC_CASE_DAYS;
     for (size_t i = 0; i < json_array_size(days); i++) {
@@ -563,6 +581,8 @@ static void read_total(const json_t *bucket, uint64_t from_ms, struct rpc_case_o
         if (index < RPC_CASE_DAYS) {
             counts[index].messages = json_number(day, "doc_count", 0);
             counts[index].requests = at_most(count_in(day, "requests"), counts[index].messages);
+            counts[index].uncounted = at_most(count_in(day, "uncounted"),
+                                              counts[index].messages - counts[index].requests);
         }
     }
 }
@@ -624,10 +644,10 @@ uint64_t report_archive_totals(struct report *report, const struct search_term *
         return 0;
     }
     json_t *columns =
-        json_pack("{s:o,s:o,s:{s:o,s:{s:{s:o,s:o}}}}", "last", extreme_time("max"), "requests",
-                  filter(class_key(RECORD_DIRECTION_WEB)), "recent", "filter",
-                  archive_query_period(days_from_ms, 0), "aggs", "days", "date_histogram",
-                  histogram(days_from_ms, REPORT_DAY_MS), "aggs", requests_among());
+        json_pack("{s:o,s:o,s:o,s:{s:o,s:{s:{s:o,s:o}}}}", "last", extreme_time("max"), "uncounted",
+                  filter(uncounted_mail()), "requests", filter(class_key(RECORD_DIRECTION_WEB)),
+                  "recent", "filter", archive_query_period(days_from_ms, 0), "aggs", "days",
+                  "date_histogram", histogram(days_from_ms, REPORT_DAY_MS), "aggs", parts_among());
     json_t *answer = aggregate(
         report, search_archive_query(&plan),
         json_pack("{s:{s:{s:o},s:o}}", "totals", "filters", "filters", queries, "aggs", columns));

@@ -21,10 +21,13 @@ static struct search_count count_in_cluster(struct report *report, const struct 
         report->end_at_ms = reading_end_ms;
     }
     search_select_until(report, plan, reading_end_ms, &set);
-    const struct search_count count = {
+    struct search_count count = {
         .count = selection_count(&set.selection, set.messages),
         .requests = selection_count(&set.selection, report_requests(&set.selection, set.messages)),
         .is_exact = set.is_exact};
+    count.uncounted = count.count - count.requests -
+                      selection_count(&set.selection, report_class(&set.selection, set.messages,
+                                                                   RECORD_CLASS_MAIL));
     report_selection_end(report, &set.selection);
     const bool has_failed = failed(report->status);
     if (report->status.code == STATUS_BUSY) {
@@ -52,5 +55,6 @@ struct search_count search_count(struct report *report, const struct search_plan
     }
     const struct search_count kept = count_in_cluster(report, &after, reading_ms);
     return (struct search_count){archived.count + kept.count, archived.requests + kept.requests,
+                                 kept.is_exact ? archived.uncounted + kept.uncounted : 0,
                                  archived.is_exact && kept.is_exact};
 }

@@ -12,6 +12,8 @@ struct search_count {
     uint64_t count;
     /* So many of `count` are web requests. */
     uint64_t requests;
+    /* So many of `count` are mail that reports do not count: see record_is_counted(). */
+    uint64_t uncounted;
     /* If false, the time ran out, and there are at least `count`. */
     bool is_exact;
 };

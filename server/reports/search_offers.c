@@ -90,7 +90,8 @@ static void try_offer(struct offering *offering, const char *change, struct rpc_
                                .query = search.value,
                                .count = found.count,
                                .at_least = !found.is_exact,
-                               .requests = found.requests};
+                               .requests = found.requests,
+                               .uncounted = found.uncounted};
     }
 }
 

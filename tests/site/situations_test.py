@@ -240,6 +240,29 @@ def rewritten_with_unknown_recipient(one: Gateway) -> None:
     one.same("what scripts read", (piped[0].split()[0], len(piped)), ("SEQUENCE", 3))
 
 
+def one_wave(one: Gateway) -> None:
+    """Four messages reach somebody; two originals do not."""
+    sender = "hr@one-wave.test"
+    split = [line for copy, to in ((5, ANN), (6, BOB)) for line in (
+        f"MID 4 was split creating MID {copy} due to a per-recipient policy P{copy} in the inbound table",
+        *envelope(copy, 0, sender, to))]
+    one.feed(at(0, *arrives(1, "Pay", ANN, sender=sender), *leaves(1),
+                *arrives(2, "Pay", CARLA, sender=sender), *rewritten(2, 3), *leaves(3),
+                *arrives(4, "Pay", ANN, BOB, sender=sender), *split, finishes(4), *leaves(5), *leaves(6)))
+    count = one.call("report.count", "one-wave.test")
+    one.same("the count", (count["count"], count.get("uncounted")), (6, 2))
+    one.same("the report", one.top("sender"), {sender: 4})
+    one.same("the table", one.on_terminal("records", "search", f"sender:{sender}").count(" Pay "), 4)
+    (row,) = one.site.node.call("report.indicators", {"text": "one-wave.test"})["rows"]
+    one.same("the indicator", row["messages"], 4)
+    (row,) = case_of(one, "domain", "one-wave.test")["observables"]
+    one.same("the case", (row["messages"], row.get("uncounted")), (6, 2))
+
+
+def case_of(one: Gateway, kind: str, value: str) -> Row:
+    return one.site.node.call("case.new", {"title": value, "observables": [{"type": kind, "value": value}]})["case"]
+
+
 def alias_after_rotation(one: Gateway) -> None:
     files = [at(0, *arrives(1, "Help", "support@corp.example")[:4]),
              at(1, f"Alias match: MID 1 RID 0 recipient support@corp.example mapped to {[ANN, BOB]}",
@@ -470,7 +493,7 @@ def delivered_then_removed(one: Gateway) -> None:
 SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     reset_then_copy, copy_then_reset, reset_and_end_first, spam_released_by_some, two_quarantines, cef_says_less,
     host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
-    rewritten_with_unknown_recipient, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
+    rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed)
 
 

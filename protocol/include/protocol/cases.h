@@ -128,7 +128,8 @@ extern const struct codec rpc_cases_codec;
 
 struct rpc_case_day {
     uint64_t messages;
-    uint64_t requests; /* So many of `messages` are web requests. */
+    uint64_t requests;  /* So many of `messages` are web requests. */
+    uint64_t uncounted; /* As in struct rpc_count. */
 };
 
 struct rpc_case_observable {
@@ -143,6 +144,7 @@ struct rpc_case_observable {
         days; /* struct rpc_case_day, the last seven, today's last; empty: not counted. */
     struct slice withheld; /* The omissions that keep it from being saved in the cloud. */
     uint64_t requests;     /* So many of `messages` are web requests. */
+    uint64_t uncounted;    /* As in struct rpc_count. */
 };
 
 struct rpc_case_remark {

@@ -20,8 +20,17 @@ struct rpc_count {
     struct rpc_freshness freshness;
     /* So many of `count` are web requests, and the rest is mail. 0 if `count` is unknown. */
     uint64_t requests;
+    /* So many of the mail are no messages in reports, such as the originals of copies. */
+    uint64_t uncounted;
 };
 extern const struct codec rpc_count_codec;
+
+/* The messages that people are told of: those of reports, or else whatever mail was found. */
+static inline uint64_t rpc_count_messages(uint64_t count, uint64_t requests, uint64_t uncounted)
+{
+    const uint64_t mail = count - requests;
+    return uncounted < mail ? mail - uncounted : mail;
+}
 
 struct rpc_flow_query {
     uint64_t from_ms;

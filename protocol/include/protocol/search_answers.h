@@ -52,6 +52,8 @@ struct rpc_offer {
     bool at_least;
     /* So many of `count` are web requests. */
     uint64_t requests;
+    /* As in struct rpc_count. */
+    uint64_t uncounted;
 };
 extern const struct codec rpc_offer_codec;
 

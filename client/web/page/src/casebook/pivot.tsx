@@ -254,7 +254,7 @@ type Next =
   | { kind: 'more'; observable: Observable };
 
 function Open({ of, anchor, next }: { of: Observable; anchor: Element; next: (next: Next) => void }) {
-  const { count, requests } = useReply('report.count', { key: keyOf(of.type), value: of.value }).value ?? {};
+  const { count, requests, uncounted } = useReply('report.count', { key: keyOf(of.type), value: of.value }).value ?? {};
   const change = mayCall('case.add') && !isAddress(of);
   const reply = useMenu(of);
   return (
@@ -322,7 +322,7 @@ function Open({ of, anchor, next }: { of: Observable; anchor: Element; next: (ne
         </div>
       )}
       <Item icon="mail" short="M" act={() => go(messagesOf(of))}>
-        {typeof count === 'number' ? t('show_counted', { count: mailAndWeb(count, requests) }) : t('show_messages')}
+        {typeof count === 'number' ? t('show_counted', { count: mailAndWeb(count, requests, uncounted) }) : t('show_messages')}
       </Item>
       <HeldItem of={of} />
       {exists('report.affected') && (

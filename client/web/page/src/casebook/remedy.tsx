@@ -13,6 +13,7 @@ import { mayCall } from '../wire/session';
 import type { Answer, Entry, Observable } from '../wire/types';
 import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
+import { messagesIn } from '../words/counts';
 import { current } from './current';
 import { useOwnDomains } from './own_domains';
 
@@ -95,7 +96,7 @@ export function ReasonField({ value, onValue }: { value: string; onValue: (value
 export function RecentMail({ by, value }: { by: string; value: string }) {
   const [since] = useState(new Date(Math.floor(Date.now() / 3_600_000 - 23) * 3_600_000).toISOString());
   const search = { key: by, value, since };
-  const { count, requests = 0 } = useReply('report.count', search).value ?? {};
+  const { count, requests = 0, uncounted } = useReply('report.count', search).value ?? {};
   const also = [
     { key: 'class', value: 'mail' },
     { key: 'disposition', value: 'delivered' },
@@ -105,7 +106,7 @@ export function RecentMail({ by, value }: { by: string; value: string }) {
     <p class="dim">
       {typeof count !== 'number'
         ? t('act_count_unknown')
-        : t('act_count', { n: count - requests, d: delivered?.count ?? 0 })}
+        : t('act_count', { n: messagesIn(count, requests, uncounted), d: delivered?.count ?? 0 })}
       {requests > 0 && ` ${t('act_requests', { n: requests })}`}
     </p>
   );

@@ -27,6 +27,7 @@ import type { Answer, Case, CaseObservable, Wave } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { outcomeText } from '../words/trouble';
 import { number, t } from '../words/words';
+import { messagesIn } from '../words/counts';
 import { Affected } from './affected';
 import { Handling } from './case_handling';
 import { arrival, CaseReport } from './case_report';
@@ -139,14 +140,14 @@ function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
 const countedKeys: Record<string, string> = { email: 'sender' };
 
 /* Mail and web requests are never added up. */
-function Matches({ of: { type, value, messages, requests = 0 } }: { of: CaseObservable }) {
+function Matches({ of: { type, value, messages, requests = 0, uncounted } }: { of: CaseObservable }) {
   const link = (direction: string) => address('messages', '', { [countedKeys[type] ?? keyOf(type)]: value, direction });
   if (typeof messages !== 'number') {
     return <>–</>;
   }
   return (
     <>
-      <a href={link('mail')}>{number(messages - requests)}</a>
+      <a href={link(uncounted === messages - requests ? '' : 'mail')}>{number(messagesIn(messages, requests, uncounted))}</a>
       {requests > 0 && (
         <div class="nowrap">
           <a href={link('web')}>
@@ -163,7 +164,7 @@ function Trends({ of }: { of: CaseObservable }) {
   const bad = verdictOf(of).value?.disposition === 'malicious';
   return days.length > 0 ? (
     <>
-      <Trend days={days.map(day => day.messages - (day.requests ?? 0))} says="trend" bad={bad} />
+      <Trend days={days.map(day => messagesIn(day.messages, day.requests, day.uncounted))} says="trend" bad={bad} />
       {Boolean(of.requests) && (
         <div>
           <Trend days={days.map(day => day.requests ?? 0)} says="trend_web" bad={bad} />

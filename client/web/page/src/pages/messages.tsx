@@ -21,6 +21,7 @@ import { call } from '../wire/call';
 import { messagesFile } from '../wire/files';
 import { exists } from '../wire/session';
 import type { MessageRecord, Records, Search, StoredRecord, Term } from '../wire/types';
+import { messagesIn } from '../words/counts';
 import { number, t, word } from '../words/words';
 import { Affected } from './affected';
 import { Failed, Freshness, feedCommand } from './freshness';
@@ -39,16 +40,18 @@ const GROUPED_HOURS = '720';
 const related = (record: Pick<MessageRecord, 'relations'>, name: string) =>
   record.relations?.find(one => one.relation === name)?.mid;
 
-/* A rewritten original is shown as its copy, unless a scanner found something in it that the copy lacks. */
+/* A rewritten or split original is shown as its copies, unless a scanner found something in it that they lack. */
 function folded(records: StoredRecord[]): StoredRecord[] {
   const byNumber = new Map(records.map(one => [`${one.record.mid} ${one.record.serial}`, one]));
   return records.filter(({ record, findings = [] }) => {
-    const copy = byNumber.get(`${related(record, 'rewritten_as')} ${record.serial}`);
-    const isReplaced = copy && record.disposition === 'split' && !related(record, 'split_into');
+    const copies = (record.relations ?? [])
+      .filter(one => one.relation === 'rewritten_as' || one.relation === 'split_into')
+      .flatMap(one => byNumber.get(`${one.mid} ${record.serial}`) ?? [])
+      .filter(copy => copy.record.relations?.some(one => one.relation.endsWith('_from') && one.mid === record.mid));
     return (
-      !isReplaced ||
-      related(copy.record, 'rewritten_from') !== record.mid ||
-      findings.some(one => !copy.findings?.includes(one))
+      copies.length === 0 ||
+      record.disposition !== 'split' ||
+      findings.some(one => !copies.some(copy => copy.findings?.includes(one)))
     );
   });
 }
@@ -75,7 +78,7 @@ function useCount(search: Search | null): Counted {
     return error && null;
   }
   const web = value.requests ?? 0;
-  return typeof value.count === 'number' ? { mail: value.count - web, web } : null;
+  return typeof value.count === 'number' ? { mail: messagesIn(value.count, web, value.uncounted), web } : null;
 }
 
 function useSearch(search: Search): Reply<Records> {

@@ -134,7 +134,7 @@ function offerText({ change, key, value: text, count }: Offer) {
 function OfferLink({ offer }: { offer: Offer }) {
   const period = offer.change === 'any_time' ? periodOf({}) : {};
   const link = address('messages', '', { ...route.value.query, ...period, q: offer.query, open: undefined });
-  const count = mailAndWeb(offer.count, offer.requests);
+  const count = mailAndWeb(offer.count, offer.requests, offer.uncounted);
   return (
     <a class="btn" href={link} title={plain(offer.query, 300)}>
       <span>{offerText(offer)}</span>

@@ -454,6 +454,7 @@ export interface Offer extends Key {
   count: number;
   at_least?: boolean;
   requests?: number;
+  uncounted?: number;
 }
 
 type WebList = 'clicked' | 'blocked' | 'same_host' | 'familiar';
@@ -671,6 +672,8 @@ export interface Count {
   count: number | null;
   /* So many of them are web requests. */
   requests?: number;
+  /* So many are mail that reports do not count, such as the originals of copies. */
+  uncounted?: number;
   freshness: Freshness;
 }
 
@@ -736,7 +739,8 @@ export interface CaseObservable extends Observable {
   messages?: number | null;
   last_seen?: Time;
   requests?: number;
-  days?: { messages: number; requests?: number }[];
+  uncounted?: number;
+  days?: { messages: number; requests?: number; uncounted?: number }[];
 }
 
 export interface Activity {

@@ -5,9 +5,13 @@
  */
 import { t } from './words';
 
+/* The messages that reports count, or else whatever mail was found. */
+export const messagesIn = (count: number, requests = 0, uncounted = 0) =>
+  count - requests - uncounted || count - requests;
+
 /* "9 messages and 3 web requests", of which `count` is the sum. */
-export function mailAndWeb(count: number, requests = 0): string {
-  const mail = t('n_messages', { n: count - requests });
+export function mailAndWeb(count: number, requests = 0, uncounted = 0): string {
+  const mail = t('n_messages', { n: messagesIn(count, requests, uncounted) });
   const web = t('n_web_requests', { n: requests });
   if (requests === 0) {
     return mail;
