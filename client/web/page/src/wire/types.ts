@@ -896,6 +896,7 @@ export interface WaveMessage {
 
 /* The mail of a search and its people, as they were at a moment. */
 export interface Wave {
+  gaps?: Freshness;
   search: string;
   at?: Time;
   message_count: number;
@@ -909,7 +910,9 @@ export interface Wave {
 }
 
 export interface HeldCopy {
-  state: 'found' | 'guessed' | 'gone' | 'unread' | 'no_access';
+  further?: boolean /* An earlier copy is the same message, in another quarantine. */;
+  also_in?: string /* A quarantine that holds it too, of which the logs do not tell. */;
+  state: 'found' | 'guessed' | 'unsure' | 'gone' | 'unread' | 'no_access';
   appliance: string;
   mid: number;
   quarantine?: string;
@@ -947,6 +950,7 @@ export interface WavePlan {
   title: string;
   copies?: HeldCopy[];
   more_copies?: boolean;
+  more_blocks?: string[];
   blocks?: WaveBlock[];
   gateways?: string[];
   no_actions?: string;

@@ -1477,6 +1477,23 @@ export const sentences = {
   ],
   contain_open: ['Open the case', 'ケースを開く'],
   copy_guessed: ['only looks the same', '内容が一致するのみ'],
+  copy_unsure: ['not identified', '特定できません'],
+  contain_also_in: [
+    '{name} stays held: the quarantine {quarantine} has it too.',
+    '{name} は隔離 {quarantine} にも入っているため、配信されません。',
+  ],
+  contain_more_blocks: [
+    'The wave has more than one step lists ({kinds}). Contain the rest with a narrower search.',
+    '件数が多いため、一度にすべては登録できません（{kinds}）。残りは検索を絞り込んで対処してください。',
+  ],
+  held_differs: [
+    '{appliance} holds a message with this MID, but its sender, recipient or subject differs. It may be another mail.',
+    '{appliance} に同じ MID のメッセージがありますが、送信者、受信者、件名のいずれかが異なります。別のメールの可能性があります。',
+  ],
+  triage_only_outgoing: [
+    'This is outgoing mail, such as a forwarded report. Begin with the mail that came in.',
+    'これは転送された報告などの送信メールです。受信した元のメールから始めてください。',
+  ],
   copy_gone: ['no longer in the quarantine', '隔離に見つかりません'],
   copy_unread: ['not read', '読み取れません'],
   copy_no_access: ['no REST access, or no quarantine named', 'REST アクセスまたは隔離名がありません'],
