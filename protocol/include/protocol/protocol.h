@@ -684,6 +684,8 @@ struct rpc_submitted {
     uint64_t expired;
     uint64_t retention_days;
     uint64_t grace_days;
+    /* Records that got the times of their message, which is stored in another time zone. */
+    uint64_t shifted;
 };
 extern const struct codec rpc_submitted_codec;
 
