@@ -267,7 +267,7 @@ export interface RetentionKind {
 export interface DeletionPlan {
   id: string;
   kind: RetentionKind['kind'];
-  reason: 'age' | 'records_max' | 'space';
+  reason: 'age' | 'records_max' | 'space' | 'future';
   records: number;
   from: Time;
   before: string;

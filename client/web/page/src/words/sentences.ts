@@ -1943,6 +1943,7 @@ export const sentences = {
   deleted_for_age: ['Older than the retention', '保持期間を超過'],
   deleted_for_records_max: ['Beyond the limit on records', 'レコード数の上限を超過'],
   deleted_for_space: ['Beyond the store’s size', 'ストアの容量を超過'],
+  deleted_for_future: ['Dated in the future, by the leader’s clock', '日時がリーダーの時計より未来'],
   deleted_messages: ['Messages or requests', 'メール・リクエスト数'],
   deleted_unexported: ['{n} not exported', 'うち未エクスポート {n} 件'],
   deleted_confirmed_by: ['Confirmed by', '承認者'],
