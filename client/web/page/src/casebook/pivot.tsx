@@ -192,13 +192,13 @@ function Modules({ of, reply, act, more }: ModulesProps) {
         </p>
       )}
       {menu?.faults.map(fault => (
-        <p>{t('module_failed', { module: plain(fault.module), what: plain(fault.what) })}</p>
+        <p>{t('module_failed', { module: plain(fault.module), what: outcomeText(fault.what) })}</p>
       ))}
       {mayCall('pivot.act') && menu && (menu.actions.length > 0 || menu.no_actions) && (
         <>
           <hr />
           <h3>{t('respond')}</h3>
-          {menu.no_actions && <p>{menu.no_actions}</p>}
+          {menu.no_actions && <p>{outcomeText(menu.no_actions)}</p>}
           {menu.actions.map(action => (
             <Item icon="stop" act={() => act(action)}>
               <Foreign text={`${action.module}: ${action.title}`} max={100} /> …
@@ -455,7 +455,7 @@ function MoreSources({ observable: of, onClose }: { observable: Observable; onCl
         </p>
       ))}
       {report?.faults.map(fault => (
-        <p class="dim">{t('module_failed', { module: plain(fault.module), what: plain(fault.what) })}</p>
+        <p class="dim">{t('module_failed', { module: plain(fault.module), what: outcomeText(fault.what) })}</p>
       ))}
     </Dialog>
   );
