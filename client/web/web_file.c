@@ -209,6 +209,10 @@ static struct status write_case(struct web_node *node, bool csv, const struct we
     if (!failed(status)) {
         status = csv ? case_file_csv(&casebook, out) : case_file_json(&casebook, out);
     }
+    if (!failed(status) && csv &&
+        !answer_gaps_csv(&(struct answer_gaps){.freshness = casebook.freshness}, out)) {
+        status = fail(STATUS_NO_MEMORY, "write a case");
+    }
     arena_release(&arena);
     return status;
 }

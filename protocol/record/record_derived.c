@@ -497,12 +497,10 @@ static void collect_reason(struct collector *to, const struct message_record *re
     }
 }
 
-/* Whether the roster was full, or the log's line was cut. The earlier releases kept a full list and
- * no roster of every large mailing: to mark those would put a note under most searches. */
+/* Whether the roster was full, the log's line was cut, or an earlier release kept no roster. */
 static bool lacks_recipients(const struct message_record *record)
 {
     return record->cut && !message_disposition_is(record->disposition, MESSAGE_REJECTED) &&
-           (record->roster.size > 0 || record->recipients.count < MESSAGE_RECIPIENTS_MAX) &&
            message_listed_count(record) < record->recipient_count;
 }
 

@@ -11,10 +11,12 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/answer_gaps.h"
 #include "protocol/indicators.h"
 #include "reports/search_count.h"
 #include "search/message_finder.h"
 #include "search/reads.h"
+#include "search/search_archive.h"
 
 /* No entry of the list is begun after so long, so that other reads get their turn. */
 #define PART_MS 2000
@@ -32,6 +34,8 @@ struct indicator_job {
     struct report report;
     struct rpc_indicator_hits hits;
     size_t rows_size;
+    /* A bit for each kind of key whose gaps are noted. */
+    uint64_t noted_kinds;
 };
 
 struct newest {
@@ -102,6 +106,18 @@ static void count_row(struct report *report, const struct search_plan *plan,
     }
 }
 
+/* The gaps are the same for all values of a key. */
+static void note_gaps(struct indicator_job *job, const struct search_plan *plan)
+{
+    struct report *report = &job->report;
+    const uint64_t kind = UINT64_C(1) << plan->terms.items[0].choices[0].kind;
+    if ((job->noted_kinds & kind) == 0 && !failed(report->status)) {
+        job->noted_kinds |= kind;
+        report->status =
+            search_note_gaps(report->reach, plan, NULL, report->store, &job->hits.freshness);
+    }
+}
+
 static void look_up(struct indicator_job *job, const struct record_observable *indicator)
 {
     struct report *report = &job->report;
@@ -123,6 +139,7 @@ static void look_up(struct indicator_job *job, const struct record_observable *i
         report->status = status;
     } else {
         count_row(report, &plan, &row);
+        note_gaps(job, &plan);
         ((struct rpc_indicator_row *)job->hits.rows.items)[job->hits.rows.count++] = row;
         job->rows_size += row.value.size + row.query.size;
     }
@@ -159,6 +176,7 @@ static void run_job(struct read_job *read)
     report->end_at_ms = job->end_at_ms;
     report->status = OK;
     job->rows_size = 0;
+    job->noted_kinds = 0;
     job->hits = (struct rpc_indicator_hits){
         .rows.items =
             arena_alloc(&report->arena, INDICATOR_ROWS_MAX, sizeof(struct rpc_indicator_row)),
@@ -180,7 +198,7 @@ static void on_done(struct read_job *read)
     if (!read->call->answered && failed(read->status)) {
         call_fail(read->call, read->status);
     } else if (!read->call->answered) {
-        job->hits.freshness = reads_freshness(read);
+        rpc_freshness_merge(&job->hits.freshness, reads_freshness(read));
         call_reply(read->call, &job->hits);
     }
     arena_release(&job->report.arena);

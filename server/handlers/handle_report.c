@@ -19,6 +19,7 @@
 #include "reports/search_count.h"
 #include "reports/search_offers.h"
 #include "search/reads.h"
+#include "search/search_archive.h"
 
 /* A count that must read records gives up soon. */
 #define COUNT_READING_MS 500
@@ -51,8 +52,6 @@ struct job {
     /* The view before the first run. */
     union view blank;
     struct rpc_freshness *freshness; /* In `view`. */
-    /* Of search_plan_note_gaps(). */
-    struct rpc_freshness gaps;
 };
 
 /* ---- Beginning and ending ---- */
@@ -94,12 +93,14 @@ static void run_job(struct read_job *read)
     job->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
     job->report.status = OK;
     job->view = job->blank;
-    job->gaps = (struct rpc_freshness){0};
-    read->status =
-        search_plan_note_gaps(&job->plan, job->ranking.key, job->report.store, &job->gaps);
+    job->run(job);
+    read->status = job->report.status;
     if (!failed(read->status)) {
-        job->run(job);
-        read->status = job->report.status;
+        read->status = search_note_gaps(&read->reach, &job->plan, job->ranking.key,
+                                        job->report.store, job->freshness);
+    }
+    if (job->ranking.key != NULL && job->freshness->recipients_cut) {
+        job->view.top.exact = false;
     }
 }
 
@@ -110,7 +111,6 @@ static void on_done(struct read_job *read)
     if (!call->answered && failed(read->status)) {
         call_fail(call, read->status);
     } else if (!call->answered) {
-        rpc_freshness_merge(job->freshness, job->gaps);
         rpc_freshness_merge(job->freshness, reads_freshness(read));
         call_reply(call, &job->view);
     }
@@ -385,9 +385,6 @@ static struct status plan_top(struct job *job)
 static void run_top(struct job *job)
 {
     report_top(&job->report, &job->plan, job->ranking, &job->view.top);
-    if (job->gaps.recipients_cut) {
-        job->view.top.exact = false;
-    }
 }
 
 void handle_report_top(struct call *call)

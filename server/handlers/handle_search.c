@@ -133,7 +133,8 @@ static struct status find_messages(struct record_page *page)
     if (failed(status)) {
         return status;
     }
-    return search_plan_note_gaps(&search->plan, NULL, page->store, &page->view.freshness);
+    return search_note_gaps(&page->job.reach, &search->plan, NULL, page->store,
+                            &page->view.freshness);
 }
 
 void handle_records_search(struct call *call)

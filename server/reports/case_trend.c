@@ -14,6 +14,7 @@
 #include "node/daemon.h"
 #include "report_archive.h"
 #include "search/reads.h"
+#include "search/search_archive.h"
 #include "search_select.h"
 
 #define TREND_MS_MAX 200U
@@ -156,6 +157,12 @@ static void run(struct read_job *job)
         count_all(trend, &term, observables);
     }
     job->status = trend->report.status.code == STATUS_BUSY ? OK : trend->report.status;
+    if (term.count > 0 && !failed(job->status)) {
+        struct search_plan plan = search_plan_all((struct period){0}, "");
+        plan.terms.items[plan.terms.count++] = term;
+        job->status = search_note_gaps(&job->reach, &plan, NULL, trend->report.store,
+                                       &trend->casebook->freshness);
+    }
 }
 
 /* Whatever was counted. */

@@ -5,6 +5,8 @@
  */
 #include "search_archive.h"
 
+#include "https/json_read.h"
+
 static bool begins(struct slice text, const char *word)
 {
     return text.size >= strlen(word) && memcmp(text.data, word, strlen(word)) == 0;
@@ -181,4 +183,54 @@ void search_archive_note_unkeyed(struct archive_reach *reach, const struct searc
         reach->unkeyed = (struct rpc_missing){
             period.from_ms, newest_ms, slice_of("they were archived before this key existed")};
     }
+}
+
+/* ---- Recipients that are not stored ---- */
+
+static json_t *full_recipient_list(void)
+{
+    char field[ARCHIVE_FIELD_SIZE];
+    archive_document_key_field(RECORD_KEY_RECIPIENT, field);
+    return json_pack("{s:{s:{s:s,s:{s:s,s:i}}}}", "script", "script", "source",
+                     "doc[params.field].size() >= params.count", "params", "field", field, "count",
+                     (int)MESSAGE_RECIPIENTS_MAX);
+}
+
+/* Documents of 0.3.0 have no overflow of recipients. Those that fit `suspects` count as cut. */
+static struct status find_cut(struct archive_link *link, const struct search_plan *plan,
+                              json_t *suspects, bool *out)
+{
+    json_t *answer = NULL;
+    json_t *older = json_pack("{s:{s:[o,o],s:{s:{s:s}}}}", "bool", "filter",
+                              archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)),
+                              suspects, "must_not", "exists", "field", ARCHIVE_FIELD_KEY_LEVEL);
+    json_t *cut = archive_query_any(json_pack("[o,o]", overflow_of(RECORD_KEY_RECIPIENT), older));
+    json_t *query = archive_query_all(json_pack("[o,o]", search_archive_query(plan), cut));
+    const struct status status = archive_query_send(
+        link, json_pack("{s:i,s:i,s:o}", "size", 0, "terminate_after", 1, "query", query), &answer);
+    *out = failed(status) ||
+           json_number(json_object_get(json_object_get(answer, "hits"), "total"), "value", 0) > 0;
+    json_decref(answer);
+    return status;
+}
+
+struct status search_note_gaps(struct archive_reach *reach, const struct search_plan *plan,
+                               const struct key_row *ranked, struct store *store,
+                               struct rpc_freshness *freshness)
+{
+    const struct status status = search_plan_note_gaps(plan, ranked, store, freshness);
+    const uint64_t cut_ms = archive_reach_cut_ms(reach, ARCHIVE_MAIL);
+    if (failed(status) || freshness->recipients_cut || plan->period.from_ms >= cut_ms ||
+        !reach->is_counted || failed(reach->status) ||
+        !search_plan_needs_recipients(plan, ranked)) {
+        return status;
+    }
+    struct search_plan wider = search_plan_any_recipient(plan);
+    wider.period = period_before(plan->period, cut_ms);
+    /* An archive may forbid scripts. If it fails without one, too, the answer keeps the note. */
+    if (failed(find_cut(reach->link, &wider, full_recipient_list(), &freshness->recipients_cut))) {
+        (void)failed(find_cut(reach->link, &wider, json_pack("{s:{}}", "match_all"),
+                              &freshness->recipients_cut));
+    }
+    return OK;
 }

@@ -27,4 +27,9 @@ json_t *search_archive_keys(const struct search_choice *choice);
 void search_archive_note_unkeyed(struct archive_reach *reach, const struct search_plan *plan,
                                  const struct key_row *ranked);
 
+/* After a read: search_plan_note_gaps(), and the same for the archive if the read went there. */
+MUST_USE struct status search_note_gaps(struct archive_reach *reach, const struct search_plan *plan,
+                                        const struct key_row *ranked, struct store *store,
+                                        struct rpc_freshness *freshness);
+
 #endif

@@ -203,17 +203,41 @@ static bool is_key_of_recipient(enum record_key_kind kind)
            kind == RECORD_KEY_MAILBOX || kind == RECORD_KEY_PARENT_DOMAIN;
 }
 
+static bool term_asks_for(const struct search_term *term,
+                          bool (*is_meant)(enum record_key_kind kind))
+{
+    bool found = false;
+    for (size_t i = 0; i < term->count; i++) {
+        found = found || is_meant(term->choices[i].kind);
+    }
+    return found;
+}
+
 static bool asks_for(const struct search_plan *plan, const struct key_row *ranked,
                      bool (*is_meant)(enum record_key_kind kind))
 {
     bool found = ranked != NULL && is_meant(ranked->kind);
     for (size_t i = 0; i < plan->terms.count; i++) {
-        const struct search_term *term = &plan->terms.items[i];
-        for (size_t k = 0; k < term->count; k++) {
-            found = found || is_meant(term->choices[k].kind);
-        }
+        found = found || term_asks_for(&plan->terms.items[i], is_meant);
     }
     return found;
+}
+
+bool search_plan_needs_recipients(const struct search_plan *plan, const struct key_row *ranked)
+{
+    return !search_plan_is_web(plan) && asks_for(plan, ranked, is_key_of_recipient);
+}
+
+struct search_plan search_plan_any_recipient(const struct search_plan *plan)
+{
+    struct search_plan wider = search_plan_all(plan->period, "");
+    wider.serial = plan->serial;
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        if (!term_asks_for(&plan->terms.items[i], is_key_of_recipient)) {
+            wider.terms.items[wider.terms.count++] = plan->terms.items[i];
+        }
+    }
+    return wider;
 }
 
 /* Whether a message with an overflow of recipients has those keys of the branch that no recipient
@@ -253,7 +277,7 @@ struct status search_plan_note_gaps(const struct search_plan *plan, const struct
         const uint64_t level = store_key_level(store);
         freshness->reindexing = freshness->reindexing || (level != 0 && level < RECORD_LINKS_LEVEL);
     }
-    if (search_plan_is_web(plan) || !asks_for(plan, ranked, is_key_of_recipient)) {
+    if (!search_plan_needs_recipients(plan, ranked)) {
         return OK;
     }
     /* Most periods have no such message, which one look shows for all branches. */

@@ -5,9 +5,11 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import threading
 import time
+import urllib.parse
 from typing import Any
 
 from archived import Archive, count_stored
+from opensearch import ask
 from writing import head, message, submit, tail
 from muster_cluster import STEADY, Cluster, World
 from muster_wait import check, wait_for
@@ -51,9 +53,13 @@ def fill(cluster: Cluster, archive: Archive) -> None:
                              subject="even" if mid % 2 == 0 else "odd one") for mid in range(1, 131)])
     submit(cluster, [head(200, OLD, subject="held")])
     submit(cluster, [message(300 + i, OLD, attachments=[{"name": name}]) for i, name in enumerate(ODD_NAMES)])
+    news = {"sender": "news@wave.test", "recipient_count": 300}
+    submit(cluster, [message(401, OLD, **news, recipients=[f"s{i}@corp.test" for i in range(100)], cut=True),
+                     message(402, OLD, **news, disposition="split",
+                             relations=[{"relation": "rewritten_as", "mid": 401}])])
     cluster.leader().muster("retention", "set", "mail", "7", "--yes")
     wait_for("the failure is told", lambda: archive.status().get("error"))
-    check(count_stored(cluster) == 131 + len(ODD_NAMES), "nothing is deleted before it is archived")
+    check(count_stored(cluster) == 133 + len(ODD_NAMES), "nothing is deleted before it is archived")
     archive.front.fault = archive.front.forward
     wait_for("the old records are deleted", lambda: count_stored(cluster) == 10)
 
@@ -88,6 +94,36 @@ def check_large_case(cluster: Cluster, _archive: Archive) -> None:
         cluster.call("case.add", {"case": case["id"], "observables": observables})
     asked = {"case_id": case["id"], "search": {"until_ms": OLD}}
     wait_for("its two oldest messages are found", lambda: ask_whole(cluster, "report.affected", asked)["messages"] == 2)
+
+
+def check_mailings(cluster: Cluster, archive: Archive) -> None:
+    """MID 401 has more recipients than are stored, and is the copy of MID 402."""
+    def lacks(text: str) -> set[bool]:
+        return {ask_whole(cluster, method, {"key": "query", "value": text})["freshness"].get("recipients_cut", False)
+                for method in ("records.search", "report.count")}
+
+    def check_notes(written_by: str) -> None:
+        told = [lacks(text) for text in ("to:last@far.test", "to:last@far.test mid:3", "mid:401")]
+        check(told == [{True}, {False}, {False}], f"the notes for documents of {written_by}: {told}")
+
+    for text in ("sender:news@wave.test", "sender:new"):
+        count = ask_whole(cluster, "report.count", {"key": "query", "value": text})
+        check((count["count"], count.get("uncounted")) == (2, 1), f"{text}: {count}")
+    case = cluster.call("case.new", {"observables": [{"type": "domain", "value": "wave.test"}]})["case"]
+
+    def is_counted() -> bool:
+        shown = cluster.call("case.show", {"case": case["id"]})
+        (row,) = shown["observables"]
+        return (row["messages"], row.get("uncounted"), shown["freshness"].get("recipients_cut")) == (2, 1, True)
+
+    wait_for("the case counts alike, and has the note", is_counted)
+    check_notes("this release")
+    for hit in archive.search({"terms": {"muster.keys.mid": ["3", "401"]}}):
+        own = hit["_source"]["muster"]
+        del own["key_level"]
+        own["keys"]["recipient"] = [one for one in own["keys"].get("recipient", []) if "@" in one]
+        ask(archive.port, "PUT", f"/{hit['_index']}/_doc/{urllib.parse.quote(hit['_id'], '')}?refresh", hit["_source"])
+    check_notes("0.3.0")
 
 
 def check_late_part(cluster: Cluster, archive: Archive) -> None:
@@ -142,5 +178,5 @@ def test(ports: list[int]) -> None:
         cluster = Cluster(world, 1, log_level="info", **STEADY)
         cluster.form()
         archive = Archive(cluster, ports[:1])
-        for step in (fill, check_pages, check_text, check_large_case, check_late_part, check_failures):
+        for step in (fill, check_pages, check_text, check_large_case, check_mailings, check_late_part, check_failures):
             step(cluster, archive)

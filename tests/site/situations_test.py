@@ -376,6 +376,15 @@ def bounces_come_last(one: Gateway) -> None:
         gateway.finds("reason:other")
 
 
+def capped_by_earlier_release(one: Gateway) -> None:
+    start_ms = round(JUNE) * 1000
+    one.site.node.call("records.submit", {"feed": "earlier", "records": [
+        {"serial": one.serial, "mid": count, "revision": 1, "start_ms": start_ms, "last_ms": start_ms, "complete": True,
+         "disposition": "delivered", "recipients": people(100), "recipient_count": count, "cut": True}
+        for count in (100, 300)]})
+    one.same("the notes", [lacks_recipients(one, f"to:{ANN} mid:{mid}") for mid in (100, 300)], [False, True])
+
+
 def removed_for_many(one: Gateway) -> None:
     everyone = people(300)
     removals = [f"Message 1 was processed with 'Delete' remedial action for recipient '{to}' in batch 'june'. "
@@ -404,6 +413,10 @@ def beyond_the_roster(one: Gateway) -> None:
     for text, lacks in ((last, True), (f"{last} from:mia", True), ("recipient_domain:far.test", True),
                         (f"{last} mid:2", False), (f"{last} since:2025-06-05", False), ("from:mia", False)):
         one.same(f"the note of {text}", lacks_recipients(one, text), lacks)
+    for kind, value, lacks in (("domain", "far.test", True), ("ip", "203.0.113.40", False)):
+        answers = (case_of(one, kind, value), one.site.node.call("report.indicators", {"text": value}))
+        one.same(f"the notes of {value}", [told["freshness"].get("recipients_cut", False) for told in answers],
+                 [lacks, lacks])
     seen = one.on_terminal("report", "affected", last)
     one.same("the notes", seen.count("more recipients than are stored"), 1)
     for key in ("recipient", "recipient_domain"):
@@ -494,7 +507,8 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     reset_then_copy, copy_then_reset, reset_and_end_first, spam_released_by_some, two_quarantines, cef_says_less,
     host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
     rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
-    removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed)
+    removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
+    capped_by_earlier_release)
 
 
 def wrapped_links_while_held(world: World, previous: str) -> None:
