@@ -43,6 +43,8 @@ struct reader {
     bool is_in_list;
     /* The list has a key, so any word is a value. */
     bool takes_words;
+    /* Its values are names, such as "cn=ann,ou=staff", so only a comma before a blank ends one. */
+    bool takes_names;
     struct arena *arena;
     struct status status;
 };
@@ -52,6 +54,7 @@ struct reader {
 /* With the no-break space, and the space of Japanese keyboards. */
 static const char *const blanks[] = {" ", "\t", "\r", "\n", "\xc2\xa0", "\xe3\x80\x80", NULL};
 static const char *const quotes[] = {"\"", "“", "”", NULL};
+static const char *const commas[] = {",", ";", "、", "，", NULL};
 
 /* The size of the mark that stands at `at`; 0 if none does. */
 static size_t mark_at(const char *at, const char *end, const char *const *marks)
@@ -170,7 +173,7 @@ static struct slice read_quoted(struct reader *reader)
 
 static const char *find_comma(const char *at, const char *end)
 {
-    while (at < end && *at != ',' && *at != ';') {
+    while (at < end && mark_at(at, end, commas) == 0) {
         at++;
     }
     return at;
@@ -197,16 +200,21 @@ static bool is_list_value(const struct reader *reader, struct slice value)
 static const char *end_of_list_value(const struct reader *reader, const char *end)
 {
     const char *comma = find_comma(reader->at, end);
-    if (comma < end && strcmp(guess_key(between(reader->at, comma), reader->arena), "url") == 0) {
+    if (comma < end && (reader->takes_names ||
+                        strcmp(guess_key(between(reader->at, comma), reader->arena), "url") == 0)) {
         comma = find_comma(end - 1, end);
     }
     if (comma == end || !is_list_value(reader, between(reader->at, comma))) {
         return end;
     }
-    const char *next = after_blanks(comma + 1, reader->end);
+    const char *next = after_blanks(comma + mark_at(comma, end, commas), reader->end);
     const struct slice second = between(next, find_comma(next, end_of_word(next, reader->end)));
     const bool is_link = strcmp(guess_key(between(reader->at, comma), reader->arena), "url") == 0;
-    return (next == reader->end && !is_link) || is_list_value(reader, second) ? comma : end;
+    const bool has_person_next = memchr(reader->at, '@', (size_t)(comma - reader->at)) != NULL &&
+                                 memchr(next, '<', (size_t)(reader->end - next)) != NULL;
+    return ((next == reader->end || has_person_next) && !is_link) || is_list_value(reader, second)
+               ? comma
+               : end;
 }
 
 /* Names, subjects and files may have commas; so has "To: Lee, Ann <ann@example.com>". */
@@ -245,11 +253,14 @@ static struct token read_token(struct reader *reader)
     reader->at += token.excludes;
     token.key = reader->is_in_group ? NULL : read_key(reader);
     if (token.key != NULL || !reader->is_in_list) {
+        const struct key_row *row =
+            token.key == NULL ? NULL : key_row_find_in_text(slice_of(token.key));
         reader->takes_words = takes_words(reader, token.key);
+        reader->takes_names = row != NULL && row->form == FORM_NAME;
     }
     read_value(reader, &token);
     token.typed = between(first, reader->at);
-    reader->at += token.has_comma;
+    reader->at += token.has_comma ? mark_at(reader->at, reader->end, commas) : 0;
     reader->is_in_list = token.has_comma;
     return token;
 }
@@ -385,7 +396,7 @@ static size_t count_mailbox(const struct token *tokens, size_t count, struct are
     }
     const size_t first = has_key || tokens[0].is_quoted;
     const size_t at = first + count_words(&tokens[first], count - first, arena);
-    if (at == 0 || at == count || tokens[at].key != NULL || has_or(&tokens[at], count - at)) {
+    if (at == 0 || at == count || tokens[at].key != NULL) {
         return 0;
     }
     const char *typed = tokens[at].typed.data;
@@ -394,25 +405,54 @@ static size_t count_mailbox(const struct token *tokens, size_t count, struct are
                : 0;
 }
 
-static struct status read_mailbox(const struct token *tokens, size_t count, struct arena *arena,
-                                  struct search_term *term)
+static bool is_bare_address(const struct token *token, struct arena *arena)
 {
-    const struct slice last = tokens[count - 1].value;
-    const struct token address = {.key = tokens[0].key != NULL ? tokens[0].key : SEARCH_KEY_ADDRESS,
-                                  .value = {(const char *)last.data + 1, last.size - 2}};
-    *term = (struct search_term){.excludes = tokens[0].excludes,
-                                 .typed = span_of(tokens, &tokens[count - 1]),
-                                 .is_guess = true};
-    return add_values(term, &address, 1, arena);
+    return (token->key == NULL || is_person_key(token->key)) &&
+           strcmp(guess_key(token->value, arena), SEARCH_KEY_ADDRESS) == 0;
+}
+
+/* People with "or" between them, as tokens for add_values(). One too many fits, which that refuses. */
+struct people {
+    struct token addresses[2 * SEARCH_VALUES_MAX + 1];
+    size_t count;
+};
+
+/* The number of tokens in a list of people, of whom one has a name; 0 if they begin with none. */
+static size_t list_people(const struct token *tokens, size_t count, struct arena *arena,
+                          struct people *out)
+{
+    bool has_name = false;
+    for (size_t at = 0, place = 0;; at += 2, place += 2) {
+        const size_t named = count_mailbox(&tokens[at], count - at, arena);
+        if (named == 0 && !is_bare_address(&tokens[at], arena)) {
+            return 0;
+        }
+        out->addresses[place] = tokens[at];
+        out->count = place + 1;
+        if (named > 0) {
+            at += named - 1;
+            out->addresses[place].value =
+                (struct slice){(const char *)tokens[at].value.data + 1, tokens[at].value.size - 2};
+            has_name = true;
+        }
+        if (!has_or(&tokens[at], count - at) || place / 2 == SEARCH_VALUES_MAX) {
+            return has_name ? at + 1 : 0;
+        }
+    }
 }
 
 /* Read the term that the tokens begin with. `*used` gets the number of its tokens. */
 static struct status read_term(const struct token *tokens, size_t count, struct arena *arena,
                                struct search_term *term, size_t *used)
 {
-    *used = count_mailbox(tokens, count, arena);
+    struct people people;
+    *used = list_people(tokens, count, arena, &people);
     if (*used > 0) {
-        return read_mailbox(tokens, *used, arena, term);
+        people.addresses[0].key = tokens[0].key != NULL ? tokens[0].key : SEARCH_KEY_ADDRESS;
+        *term = (struct search_term){.excludes = tokens[0].excludes,
+                                     .typed = span_of(tokens, &tokens[*used - 1]),
+                                     .is_guess = people.count == 1};
+        return add_values(term, people.addresses, people.count, arena);
     }
     *used = count_words(tokens, count, arena);
     if (*used > 1) {
@@ -576,7 +616,7 @@ bool search_value_print(struct buffer *out, struct slice key, struct slice value
     const char *bytes = value.size == 0 ? "" : value.data;
     const char *end = bytes + value.size;
     const bool is_plain = value.size > 0 && end_of_word(bytes, end) == end && *bytes != '(' &&
-                          mark_at(bytes, end, quotes) == 0;
+                          mark_at(bytes, end, quotes) == 0 && find_comma(bytes, end) == end;
     if (is_plain) {
         return buffer_print(out, "%.*s:%.*s", SLICE_ARG(key), SLICE_ARG(value));
     }

@@ -248,7 +248,7 @@ test('a rewritten original is folded into its copy, unless it has a finding of i
     const { mail } = stage.mock.world;
     const model = mail.find(one => one.class === 'clean') as StoredRecord;
     const add = (mid: number, relation: string, other: number, kind: 'clean' | 'threat') => {
-      const disposition = relation === 'rewritten_as' ? 'split' : 'delivered';
+      const disposition = relation.endsWith('_from') ? 'delivered' : 'split';
       const record = { ...model.record, mid, subject: 'Twice', disposition, relations: [{ relation, mid: other }] };
       mail.push({ ...model, sequence: mail.length + 1, class: kind, record });
     };
@@ -256,9 +256,12 @@ test('a rewritten original is folded into its copy, unless it has a finding of i
     add(11, 'rewritten_from', 10, 'clean');
     add(20, 'rewritten_as', 21, 'threat');
     add(21, 'rewritten_from', 20, 'clean');
+    add(30, 'split_into', 31, 'clean');
+    add(31, 'split_from', 30, 'clean');
     await page.getByLabel('Search messages').fill('Twice');
     await page.keyboard.press('Enter');
-    await page.getByText('3 found, newest first', { exact: true }).waitFor();
+    await page.getByText('4 found, newest first', { exact: true }).waitFor();
+    assert.equal(stage.calls('records.search').at(-1)?.hide_browsing, true);
     await page.locator('a.row-link').last().click();
     await page.getByRole('link', { name: 'MID 10' }).click();
     await page.getByRole('cell', { name: 'rewritten' }).waitFor();

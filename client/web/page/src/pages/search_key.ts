@@ -102,7 +102,7 @@ export function searchOf(query: Query, range: Range | undefined): Search {
 
 /* One criterion of a search text. */
 export const criterion = (key: string, value: string) =>
-  `${key}:${/^[("“”]|\s/.test(value) ? `"${value.replaceAll('"', '""')}"` : value}`;
+  `${key}:${/^[("“”]|[\s,;、，]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value}`;
 
 /* A field of one line would join the values of a list with blanks, which asks for all of them. */
 export function anyOfLines(text: string): string | undefined {
