@@ -45,14 +45,23 @@ static void close_block(struct work *work, struct open_block *block)
     block->size = 0;
 }
 
+/* The first plain record from `*sequence` to `last`. */
+static bool read_next(struct txn *txn, uint64_t *sequence, uint64_t last, struct record_row *out)
+{
+    if (*sequence <= last && record_row_get_plain(txn, *sequence, out)) {
+        return true;
+    }
+    *sequence = record_next_plain(txn, *sequence);
+    return *sequence != 0 && *sequence <= last && record_row_get_plain(txn, *sequence, out);
+}
+
 /* The plain records from `first` to `last`, which lie in one span. */
 static void add_span(struct work *work, uint64_t first, uint64_t last)
 {
     struct open_block blocks[RETENTION_CLASS_COUNT] = {0};
     struct record_row row;
-    for (uint64_t sequence = first; sequence != 0 && sequence <= last && !is_full(work) &&
-                                    record_row_get_plain(work->txn, sequence, &row);
-         sequence = record_next_plain(work->txn, sequence + 1)) {
+    for (uint64_t sequence = first; !is_full(work) && read_next(work->txn, &sequence, last, &row);
+         sequence++) {
         struct open_block *block = &blocks[record_retention_class(&row)];
         block->records.sequences[block->records.count] = sequence;
         block->records.stored[block->records.count++] = row.stored;

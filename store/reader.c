@@ -21,6 +21,7 @@ void reader_begin(struct txn *txn, struct store *store, struct arena *arena)
     if (store->writer.mdb != NULL) {
         txn->mdb = store->writer.mdb;
         txn->written = store->writer.written;
+        txn->hints = store->writer.hints;
         return;
     }
     int rv = mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn->mdb);

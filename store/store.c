@@ -322,6 +322,8 @@ static void writer_begin(struct store *store)
     txn->divergence = &store->divergence;
     txn->summaries = &store->summaries;
     txn->block_cache = &store->blocks;
+    txn->hints = &store->hints;
+    store->hints = (struct txn_hints){0};
     txn->written = 0;
     txn->status = OK;
     int rv = mdb_txn_begin(store->env, NULL, 0, &txn->mdb);

@@ -39,10 +39,11 @@ struct store {
     uint64_t flushed_index; /* As committed. */
     bool dirty;             /* The head is not committed as it stands. */
     struct txn writer;      /* Open from the first change after a flush to the flush. */
-    struct arena arena;     /* Of the entry that is being applied. */
-    struct status broken;   /* What every call fails with, once one change has failed. */
-    struct status damage;   /* The first STATUS_CORRUPT of any call. */
-    bool at_own_level;      /* The cluster was seen to have STORE_LEVEL. */
+    struct txn_hints hints;
+    struct arena arena;   /* Of the entry that is being applied. */
+    struct status broken; /* What every call fails with, once one change has failed. */
+    struct status damage; /* The first STATUS_CORRUPT of any call. */
+    bool at_own_level;    /* The cluster was seen to have STORE_LEVEL. */
     struct divergence divergence;
     unsigned uncompared; /* Checkpoints that must follow until all that was applied is compared. */
 

@@ -130,6 +130,27 @@ bool txn_unseal(struct txn *txn, enum table table, struct slice key, struct slic
     return good;
 }
 
+/* Records are stored, indexed and compressed in order, so the next one is mostly on the cursor's page.
+ * NULL if the table has no such cursor. */
+static MDB_cursor *kept_cursor(struct txn *txn, enum table table)
+{
+    if (txn->hints == NULL || txn->mdb == NULL ||
+        (table != TABLE_RECORD && table != TABLE_IDENTITY)) {
+        return NULL;
+    }
+    MDB_cursor **cursor = table == TABLE_RECORD ? &txn->hints->records : &txn->hints->identities;
+    if (*cursor == NULL && mdb_cursor_open(txn->mdb, txn->tables[table], cursor) != MDB_SUCCESS) {
+        *cursor = NULL;
+    }
+    return *cursor;
+}
+
+/* Only a row that is found is believed: for all else, the caller searches from the root. */
+static bool find_near(MDB_cursor *cursor, MDB_val key, MDB_val *value)
+{
+    return cursor != NULL && mdb_cursor_get(cursor, &key, value, MDB_SET) == MDB_SUCCESS;
+}
+
 static int put(struct txn *txn, enum table table, struct slice key, struct slice value,
                unsigned flags)
 {
@@ -156,7 +177,9 @@ static bool get(struct txn *txn, enum table table, struct slice key, bool confir
     }
     MDB_val mdb_key = val_of(key);
     MDB_val mdb_value;
-    int rv = mdb_get(txn->mdb, txn->tables[table], &mdb_key, &mdb_value);
+    int rv = find_near(kept_cursor(txn, table), mdb_key, &mdb_value)
+                 ? MDB_SUCCESS
+                 : mdb_get(txn->mdb, txn->tables[table], &mdb_key, &mdb_value);
     if (rv == MDB_SUCCESS) {
         *out = slice_of_val(mdb_value);
         return txn_unseal(txn, table, key, out);
@@ -232,14 +255,20 @@ bool txn_insert(struct txn *txn, enum table table, struct slice key, struct slic
     return false;
 }
 
+static int delete_row(struct txn *txn, enum table table, MDB_val key)
+{
+    MDB_cursor *cursor = kept_cursor(txn, table);
+    MDB_val value;
+    return find_near(cursor, key, &value) ? mdb_cursor_del(cursor, 0)
+                                          : mdb_del(txn->mdb, txn->tables[table], &key, NULL);
+}
+
 void txn_delete(struct txn *txn, enum table table, struct slice key)
 {
     if (failed(txn->status)) {
         return;
     }
-    MDB_val mdb_key = val_of(key);
-    int rv = fault_fires(FAULT_STORE_PUT) ? MDB_MAP_FULL
-                                          : mdb_del(txn->mdb, txn->tables[table], &mdb_key, NULL);
+    int rv = fault_fires(FAULT_STORE_PUT) ? MDB_MAP_FULL : delete_row(txn, table, val_of(key));
     if (rv == MDB_SUCCESS) {
         mix_change(txn, table, key, NULL);
     } else if (rv == MDB_NOTFOUND) {

@@ -52,6 +52,26 @@ enum table {
 
 #define TXN_BLOCKS_HELD 8U
 
+#define TXN_KEY_SIZE_MAX 511 /* Bytes; LMDB's limit. No key is empty. */
+
+#define TXN_GROUP_ENDS_MAX 8U
+
+/* Of identity_pages.c: no entry of the group with this key has a first number above `highest`. */
+struct group_end {
+    uint8_t key[TXN_KEY_SIZE_MAX];
+    size_t key_size;
+    uint64_t highest;
+};
+
+/* What spares a write transaction searches from the root. It begins as zero with each. */
+struct txn_hints {
+    /* Each stays at the row that was used last. LMDB closes them with the transaction. */
+    MDB_cursor *records;
+    MDB_cursor *identities;
+    struct group_end ends[TXN_GROUP_ENDS_MAX];
+    size_t end_count;
+};
+
 struct txn {
     MDB_txn *mdb; /* NULL when none is open. */
     const MDB_dbi *tables;
@@ -66,6 +86,9 @@ struct txn {
     bool map_full;                   /* It was for want of room in the map, not on the disk. */
     uint64_t callers_version;        /* Of a writer: as store_callers_version(). */
     struct status status;            /* The first failure, or OK. */
+
+    /* Of the write transaction, also in a reader within it; otherwise NULL. */
+    struct txn_hints *hints;
 
     /* Of block_table.c: the decompressed blocks that rows may borrow from, and how many were read. */
     struct block_cache *block_cache;
@@ -85,8 +108,6 @@ void txn_fail(struct txn *txn, struct status status);
 /* Commit, or roll back if anything failed, and report the first failure. */
 MUST_USE struct status txn_commit(struct txn *txn);
 void txn_abort(struct txn *txn);
-
-#define TXN_KEY_SIZE_MAX 511 /* Bytes; LMDB's limit. No key is empty. */
 
 /* False when it is absent, cannot be a key, or after a failure. */
 bool txn_get(struct txn *txn, enum table table, struct slice key, struct slice *out);
@@ -137,6 +158,9 @@ bool scan_last(struct scan *scan);
 bool scan_seek(struct scan *scan, struct slice key); /* At or above the key. */
 bool scan_next(struct scan *scan);
 bool scan_previous(struct scan *scan);
+
+/* Go to the highest row below the key, with the checks of scan_seek(). */
+bool scan_below(struct scan *scan, struct slice key);
 void scan_close(struct scan *scan);
 
 /* Faster than scan_seek(), but damage may lead it to ANY row: only for rows that say which keys they cover. */

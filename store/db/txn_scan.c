@@ -182,6 +182,18 @@ bool scan_seek(struct scan *scan, struct slice key)
     return has_higher && expect(scan, is_below(key, scan->key));
 }
 
+bool scan_below(struct scan *scan, struct slice key)
+{
+    const bool has_lower =
+        jump(scan, key)
+            ? unseal(scan) && expect(scan, !is_below(scan->key, key)) && scan_previous(scan)
+            : scan_last(scan);
+    if (!has_lower) {
+        (void)expect(scan, !scan_first(scan) || !is_below(scan->key, key));
+    }
+    return has_lower && expect(scan, is_below(scan->key, key));
+}
+
 bool scan_near(struct scan *scan, struct slice key)
 {
     return jump(scan, key) && unseal(scan);

@@ -23,6 +23,8 @@ enum column { MAJOR, MINOR, SEQUENCE, COLUMNS };
 #define BOUND_SIZE 16U
 #define KEY_SIZE_MAX (5 + STORE_SERIAL_SIZE_MAX + STORE_RECORD_ID_SIZE_MAX + BOUND_SIZE)
 
+_Static_assert(KEY_SIZE_MAX <= TXN_KEY_SIZE_MAX, "it fits into struct group_end");
+
 /* A page that was split off leaves room for entries that arrive a little late. */
 #define SPLIT_PAGE_SIZE (BLOCK_PAGE_SIZE - BLOCK_PAGE_SIZE / 16)
 
@@ -198,6 +200,43 @@ static bool open_at(struct cursor *cursor, struct txn *txn, const struct group *
     return or_last && (has_landed ? scan_previous(scan) : scan_last(scan)) && read_page(cursor);
 }
 
+/* The end of this key's group, with UINT64_MAX until it is read; NULL if there is no room. */
+static struct group_end *find_end(struct txn_hints *hints, struct slice key)
+{
+    key.size -= BOUND_SIZE;
+    for (size_t i = 0; i < hints->end_count; i++) {
+        if (slice_equal(key, (struct slice){hints->ends[i].key, hints->ends[i].key_size})) {
+            return &hints->ends[i];
+        }
+    }
+    if (hints->end_count == TXN_GROUP_ENDS_MAX) {
+        return NULL;
+    }
+    struct group_end *end = &hints->ends[hints->end_count++];
+    memcpy(end->key, key.data, key.size);
+    end->key_size = key.size;
+    end->highest = UINT64_MAX;
+    return end;
+}
+
+/* Whether the number is known to be above all first numbers of the group. So are those of most new
+ * records, each of which is looked for three times. */
+static bool is_beyond(struct txn *txn, const struct group *group, uint64_t major)
+{
+    uint8_t storage[KEY_SIZE_MAX];
+    struct group_end *end =
+        txn->hints == NULL ? NULL : find_end(txn->hints, key_of(group, last_bound, storage));
+    if (end != NULL && end->highest == UINT64_MAX) {
+        struct cursor cursor;
+        const bool has_page = open_at(&cursor, txn, group, last_bound, true);
+        if (!failed(txn->status)) {
+            end->highest = has_page ? entry_at(&cursor, cursor.count - 1).numbers[MAJOR] : 0;
+        }
+        scan_close(&cursor.scan);
+    }
+    return end != NULL && major > end->highest;
+}
+
 /* The entries that have the first number of `from`. */
 struct walk {
     struct group group;
@@ -246,6 +285,9 @@ static uint64_t find(struct txn *txn, const struct group *group, struct entry wa
 {
     struct cursor cursor;
     uint64_t sequence = 0;
+    if (is_beyond(txn, group, wanted.numbers[MAJOR])) {
+        return 0;
+    }
     if (open_at(&cursor, txn, group, wanted, false)) {
         const size_t at = count_below(&cursor, wanted);
         if (at < cursor.count && compare_entries(entry_at(&cursor, at), wanted) == 0) {
@@ -272,6 +314,9 @@ void identity_pages_walk(struct txn *txn, const struct story_query *query, void 
         if (sequence != 0) {
             (void)visit(context, (struct revision){query->time_ms, sequence});
         }
+    }
+    if (is_beyond(txn, &walk.group, number)) {
+        return;
     }
     walk.from = (struct entry){{number, down ? query->below : query->from_revision}};
     if (down) {
@@ -467,6 +512,9 @@ static void change_pages(struct txn *txn, struct buffer *list, bool adds)
     }
     for (size_t done = 0; done < count && !failed(txn->status);) {
         done += change_page(txn, changes + done, count - done, adds);
+    }
+    if (txn->hints != NULL) {
+        txn->hints->end_count = 0;
     }
     buffer_release(list);
 }

@@ -6,6 +6,7 @@
 #include "record_block.h"
 
 #include <assert.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <zstd.h>
 
@@ -22,6 +23,23 @@ _Static_assert(HEADER_SIZE + BLOCK_RECORDS_MAX * PLACE_SIZE + BLOCK_SIZE_FULL +
                        (size_t)2 * STORE_RECORD_SIZE_MAX + STORE_KEYS_SIZE_MAX <=
                    BLOCK_SIZE_MAX,
                "any record fits into a block that is not full");
+
+/* A new context asks the processor for its features, which in a virtual machine adds a sixth to
+ * the decoding of a block. So the last one is kept for any thread; no result depends on it. */
+static ZSTD_CCtx *_Atomic spare_compressor;
+static ZSTD_DCtx *_Atomic spare_decompressor;
+
+static ZSTD_CCtx *take_compressor(void)
+{
+    ZSTD_CCtx *context = atomic_exchange(&spare_compressor, NULL);
+    return context != NULL ? context : ZSTD_createCCtx();
+}
+
+static ZSTD_DCtx *take_decompressor(void)
+{
+    ZSTD_DCtx *context = atomic_exchange(&spare_decompressor, NULL);
+    return context != NULL ? context : ZSTD_createDCtx();
+}
 
 static bool write_plain(const struct block_records *records, struct buffer *out)
 {
@@ -51,14 +69,17 @@ struct status record_block_encode(const struct block_records *records, struct ar
     struct buffer frame = {0};
     assert(records->count > 0 && records->count <= BLOCK_RECORDS_MAX);
     *out = (struct slice){0};
-    if (write_plain(records, &plain) && buffer_reserve(&frame, ZSTD_compressBound(plain.size))) {
+    ZSTD_CCtx *context = take_compressor();
+    if (context != NULL && write_plain(records, &plain) &&
+        buffer_reserve(&frame, ZSTD_compressBound(plain.size))) {
         /* With that much room, it fails only for want of memory. */
-        frame.size =
-            ZSTD_compress(frame.data, frame.capacity, plain.data, plain.size, COMPRESSION_LEVEL);
+        frame.size = ZSTD_compressCCtx(context, frame.data, frame.capacity, plain.data, plain.size,
+                                       COMPRESSION_LEVEL);
         if (!ZSTD_isError(frame.size)) {
             *out = arena_copy(arena, buffer_slice(&frame));
         }
     }
+    (void)ZSTD_freeCCtx(atomic_exchange(&spare_compressor, context));
     buffer_release(&plain);
     buffer_release(&frame);
     return out->data != NULL ? OK : fail(STATUS_NO_MEMORY, "compress records");
@@ -106,7 +127,7 @@ struct status record_block_decode(struct slice frame, struct record_block **out)
         return fail(STATUS_INVALID, "a block of records is not one frame of a valid size");
     }
     struct record_block *block = alloc_bytes(sizeof *block + (size_t)size);
-    ZSTD_DCtx *context = block == NULL ? NULL : ZSTD_createDCtx();
+    ZSTD_DCtx *context = block == NULL ? NULL : take_decompressor();
     if (context == NULL) {
         free(block);
         return fail(STATUS_NO_MEMORY, "decompress records");
@@ -114,7 +135,7 @@ struct status record_block_decode(struct slice frame, struct record_block **out)
     *block = (struct record_block){.size = (size_t)size};
     const size_t written =
         ZSTD_decompressDCtx(context, block->bytes, block->size, frame.data, frame.size);
-    (void)ZSTD_freeDCtx(context);
+    (void)ZSTD_freeDCtx(atomic_exchange(&spare_decompressor, context));
     if (written != block->size || !parse(block)) {
         free(block);
         return fail(STATUS_INVALID, "a block of records does not parse");

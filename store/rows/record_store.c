@@ -467,10 +467,7 @@ static void add_plain(struct story *story, const struct story_query *query)
                         story->down ? query->below : query->from_revision, storage);
     struct scan scan;
     scan_open(&scan, story->txn, TABLE_IDENTITY);
-    bool more = scan_seek(&scan, from);
-    if (story->down) {
-        more = more ? scan_previous(&scan) : scan_last(&scan);
-    }
+    bool more = story->down ? scan_below(&scan, from) : scan_seek(&scan, from);
     while (more && record_is_message(from, scan.key)) {
         const struct revision found = {
             .revision = big_endian_get((const uint8_t *)scan.key.data + scan.key.size - 8, 8),
