@@ -111,15 +111,60 @@ static uint64_t *find_messages(const struct selecting *selecting, const struct i
     return selection_messages(selecting->selection, all, count);
 }
 
+/* A key that proves a choice although not every match has it: "@example.com" also means subdomains. */
+static bool find_proof(const struct selecting *selecting, const struct search_choice *choice,
+                       struct index_key *out)
+{
+    const bool is_sender = choice->kind == RECORD_KEY_SENDER;
+    const enum record_key_kind kind =
+        is_sender ? RECORD_KEY_SENDER_DOMAIN : RECORD_KEY_RECIPIENT_DOMAIN;
+    struct record_key_list keys = {0};
+    if ((!is_sender && choice->kind != RECORD_KEY_RECIPIENT) ||
+        selecting->key_level < key_row_get(kind)->level ||
+        failed(record_question(choice->kind, choice->text, selecting->selection->arena, &keys)) ||
+        keys.count != 1 || keys.items[0].kind != RECORD_KEY_PARENT_DOMAIN) {
+        return false;
+    }
+    *out = (struct index_key){.kind = kind, .value = keys.items[0].value};
+    return true;
+}
+
 /* ---- Branches ---- */
 
-static bool is_sure(const struct selecting *selecting, const struct search_branch *branch)
+/* Those of the branch's candidates that surely match: `found` itself, a new set, or NULL for none. */
+static uint64_t *find_sure(const struct selecting *selecting, const struct search_branch *branch,
+                           uint64_t *found)
 {
-    bool found = !selecting->lacks_serials;
     for (size_t i = 0; i < selecting->plan->terms.count; i++) {
-        found = found && (branch->chosen[i] == NULL || branch->is_sure[i]);
+        struct index_key proof;
+        if (branch->chosen[i] == NULL || branch->is_sure[i]) {
+            continue;
+        }
+        if (!find_proof(selecting, branch->chosen[i], &proof)) {
+            return NULL;
+        }
+        uint64_t *proven = selection_new_set(selecting->selection);
+        (void)selection_narrow(selecting->selection, found, &proof, proven);
+        found = proven;
     }
-    return found;
+    return selecting->lacks_serials ? NULL : found;
+}
+
+static void add_candidates(struct selecting *selecting, const struct search_branch *branch,
+                           uint64_t *found)
+{
+    const struct selection *selection = selecting->selection;
+    uint64_t *sure = find_sure(selecting, branch, found);
+    if (sure != found) {
+        for (size_t i = 0; sure != NULL && !failed(selection->status) && i < selection->word_count;
+             i++) {
+            found[i] &= ~sure[i];
+        }
+        add_set(selection, &selecting->doubtful, found);
+    }
+    if (sure != NULL) {
+        add_set(selection, &selecting->sure, sure);
+    }
 }
 
 /* The messages with all its keys; and those that have a stand-in, and the keys that none lacks. */
@@ -144,8 +189,7 @@ static void add_branch(struct selecting *selecting, const struct search_branch *
         add_set(selection, &selecting->doubtful, find_messages(selecting, keys + 1, firm_count));
         return;
     }
-    add_set(selection, is_sure(selecting, branch) ? &selecting->sure : &selecting->doubtful,
-            find_messages(selecting, query.keys, query.key_count));
+    add_candidates(selecting, branch, find_messages(selecting, query.keys, query.key_count));
     for (size_t i = 0; i < query.key_count; i++) {
         if (stand_ins[i].kind == STAND_IN_KEY) {
             keys[0] = stand_ins[i].key;
@@ -190,6 +234,11 @@ static void compare_choice(const struct selecting *selecting, const struct searc
         with_keys = found;
     }
     unite(selection, search_choice_is_key(choice) ? sets->matching : sets->possible, with_keys);
+    struct index_key proof;
+    if (find_proof(selecting, choice, &proof)) {
+        (void)selection_narrow(selection, selecting->sure, &proof, sets->scratch[0]);
+        unite(selection, sets->matching, sets->scratch[0]);
+    }
 }
 
 /* Keep the sure messages that surely pass the term. Those that only might become doubtful. */

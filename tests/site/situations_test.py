@@ -445,6 +445,14 @@ def the_way_of_mail(one: Gateway) -> None:
     one.finds("kim@safe.test, max@plain.test", 1, 3)
 
 
+def at_a_domain(one: Gateway) -> None:
+    """Keys prove the domain itself. A subdomain matches too, and the other party's domain does not."""
+    for mid, (sender, to) in enumerate((("x.test", "y.test"), ("a.x.test", "b.y.test"), ("y.test", "x.test")), 1):
+        one.feed(at(0, *arrives(mid, "Order", f"ann@{to}", sender=f"mia@{sender}"), *leaves(mid)))
+    for text in ("from:x.test", "to:y.test", "from:x.test to:y.test", "class:mail -to:x.test"):
+        one.finds(text, 1, 2)
+
+
 def wrapped_links(one: Gateway) -> None:
     link = "https://login.pay.test/sso?a=1"
     cisco = f"https://secure-web.cisco.com/1aBc/{urllib.parse.quote(link, '')}"
@@ -508,7 +516,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
     rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
-    capped_by_earlier_release)
+    capped_by_earlier_release, at_a_domain)
 
 
 def wrapped_links_while_held(world: World, previous: str) -> None:
