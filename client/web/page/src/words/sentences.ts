@@ -1878,8 +1878,8 @@ export const sentences = {
   plan_records: ['{kind}: {n} {n:record|records}', '{kind}: {n} 件'],
   plan_about_records: ['{kind}: about {n} {n:record|records}', '{kind}: 約 {n} 件'],
   plan_seems_younger: [
-    'By this computer’s clock, some of these records are not that old. Check the leader’s clock before you delete them.',
-    'このコンピュータの時計では、まだ保持期間を過ぎていないレコードが含まれています。削除する前にリーダーの時計を確認してください。',
+    'By this computer’s clock, some of these records are not due. Check the leader’s clock before you delete them.',
+    'このコンピュータの時計では、削除の対象にならないレコードが含まれています。削除する前にリーダーの時計を確認してください。',
   ],
   about_n: ['about {n}', '約 {n}'],
   older_than_days: ['Older than {n} {n:day|days}', '保持期間（{n} 日）を超過'],
