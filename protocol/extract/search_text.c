@@ -133,6 +133,10 @@ static const char *read_key(struct reader *reader)
     if (key == NULL) {
         key = search_key_find(name);
     }
+    if ((says(name, "cc") || says(name, "bcc")) &&
+        memchr(colon, '@', (size_t)(reader->end - colon)) != NULL) {
+        key = "to";
+    }
     const char *value = after_blanks(colon + 1, reader->end);
     if (key == NULL && looks_like_key(name, colon + 1, word_end)) {
         reader->status = search_key_refuse(name, SEARCH_TEXT_KEYS " since until",
@@ -225,6 +229,40 @@ static bool takes_words(const struct reader *reader, const char *key)
            strcmp(key, "header_from") != 0 && key != since_key && key != until_key;
 }
 
+static bool is_person_key(const char *key)
+{
+    return strcmp(key, "from") == 0 || strcmp(key, "to") == 0 ||
+           strcmp(key, SEARCH_KEY_ADDRESS) == 0;
+}
+
+/* An address as it stands in a sentence, or with the "@" of Japanese keyboards. Other values stay. */
+static struct slice clean_address(struct slice value, struct arena *arena)
+{
+    static const char *const wide_at[] = {"＠", NULL};
+    const char *end = (const char *)value.data + value.size;
+    char *out = arena_alloc(arena, value.size + 1, 1);
+    size_t size = 0;
+    if (out == NULL) {
+        return value;
+    }
+    for (const char *at = value.data; at < end; at++) {
+        out[size++] = *at;
+        if (mark_at(at, end, wide_at) > 0) {
+            out[size - 1] = '@';
+            at += strlen(wide_at[0]) - 1;
+        } else if ((unsigned char)*at > '~' || *at == '/') {
+            return value;
+        }
+    }
+    const char *domain = strchr(out, '@');
+    if (domain == NULL || strchr(domain, '.') == NULL) {
+        return value;
+    }
+    size -= out[size - 1] == '.';
+    const bool is_quoted = out[0] == '\'' && out[size - 1] == '\'';
+    return is_quoted ? between(out + 1, out + size - 1) : between(out, out + size);
+}
+
 static void read_value(struct reader *reader, struct token *token)
 {
     token->is_quoted = mark_at(reader->at, reader->end, quotes) > 0;
@@ -236,6 +274,9 @@ static void read_value(struct reader *reader, struct token *token)
         const bool is_subject = token->key != NULL && strcmp(token->key, "subject") == 0;
         const char *comma = is_subject ? end : end_of_list_value(reader, end);
         token->value = between(reader->at, comma);
+        if (token->key == NULL || is_person_key(token->key)) {
+            token->value = clean_address(token->value, reader->arena);
+        }
         token->has_comma = comma < end;
         reader->at = comma;
     }
@@ -381,12 +422,6 @@ static bool has_at(const struct token *token)
     return token->value.size > 0 && memchr(token->value.data, '@', token->value.size) != NULL;
 }
 
-static bool is_person_key(const char *key)
-{
-    return strcmp(key, "from") == 0 || strcmp(key, "to") == 0 ||
-           strcmp(key, SEARCH_KEY_ADDRESS) == 0;
-}
-
 /* The number of tokens in a name with its <address>; 0 if they begin with none. */
 static size_t count_mailbox(const struct token *tokens, size_t count, struct arena *arena)
 {
@@ -485,6 +520,9 @@ static struct status add_terms(const struct token *tokens, size_t count, struct 
     for (size_t i = 0, used = 0; i < count; i += used) {
         struct search_term term;
         struct status status = read_term(&tokens[i], count - i, arena, &term, &used);
+        if (used == 1 && i > 0 && i + 1 < count && is_word(&tokens[i], "and")) {
+            continue;
+        }
         if (is_filler(&term, status)) {
             filler = status;
         } else if (failed(status)) {

@@ -65,7 +65,12 @@ static const char *const understood[][2] = {
     {"to:a@x.test、b@y.test", "recipient a@x.test|recipient b@y.test;"},
     {"user:cn=ann,ou=staff", "user cn=ann,ou=staff;"},
     {"policy:Sales,EU, Staff", "policy Sales,EU|policy Staff;"},
+    {"to:'a@x.test', b＠y.test, c@z.test.",
+     "recipient a@x.test|recipient b@y.test|recipient c@z.test;"},
+    {"会議＠東京", "word 会議＠東京;"},
+    {"sender:ann and to:bob black and white", "sender ann;recipient bob;word black and white;"},
     /* Pasted headers. */
+    {"Cc: a@x.test", "recipient a@x.test;"},
     {"Ann Lee <a@x.test>", "sender a@x.test|recipient a@x.test|from a@x.test;"},
     {"From: \"Lee, Ann\" <a@x.test> To: Bob Ito <b@y.test>",
      "sender a@x.test|from a@x.test;recipient b@y.test;"},

@@ -132,6 +132,7 @@ static void read_plain(struct scan *scan, uint64_t number)
     judge(scan->txn, is_at(scan, scan_seek(scan, key) && scan_next(scan), next + 2));
     judge(scan->txn,
           is_at(scan, scan_seek(scan, key) ? scan_previous(scan) : scan_last(scan), next - 2));
+    judge(scan->txn, is_at(scan, scan_below(scan, key), next - 2));
     judge(scan->txn, is_at(scan, scan_first(scan), 2));
 }
 
