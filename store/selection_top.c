@@ -109,21 +109,12 @@ static bool keep_tally(struct store *store, struct txn *txn, struct value_tally 
     return true;
 }
 
-/* Summarise the cover, and add it to the bounds. Once wider summaries have failed, the values are
- * spread evenly, and whole counts spare reading the records again. False if nothing was added. */
-static bool summarise(struct ranking *ranking, struct txn *txn, struct summary *summary)
+static bool summarise(struct selection *selection, struct txn *txn, struct summary *summary)
 {
-    struct selection *selection = ranking->selection;
     struct value_table table = {.seed = selection->seed};
     const struct value_tally tally = {summary, &table};
     selection_tally(selection, txn, summary, &table);
-    const bool is_added = ranking->basis == BASIS_CLOSE_SUMMARIES &&
-                          value_table_merge_small(&ranking->bounds, &table);
-    const bool is_kept = keep_tally(selection->store, txn, tally);
-    if (is_kept && !is_added) {
-        ranking->floor_sum += value_summary_add(summary, &ranking->bounds);
-    }
-    return is_added || is_kept;
+    return keep_tally(selection->store, txn, tally);
 }
 
 static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t *wanted,
@@ -138,7 +129,9 @@ static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t
     memcpy(summary->cover, wanted, sizeof summary->cover);
     if (ranking->bounds.is_full || !selection_has_time(ranking->selection)) {
         ranking->is_partial = true;
-    } else if (ranking->basis == BASIS_RECORDS || !summarise(ranking, txn, summary)) {
+    } else if (ranking->basis != BASIS_RECORDS && summarise(ranking->selection, txn, summary)) {
+        ranking->floor_sum += value_summary_add(summary, &ranking->bounds);
+    } else {
         selection_tally(ranking->selection, txn, summary, &ranking->bounds);
     }
 }

@@ -89,19 +89,6 @@ size_t value_table_add(struct value_table *table, struct slice value, uint64_t c
     return (slot != 0 ? slot : table->count) - 1;
 }
 
-bool value_table_merge_small(struct value_table *table, const struct value_table *other)
-{
-    const size_t size = (table->count + other->count) * sizeof(struct value_entry) +
-                        table->values_size + other->values_size;
-    if (other->is_full || size > VALUE_TABLE_SIZE_MAX / 8) {
-        return false;
-    }
-    for (size_t i = 0; i < other->count; i++) {
-        (void)value_table_add(table, other->entries[i].value, other->entries[i].count);
-    }
-    return true;
-}
-
 static int compare_entries(const void *left, const void *right)
 {
     const struct value_entry *l = left;

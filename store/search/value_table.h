@@ -40,9 +40,6 @@ struct value_table {
 /* Add `count` to the value's entry. The value is copied. Returns the entry's index, unless `is_full`. */
 size_t value_table_add(struct value_table *table, struct slice value, uint64_t count);
 
-/* Add all of `other`, if both together are small. False if nothing was added. */
-bool value_table_merge_small(struct value_table *table, const struct value_table *other);
-
 /* Sort the entries: the highest count first, equal ones by value. Nothing may be added after it. */
 void value_table_sort(struct value_table *table);
 
