@@ -322,7 +322,9 @@ function Open({ of, anchor, next }: { of: Observable; anchor: Element; next: (ne
         </div>
       )}
       <Item icon="mail" short="M" act={() => go(messagesOf(of))}>
-        {typeof count === 'number' ? t('show_counted', { count: mailAndWeb(count, requests, uncounted) }) : t('show_messages')}
+        {typeof count === 'number'
+          ? t('show_counted', { count: mailAndWeb(count, requests, uncounted) })
+          : t('show_messages')}
       </Item>
       <HeldItem of={of} />
       {exists('report.affected') && (

@@ -11,9 +11,9 @@ import { tell } from '../show/notice';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
 import type { Answer, Entry, Observable } from '../wire/types';
+import { messagesIn } from '../words/counts';
 import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
-import { messagesIn } from '../words/counts';
 import { current } from './current';
 import { useOwnDomains } from './own_domains';
 

@@ -25,9 +25,9 @@ import { caseFile } from '../wire/files';
 import { exists, mayCall } from '../wire/session';
 import type { Answer, Case, CaseObservable, Wave } from '../wire/types';
 import { actorName } from '../words/audit_text';
+import { messagesIn } from '../words/counts';
 import { outcomeText } from '../words/trouble';
 import { number, t } from '../words/words';
-import { messagesIn } from '../words/counts';
 import { Affected } from './affected';
 import { Handling } from './case_handling';
 import { arrival, CaseReport } from './case_report';
@@ -147,7 +147,9 @@ function Matches({ of: { type, value, messages, requests = 0, uncounted } }: { o
   }
   return (
     <>
-      <a href={link(uncounted === messages - requests ? '' : 'mail')}>{number(messagesIn(messages, requests, uncounted))}</a>
+      <a href={link(uncounted === messages - requests ? '' : 'mail')}>
+        {number(messagesIn(messages, requests, uncounted))}
+      </a>
       {requests > 0 && (
         <div class="nowrap">
           <a href={link('web')}>

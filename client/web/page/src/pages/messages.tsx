@@ -47,7 +47,7 @@ function folded(records: StoredRecord[]): StoredRecord[] {
     const copies = (record.relations ?? [])
       .filter(one => one.relation === 'rewritten_as' || one.relation === 'split_into')
       .flatMap(one => byNumber.get(`${one.mid} ${record.serial}`) ?? [])
-      .filter(copy => copy.record.relations?.some(one => one.relation.endsWith('_from') && one.mid === record.mid));
+      .filter(copy => copy.record.relations?.some(one => one.relation?.endsWith('_from') && one.mid === record.mid));
     return (
       copies.length === 0 ||
       record.disposition !== 'split' ||
