@@ -16,6 +16,15 @@
 /* Revisions that one search puts together, some hundred milliseconds; then the page is short. */
 #define SEARCH_REVISIONS_MAX 20000
 
+/* What handle_delivery.c adds to the params. */
+struct paging {
+    bool ends_at_match;
+};
+static const struct codec_field paging_fields[] = {
+    CODEC_OPTIONAL(struct paging, 1, ends_at_match, CODEC_BOOL, 1),
+};
+static const struct codec paging_codec = CODEC(struct paging, "paging", paging_fields);
+
 struct search {
     struct record_page page; /* First. */
     struct search_plan plan;
@@ -24,6 +33,7 @@ struct search {
     struct message_finder finder;
     /* The finder as it begins. */
     struct message_finder start;
+    struct paging paging;
 };
 
 static struct status add_message(void *context, const struct message_story *story)
@@ -46,6 +56,26 @@ static bool find_some(struct search *search, struct status *status)
            finder->position.sequence != 0 &&
            (search->page.view.records.count == 0 || found_count > search->page.limit ||
             finder->is_at_cut);
+}
+
+/* Addresses share the key of their domain with links and web requests. A page that ended at a record
+ * which does not match would tell the help desk of that record. */
+static struct status fill_page(struct search *search)
+{
+    struct message_finder *finder = &search->finder;
+    struct status status = OK;
+    finder->revision_max = 0;
+    while (!failed(status) && !finder->is_full && finder->position.sequence != 0) {
+        if (message_finder_is_spent(finder)) {
+            finder->position = finder->last_visited;
+            return search->page.view.records.count > 0
+                       ? OK
+                       : fail_as("delivery_slow", STATUS_REFUSED,
+                                 "the search takes too long\nAdd a whole address.");
+        }
+        (void)find_some(search, &status);
+    }
+    return status;
 }
 
 /* The last stored record below a sequence, or of all with 0. Zero if there is none. */
@@ -126,6 +156,9 @@ static struct status find_messages(struct record_page *page)
     }
     for (int i = 0; i < SEARCH_ROUNDS_MAX && !failed(status) && find_some(search, &status); i++) {
     }
+    if (!failed(status) && search->paging.ends_at_match) {
+        status = fill_page(search);
+    }
     note_deleted(&page->job.reach, &search->plan);
     page->view.next = position->sequence;
     page->view.next_time_ms = position->time_ms;
@@ -161,6 +194,10 @@ void handle_records_search(struct call *call)
         .visit = add_message,
     };
     struct status status = search_plan_of(&params, &search->page.arena, &search->plan);
+    if (!failed(status) && call->params.size > 0) {
+        status = codec_decode(&paging_codec, CODEC_NAMES, buffer_slice(&call->params), &call->arena,
+                              &search->paging);
+    }
     if (!failed(status) && search->plan.branch_count == 1) {
         search->query = search_plan_query(&search->plan, search->plan.branches);
         search->page.job.query = &search->query;

@@ -644,6 +644,7 @@ export interface Deliveries {
   next?: number;
   next_time?: Time;
   incomplete: boolean;
+  recipients_cut?: boolean;
   deleted_before: Time;
 }
 
