@@ -1311,6 +1311,10 @@ export const sentences = {
     'The mail quotes or holds another, which was not examined.',
     'このメールに引用または添付された別のメールは調べていません。',
   ],
+  guess_own_sender: [
+    'The sender is one of yours. If this is a report, the mail in it was not read: drop that mail’s .eml file, or paste its headers.',
+    '送信者は組織内のアドレスです。これが報告メールの場合、元のメールは読み取れていません。元のメールの .eml ファイルをドロップするか、ヘッダーを貼り付けてください。',
+  ],
   guess_short_history: [
     'The logs begin only {n} {n:day|days} earlier, so common things may seem new.',
     'ログが {n} 日前からしかないため、よくあるものも新規に見える場合があります。',
