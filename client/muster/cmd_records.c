@@ -13,6 +13,7 @@
 #include "cli_terms.h"
 #include "cmd.h"
 #include "protocol/csv.h"
+#include "protocol/mail_report.h"
 #include "protocol/record_outcome.h"
 #include "protocol/search_terms.h"
 
@@ -236,17 +237,18 @@ static int list_requests(struct cli *cli, const struct codec_list *found, bool c
                      : output_list(cli, &codec, &list, request_columns, count, "");
 }
 
-/* Whether the row's message was rewritten, and another row shows what became of it. */
+/* Whether the row's message was rewritten or split, and another row shows what became of it. */
 static bool is_folded(const struct codec_list *found, const struct message_record *original)
 {
     const struct message_relation *relations = original->relations.items;
     const struct rpc_record *rows = found->items;
     bool has_copy = false;
-    if (!message_was_rewritten(original) || !record_is_replaced(original)) {
+    if (!record_is_replaced(original)) {
         return false;
     }
     for (size_t i = 0; i < original->relations.count; i++) {
-        const bool is_to_copy = slice_equal(relations[i].relation, slice_of("rewritten_as"));
+        const bool is_to_copy = slice_equal(relations[i].relation, slice_of("rewritten_as")) ||
+                                slice_equal(relations[i].relation, slice_of("split_into"));
         for (size_t row = 0; is_to_copy && !has_copy && row < found->count; row++) {
             const struct message_record *copy = &rows[row].record;
             has_copy = copy->mid == relations[i].mid &&
@@ -255,6 +257,11 @@ static bool is_folded(const struct codec_list *found, const struct message_recor
         }
     }
     return has_copy;
+}
+
+static bool is_for_people(const struct cli *cli)
+{
+    return cli->terminal && !cli->wide && !cli->csv && !cli->json;
 }
 
 static int list_for_people(struct cli *cli, const struct codec_list *found, struct found *rows)
@@ -283,7 +290,7 @@ static int list_messages(struct cli *cli, const struct codec_list *found, bool c
     if (!done) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
     }
-    if (cli->terminal && !cli->wide && !cli->csv) {
+    if (is_for_people(cli)) {
         return list_for_people(cli, found, rows);
     }
     const struct codec_list list = {.items = rows, .count = found->count};
@@ -421,7 +428,8 @@ static void print_offer(struct cli *cli, const struct rpc_offer *offer)
         (void)fprintf(stderr, "%s rejected connection%s from %s,",
                       output_count(offer->count, count), offer->count == 1 ? "" : "s", value);
     } else {
-        print_found(offer->count - offer->requests, offer->requests);
+        print_found(rpc_count_messages(offer->count, offer->requests, offer->uncounted),
+                    offer->requests);
     }
     (void)fprintf(
         stderr, " found by: %s%s\n", output_safe(&cli->arena, offer->query),
@@ -480,6 +488,7 @@ static int run_records_search(struct cli *cli)
     if (search.limit == 0 || search.limit > SEARCH_ROWS_MAX) {
         return cli_usage(cli, "--limit must be 1 to %d, or all with -o csv", SEARCH_ROWS_MAX);
     }
+    search.hide_browsing = is_for_people(cli);
     int exit_code = find_records(cli, &search, &records);
     if (exit_code == 0 && !records.more) {
         /* There is no next page. Scripts find the lowest sequence here, as in earlier releases. */

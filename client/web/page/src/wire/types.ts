@@ -434,6 +434,7 @@ export interface Search extends Partial<Key> {
   since?: Time;
   until?: Time;
   newest?: boolean /* Of each message its newest revision only. */;
+  hide_browsing?: boolean /* Words alone find no web requests. */;
   before_sequence?: number;
   before_time?: Time;
   limit?: number;
@@ -453,6 +454,7 @@ export interface Offer extends Key {
   count: number;
   at_least?: boolean;
   requests?: number;
+  uncounted?: number;
 }
 
 type WebList = 'clicked' | 'blocked' | 'same_host' | 'familiar';
@@ -642,6 +644,7 @@ export interface Deliveries {
   next?: number;
   next_time?: Time;
   incomplete: boolean;
+  recipients_cut?: boolean;
   deleted_before: Time;
 }
 
@@ -670,6 +673,8 @@ export interface Count {
   count: number | null;
   /* So many of them are web requests. */
   requests?: number;
+  /* So many are mail that reports do not count, such as the originals of copies. */
+  uncounted?: number;
   freshness: Freshness;
 }
 
@@ -735,7 +740,8 @@ export interface CaseObservable extends Observable {
   messages?: number | null;
   last_seen?: Time;
   requests?: number;
-  days?: { messages: number; requests?: number }[];
+  uncounted?: number;
+  days?: { messages: number; requests?: number; uncounted?: number }[];
 }
 
 export interface Activity {

@@ -1311,6 +1311,10 @@ export const sentences = {
     'The mail quotes or holds another, which was not examined.',
     'このメールに引用または添付された別のメールは調べていません。',
   ],
+  guess_own_sender: [
+    'The sender is one of yours. If this is a report, the mail in it was not read: drop that mail’s .eml file, or paste its headers.',
+    '送信者は組織内のアドレスです。これが報告メールの場合、元のメールは読み取れていません。元のメールの .eml ファイルをドロップするか、ヘッダーを貼り付けてください。',
+  ],
   guess_short_history: [
     'The logs begin only {n} {n:day|days} earlier, so common things may seem new.',
     'ログが {n} 日前からしかないため、よくあるものも新規に見える場合があります。',
@@ -1878,8 +1882,8 @@ export const sentences = {
   plan_records: ['{kind}: {n} {n:record|records}', '{kind}: {n} 件'],
   plan_about_records: ['{kind}: about {n} {n:record|records}', '{kind}: 約 {n} 件'],
   plan_seems_younger: [
-    'By this computer’s clock, some of these records are not that old. Check the leader’s clock before you delete them.',
-    'このコンピュータの時計では、まだ保持期間を過ぎていないレコードが含まれています。削除する前にリーダーの時計を確認してください。',
+    'By this computer’s clock, some of these records are not due. Check the leader’s clock before you delete them.',
+    'このコンピュータの時計では、削除の対象にならないレコードが含まれています。削除する前にリーダーの時計を確認してください。',
   ],
   about_n: ['about {n}', '約 {n}'],
   older_than_days: ['Older than {n} {n:day|days}', '保持期間（{n} 日）を超過'],
