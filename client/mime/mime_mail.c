@@ -276,6 +276,12 @@ static char *decode_text(struct body *body, GMimeObject *part, struct slice cont
     const bool is_wide = content.size >= 2 && (memcmp(content.data, "\xFF\xFE", 2) == 0 ||
                                                memcmp(content.data, "\xFE\xFF", 2) == 0);
     const char *charset = is_wide ? "UTF-16" : charset_of(part);
+    unsigned char *shifted = g_malloc(content.size);
+    const size_t shifted_size = text_jis_to_cp932(charset, content, shifted);
+    if (shifted_size > 0) {
+        charset = "CP932";
+        content = (struct slice){shifted, shifted_size};
+    }
     GMimeFilter *filter = charset != NULL ? g_mime_filter_charset_new(charset, "UTF-8") : NULL;
     GMimeStream *memory = g_mime_stream_mem_new();
     GMimeStream *stream = g_mime_stream_filter_new(memory);
@@ -285,6 +291,7 @@ static char *decode_text(struct body *body, GMimeObject *part, struct slice cont
     }
     (void)g_mime_stream_write(stream, content.data, content.size);
     (void)g_mime_stream_flush(stream);
+    g_free(shifted);
     const GByteArray *bytes = g_mime_stream_mem_get_byte_array(GMIME_STREAM_MEM(memory));
     char *text = g_malloc0((size_t)bytes->len + 1);
     size_t size = 0;
@@ -350,7 +357,7 @@ static void read_text(struct body *body, GMimeObject *part, struct slice content
         text = replace_all(text, " \\r?\\n>* ?", "");
     }
     mime_text_find_links(reading, body->mail, text);
-    if (is_file) {
+    if (is_file && !has_type(part, "text", "plain")) {
         g_free(text);
     } else {
         g_ptr_array_add(body->texts, text);
@@ -545,8 +552,7 @@ static void read_file(struct walk *walk, struct slice file)
         read_message(walk, message, NULL, 0);
         g_object_unref(message);
     } else {
-        const struct slice text = mime_text_keep(&walk->reading, file, MIME_TEXT_SIZE_MAX);
-        mime_text_find_quoted(&walk->reading, text.data, (struct slice){0}, 0);
+        mime_text_find_saved(&walk->reading, slice_cut(file, MIME_TEXT_SIZE_MAX));
     }
 }
 

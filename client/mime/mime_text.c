@@ -11,8 +11,8 @@
 #include <strings.h>
 
 #include "base/typed_text.h"
-#include "encoded_words.h"
 #include "mime_date.h"
+#include "parse/encoded_words.h"
 #include "protocol/link.h"
 #include "protocol/pivot.h"
 

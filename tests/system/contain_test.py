@@ -427,6 +427,8 @@ class Test:
         self.two.state(requests=[])
         done = self.contain("sender:new@other.example", *ACT, expect=EXIT_REFUSED)
         check("paused" in done["plan"]["no_actions"] and done["case"], f"while paused: {done}")
+        contains(self.node.muster("case", "contain", "sender:new@other.example", *ACT, expect=EXIT_REFUSED),
+                 "since a restore\n  how to fix: An administrator")
         check_equal("calls while paused", self.two.state()["requests"], [])
 
 

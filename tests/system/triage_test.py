@@ -360,6 +360,27 @@ def forms(analyst: Analyst) -> None:
         check("signature.test" not in json.dumps(answer["features"]), f"{name} has the reporter's link")
         check_equal(f"{name} is a guess", "by_subject" in guesses(answer), key == "subject")
     check(json.loads(analyst.node.muster("triage", "-", "-o", "json", secret=REPORTED))["found"], "standard input")
+    quoted_blocks(analyst)
+
+
+def quoted_blocks(analyst: Analyst) -> None:
+    def report(content: bytes, kind: str = "charset=utf-8") -> str:
+        return with_part("ann@home.example", f"text/plain; {kind}", content)
+
+    block = "差出人: HR <hr@home.example>\r\n件名: 給与の確認\r\n"
+    headers = REPORTED.partition("\r\n\r\n")[0].encode()
+    for name, mail in (
+            ("wrapped by Gmail", report(block.replace("<", "<\r\n").encode())),
+            ("another header between", report(block.replace("件名", "Resent-From: a@b.test\r\n件名").encode())),
+            ("other blanks", report(block.replace(": ", "\u00a0:\u3000").encode())),
+            ("pasted headers", report(headers)), ("attached headers", report(headers, "name=headers.txt")),
+            ("saved as text", block.encode("cp932")),
+            ("narrow kana", report(block.replace("給", "[ｶﾞｲﾌﾞ]給").encode("iso2022_jp_ext"), "charset=iso-2022-jp"))):
+        answer = analyst.ask(mail)
+        check_equal(name, (answer["message"]["mid"], "own_sender" in guesses(answer)), (PHISH, False))
+    check_equal("a subject with narrow kana", answer["mails"][1]["subject"], "[ｶﾞｲﾌﾞ]給与の確認")
+    zipped = with_part("ann@home.example", "application/zip; name=mail.zip", b"PK\3\4 packed")
+    check("own_sender" in guesses(analyst.ask(zipped, expect=1)), "a report whose mail was not read")
 
 
 def look_alikes(analyst: Analyst) -> None:
