@@ -180,7 +180,8 @@ def source(sender: str, to: str, subject: str, body: str = "", at: int = NOON, *
 def with_part(sender: str, kind: str, content: bytes, **headers: str) -> str:
     return source(sender, "help@home.example", "Scan", Content_Type="multipart/mixed; boundary=cut", **headers,
                   body=f"--cut\r\n\r\nSee https://signature.test/\r\n--cut\r\nContent-Type: {kind}\r\n"
-                       f"Content-Transfer-Encoding: base64\r\n\r\n{base64.encodebytes(content).decode()}--cut--\r\n")
+                       f"Content-Transfer-Encoding: base64\r\n\r\n{base64.encodebytes(content).decode()}"
+                       "\r\n--cut--\r\n")
 
 
 def forwarded(block: str, zone: str, hours: int, kind: str = "text/plain") -> str:
