@@ -43,7 +43,7 @@ struct search_plan {
     /* Of a report: the key of kind class that its messages have, such as "mail" or "incoming". A
      * message whose copies count instead has none. Empty in a search; a walk ignores it. */
     struct slice counted;
-    /* The search is only words without a key, so a term was added that excludes web requests. */
+    /* For `hide_browsing` of the request, a last term was added that excludes web requests. */
     bool hides_requests;
 
     const struct search_branch *branches;
@@ -92,6 +92,12 @@ uint64_t search_plan_key_level(const struct search_plan *plan);
 MUST_USE struct status search_plan_note_gaps(const struct search_plan *plan,
                                              const struct key_row *ranked, struct store *store,
                                              struct rpc_freshness *freshness);
+
+/* Whether recipients that are not stored could change the answer. `ranked` is as above. */
+bool search_plan_needs_recipients(const struct search_plan *plan, const struct key_row *ranked);
+
+/* The plan without the terms that such recipients could decide. Its branch has no keys. */
+struct search_plan search_plan_any_recipient(const struct search_plan *plan);
 
 /* Whether one key says all that the choice asks for. */
 bool search_choice_is_key(const struct search_choice *choice);

@@ -71,8 +71,8 @@ def released_by(mid: int, copy: int, recipient: str) -> list[str]:
 
 
 class Gateway:
-    def __init__(self, site: Installation, serial: str) -> None:
-        self.site, self.serial = site, serial
+    def __init__(self, site: Installation, serial: str, **params: bool) -> None:
+        self.site, self.serial, self.params = site, serial, params
 
     def feed(self, lines: list[str], *options: str) -> None:
         """By a feed that knows nothing of the earlier files."""
@@ -81,7 +81,7 @@ class Gateway:
         self.site.run("muster-feed", *(options or ("--serial", self.serial)), log, zone="UTC")
 
     def call(self, method: str, text: str) -> Row:
-        return self.site.node.call(method, {"key": "query", "value": text, "serial": self.serial})
+        return self.site.node.call(method, {"key": "query", "value": text, "serial": self.serial, **self.params})
 
     def rows(self, text: str = "") -> list[Row]:
         """Oldest first. The count agrees."""
@@ -240,6 +240,29 @@ def rewritten_with_unknown_recipient(one: Gateway) -> None:
     one.same("what scripts read", (piped[0].split()[0], len(piped)), ("SEQUENCE", 3))
 
 
+def one_wave(one: Gateway) -> None:
+    """Four messages reach somebody; two originals do not."""
+    sender = "hr@one-wave.test"
+    split = [line for copy, to in ((5, ANN), (6, BOB)) for line in (
+        f"MID 4 was split creating MID {copy} due to a per-recipient policy P{copy} in the inbound table",
+        *envelope(copy, 0, sender, to))]
+    one.feed(at(0, *arrives(1, "Pay", ANN, sender=sender), *leaves(1),
+                *arrives(2, "Pay", CARLA, sender=sender), *rewritten(2, 3), *leaves(3),
+                *arrives(4, "Pay", ANN, BOB, sender=sender), *split, finishes(4), *leaves(5), *leaves(6)))
+    count = one.call("report.count", "one-wave.test")
+    one.same("the count", (count["count"], count.get("uncounted")), (6, 2))
+    one.same("the report", one.top("sender"), {sender: 4})
+    one.same("the table", one.on_terminal("records", "search", f"sender:{sender}").count(" Pay "), 4)
+    (row,) = one.site.node.call("report.indicators", {"text": "one-wave.test"})["rows"]
+    one.same("the indicator", row["messages"], 4)
+    (row,) = case_of(one, "domain", "one-wave.test")["observables"]
+    one.same("the case", (row["messages"], row.get("uncounted")), (6, 2))
+
+
+def case_of(one: Gateway, kind: str, value: str) -> Row:
+    return one.site.node.call("case.new", {"title": value, "observables": [{"type": kind, "value": value}]})["case"]
+
+
 def alias_after_rotation(one: Gateway) -> None:
     files = [at(0, *arrives(1, "Help", "support@corp.example")[:4]),
              at(1, f"Alias match: MID 1 RID 0 recipient support@corp.example mapped to {[ANN, BOB]}",
@@ -353,6 +376,15 @@ def bounces_come_last(one: Gateway) -> None:
         gateway.finds("reason:other")
 
 
+def capped_by_earlier_release(one: Gateway) -> None:
+    start_ms = round(JUNE) * 1000
+    one.site.node.call("records.submit", {"feed": "earlier", "records": [
+        {"serial": one.serial, "mid": count, "revision": 1, "start_ms": start_ms, "last_ms": start_ms, "complete": True,
+         "disposition": "delivered", "recipients": people(100), "recipient_count": count, "cut": True}
+        for count in (100, 300)]})
+    one.same("the notes", [lacks_recipients(one, f"to:{ANN} mid:{mid}") for mid in (100, 300)], [False, True])
+
+
 def removed_for_many(one: Gateway) -> None:
     everyone = people(300)
     removals = [f"Message 1 was processed with 'Delete' remedial action for recipient '{to}' in batch 'june'. "
@@ -381,6 +413,10 @@ def beyond_the_roster(one: Gateway) -> None:
     for text, lacks in ((last, True), (f"{last} from:mia", True), ("recipient_domain:far.test", True),
                         (f"{last} mid:2", False), (f"{last} since:2025-06-05", False), ("from:mia", False)):
         one.same(f"the note of {text}", lacks_recipients(one, text), lacks)
+    for kind, value, lacks in (("domain", "far.test", True), ("ip", "203.0.113.40", False)):
+        answers = (case_of(one, kind, value), one.site.node.call("report.indicators", {"text": value}))
+        one.same(f"the notes of {value}", [told["freshness"].get("recipients_cut", False) for told in answers],
+                 [lacks, lacks])
     seen = one.on_terminal("report", "affected", last)
     one.same("the notes", seen.count("more recipients than are stored"), 1)
     for key in ("recipient", "recipient_domain"):
@@ -409,6 +445,14 @@ def the_way_of_mail(one: Gateway) -> None:
     one.finds("kim@safe.test, max@plain.test", 1, 3)
 
 
+def at_a_domain(one: Gateway) -> None:
+    """Keys prove the domain itself. A subdomain matches too, and the other party's domain does not."""
+    for mid, (sender, to) in enumerate((("x.test", "y.test"), ("a.x.test", "b.y.test"), ("y.test", "x.test")), 1):
+        one.feed(at(0, *arrives(mid, "Order", f"ann@{to}", sender=f"mia@{sender}"), *leaves(mid)))
+    for text in ("from:x.test", "to:y.test", "from:x.test to:y.test", "class:mail -to:x.test"):
+        one.finds(text, 1, 2)
+
+
 def wrapped_links(one: Gateway) -> None:
     link = "https://login.pay.test/sso?a=1"
     cisco = f"https://secure-web.cisco.com/1aBc/{urllib.parse.quote(link, '')}"
@@ -431,6 +475,12 @@ def a_name(one: Gateway) -> None:
     one.feed(at(0, *(line for mid, to in enumerate(("lena.fischer", "lena.fischer", "lfischer", "lena.fischerova"), 1)
                      for line in (*arrives(mid, "Order", f"{to}@corp.example"), *leaves(mid)))))
     one.feed([request(60, "lena.fischer", "http://news.test/")])
+    one.finds("Lena Fischer", 0)
+    words = ("records", "search", "Lena Fischer")
+    seen = [one.site.run("muster", *words, "--serial", one.serial), one.on_terminal(*words, "-o", "json"),
+            one.on_terminal(*words)]
+    one.same("who sees the browsing", ["news.test" in text for text in seen], [True, True, False])
+    one = Gateway(one.site, one.serial, hide_browsing=True)
     one.finds("Lena Fischer")
     one.same("the addresses", one.offers("Lena Fischer", "person"),
              {"lena.fischer@corp.example": 2, "lfischer@corp.example": 1})
@@ -464,8 +514,9 @@ def delivered_then_removed(one: Gateway) -> None:
 SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     reset_then_copy, copy_then_reset, reset_and_end_first, spam_released_by_some, two_quarantines, cef_says_less,
     host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
-    rewritten_with_unknown_recipient, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
-    removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed)
+    rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
+    removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
+    capped_by_earlier_release, at_a_domain)
 
 
 def wrapped_links_while_held(world: World, previous: str) -> None:

@@ -192,13 +192,13 @@ function Modules({ of, reply, act, more }: ModulesProps) {
         </p>
       )}
       {menu?.faults.map(fault => (
-        <p>{t('module_failed', { module: plain(fault.module), what: plain(fault.what) })}</p>
+        <p>{t('module_failed', { module: plain(fault.module), what: outcomeText(fault.what) })}</p>
       ))}
       {mayCall('pivot.act') && menu && (menu.actions.length > 0 || menu.no_actions) && (
         <>
           <hr />
           <h3>{t('respond')}</h3>
-          {menu.no_actions && <p>{menu.no_actions}</p>}
+          {menu.no_actions && <p>{outcomeText(menu.no_actions)}</p>}
           {menu.actions.map(action => (
             <Item icon="stop" act={() => act(action)}>
               <Foreign text={`${action.module}: ${action.title}`} max={100} /> …
@@ -254,7 +254,7 @@ type Next =
   | { kind: 'more'; observable: Observable };
 
 function Open({ of, anchor, next }: { of: Observable; anchor: Element; next: (next: Next) => void }) {
-  const { count, requests } = useReply('report.count', { key: keyOf(of.type), value: of.value }).value ?? {};
+  const { count, requests, uncounted } = useReply('report.count', { key: keyOf(of.type), value: of.value }).value ?? {};
   const change = mayCall('case.add') && !isAddress(of);
   const reply = useMenu(of);
   return (
@@ -322,7 +322,9 @@ function Open({ of, anchor, next }: { of: Observable; anchor: Element; next: (ne
         </div>
       )}
       <Item icon="mail" short="M" act={() => go(messagesOf(of))}>
-        {typeof count === 'number' ? t('show_counted', { count: mailAndWeb(count, requests) }) : t('show_messages')}
+        {typeof count === 'number'
+          ? t('show_counted', { count: mailAndWeb(count, requests, uncounted) })
+          : t('show_messages')}
       </Item>
       <HeldItem of={of} />
       {exists('report.affected') && (
@@ -455,7 +457,7 @@ function MoreSources({ observable: of, onClose }: { observable: Observable; onCl
         </p>
       ))}
       {report?.faults.map(fault => (
-        <p class="dim">{t('module_failed', { module: plain(fault.module), what: plain(fault.what) })}</p>
+        <p class="dim">{t('module_failed', { module: plain(fault.module), what: outcomeText(fault.what) })}</p>
       ))}
     </Dialog>
   );
