@@ -51,14 +51,16 @@ struct words {
 
 static struct status refuse_text(void)
 {
-    return fail(STATUS_INVALID, "only senders, recipients and Message-IDs can be searched for\n"
-                                "Write from:ann@example.com, to:bob or message_id:<1@example.com>, "
-                                "or just the value.");
+    return fail_as("delivery_text", STATUS_INVALID,
+                   "only senders, recipients and Message-IDs can be searched for\n"
+                   "Write from:ann@example.com, to:bob or message_id:<1@example.com>, "
+                   "or just the value.");
 }
 
 static struct status refuse_count(void)
 {
-    return fail(STATUS_INVALID, "give at most %d addresses", RPC_DELIVERY_WORDS_MAX);
+    return fail_as("delivery_count", STATUS_INVALID, "give at most %d addresses",
+                   RPC_DELIVERY_WORDS_MAX);
 }
 
 static bool has(struct slice text, char byte)
@@ -307,8 +309,7 @@ static struct status print_query(struct slice typed, struct buffer *out)
             return fail(STATUS_NO_MEMORY, "search");
         }
     }
-    return words.count > 0 ? OK
-                           : fail(STATUS_INVALID, "name a sender, a recipient or a Message-ID");
+    return words.count > 0 ? OK : refuse_text();
 }
 
 /* ---- The answer ---- */
@@ -437,7 +438,8 @@ static void reply(struct call *call, const struct rpc_records *found)
         .next = found->next,
         .next_time_ms = found->next_time_ms,
         .incomplete = found->freshness.missing.until_ms != 0 || found->freshness.reindexing ||
-                      found->freshness.recipients_cut,
+                      found->freshness.stale,
+        .recipients_cut = found->freshness.recipients_cut,
         .deleted_before_ms = found->freshness.deleted.mail_before_ms,
     };
     bool done = shown != NULL;
@@ -466,7 +468,7 @@ static void on_found(struct call *question, struct slice bytes)
     if (failed(status)) {
         call_fail(call, status);
     } else if (frame.error != 0) {
-        call_error(call, frame.error, frame.message);
+        call_named_error(call, frame.error, frame.message, frame.failure);
     } else {
         reply(call, &found);
     }
@@ -484,6 +486,8 @@ struct question {
     bool stale;
     uint64_t before_sequence;
     uint64_t before_time_ms;
+    bool named_errors;
+    bool ends_at_match;
 };
 static const struct codec_field question_fields[] = {
     CODEC_FIELD(struct question, 1, key, CODEC_TEXT, RPC_WORD_SIZE_MAX),
@@ -495,6 +499,8 @@ static const struct codec_field question_fields[] = {
     CODEC_OPTIONAL(struct question, 7, stale, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct question, 8, before_sequence, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct question, 9, before_time_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_OPTIONAL(struct question, 10, named_errors, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct question, 11, ends_at_match, CODEC_BOOL, 1),
 };
 static const struct codec question_codec = CODEC(struct question, "search", question_fields);
 
@@ -517,6 +523,8 @@ static struct status encode_question(const struct call *call,
         .stale = call->options.stale,
         .before_sequence = params->before_sequence,
         .before_time_ms = params->before_time_ms,
+        .named_errors = call->options.named_errors,
+        .ends_at_match = true,
     };
     if (!failed(status)) {
         status = codec_encode(&question_codec, CODEC_NAMES, &question, out);

@@ -41,9 +41,10 @@ struct message_finder {
     bool is_full;
     /* The last step has ended at the cut. The next one asks the archive. */
     bool is_at_cut;
+    /* Of the last message that `visit` took. */
+    struct record_position last_visited;
 
     /* Private. */
-    struct record_position last_visited;
     size_t revision_count;
     uint64_t cut_ms;
 };

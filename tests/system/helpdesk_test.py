@@ -136,6 +136,36 @@ def paging(node: Node, hana: Browser) -> None:
     check_equal("a sequence alone", hana.call("delivery.search", {"text": "bulk", "before_sequence": 5})[0], 400)
 
 
+def busy_domain(node: Node, hana: Browser, request: dict) -> None:
+    """More requests to a site than one search looks at. Its name has the same key as the domain of an address."""
+    for first in range(1000, 4000, 1000):
+        node.call("records.submit", {"feed": "test", "records": [
+            {**request, "icid": icid, "start_ms": AT_MS + icid, "last_ms": AT_MS + icid,
+             "observables": [{"type": "domain", "value": "jobs.example"}]} for icid in range(first, first + 1000)]})
+    check(node.call("records.search", {"key": "query", "value": "from:jobs.example", "limit": 50})["more"],
+          "a viewer's page ends among them")
+    check_equal("a visited site and another", hana.call("delivery.search", {"text": "jobs.example"}),
+                hana.call("delivery.search", {"text": "other.example"}))
+    node.call("records.submit", {"feed": "test", "records": [
+        {**records("plain", "3")[0], "mid": 600, "sender": "hr@jobs.example"}]})
+    page = hana.call("delivery.search", {"text": "from:jobs.example"})[1]
+    check_equal("older mail from there", ([one["mid"] for one in page["messages"]], page["more"]), ([600], False))
+
+
+def warnings(node: Node, hana: Browser) -> None:
+    def flags(**options: bool) -> tuple[bool, bool]:
+        answer = hana.call("delivery.search", {"text": "to:nobody", **options})[1]
+        return answer["incomplete"], answer.get("recipients_cut", False)
+    check_equal("as the page asks without a quorum", flags(stale=True), (True, False))
+    node.call("records.submit", {"feed": "test", "records": [
+        {**records("plain", "3")[0], "mid": 700, "cut": True, "recipient_count": 9}]})
+    check_equal("a gap that waiting does not close", flags(), (False, True))
+    for text, name in (("件名： ann", "delivery_text"), ("aa bb cc dd ee", "delivery_count"), (" ", "delivery_text"),
+                       ("to:a", "search_value")):
+        check_equal(f"the name of the error for {text!r}", hana.call("delivery.search", {"text": text})[1].get("name"),
+                    name)
+
+
 def mailing(node: Node, hana: Browser) -> None:
     everyone = [f"reader{number}@example.com" for number in range(300)]
     lines = ["Start MID 500 ICID 5", "MID 500 ICID 5 From: <news@example.net>",
@@ -189,6 +219,8 @@ def main() -> None:
         guessing(hana, plain)
         paging(node, hana)
         mailing(node, hana)
+        warnings(node, hana)
+        busy_domain(node, hana, request)
         everything_else(node, hana, new_script(node, hana.address, "tickets", "helpdesk"))
 
 

@@ -26,5 +26,12 @@ test('help desk: the page is one box, and explains a bounce', async () => {
     assert.doesNotMatch(text, /Dropped/);
     assert.match(text, /ESA1 · MID 7/);
     assert.equal(await page.getByRole('navigation').count(), 0);
+    await box.fill('');
+    await box.evaluate(input => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData('text/plain', 'Lee, Ann <ann@example.com>\r\n田中 <tanaka@example.com>\r\nbob@example.com');
+      input.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
+    });
+    assert.equal(await box.inputValue(), '<ann@example.com> or <tanaka@example.com> or bob@example.com');
   });
 });

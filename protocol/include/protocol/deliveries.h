@@ -53,11 +53,12 @@ struct rpc_delivery {
 struct rpc_deliveries {
     struct codec_list messages; /* rpc_delivery, the newest first. */
     bool more;                  /* Older ones may match: ask again from `next`. */
-    bool incomplete;            /* The archive did not answer, or the index is being rebuilt. */
+    bool incomplete; /* The archive failed, the index is being rebuilt, or the read is stale. */
     uint64_t deleted_before_ms; /* Mail from before this time is no longer kept. */
-    /* With `more`: where to go on. A page may be short, even empty. */
+    /* With `more`: the position of the last message. A page may be short. */
     uint64_t next;
     uint64_t next_time_ms;
+    bool recipients_cut; /* A message has more recipients than are stored. */
 };
 extern const struct codec rpc_deliveries_codec;
 

@@ -80,11 +80,14 @@ function Found({ found, goBack }: { found: Deliveries; goBack: (position: Positi
         ))}
       </ul>
       {found.messages.length === 0 && !mayLack && <p class="none">{t('desk_none')}</p>}
+      {found.recipients_cut && <p class="dim">{t('recipients_cut')}</p>}
       {found.deleted_before && <p class="dim">{t('deleted_mail', { time: moment(found.deleted_before) })}</p>}
       {found.more && <Button onPress={() => goBack(older)}>{t('desk_older')}</Button>}
     </>
   );
 }
+
+const NAME_BEFORE_ADDRESS = /^[^:：@<\r\n]+(?=<\S+@\S+>)/gm;
 
 export function HelpdeskPage() {
   const [text, setText] = useState('');
@@ -100,7 +103,7 @@ export function HelpdeskPage() {
   };
   const paste = (event: ClipboardEvent) => {
     const input = event.target;
-    const list = anyOfLines(event.clipboardData?.getData('text') ?? '');
+    const list = anyOfLines(event.clipboardData?.getData('text').replace(NAME_BEFORE_ADDRESS, '') ?? '');
     if (list && input instanceof HTMLInputElement) {
       event.preventDefault();
       input.setRangeText(list, input.selectionStart ?? 0, input.selectionEnd ?? 0, 'end');

@@ -230,6 +230,12 @@ export const failures = {
   ],
   internal_address: ['これは内部のアドレスです。', '対象を確認してください。'],
   own_domain: ['{0} は自組織のドメインのため、リストに追加できません。', '対象を確認してください。'],
+  delivery_text: [
+    '検索できるのは、送信者、受信者、Message-ID だけです。',
+    'from:ann@example.com、to:bob、message_id:<1@example.com> のように書くか、値だけを入力してください。',
+  ],
+  delivery_count: ['指定できるアドレスは {0} 個までです。', '分けて検索してください。'],
+  delivery_slow: ['検索に時間がかかりすぎています。', '完全なメールアドレスを条件に加えてください。'],
   api_token_exists: ['API トークン {0} はすでにあります。', '別の名前にするか、先に取り消してください。'],
   region_unsupported: [
     '{0:region}のサーバでは、アプライアンスの統合はサポートされていません。',
