@@ -766,8 +766,8 @@ export const sentences = {
     'クラスタが復旧または復元されたため、直近の登録や登録解除が反映されていない可能性があります。',
   ],
   registration_unconfirmed: [
-    'The connector program was registered already, perhaps by somebody else.',
-    'コネクタプログラムはすでに登録されていました。ほかの人による登録の可能性があります。',
+    'The connector program was registered already, perhaps by somebody else, or it may be set to another region.',
+    'コネクタプログラムはすでに登録されていたか、別の地域に設定されている可能性があります。',
   ],
   leftover_device: [
     'A forgotten registration of {machine} (serial {serial}, {region}) may still be in the cloud.',
