@@ -410,7 +410,7 @@ class Checker:
         if model.was_disturbed or not model.are_clocks_right:
             return
         serials = {item.key[0] for item, one in model.state.stored.items() if item in view.left and one.is_new
-                   and not one.is_confirmed and model.is_due(item, one, model.now - DAY)}
+                   and not one.is_confirmed and model.is_due(item, one, min(model.now, *one.stored_at) - DAY)}
         for serial in serials - {topic.removeprefix("expired:") for topic in topics}:
             yield f"records of {serial} have arrived already expired, and that is no problem"
 
