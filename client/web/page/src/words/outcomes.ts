@@ -155,6 +155,7 @@ export const outcomes = {
   'its message with this MID has a sender': 'この MID のメッセージには送信者がありますが、ログにはありません。',
   'its message with this MID has other recipients': 'この MID のメッセージは、受信者が異なります。',
   'its message with this MID has another subject': 'この MID のメッセージは、件名が異なります。',
+  'another appliance holds a message that fits': '別のアプライアンスにも、同じように一致するメッセージがあります。',
   'several of its messages fit': '同じように一致するメッセージが複数あります。',
   'it has too many similar messages': '似たメッセージが多すぎて特定できません。',
   'it is gone, or the quarantine is not spelt': 'メッセージがもうないか、隔離名の大文字と小文字が推定と異なります。',
