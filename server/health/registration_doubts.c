@@ -76,9 +76,7 @@ struct status registration_doubts_view(struct store *store, struct arena *arena,
     if (out->machine.size == 0) {
         out->machine = registration->serial;
     }
-    /* Below that level nobody could confirm it. */
-    out->outdated = cluster.level >= REGISTRATION_OWNER_LEVEL && cluster.lineage > 1 &&
-                    cluster.lineage > registration->confirmed_lineage;
+    out->outdated = cluster.lineage > 1 && cluster.lineage > registration->confirmed_lineage;
     if (registration->leftovers.count == 0) {
         return OK;
     }

@@ -8,6 +8,7 @@
 #include "health/appliance_list.h"
 #include "health/arrivals.h"
 #include "health/problems_intake.h"
+#include "health/registration_doubts.h"
 #include "store/appliance.h"
 #include "store_fixture.h"
 
@@ -378,6 +379,25 @@ static void test_troubles_of_feeds(void **state)
     CHECK_U64(count_troubles(&troubles, 1 + FEED_TROUBLES_LAST_MS), 1);
 }
 
+static void test_registration_is_doubted_after_recovery_at_level_3(void **state)
+{
+    const struct command recover = {
+        .type = COMMAND_CLUSTER_RECOVER,
+        .body.cluster_recover = {.lineage = 2,
+                                 .member = cluster_init_command().body.cluster_init.member,
+                                 .source = slice_of("its own log")},
+    };
+    const struct registration_view registration = {0};
+    struct rpc_registration view = {0};
+    struct world world;
+    (void)state;
+    open_world(&world, 3);
+    CHECK_U64(fixture_apply(&world.fixture, recover), REFUSAL_NONE);
+    CHECK_OK(registration_doubts_view(world.fixture.store, &world.arena, &registration, &view));
+    CHECK(view.outdated);
+    close_world(&world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -391,6 +411,7 @@ int main(void)
         cmocka_unit_test(test_troubles_of_feeds),
         cmocka_unit_test(test_only_current_lines_make_a_habit),
         cmocka_unit_test(test_why_mail_is_not_stored),
+        cmocka_unit_test(test_registration_is_doubted_after_recovery_at_level_3),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
