@@ -26,6 +26,7 @@
 #include "snapshot_folder.h"
 #include "try_programs.h"
 
+#define START_PATIENCE_MS 15000U
 #define MAKE_LOOK_MS 200U
 #define MAKE_PATIENCE_MS 600000U   /* Without progress. */
 #define CHECK_PATIENCE_MS 3600000U /* A large state is read whole where it is restored. */
@@ -270,11 +271,31 @@ static int save(struct cli *cli, const char *path, bool *quorum)
     return exit_code;
 }
 
+/* A timer may fire as the machine starts, before the node has found its leader. save() reports any failure. */
+static void await_first_leader(struct cli *cli)
+{
+    const struct rpc_empty empty = {0};
+    struct rpc_version version = {0};
+    struct rpc_cluster_status status = {0};
+    struct connection_error error;
+    if (failed(cli_try(cli, RPC_NODE_VERSION, &empty, &version, &error)) ||
+        version.uptime_ms >= START_PATIENCE_MS) {
+        return;
+    }
+    const uint64_t deadline_ms = clock_monotonic_ms() + START_PATIENCE_MS - version.uptime_ms;
+    while (failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error)) &&
+           (error.code == RPC_NO_QUORUM || error.code == RPC_UNREACHABLE) &&
+           clock_monotonic_ms() < deadline_ms) {
+        cmd_pause(MAKE_LOOK_MS);
+    }
+}
+
 static int save_in_folder(struct cli *cli, const char *folder, uint64_t keep)
 {
     char path[PATH_MAX];
     bool quorum = false;
     size_t removed = 0;
+    await_first_leader(cli);
     if (!snapshot_folder_name(folder, clock_now_ms(), path)) {
         return cli_usage(cli, "the name of the folder is too long");
     }

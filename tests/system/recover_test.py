@@ -65,6 +65,15 @@ def save_left_behind(node: Node) -> None:
     check_equal("snapshots", len(os.listdir(folder)), 2)
 
 
+def save_at_boot(node: Node) -> None:
+    """The timer fires before the node has found its leader."""
+    folder = os.path.join(node.directory, "at-boot")
+    os.mkdir(folder)
+    node.kill()
+    node.start()
+    node.muster("snapshot", "save", folder, "--keep", "1")
+
+
 def leave_and_join(cluster, node, through):
     wait_for(f"{node.name} was told", lambda: node.status()["standing"] == "removed", 60, PASSING)
     told = " ".join(problem["what"] for problem in node.status().get("problems", []))
@@ -146,6 +155,7 @@ def two_of_three(seed):
         index = check_replicas(cluster)
         total = ledger.check_cloud(cluster_id)
         check_equal("devices registered", len(cluster.cloud.devices("registered")), 1)
+        save_at_boot(cluster.followers()[0])
         print(f"two of three lost: lineage 2, {total} records, each once; replicas agree at {index}", flush=True)
 
 
