@@ -133,7 +133,7 @@ static struct status run(struct slice file, struct buffer *answer, int *exit_cod
 
 static struct status read_refusal(struct slice answer)
 {
-    static const char *const names[] = {"mail_outlook", "mail_unknown"};
+    static const char *const names[] = {"mail_outlook", "mail_unknown", "mail_zipped"};
     const char *text = answer.data;
     const char *end = answer.size > 0 ? memchr(text, '\n', answer.size) : NULL;
     if (end == NULL) {

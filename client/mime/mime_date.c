@@ -22,6 +22,7 @@ struct date {
     /* The year, or a dot, shows that order. */
     bool is_month_first;
     bool is_day_first;
+    bool has_slash;
     int clock[3];
     size_t clock_count;
     enum { HALF_NONE, HALF_AM, HALF_PM } half;
@@ -35,12 +36,15 @@ static bool begins(const char *text, const char *word)
 
 static void read_word(struct date *date, const char *word)
 {
-    static const char *const months[][2] = {{"jan", "jän"}, {"feb", "feb"}, {"mar", "mär"},
-                                            {"apr", "apr"}, {"may", "mai"}, {"jun", "jun"},
-                                            {"jul", "jul"}, {"aug", "aug"}, {"sep", "sep"},
-                                            {"oct", "okt"}, {"nov", "nov"}, {"dec", "dez"}};
+    /* The last one counts: the French "mardi" stands before the month. */
+    static const char *const months[][3] = {
+        {"jan", "jän", "jan"},  {"feb", "feb", "fév"}, {"mar", "mär", "mar"},
+        {"apr", "apr", "avr"},  {"may", "mai", "mai"}, {"jun", "jun", "juin"},
+        {"jul", "jul", "juil"}, {"aug", "aug", "aoû"}, {"sep", "sep", "sep"},
+        {"oct", "okt", "oct"},  {"nov", "nov", "nov"}, {"dec", "dez", "déc"}};
     for (size_t i = 0; i < COUNT(months); i++) {
-        if (begins(word, months[i][0]) || begins(word, months[i][1])) {
+        if (begins(word, months[i][0]) || begins(word, months[i][1]) ||
+            begins(word, months[i][2])) {
             date->named_month = (int)i + 1;
         }
     }
@@ -70,6 +74,7 @@ static const char *read_number(struct date *date, const char *first, char sign)
         }
     } else if (date->number_count < COUNT(date->numbers)) {
         date->is_day_first = date->is_day_first || *end == '.';
+        date->has_slash = date->has_slash || *end == '/';
         date->numbers[date->number_count++] = number;
     }
     return end;
@@ -77,7 +82,8 @@ static const char *read_number(struct date *date, const char *first, char sign)
 
 static uint64_t time_of(const struct date *date)
 {
-    int month = date->named_month;
+    /* In "mar. 22/12/2026" the word is a weekday. */
+    int month = date->has_slash && date->number_count == 2 ? 0 : date->named_month;
     int day = date->numbers[0];
     if (month == 0 && (date->is_month_first || date->numbers[1] > 12 || day == date->numbers[1])) {
         month = date->numbers[0];

@@ -18,10 +18,16 @@
 /* Where the headers of a pasted mail are looked for. */
 #define HEAD_SIZE_MAX ((size_t)256 << 10U)
 
+/* The local file header of PKWARE's APPNOTE, 4.3.7. The file's name follows it. */
+#define ZIP_MAGIC "PK\x03\x04"
+#define ZIP_HEADER_SIZE 30
+#define ZIP_NAME_SIZE_AT 26
+
 struct walk {
     struct mime_reading reading;
     size_t part_count;
     bool has_outlook_file;
+    bool has_zipped_mail;
 };
 
 /* One mail, while its parts are read. */
@@ -44,6 +50,44 @@ static struct status refuse_outlook_file(void)
     return fail_as("mail_outlook", STATUS_INVALID,
                    "Outlook's .msg cannot be read\nPaste the mail's headers (File, Properties), or "
                    "convert it with msgconvert, from the package libemail-outlook-message-perl.");
+}
+
+static bool is_zip(struct slice bytes)
+{
+    return bytes.size >= ZIP_HEADER_SIZE && memcmp(bytes.data, ZIP_MAGIC, strlen(ZIP_MAGIC)) == 0;
+}
+
+/* By the names of its files. Nothing is unpacked. */
+static bool is_zipped_mail(struct slice bytes)
+{
+    const size_t ending_size = strlen(".eml");
+    if (!is_zip(bytes)) {
+        return false;
+    }
+    for (size_t at = 0; at < bytes.size; at++) {
+        const uint8_t *header = (const uint8_t *)bytes.data + at;
+        if (!is_zip((struct slice){header, bytes.size - at})) {
+            continue;
+        }
+        const size_t size = header[ZIP_NAME_SIZE_AT] | (size_t)header[ZIP_NAME_SIZE_AT + 1] << 8U;
+        if (size < ending_size || size > bytes.size - at - ZIP_HEADER_SIZE) {
+            continue;
+        }
+        const char *ending = (const char *)header + ZIP_HEADER_SIZE + size - ending_size;
+        if (strncasecmp(ending, ".eml", ending_size) == 0 ||
+            strncasecmp(ending, ".msg", ending_size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct status refuse_zip(void)
+{
+    return fail_as(
+        "mail_zipped", STATUS_INVALID,
+        "a mail in a ZIP archive cannot be read\nUnpack it, and give the .eml file. If the "
+        "archive came with the suspicious mail, paste that mail's headers.");
 }
 
 /* NULL if the bytes are no mail. */
@@ -390,6 +434,9 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
         (has_ending(name, ".msg") || has_type(object, "application", "vnd.ms-outlook"))) {
         body->walk->has_outlook_file = true;
     }
+    if (is_zipped_mail(content)) {
+        body->walk->has_zipped_mail = true;
+    }
     if (is_file && has_content) {
         add_file(body, name, content);
     }
@@ -585,6 +632,9 @@ struct status mime_mail_read(struct slice file, struct arena *arena, struct code
     if (walk == NULL) {
         return fail(STATUS_NO_MEMORY, "read the mail");
     }
+    if (is_zip(file)) {
+        return refuse_zip();
+    }
     if (is_compound_file(file)) {
         return refuse_outlook_file();
     }
@@ -597,6 +647,9 @@ struct status mime_mail_read(struct slice file, struct arena *arena, struct code
     }
     if (walk->has_outlook_file && reading->count == 1) {
         return refuse_outlook_file();
+    }
+    if (walk->has_zipped_mail && reading->count == 1) {
+        return refuse_zip();
     }
     return reading->count > 0 ? OK
                               : fail_as("mail_unknown", STATUS_INVALID,

@@ -173,6 +173,27 @@ static bool ends_link(const char *at, bool is_enclosed)
                             begins(at, "”") || begins(at, "※"));
 }
 
+/* Where a sentence goes on in kanji after a letter or digit of a link; else `end`. Kanji that begin a part of the
+ * link, or stand before another part, belong to the link. */
+static const char *find_sentence(const char *first, const char *end)
+{
+    const char *kanji = first;
+    while (kanji < end && (unsigned char)*kanji < 0x80) {
+        kanji++;
+    }
+    if (kanji == first || kanji == end || !g_ascii_isalnum(kanji[-1]) ||
+        g_unichar_get_script(g_utf8_get_char_validated(kanji, end - kanji)) !=
+            G_UNICODE_SCRIPT_HAN) {
+        return end;
+    }
+    for (const char *at = kanji; at < end; at++) {
+        if (strchr("./?=&#@", *at) != NULL) {
+            return end;
+        }
+    }
+    return kanji;
+}
+
 static bool begins_link(const char *text, const char *at)
 {
     static const char *const schemes[] = {"http://", "https://", "hxxp://", "hxxps://"};
@@ -232,6 +253,9 @@ static const char *read_link(struct mime_reading *reading, struct rpc_reported_m
            strchr(has_bracket ? ".,;:!?'*]" : ".,;:!?'*])", last[-1]) != NULL) {
         last--;
     }
+    if (!is_enclosed) {
+        last = find_sentence(first, last);
+    }
     (void)snprintf(link, sizeof link, "%s%.*s", begins(first, "www.") ? "http://" : "",
                    SLICE_ARG(slice_cut(between(first, last), sizeof link - sizeof "http://")));
     char *plain = with_plain_host(pivot_refang(slice_of(link), &arena));
@@ -263,16 +287,17 @@ enum field {
     FIELD_COUNT,
 };
 
-static const char *const labels[FIELD_COUNT][16] = {
-    [FIELD_FROM] = {"From", "Von", "差出人", "送信者", "送信元"},
-    [FIELD_SENT] = {"Sent", "Date", "Gesendet", "Datum", "送信日時", "送信済み", "日付", "日時"},
-    [FIELD_TO] = {"To", "An", "宛先"},
-    [FIELD_CC] = {"Cc", "Kopie (CC)", "Kopie"},
-    [FIELD_SUBJECT] = {"Subject", "Betreff", "件名"},
-    [FIELD_REPLY_TO] = {"Reply-To", "Antwort an", "返信先"},
+static const char *const labels[FIELD_COUNT][20] = {
+    [FIELD_FROM] = {"From", "Von", "De", "差出人", "送信者", "送信元"},
+    [FIELD_SENT] = {"Sent", "Date", "Gesendet", "Datum", "Envoyé", "送信日時", "送信済み", "日付",
+                    "日時"},
+    [FIELD_TO] = {"To", "An", "À", "Pour", "宛先"},
+    [FIELD_CC] = {"Cc", "Kopie (CC)", "Kopie", "Copie à"},
+    [FIELD_SUBJECT] = {"Subject", "Betreff", "Objet", "Sujet", "件名"},
+    [FIELD_REPLY_TO] = {"Reply-To", "Antwort an", "Répondre à", "返信先"},
     [FIELD_OTHER] = {"Importance", "Attachments", "Organization", "Priorität", "Wichtigkeit",
                      "Anlagen", "重要度", "添付ファイル", "Organisation", "組織", "Bcc", "Sender",
-                     "References", "Received"},
+                     "References", "Received", "Pièces jointes", "Cci"},
 };
 
 struct line {
@@ -294,6 +319,7 @@ static const char *after_label(const char *at, const char *label)
     at += strlen(label);
     at += strspn(at, " *");
     at += begins(at, "\u00A0") ? strlen("\u00A0") : 0;
+    at += begins(at, "\u202F") ? strlen("\u202F") : 0;
     if (*at != ':' && !begins(at, "：")) {
         return NULL;
     }

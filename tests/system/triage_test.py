@@ -11,6 +11,7 @@ import json
 import os
 import time
 import urllib.parse
+import zipfile
 
 from api_test import Script, new_script
 from muster_cluster import Cluster, Node, World
@@ -314,10 +315,16 @@ def hidden_links(analyst: Analyst) -> None:
             ("application/octet-stream; name=pay.html", anchor),
             ("text/calendar", "DESCRIPTION:go to https://evi\r\n l.test/x\\nThanks\r\n"),
             ("text/plain; format=flowed; delsp=yes", "go to https://evil.te \r\nst/x now\r\n"),
+            ("text/plain; charset=utf-8", f"{link}確認してください"),
             ("text/plain; charset=shift_jis", f"こちら（{link}）".encode("shift_jis"))):
         mail = with_part("n@new.test", kind, content.encode() if isinstance(content, str) else content)
         links = analyst.ask(mail, expect=1)["mails"][0]["links"]
         check_equal(f"the links of {content!r}", [one.partition("#")[0] for one in links[1:]], [link])
+    for text, meant in (("https://evil.test確認", "https://evil.test/"), ("https://evil.test/給与1月", None),
+                        ("https://evil.test/a給与.pdf", None), ("https://evil.test/?q=給与", None)):
+        bare, enclosed = (analyst.ask(with_part("n@new.test", "text/plain; charset=utf-8", one.encode()),
+                                      expect=1)["mails"][0]["links"] for one in (text, f"<{meant or text}>"))
+        check_equal(f"the link in {text}", bare, enclosed)
     unreadable = with_part("n@new.test", page, b'<a href="https://evil%ff!.test/">pay</a>')
     check("cut" in guesses(analyst.ask(unreadable, expect=1)), "a link that cannot be read is a guess")
 
@@ -335,6 +342,8 @@ def encodings(analyst: Analyst) -> None:
 
 
 def forms(analyst: Analyst) -> None:
+    month = ("janvier", "février", "mars", "avril", "mai", "juin", "juillet", "août", "septembre", "octobre",
+             "novembre", "décembre")[time.gmtime(NOON).tm_mon - 1]
     headers = REPORTED.partition("\r\n\r\n")[0]
     renamed = source("x@y.test", "list@home.example", "Changed", "Text.", Message_ID="<new@exchange.test>",
                      Return_Path="<a@bulk.test>", X_IronPort_AV=f'E=Sophos;i="6.1";\r\n d="scan";a="{PHISH}:sNHT1"')
@@ -351,6 +360,8 @@ def forms(analyst: Analyst) -> None:
                                           "text/html"), "inline", "subject"),
             ("Japanese", forwarded("> 差出人：人事\n> 送信日時: %Y年%m月%d日 午後%I:%M\n> 宛先: 李\n> 件名: 【外部】給与の確認",
                                    "+0900", 9), "inline", "subject"),
+            ("French", forwarded(f"De\u00a0: HR <hr@home.example>\nEnvoyé : mardi %d {month} %Y %H:%M\nÀ : Lee\n"
+                                 "Objet\u202f: 給与の確認", "+0100", 1), "inline", "subject"),
             ("Gmail", forwarded("----- Forwarded message -----\nFrom: HR <hr@home.example>\nDate: %a, %d %b %Y at "
                                 "%H:%M\nSubject: 給与の確認\nTo: <ann@home.example>", "+0000", 0), "inline", "subject")):
         answer = analyst.ask(mail)
@@ -409,8 +420,20 @@ def look_alikes(analyst: Analyst) -> None:
         check_equal(name, (answer["found"], answer["lists"], answer["search"]["value"]), (False, [], ""))
 
 
+def zipped(name: str) -> bytes:
+    file = io.BytesIO()
+    with zipfile.ZipFile(file, "w") as archive:
+        archive.writestr(name, REPORTED)
+    return file.getvalue()
+
+
 def refusals(analyst: Analyst) -> None:
+    check(analyst.ask(with_part("x@one.test", "application/zip; name=a.zip", zipped("a.eml.exe"),
+                                Message_ID="<same@mail.test>"))["found"], "another archive is an attachment")
     for name, mail, words in (
+            (".zip", zipped("a.eml"), "Unpack"),
+            ("an attached .zip", with_part("ann@home.example", "application/zip; name=a.zip", zipped("a.EML")),
+             "Unpack"),
             (".msg", OUTLOOK, "msgconvert"),
             ("an attached .msg", with_part("ann@home.example", "application/x; name=a.msg", OUTLOOK), "msgconvert"),
             ("nothing", b"", "not a mail"), ("a picture", b"\x89PNG\r\n\x1a\n" + bytes(range(256)), "not a mail"),
