@@ -17,8 +17,9 @@ struct slice appliance_label(struct cli *cli, struct slice serial)
     }
     const struct rpc_appliance *rows = known.appliances.items;
     for (size_t i = 0; i < known.appliances.count; i++) {
-        if (slice_equal(rows[i].serial, serial) && !slice_equal(rows[i].name, serial)) {
-            return record_text(cli, "%.*s (%.*s)", SLICE_ARG(rows[i].name), SLICE_ARG(serial));
+        const struct slice name = rpc_appliance_name(&rows[i]);
+        if (slice_equal(rows[i].serial, serial) && !slice_equal(name, serial)) {
+            return record_text(cli, "%.*s (%.*s)", SLICE_ARG(name), SLICE_ARG(serial));
         }
     }
     return serial;

@@ -90,7 +90,7 @@ static int show_appliances(struct cli *cli, const void *result, bool compact)
     (void)compact;
     for (size_t i = 0; i < list->count; i++) {
         rows[i] = (struct row){
-            .name = appliances[i].name,
+            .name = rpc_appliance_name(&appliances[i]),
             .serial = appliances[i].serial,
             .logs = join_logs(&cli->arena, &appliances[i]),
             .state = appliances[i].state,

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "appliance_label.h"
 #include "base/clock.h"
 #include "cli_output.h"
 #include "client/mail_reader.h"
@@ -89,9 +90,10 @@ static void print_mail(struct cli *cli, const struct rpc_triage *triage)
                                           {0}};
     const struct rpc_triage_member *message = &triage->message;
     char time[OUTPUT_TEXT_SIZE];
+    const struct slice gateway = appliance_label(cli, message->serial);
     print_title(cli, record_text(cli, "Found by %.*s: MID %llu on %.*s, %s",
                                  SLICE_ARG(word(keys, triage->identified_by)),
-                                 (unsigned long long)message->mid, SLICE_ARG(message->serial),
+                                 (unsigned long long)message->mid, SLICE_ARG(gateway),
                                  output_time(message->at_ms, time)));
     (void)printf("  sender   %s\n  to       %s%s\n  subject  %s\n",
                  output_safe(&cli->arena, message->sender),

@@ -27,8 +27,14 @@ static const struct codec_field appliance_fields[] = {
     CODEC_FIELD(struct rpc_appliance, 11, lines_not_understood, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_appliance, 12, silent_logs, CODEC_LIST, RPC_APPLIANCE_LOGS_MAX,
                           &rpc_silent_log_codec),
+    CODEC_OPTIONAL(struct rpc_appliance, 13, entry, CODEC_TEXT, RPC_NAME_SIZE_MAX),
 };
 const struct codec rpc_appliance_codec = CODEC(struct rpc_appliance, "appliance", appliance_fields);
+
+struct slice rpc_appliance_name(const struct rpc_appliance *appliance)
+{
+    return appliance->entry.size > 0 ? appliance->entry : appliance->name;
+}
 
 static const struct codec_field appliances_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_appliances, 1, appliances, CODEC_LIST, RPC_APPLIANCES_MAX,

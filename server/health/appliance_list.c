@@ -7,6 +7,7 @@
 
 #include "arrivals.h"
 #include "store/appliance.h"
+#include "store/entry.h"
 
 /* As long as a habit lasts. After that the feed is taken to be retired. */
 #define FEED_SILENCE_MAX_MS (14 * UINT64_C(86400000))
@@ -22,6 +23,17 @@ static const struct member *find_member(const struct codec_list *members, struct
         }
     }
     return NULL;
+}
+
+static struct slice entry_name(const struct entries_view *view, struct slice serial)
+{
+    const struct appliance_entry *entries = view->entries.items;
+    for (size_t i = 0; i < view->entries.count; i++) {
+        if (entry_serials_equal(entries[i].access.serial, serial)) {
+            return entries[i].access.name;
+        }
+    }
+    return slice_of("");
 }
 
 /* The last arrival of what a source is a part of: its kind of log, or the appliance. */
@@ -94,8 +106,12 @@ struct status appliance_list(struct store *store, struct arena *arena, uint64_t 
 {
     struct codec_list stored;
     struct codec_list members;
+    struct entries_view entries;
     struct status status = store_appliances(store, arena, now_ms, &stored);
     status = failed(status) ? status : store_members(store, arena, &members);
+    if (!failed(status)) {
+        status = store_entries(store, arena, &entries);
+    }
     if (failed(status)) {
         return status;
     }
@@ -122,6 +138,7 @@ struct status appliance_list(struct store *store, struct arena *arena, uint64_t 
             .lines = view->lines,
             .lines_not_understood = view->lines_not_understood,
             .silent_logs = silent,
+            .entry = entry_name(&entries, view->serial),
         };
     }
     *out = (struct codec_list){.items = rows, .count = stored.count};

@@ -23,9 +23,10 @@
 
 static struct slice name_of(struct problem_list *list, const struct rpc_appliance *appliance)
 {
-    return slice_equal(appliance->name, appliance->serial)
+    const struct slice name = rpc_appliance_name(appliance);
+    return slice_equal(name, appliance->serial)
                ? appliance->serial
-               : view_text(list->arena, "%.*s (%.*s)", SLICE_ARG(appliance->name),
+               : view_text(list->arena, "%.*s (%.*s)", SLICE_ARG(name),
                            SLICE_ARG(appliance->serial));
 }
 

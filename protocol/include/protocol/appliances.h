@@ -42,8 +42,13 @@ struct rpc_appliance {
     uint64_t lines_not_understood;
     /* rpc_silent_log */
     struct codec_list silent_logs;
+    /* The name that `muster appliance add` gave it; empty if it has none. */
+    struct slice entry;
 };
 extern const struct codec rpc_appliance_codec;
+
+/* The name to show: that of its entry, as in actions, or else `name`. */
+struct slice rpc_appliance_name(const struct rpc_appliance *appliance);
 
 struct rpc_appliances {
     /* rpc_appliance, by serial number. */

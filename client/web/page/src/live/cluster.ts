@@ -15,11 +15,11 @@ export const apiClients = signal<ApiClient[] | undefined>(undefined);
 /* Those whose logs arrive. */
 export const appliances = signal<Appliance[]>([]);
 
-/* The name of the member or the host with this serial number; else the number, which is never cut: serial numbers often
- * differ only at their end. */
+/* The name of the entry, the member or the host with this serial number; else the number, which is never cut: serial
+ * numbers often differ only at their end. */
 export function applianceName(serial: string): string {
   const known = [...(cluster.value?.members ?? []), ...appliances.value].find(one => one.serial === serial);
-  return plain(known?.name ?? serial, 64);
+  return plain(appliances.value.find(one => one.serial === serial)?.entry ?? known?.name ?? serial, 64);
 }
 
 /* The cloud's portal, if the configuration replaces that of the region. */

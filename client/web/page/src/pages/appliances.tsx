@@ -84,11 +84,13 @@ export function Appliances() {
     const timer = setInterval(reply.again, REFRESH_MS);
     return () => clearInterval(timer);
   }, []);
-  const appliances = [...(reply.value?.appliances ?? [])].sort(
-    (a, b) =>
-      Number(b.state === 'silent') - Number(a.state === 'silent') ||
-      a.name.localeCompare(b.name, 'en', { numeric: true }),
-  );
+  const appliances = (reply.value?.appliances ?? [])
+    .map(one => ({ ...one, name: one.entry ?? one.name }))
+    .sort(
+      (a, b) =>
+        Number(b.state === 'silent') - Number(a.state === 'silent') ||
+        a.name.localeCompare(b.name, 'en', { numeric: true }),
+    );
   if (appliances.length === 0) {
     return null;
   }

@@ -246,6 +246,7 @@ export interface Watch {
 export interface Appliance {
   serial: string;
   name: string;
+  entry?: string;
   logs: string[];
   state: 'active' | 'silent' | 'learning';
   last_arrival: NonNullable<Time>;
