@@ -22,6 +22,8 @@
 /* In UTF-8. A text is cut between characters. */
 #define CHARACTER_SIZE_MAX 4
 
+#define TOO_MANY "it has too many similar messages to find this one"
+
 /* Of several appliances, the one that comes last here says what became of a message. */
 enum copy_state {
     COPY_NO_ACCESS,
@@ -352,7 +354,7 @@ static struct quarantine_query query_for(const struct held_message *held, struct
                                          bool is_narrow)
 {
     const bool is_spam = held_message_is_spam(held);
-    const uint64_t span_ms = is_spam || is_narrow ? NEAR_MS : FAR_MS;
+    const uint64_t span_ms = is_narrow ? NEAR_MS : FAR_MS;
     const uint64_t at_ms = held->message->at_ms;
     return (struct quarantine_query){
         .quarantine = is_spam ? slice_of("") : name,
@@ -368,7 +370,8 @@ static bool search(struct lookup_visit *own, size_t index, struct slice name, bo
 {
     const struct lookup *lookup = own->lookup;
     const struct held_message *held = &lookup->messages[index];
-    const struct quarantine_query query = query_for(held, name, is_narrow);
+    const struct quarantine_query query =
+        query_for(held, name, is_narrow || held_message_is_spam(held));
     struct quarantine_rows rows;
     struct arena arena = {0};
     const struct status status = quarantine_search(&own->visit, &query, &arena, &rows);
@@ -410,7 +413,7 @@ static bool look_in(struct lookup_visit *own, size_t index, struct slice name)
         (void)search(own, index, name, true);
     }
     if (is_cut && !has_failed_for(own, name)) {
-        finding->error = slice_of("it has too many similar messages to find this one");
+        finding->error = slice_of(TOO_MANY);
     }
     return !is_cut;
 }
@@ -439,6 +442,41 @@ static void look_for(struct lookup_visit *own, size_t index)
     }
 }
 
+/* The log may have been read in the wrong time zone, so spam is gone only if nothing similar is held within FAR_MS.
+ * What is found so far away is never taken. Call this after look_for() for all messages. */
+static void confirm_spam_gone(struct lookup_visit *own, size_t index)
+{
+    const struct held_message *held = &own->lookup->messages[index];
+    struct finding *finding = &own->findings[index];
+    if (!held_message_is_spam(held) || finding->state != COPY_GONE || finding->doubt != NULL) {
+        return;
+    }
+    finding->state = COPY_UNREAD;
+    if (has_failed_for(own, held->quarantine)) {
+        return;
+    }
+    const struct quarantine_query query = query_for(held, held->quarantine, false);
+    struct quarantine_rows rows;
+    struct arena arena = {0};
+    const struct status status = quarantine_search(&own->visit, &query, &arena, &rows);
+    if (failed(status)) {
+        own->status = status;
+        own->failed_quarantine = held->quarantine;
+    } else if (rows.is_cut) {
+        finding->error = slice_of(TOO_MANY);
+    } else {
+        finding->state = COPY_GONE;
+    }
+    for (size_t i = 0; !failed(status) && i < rows.count; i++) {
+        if (compare_spam(&rows.rows[i], held).state != COPY_GONE &&
+            find_owner(own, held->quarantine, rows.rows[i].mid) == NULL) {
+            finding->doubt =
+                "a similar message is held with another time; check the log's time zone";
+        }
+    }
+    arena_release(&arena);
+}
+
 static void run_visit(struct visit *visit)
 {
     struct lookup_visit *own = (struct lookup_visit *)visit;
@@ -452,6 +490,7 @@ static void run_visit(struct visit *visit)
     }
     for (size_t i = 0; i < own->lookup->count; i++) {
         struct finding *finding = &own->findings[i];
+        confirm_spam_gone(own, i);
         if (finding->doubt != NULL && (finding->has_twin || finding->state < COPY_GUESSED)) {
             finding->state = COPY_UNSURE;
             finding->error = slice_of(finding->doubt);

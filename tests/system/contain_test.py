@@ -307,6 +307,25 @@ class Test:
         check_equal("similar spam", self.states(f"url:{link}"),
                     [(240, "unsure"), (241, "unsure"), (242, "guessed"), (243, "unsure"), (244, "found")])
 
+    def spam_in_another_zone(self) -> None:
+        """The log was read nine hours off. Only the copy of 248 is gone."""
+        sender = "a@zone.example"
+        self.feed("MX2", "".join(lines(mid, name, "ISQ: Quarantined MID {mid}", sender, "https://zone.example/")
+                                 for mid, name in ((247, "ann"), (248, "ben"))))
+        for hours in (-9, 9):
+            self.two.state(quarantined=[
+                held(1, 0, "ann", sender=sender, quarantine="", received=START_S + hours * 3600),
+                held(2, 0, "ben", subject="Other", quarantine="", received=START_S + hours * 3600)])
+            check_equal(f"{hours} hours off", self.states(f"sender:{sender}"), [(247, "unsure"), (248, "gone")])
+
+    def one_name(self) -> None:
+        mail = f"From: {SENDER}\nTo: gus@corp.example\nSubject: {SUBJECT}\n"
+        wait_for("the appliances are listed", lambda: "MX2" in self.node.muster("appliance", "list"), 30)
+        contains(self.node.muster("triage", "-", secret=mail), "MID 11 on mx2 (MX2)")
+        check_equal("the released name, and the entry's", [
+            (one["name"], one.get("entry")) for one in self.node.call("appliance.list")["appliances"]
+            if one["serial"] == "MX2"], [("MX2", "mx2")])
+
     def central_copies(self) -> None:
         """Without the management appliance, nothing shows that they are gone."""
         accepted = "\nMID {mid} RID [0] Response 'ok:  Message 7 accepted'"
@@ -468,6 +487,7 @@ def main() -> None:
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers,
                      test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
+                     test.spam_in_another_zone, test.one_name,
                      test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,
                      test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):
             print(step.__name__, flush=True)

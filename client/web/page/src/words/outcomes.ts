@@ -152,6 +152,7 @@ export const outcomes = {
   'only a sender (email)': 'リストに追加できるのは、送信者、From ヘッダーのアドレス、ドメイン、URL だけです。',
   'no term would match the URL': 'この表記の URL に一致する用語は作成できません。',
   'it holds a similar message': '似たメッセージがありますが、照合できる情報が足りません。',
+  'a similar message is held': '時刻の異なる似たメッセージがあります。ログのタイムゾーンを確認してください。',
   'its message with this MID has a sender': 'この MID のメッセージには送信者がありますが、ログにはありません。',
   'its message with this MID has other recipients': 'この MID のメッセージは、受信者が異なります。',
   'its message with this MID has another subject': 'この MID のメッセージは、件名が異なります。',
