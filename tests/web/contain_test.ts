@@ -216,6 +216,18 @@ for (const look of [{}, { theme: 'dark', language: 'ja' }] as const) {
   });
 }
 
+test('contain: a low window shows the button, and a Japanese case gets a Japanese title', async () => {
+  await stage.visit({ ...HELD, language: 'ja', width: 1366, height: 600 }, async page => {
+    const dialog = await openPlan(page, '封じ込め');
+    const button = dialog.locator('[type=submit]');
+    const box = await button.boundingBox();
+    assert.ok(box && box.y + box.height <= 600);
+    await button.click();
+    await dialog.locator('a[href$=report]').waitFor();
+    assert.equal(stage.calls('case.contain')[0]?.title, '一連のメール、2026-05-03 08:12 UTC');
+  });
+});
+
 test('indicators: a long file in UTF-16 is sent whole, and its hits come first', async () => {
   await stage.visit({ at: 'cases', who: 'helpdesk' }, async page => {
     const lines = Array.from({ length: 3000 }, (_, at) => `harmless-${at}.example`);

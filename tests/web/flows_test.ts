@@ -33,6 +33,7 @@ for (const { name: by, press, write } of hands) {
       await page.getByText('4 checks passed on mx1').waitFor();
       await press(page.getByRole('button', { name: 'Register', exact: true }));
       await page.getByRole('button', { name: 'Deregister' }).waitFor();
+      assert.match(await page.locator('main').innerText(), /, visibility\.amp\.cisco\.com/);
       assert.deepEqual(stage.calls('registration.enable'), [{ region: 'AMERICAS', through: 'relay', url }]);
       assert.deepEqual(stage.calls('registration.register'), [{ mode: 'machine', deadline_ms: 30_000 }]);
     });

@@ -24,6 +24,7 @@ const rows = [
     'listed, but its filter Hold does not quarantine, drop or bounce',
     'フィルタを確認してください。フィルタ Hold:隔離、ドロップ、バウンスのいずれも行いません。',
   ],
+  ['it was not compared: a management appliance shows none', '管理アプライアンスはシリアル番号を示しません。'],
   ['log in to the console first', 'log in to the console first'],
   ['Blocklist is full', 'Blocklist is full'],
 ];

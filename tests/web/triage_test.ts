@@ -31,6 +31,19 @@ test('triage: a mail is told from a search and from a list', () => {
   }
 });
 
+test('triage: a gateway has the name of its entry, as in containment', async () => {
+  await stage.visit({ who: 'analyst', at: 'quarantines' }, async page => {
+    const { appliances, status } = stage.mock.world;
+    const [first] = appliances;
+    assert.ok(first);
+    appliances.push(...status.members.map(({ name, serial }) => ({ ...first, name, serial, entry: 'edge' })));
+    await page.reload();
+    await page.getByRole('heading', { name: 'Quarantines' }).first().waitFor();
+    await dropFile(page, mail());
+    await page.getByText(/^Found by its Message-ID: Message \d+ on edge$/).waitFor();
+  });
+});
+
 test('triage: a mail dropped on any page shows its wave and people, and stays out of the address', async () => {
   await stage.visit({ who: 'analyst', at: 'quarantines' }, async page => {
     await dropFile(page, mail());

@@ -268,6 +268,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
   useEffect(() => {
     call('case.plan', queryUntil(until), { reads: true }).then(
       given => {
+        given.title = given.title.replace('Wave of mail, ', t('contain_title'));
         setPlan(given);
         setReason(given.title.slice(0, 128).replace(/[\ud800-\udbff]$/, ''));
         setChoices({ ...choices, blocks: given.blocks?.filter(one => one.suggested) ?? [] });
@@ -290,7 +291,8 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
     }
   };
   const contain = async () => {
-    const { id } = took(await persist(() => call('case.contain', queryUntil(plan?.until), { request_id })));
+    const query = { ...queryUntil(plan?.until), title: plan?.title ?? '' };
+    const { id } = took(await persist(() => call('case.contain', query, { request_id })));
     await act(id, items);
   };
   const isAsking = Boolean(plan && !made);

@@ -87,7 +87,7 @@ function useChoice(registration: Registration) {
         name={t('server')}
         value={region}
         onValue={setRegion}
-        choices={Object.keys(regions).map(key => [key, `${word('region', key)} (${hostOf(key as Region)})`])}
+        choices={Object.keys(regions).map(key => [key, `${word('region', key)} (${hostOf(key as Region, through)})`])}
         help={!regions[region as Region].devices && t('region_relay_only')}
       />
       <Select
@@ -169,7 +169,9 @@ function EnableStep({ registration, enabled }: { registration: Registration; ena
           )
         }
       >
-        <p class="dim">{t('server_is', { region: word('region', region), host: hostOf(region) })}</p>
+        <p class="dim">
+          {t('server_is', { region: word('region', region), host: hostOf(region, registration.through) })}
+        </p>
         {registration.through && <p class="dim">{wayOf(registration)}</p>}
         {changing && <ServerDialog registration={registration} onClose={() => setChanging(false)} />}
         {disabling && (
@@ -596,7 +598,7 @@ function Registered({ registration }: { registration: Registration }) {
   const region = regionOf(registration.region);
   const movable = !registration.through || registration.through === 'relay';
   const rows: [string, ComponentChildren][] = [
-    [t('server'), region ? `${word('region', region)}, ${hostOf(region)}` : registration.region],
+    [t('server'), region ? `${word('region', region)}, ${hostOf(region, registration.through)}` : registration.region],
     [t('registered_machine_name'), t('machine_serial', { machine: registration.machine, serial: registration.serial })],
     [t('registered_on'), registration.since ? fullDay(registration.since) : '–'],
     registration.through

@@ -309,21 +309,23 @@ export function Dialog({
           {about && <p class="dim">{about}</p>}
         </header>
         {children && <div class="fields">{children}</div>}
-        <Problem {...problem} />
-        <footer>
-          {foot && <span class="dim">{foot}</span>}
-          <span class="sp" />
-          {!only && <Button onPress={() => box.current?.close()}>{busy ? t('close') : t('cancel')}</Button>}
-          <Button
-            submit
-            kind={danger ? 'primary bad' : 'primary'}
-            {...(does ? { does } : {})}
-            off={off}
-            aria-busy={busy}
-          >
-            {ok}
-          </Button>
-        </footer>
+        <div class="pinned">
+          <Problem {...problem} />
+          <footer>
+            {foot && <span class="dim">{foot}</span>}
+            <span class="sp" />
+            {!only && <Button onPress={() => box.current?.close()}>{busy ? t('close') : t('cancel')}</Button>}
+            <Button
+              submit
+              kind={danger ? 'primary bad' : 'primary'}
+              {...(does ? { does } : {})}
+              off={off}
+              aria-busy={busy}
+            >
+              {ok}
+            </Button>
+          </footer>
+        </div>
       </form>
     </dialog>
   );

@@ -1438,6 +1438,7 @@ export const sentences = {
   remedy_release: ['Release from quarantine', '隔離から解放'],
   remedy_delete: ['Delete from quarantine', '隔離から削除'],
   contain: ['Contain the wave', '一連のメールを封じ込め'],
+  contain_title: ['Wave of mail, ', '一連のメール、'],
   contain_ok: ['Contain', '封じ込める'],
   contain_asking: ['Reading the logs, and asking the gateways …', 'ログを読み取り、ゲートウェイに問い合わせています…'],
   contain_case: [
@@ -1875,8 +1876,8 @@ export const sentences = {
   plans: ['Due to be deleted', '削除予定'],
   plans_about: ['muster deletes these records by itself.', 'これらのレコードは自動的に削除されます。'],
   plans_wait_about: [
-    'What waits is more than muster deletes by itself. An administrator has to confirm it.',
-    '承認待ちのものは、自動で削除できる量を超えています。削除には管理者の承認が必要です。',
+    'An administrator has to confirm what waits.',
+    '承認待ちのものの削除には、管理者の承認が必要です。',
   ],
   plan_waits: ['waits for confirmation', '承認待ち'],
   plan_records: ['{kind}: {n} {n:record|records}', '{kind}: {n} 件'],
