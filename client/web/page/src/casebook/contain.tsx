@@ -251,6 +251,9 @@ function Plan(props: ChoiceProps) {
   );
 }
 
+/* The node's default title, in the page's language. */
+const titleOf = (plan: WavePlan) => plan.title.replace('Wave of mail, ', t('contain_title'));
+
 function Containing({ search, since, until, title, observables, onClose }: ContainProps & { onClose: () => void }) {
   const [plan, setPlan] = useState<WavePlan>();
   const [problem, setProblem] = useState<Notice | null>(null);
@@ -268,9 +271,12 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
   useEffect(() => {
     call('case.plan', queryUntil(until), { reads: true }).then(
       given => {
-        given.title = given.title.replace('Wave of mail, ', t('contain_title'));
         setPlan(given);
-        setReason(given.title.slice(0, 128).replace(/[\ud800-\udbff]$/, ''));
+        setReason(
+          titleOf(given)
+            .slice(0, 128)
+            .replace(/[\ud800-\udbff]$/, ''),
+        );
         setChoices({ ...choices, blocks: given.blocks?.filter(one => one.suggested) ?? [] });
       },
       error => setProblem(failure(error) ?? { text: t('held_not_asked') }),
@@ -291,7 +297,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
     }
   };
   const contain = async () => {
-    const query = { ...queryUntil(plan?.until), title: plan?.title ?? '' };
+    const query = { ...queryUntil(plan?.until), ...(plan && titleOf(plan) !== plan.title && { title: titleOf(plan) }) };
     const { id } = took(await persist(() => call('case.contain', query, { request_id })));
     await act(id, items);
   };
@@ -299,7 +305,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
   return (
     <Dialog
       title={t('contain')}
-      about={<Foreign text={plan?.title ?? title} max={200} />}
+      about={<Foreign text={plan ? titleOf(plan) : title} max={200} />}
       ok={isAsking ? t('contain_ok') : t('close')}
       danger={isAsking && choices.held === 'delete' && items.some(one => one.copy)}
       only={!isAsking}
