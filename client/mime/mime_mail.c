@@ -276,6 +276,18 @@ static bool has_ending(const char *name, const char *ending)
            strcasecmp(name + strlen(name) - strlen(ending), ending) == 0;
 }
 
+static void note_unreadable_mail(struct walk *walk, GMimeObject *object, const char *name,
+                                 struct slice content)
+{
+    if (is_compound_file(content) &&
+        (has_ending(name, ".msg") || has_type(object, "application", "vnd.ms-outlook"))) {
+        walk->has_outlook_file = true;
+    }
+    if (is_zipped_mail(content)) {
+        walk->has_zipped_mail = true;
+    }
+}
+
 static void add_file(struct body *body, const char *name, struct slice content)
 {
     struct mime_reading *reading = &body->walk->reading;
@@ -430,13 +442,7 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
     const bool has_content = content.size > strlen("\r\n\r\n");
     GMimeMessage *message = is_mail && has_content ? parse(content) : NULL;
     body->has_content = body->has_content || has_content;
-    if (is_compound_file(content) &&
-        (has_ending(name, ".msg") || has_type(object, "application", "vnd.ms-outlook"))) {
-        body->walk->has_outlook_file = true;
-    }
-    if (is_zipped_mail(content)) {
-        body->walk->has_zipped_mail = true;
-    }
+    note_unreadable_mail(body->walk, object, name, content);
     if (is_file && has_content) {
         add_file(body, name, content);
     }

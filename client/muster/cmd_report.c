@@ -181,10 +181,9 @@ static void print_shares(struct cli *cli, const struct rpc_flow *flow)
     const char *gap = "\n";
     for (size_t i = 0; i < flow->appliances.count; i++) {
         if (rows[i].messages > 0) {
-            struct slice name = appliance_label(cli, rows[i].serial);
-            if (rows[i].name.size > 0 && slice_equal(name, rows[i].serial)) {
-                name = rows[i].name;
-            }
+            const struct slice label = appliance_label(cli, rows[i].serial);
+            const struct slice name =
+                rows[i].name.size > 0 && slice_equal(label, rows[i].serial) ? rows[i].name : label;
             (void)printf("%sAppliance %s: %s\n", gap, output_safe(&cli->arena, name),
                          output_count(rows[i].messages, count));
             gap = "";
