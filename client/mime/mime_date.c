@@ -74,7 +74,6 @@ static const char *read_number(struct date *date, const char *first, char sign)
         }
     } else if (date->number_count < COUNT(date->numbers)) {
         date->is_day_first = date->is_day_first || *end == '.';
-        date->has_slash = date->has_slash || *end == '/';
         date->numbers[date->number_count++] = number;
     }
     return end;
@@ -110,6 +109,7 @@ uint64_t mime_date_parse(struct slice text, int offset_s)
     if (!slice_to_text(text, copy, sizeof copy)) {
         return 0;
     }
+    date.has_slash = strchr(copy, '/') != NULL;
     for (const char *at = copy; *at != '\0';) {
         const char *before = at > copy ? at - 1 : " ";
         if (isdigit((unsigned char)*at) != 0) {
