@@ -77,8 +77,9 @@
  *   - Each round raises one part of a message, and there are at most 32 rounds. A message is raised
  *     at most 2 s above its last line. Beyond either, a part of the same second is dropped.
  *   - A complete record of a message that has all its results, and any part of one whose lists were
- *     cut, is not raised for a detail (see differ_in_substance()). A supplement is never raised,
- *     nor is a record whose revision is not a time.
+ *     cut, is not raised for a detail (see differ_in_substance()); the former is, if an incomplete
+ *     part has its identity. A supplement is never raised, nor is a record whose revision is not
+ *     a time.
  *   - Below level 2 nothing is raised, because stored bodies lack fields and cannot be compared.
  *
  * SPDX-License-Identifier: Apache-2.0

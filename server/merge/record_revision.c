@@ -181,8 +181,11 @@ static struct status choose(struct revision_reader *reader, uint64_t sequence_be
     /* Records are exported in the order of their sequences, and the last must not be a late one. */
     bool is_raised = own_sequence > highest.sequence;
     if (!failed(status) && !is_raised) {
-        status = compare(reader, &highest.record, record, accepts_details(&highest.record, record),
-                         &is_raised);
+        /* If a mere part has taken the record's identity, the rest of its log may be new, even
+         * though another log has settled the message. */
+        const bool is_displaced = own_sequence != 0 && !own.complete && !highest.record.cut;
+        status = compare(reader, &highest.record, record,
+                         is_displaced || accepts_details(&highest.record, record), &is_raised);
     }
     if (failed(status) || !is_raised) {
         return status;
