@@ -218,10 +218,12 @@ class Truth:
                                   (record, request.file.name, request.file.sha256))
 
     def add_conviction(self, conviction: Conviction) -> None:
-        """It is listed as an event of its own, which names the file by its digest alone."""
+        """It is listed as an event of its own, which names the file by its digest alone. Its subject is the verdict."""
+        caption = f"MALICIOUS {conviction.threat} (retrospective verdict)"
         record = self.insert({"kind": "conviction", "fate": "convictions", "serial": conviction.gateway.serial,
                               "at_ms": time_ms(conviction.gateway, conviction.at), "counts": False, "direction": "file",
-                              "result": "finished"}, {("verdict", "malware"), ("threat", conviction.threat)})
+                              "result": "finished", "subject_words": words(caption)},
+                             {("verdict", "malware"), ("threat", conviction.threat)})
         self.database.execute("INSERT INTO files VALUES (?, '', ?)", (record, conviction.file.sha256))
         self.database.execute("INSERT INTO convictions VALUES (?, ?)", (conviction.file.sha256, conviction.threat))
 
