@@ -12,6 +12,7 @@
 
 #include "base/clock.h"
 #include "base/secret.h"
+#include "protocol/answer_gaps.h"
 #include "protocol/relay.h"
 #include "protocol/sighting.h"
 
@@ -26,6 +27,7 @@
 #define TOO_MANY "too-many-messages-warning"
 #define INCOMPLETE "archive-warning"
 #define DELETED "retention-warning"
+#define GAP "incomplete-warning"
 #define INCOMPLETE_TILE "archive error"
 #define SCHEMA_VERSION "1.1.3"
 
@@ -36,11 +38,13 @@ struct inquiry {
     uint64_t end_at_ms; /* Monotonic. */
     bool refers;        /* The docs are links, not sightings. */
     json_t *docs;
-    json_t *ids; /* Of the docs, as keys: one message may answer several observables. */
+    json_t *ids; /* The docs by their ids: one message may answer several observables. */
     json_t *warnings;
     size_t size; /* Of what the node gave. */
     /* Of the observables without a sighting, which would pass for never seen. */
     struct rpc_deleted deleted;
+    /* What is said once for all observables. */
+    struct answer_gaps gaps;
 };
 
 struct status web_relay_init(struct web_relay *relay, struct web_node *node)
@@ -104,6 +108,22 @@ static struct status unless_out_of_memory(bool done)
     return done ? OK : fail(STATUS_NO_MEMORY, "answer the cloud");
 }
 
+/* The sightings of one mailing differ in the recipient who was asked for. */
+static bool join_observables(json_t *all, const json_t *more)
+{
+    for (size_t i = 0; i < json_array_size(more); i++) {
+        json_t *one = json_array_get(more, i);
+        size_t at = 0;
+        while (at < json_array_size(all) && !json_equal(json_array_get(all, at), one)) {
+            at++;
+        }
+        if (at == json_array_size(all) && json_array_append(all, one) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* A relay's entities carry an id of their own. Ours is made of the external id, so it is the same each time. */
 static bool add_sighting(struct inquiry *inquiry, json_t *sighting)
 {
@@ -115,11 +135,15 @@ static bool add_sighting(struct inquiry *inquiry, json_t *sighting)
     const char *hex = (const char *)external.data + external.size - SIGHTING_DIGEST_DIGITS;
     (void)snprintf(id, sizeof id, "transient:sighting-%.8s-%.4s-5%.3s-8%.3s-%.12s", hex, hex + 8,
                    hex + 12, hex + 15, hex + 18);
-    return json_object_get(inquiry->ids, id) != NULL ||
-           (json_object_set_new(inquiry->ids, id, json_null()) == 0 &&
-            json_object_set_new(sighting, "id", json_string(id)) == 0 &&
-            json_object_set_new(sighting, "schema_version", json_string(SCHEMA_VERSION)) == 0 &&
-            json_array_append(inquiry->docs, sighting) == 0);
+    const json_t *earlier = json_object_get(inquiry->ids, id);
+    if (earlier != NULL) {
+        return join_observables(json_object_get(earlier, "observables"),
+                                json_object_get(sighting, "observables"));
+    }
+    return json_object_set(inquiry->ids, id, sighting) == 0 &&
+           json_object_set_new(sighting, "id", json_string(id)) == 0 &&
+           json_object_set_new(sighting, "schema_version", json_string(SCHEMA_VERSION)) == 0 &&
+           json_array_append(inquiry->docs, sighting) == 0;
 }
 
 /* An analyst must not take a part for the whole. Takes the message over. */
@@ -156,6 +180,8 @@ static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question 
         if (json_array_size(sightings) == 0) {
             rpc_deleted_add(&inquiry->deleted, answer.deleted);
         }
+        inquiry->gaps.freshness.reindexing |= answer.reindexing;
+        inquiry->gaps.freshness.recipients_cut |= answer.recipients_cut;
         json_decref(sightings);
         inquiry->size += answer.sightings.size;
         status = unless_out_of_memory(added);
@@ -259,6 +285,12 @@ static struct status observe(struct inquiry *inquiry, struct slice body, struct 
     char deleted[RPC_DELETED_TEXT_SIZE];
     if (!failed(status) && rpc_deleted_text(inquiry->deleted, deleted)) {
         status = add_warning(inquiry, DELETED, json_string(deleted));
+    }
+    for (int gap = 0; gap < GAP_COUNT && !failed(status); gap++) {
+        char text[ANSWER_GAP_TEXT_SIZE];
+        if (answer_gap_text(&inquiry->gaps, (enum answer_gap)gap, clock_format, text)) {
+            status = add_warning(inquiry, GAP, json_sprintf("In muster, %s.", text));
+        }
     }
     if (!failed(status)) {
         status = write_docs(inquiry, out);

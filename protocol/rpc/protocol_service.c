@@ -116,6 +116,8 @@ static const struct codec_field relay_answer_fields[] = {
                           &rpc_missing_codec),
     CODEC_NESTED_OPTIONAL(struct rpc_relay_answer, 4, deleted, CODEC_MESSAGE, 0,
                           &rpc_deleted_codec),
+    CODEC_OPTIONAL(struct rpc_relay_answer, 5, reindexing, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_relay_answer, 6, recipients_cut, CODEC_BOOL, 1),
 };
 const struct codec rpc_relay_answer_codec =
     CODEC(struct rpc_relay_answer, "relay_answer", relay_answer_fields);

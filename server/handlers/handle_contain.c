@@ -20,11 +20,13 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "protocol/answer_gaps.h"
 #include "protocol/record_result.h"
 #include "repair/restore_pause.h"
 #include "reports/wave_blocks.h"
 #include "reports/wave_likeness.h"
 #include "search/reads.h"
+#include "search/search_archive.h"
 #include "store/entry.h"
 
 /* Of the copies in one answer, with their searches. */
@@ -53,6 +55,7 @@ struct wave_job {
     struct wave_reading reading;
     /* Of the wave's own period: the block list also reads earlier mail. */
     struct rpc_deleted deleted;
+    struct rpc_freshness freshness;
     struct wave_blocks offer;
 };
 
@@ -424,7 +427,7 @@ static void make_plan(struct call *call, struct wave_job *job)
     const struct status allowed = check_actions(call);
     size_t size = 0;
     plan->title = choose_title(call, wave);
-    plan->freshness = reads_freshness(&job->read);
+    plan->freshness = job->freshness;
     /* A gateway's clock may be ahead. */
     plan->until_ms = wave->last_ms > wave->at_ms ? wave->last_ms : wave->at_ms;
     if (wave->until_ms != 0 && wave->until_ms < plan->until_ms) {
@@ -471,12 +474,32 @@ static void run_job(struct read_job *read)
     wave_read(&job->report, &containing->search, is_told ? &containing->observables : NULL,
               &job->reading);
     job->deleted = read->reach.deleted;
+    if (!failed(job->report.status)) {
+        job->report.status = search_note_gaps(&read->reach, &containing->search, NULL,
+                                              job->report.store, &job->freshness);
+    }
     if (job->is_plan && !failed(job->report.status)) {
         wave_likeness_mark(&job->report, &job->reading, containing->query.subject,
                            containing->observables);
         job->offer = wave_blocks(&job->report, &job->reading, containing->observables);
     }
     read->status = job->report.status;
+}
+
+static struct status explain_no_mail(const struct rpc_wave *wave)
+{
+    const struct answer_gaps gaps = {.freshness = wave->gaps};
+    if (!wave->complete) {
+        return fail(STATUS_BUSY,
+                    "the search found no mail, but could not read all\nChoose a shorter period.");
+    }
+    for (int gap = GAP_COUNT - 1; gap >= 0; gap--) {
+        char text[ANSWER_GAP_TEXT_SIZE];
+        if (answer_gap_text(&gaps, (enum answer_gap)gap, clock_format, text)) {
+            return fail(STATUS_NOT_FOUND, "the search finds no mail; %s", text);
+        }
+    }
+    return fail(STATUS_NOT_FOUND, "the search finds no mail");
 }
 
 static void use_wave(struct call *call, struct wave_job *job)
@@ -487,15 +510,13 @@ static void use_wave(struct call *call, struct wave_job *job)
     wave->since_ms = containing->search.period.from_ms;
     wave->until_ms = period_last_ms(containing->search.period);
     wave->complete = wave->complete && job->read.reach.missing.until_ms == 0;
-    wave->gaps = reads_freshness(&job->read);
+    rpc_freshness_merge(&job->freshness, reads_freshness(&job->read));
+    wave->gaps = job->freshness;
     wave->gaps.deleted = job->deleted;
     if (wave->search.data == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "read a wave"));
     } else if (wave->message_count == 0) {
-        call_fail_unchanged(call, wave->complete
-                                      ? fail(STATUS_NOT_FOUND, "the search finds no mail")
-                                      : fail(STATUS_BUSY, "the search found no mail, but could not "
-                                                          "read all\nChoose a shorter period."));
+        call_fail_unchanged(call, explain_no_mail(wave));
     } else if (job->is_plan) {
         make_plan(call, job);
     } else {

@@ -2,7 +2,8 @@
  * Handler of relay.ask: the sightings of one observable, from this node's own copy, for whoever has the relay's secret.
  *
  * A message is an answer only if its sighting, written as the export would write it, names the observable. So what
- * the export leaves out is not shown, and cannot be confirmed by asking for it either.
+ * the export leaves out is not shown, and cannot be confirmed by asking for it either. Of a large mailing, though,
+ * the relay lists the recipient who is asked for, where the export lists only the first.
  *
  * The copy may lag behind. A missing record does no harm, but a missing omission would let out what an administrator
  * was told is withheld. So the omissions come from the leader, for each call.
@@ -19,11 +20,13 @@
 #include "https/json_read.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/record_outcome.h"
 #include "protocol/relay.h"
 #include "protocol/rpc_frame.h"
 #include "protocol/sighting.h"
 #include "search/message_finder.h"
 #include "search/reads.h"
+#include "search/search_archive.h"
 
 /* Longer than an election. A node that is cut off would not learn of a new secret. */
 #define CUT_OFF_MS 30000U
@@ -56,7 +59,9 @@ struct observation {
     struct sighting_options options;
     uint64_t end_at_ms; /* Monotonic. */
     struct buffer sightings;
-    /* Of the sightings under the key that is being searched. */
+    struct rpc_freshness gaps;
+    /* The key that is being searched, and the number of its sightings. */
+    enum record_key_kind kind;
     size_t count;
     bool more;
 };
@@ -111,6 +116,38 @@ static struct status append(struct observation *observation, struct slice sighti
                : fail(STATUS_NO_MEMORY, "list sightings");
 }
 
+static bool is_asked_address(const struct observation *observation, struct slice address)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    return slice_equal(normal_form(observation->row, address, room), observation->value);
+}
+
+/* If only the roster has the recipient who is asked for, that one replaces the last of a full list. */
+static void list_asked_recipient(const struct observation *observation,
+                                 struct message_record *record,
+                                 struct slice room[MESSAGE_RECIPIENTS_MAX])
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    const struct slice *listed = record->recipients.items;
+    size_t count = 0;
+    for (size_t i = 0; i < record->recipients.count; i++) {
+        if (is_asked_address(observation, listed[i])) {
+            return;
+        }
+        if (count < MESSAGE_RECIPIENTS_MAX - 1) {
+            room[count++] = listed[i];
+        }
+    }
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        if (!message_disposition_is(outcomes[i].disposition, MESSAGE_REJECTED) &&
+            is_asked_address(observation, outcomes[i].recipient)) {
+            room[count] = outcomes[i].recipient;
+            record->recipients = (struct codec_list){room, count + 1};
+            return;
+        }
+    }
+}
+
 static struct status add_message(void *context, const struct message_story *story)
 {
     struct observation *observation = context;
@@ -121,15 +158,20 @@ static struct status add_message(void *context, const struct message_story *stor
         .id = story->newest.id,
         .revision = story->newest.revision,
     };
+    struct message_record record = story->whole;
+    struct slice recipients[MESSAGE_RECIPIENTS_MAX];
+    if (observation->kind == RECORD_KEY_RECIPIENT && record.roster.size > 0) {
+        list_asked_recipient(observation, &record, recipients);
+    }
     struct buffer text = {0};
     const struct sighting_options unasked = {.omitted = observation->options.omitted};
-    struct status status = sighting_write_message(&key, &unasked, &story->whole, &text);
+    struct status status = sighting_write_message(&key, &unasked, &record, &text);
     json_t *sighting = json_read(buffer_slice(&text));
     if (sighting == NULL) {
         status = fail(STATUS_NO_MEMORY, "write a sighting");
     } else if (is_named(observation, sighting)) {
         buffer_clear(&text);
-        status = sighting_write_message(&key, &observation->options, &story->whole, &text);
+        status = sighting_write_message(&key, &observation->options, &record, &text);
         status = failed(status) ? status : append(observation, buffer_slice(&text));
     }
     json_decref(sighting);
@@ -152,6 +194,7 @@ static struct status add_all(struct observation *observation, enum record_key_ki
         return OK;
     }
     status = failed(status) ? status : search_plan_branch(&plan, &observation->arena);
+    observation->kind = kind;
     observation->count = 0;
     for (bool left = true; left && !failed(status);) {
         size_t found_count = 0;
@@ -162,7 +205,10 @@ static struct status add_all(struct observation *observation, enum record_key_ki
         }
     }
     observation->more = observation->more || status.code == STATUS_BUSY;
-    return status.code == STATUS_BUSY ? OK : status;
+    if (failed(status)) {
+        return status.code == STATUS_BUSY ? OK : status;
+    }
+    return search_note_gaps(finder.reach, &plan, NULL, finder.store, &observation->gaps);
 }
 
 /* Not even the time that a search takes shall tell of it. */
@@ -198,7 +244,9 @@ static void on_read(struct read_job *job)
     const struct rpc_relay_answer answer = {.sightings = buffer_slice(&observation->sightings),
                                             .more = observation->more,
                                             .missing = job->reach.missing,
-                                            .deleted = job->reach.deleted};
+                                            .deleted = job->reach.deleted,
+                                            .reindexing = observation->gaps.reindexing,
+                                            .recipients_cut = observation->gaps.recipients_cut};
     if (!job->call->answered && failed(job->status)) {
         call_fail(job->call, job->status);
     } else if (!job->call->answered) {

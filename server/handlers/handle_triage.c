@@ -10,6 +10,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/answer_gaps.h"
 #include "reports/triage_wave.h"
 #include "search/reads.h"
 
@@ -38,7 +39,7 @@ static void on_done(struct read_job *read)
         call_fail(call, read->status);
     } else if (!call->answered) {
         uint64_t level = 0;
-        job->view.freshness = reads_freshness(read);
+        rpc_freshness_merge(&job->view.freshness, reads_freshness(read));
         /* Until the upgrade has ended, no record is found by the target of a wrapped link. */
         if (failed(store_level(call->daemon->store, &level)) || level < RECORD_LINKS_LEVEL) {
             job->view.freshness.reindexing = true;

@@ -9,6 +9,7 @@
 
 #include "affected_links.h"
 #include "base/clock.h"
+#include "search/search_archive.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -38,6 +39,7 @@ enum agreement {
 
 struct search {
     struct report *report;
+    struct rpc_freshness *gaps;
     const struct rpc_reported_mail *mail;
     enum triage_key key;
     struct triage_identity best;
@@ -313,13 +315,17 @@ static void try_key(struct search *search, enum triage_key key, struct period pe
     if (!affected_walk(report, &plan, &finder)) {
         search->best.is_complete = false;
     }
+    if (!failed(report->status)) {
+        report->status = search_note_gaps(report->reach, &plan, NULL, report->store, search->gaps);
+    }
     arena_release(&arena);
 }
 
 /* The days around the mail come first, since all time may mean asking the archive. */
-static struct triage_identity identify(struct report *report, const struct rpc_reported_mail *mail)
+static struct triage_identity identify(struct report *report, const struct rpc_reported_mail *mail,
+                                       struct rpc_freshness *gaps)
 {
-    struct search search = {.report = report, .mail = mail, .best.is_complete = true};
+    struct search search = {.report = report, .gaps = gaps, .mail = mail, .best.is_complete = true};
     const uint64_t at_ms = triage_time_of(mail);
     const struct period near = at_ms > ZONE_SLACK_MS
                                    ? (struct period){at_ms - ZONE_SLACK_MS, at_ms + ZONE_SLACK_MS}
@@ -389,13 +395,14 @@ static size_t choose_mail(const struct rpc_reported_mail *mails,
     return count - 1;
 }
 
-struct triage_identity triage_identify(struct report *report, const struct codec_list *mails)
+struct triage_identity triage_identify(struct report *report, const struct codec_list *mails,
+                                       struct rpc_freshness *gaps)
 {
     const struct rpc_reported_mail *items = mails->items;
     struct triage_identity found[TRIAGE_MAILS_MAX] = {0};
     bool is_complete = true;
     for (size_t i = 0; i < mails->count; i++) {
-        found[i] = identify(report, &items[i]);
+        found[i] = identify(report, &items[i], gaps);
         found[i].index = i;
         is_complete = is_complete && found[i].is_complete;
     }

@@ -29,8 +29,9 @@ struct triage_identity {
     bool is_complete;
 };
 
-/* `mails` has at least one struct rpc_reported_mail. */
-struct triage_identity triage_identify(struct report *report, const struct codec_list *mails);
+/* `mails` has at least one struct rpc_reported_mail. What the searches may lack is added to `gaps`. */
+struct triage_identity triage_identify(struct report *report, const struct codec_list *mails,
+                                       struct rpc_freshness *gaps);
 
 /* When the mail arrived, as far as the file tells; 0 if it does not. */
 uint64_t triage_time_of(const struct rpc_reported_mail *mail);

@@ -7,6 +7,7 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "search/search_archive.h"
 #include "triage_features.h"
 #include "triage_identify.h"
 
@@ -209,6 +210,10 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     if (!failed(report->status)) {
         affected_people_of_wave(report, &plan, &page, &wave, &people);
     }
+    if (!failed(report->status)) {
+        report->status =
+            search_note_gaps(report->reach, &plan, NULL, report->store, &out->freshness);
+    }
     out->lists = people.lists;
     out->links = people.links;
     out->messages = people.messages;
@@ -373,10 +378,12 @@ void triage_mail(struct report *report, const struct rpc_triage_query *asked,
         report->status = fail(STATUS_NO_MEMORY, "triage a mail");
         return;
     }
-    const struct triage_identity identity = triage_identify(report, &asked->mails);
+    struct rpc_freshness gaps = {0};
+    const struct triage_identity identity = triage_identify(report, &asked->mails, &gaps);
     *out = (struct rpc_triage){.found = identity.key != TRIAGE_NOT_FOUND,
                                .mails = asked->mails,
                                .reported = identity.index,
+                               .freshness = gaps,
                                .members.items = triage->members,
                                .guesses.items = triage->guesses,
                                .observables.items = triage->observables};

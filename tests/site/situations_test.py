@@ -7,6 +7,7 @@ import collections
 import contextlib
 import datetime
 import fcntl
+import json
 import os
 import pathlib
 import pty
@@ -357,6 +358,22 @@ def cut_cef_line(one: Gateway) -> None:
         check(not lacks_recipients(gateway, f"to:{ANN}"), "the mail log has named everyone")
 
 
+def rotated_within_a_second(one: Gateway) -> None:
+    """The head of the message and all of it have one revision, and its CEF line has a higher one."""
+    cef = ["CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID=1 ESAICID=101 "
+           f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:00 2025 act=DELIVERED duser={ANN}"]
+    head = at(0, *arrives(1, "Order", ANN))
+    whole = head + at(0, *leaves(1))
+    for gateway, files in ((one, [cef, head, whole]), (Gateway(one.site, "cef-between"), [head, cef, whole])):
+        for file in files:
+            gateway.feed(file)
+        gateway.finds("tls_out:none", 1)
+        (row,) = gateway.rows()
+        gateway.same("the response", row["record"].get("response"), "ok")
+        gateway.feed(whole)
+        gateway.same("the sequence after another reading", gateway.rows()[0]["sequence"], row["sequence"])
+
+
 def one_by_one(count: int) -> list[str]:
     return [line for rid in range(count) for line in (
         f"Delivery start DCID {rid + 1} MID 1 to RID [{rid}]", f"Message done DCID {rid + 1} MID 1 to RID [{rid}]",
@@ -385,6 +402,29 @@ def capped_by_earlier_release(one: Gateway) -> None:
     one.same("the notes", [lacks_recipients(one, f"to:{ANN} mid:{mid}") for mid in (100, 300)], [False, True])
 
 
+def wave_with_cut_recipients(one: Gateway) -> None:
+    """Ann and Bob may be among the 200 recipients who are not stored."""
+    start_ms, note, site = round(JUNE + 40 * DAY) * 1000, "more recipients than are stored", one.site
+    site.node.call("records.submit", {"feed": "earlier", "records": [
+        {"serial": one.serial, "mid": 1, "revision": 1, "start_ms": start_ms, "last_ms": start_ms, "complete": True,
+         "disposition": "delivered", "sender": "all@cut.test", "subject": "Pay", "recipients": people(100),
+         "recipient_count": 300, "cut": True}]})
+    one.feed(at(40 * DAY, *arrives(2, "Order", ANN), *leaves(2)))
+    told = {text: note in " ".join(one.on_terminal("case", "contain", text, "--since=2025-06-01", "--check").split())
+            for text in (f"to:{ANN}", f"to:{BOB}", "mid:2")}
+    for days in (0, 9):
+        triage = site.node.call("report.triage", {"mails": [
+            {"from": "all@cut.test", "subject": "Pay", "recipients": [BOB],
+             "sent_at_ms": start_ms + days * DAY * 1000}]})
+        told[f"triage after {days} days"] = triage["freshness"].get("recipients_cut", False)
+    case = site.node.call("case.contain", {"search": {"key": "recipient", "value": ANN, "serial": one.serial},
+                                           "observables": [{"type": "domain", "value": "far.test"}]})["case"]["id"]
+    told["report"] = note in site.run("muster", "case", "report", case)
+    query = urllib.parse.urlencode({"params": json.dumps({"case": case})})
+    told["file"] = note in site.page.ask("GET", f"/api/v1/file/case/case.csv?{query}")[2].splitlines()[-1]
+    one.same("the answers without a note", [name for name in told if not told[name]], ["mid:2", "triage after 9 days"])
+
+
 def removed_for_many(one: Gateway) -> None:
     everyone = people(300)
     removals = [f"Message 1 was processed with 'Delete' remedial action for recipient '{to}' in batch 'june'. "
@@ -410,6 +450,11 @@ def beyond_the_roster(one: Gateway) -> None:
              at(2 * DAY, *arrives(2, "Order", ANN, sender="kim@other.test"), *leaves(2)))
     last = f"to:{everyone[-1]}"
     one.finds(last)
+    asked = [{"type": "email", "value": address} for address in everyone[2000:2002]]
+    headers = {"Authorization": one.site.relay_secret, "Origin": None, "Sec-Fetch-Site": None}
+    found = wait_for("the relay finds recipients of the roster", lambda: one.site.relay.ask(
+        "POST", "/observe/observables", asked, headers)[2].get("data", {}).get("sightings"), 30)
+    check(all(to in sighting["observables"] for to in asked for sighting in found["docs"]), "a sighting lacks one")
     for text, lacks in ((last, True), (f"{last} from:mia", True), ("recipient_domain:far.test", True),
                         (f"{last} mid:2", False), (f"{last} since:2025-06-05", False), ("from:mia", False)):
         one.same(f"the note of {text}", lacks_recipients(one, text), lacks)
@@ -516,7 +561,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
     rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
-    capped_by_earlier_release, at_a_domain)
+    capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients)
 
 
 def wrapped_links_while_held(world: World, previous: str) -> None:

@@ -186,6 +186,15 @@ class Relay:
         answer = self.ask(OBSERVE, [{"type": "mutex", "value": "m"}] * 1001, self.secret())
         check("of 1001 observables" in answer["errors"][0]["message"], answer)
 
+    def cut_recipients(self) -> None:
+        """Once recipients are withheld, the warning is, too: omissions() waits for an answer without one."""
+        mailing = {**record("ESA-1", 200), "recipients": [f"p{rid}@example.org" for rid in range(100)],
+                   "recipient_count": 300, "cut": True}
+        self.cluster.call("records.submit", {"feed": "test", "records": [mailing]})
+        asked = [{"type": "email", "value": f"p{rid}@example.org"} for rid in (298, 299)]
+        wait_for("one warning of the recipients that are not stored", lambda: json.dumps(
+            self.ask(OBSERVE, asked, self.secret())).count("more recipients than are stored") == 1, 30)
+
     def omissions(self) -> None:
         self.a.muster("export", "omit", "subjects,recipients,internal,web-urls")
         check_equal("found by what is left out", self.observe(*OMISSIBLE), [])
@@ -337,6 +346,7 @@ def main() -> None:
         test.lost_and_listed_late()
         test.reached()
         test.sightings()
+        test.cut_recipients()
         test.omissions()
         test.bad_requests()
         test.guessing()

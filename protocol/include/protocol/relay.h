@@ -27,6 +27,9 @@ struct rpc_relay_answer {
     bool more;              /* There may be older ones. */
     struct rpc_missing missing;
     struct rpc_deleted deleted;
+    /* As in struct rpc_freshness. */
+    bool reindexing;
+    bool recipients_cut;
 };
 extern const struct codec rpc_relay_answer_codec;
 
