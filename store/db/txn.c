@@ -58,6 +58,7 @@ struct status txn_commit(struct txn *txn)
     }
     int rv = mdb_txn_commit(txn->mdb);
     txn->mdb = NULL; /* LMDB frees it, whether or not the commit went through. */
+    txn->hints = NULL;
     if (rv != MDB_SUCCESS) {
         fail_write(txn, rv, "commit");
     }
@@ -69,6 +70,7 @@ void txn_abort(struct txn *txn)
     if (txn->mdb != NULL) {
         mdb_txn_abort(txn->mdb);
         txn->mdb = NULL;
+        txn->hints = NULL;
     }
 }
 
