@@ -48,7 +48,9 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
         struct rpc_search_key pair = {.key = cli_argument(cli, i),
                                       .value = cli_argument(cli, i + 1)};
         if (!record_key_kind_parse(pair.key, &kind)) {
-            (void)cli_usage(cli, "KEY is one of" KEY_PAIR_NAMES ", not %.40s; put a TEXT in quotes",
+            (void)cli_usage(cli,
+                            "KEY is one of" KEY_PAIR_NAMES ", not %.40s; "
+                            "a TEXT has colons, as in to:ann, or is put in quotes",
                             output_safe(&cli->arena, pair.key));
             return false;
         }

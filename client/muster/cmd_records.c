@@ -436,13 +436,67 @@ static void print_offer(struct cli *cli, const struct rpc_offer *offer)
         slice_equal(offer->change, slice_of("any_time")) ? " (without --since and --until)" : "");
 }
 
+/* Append a pair as a term of a text. `differs` is set if a text means something else by its key. */
+static bool print_pair(struct buffer *text, struct rpc_search_key pair, bool *differs)
+{
+    enum record_key_kind kind;
+    char word[OUTPUT_TEXT_SIZE];
+    if (!record_key_kind_parse(pair.key, &kind)) {
+        return false;
+    }
+    const struct slice name = slice_of(key_row_get(kind)->text_name);
+    (void)snprintf(word, sizeof word, " %.*s ", SLICE_ARG(pair.key));
+    const bool is_text_key = strstr(SEARCH_TEXT_KEYS " ", word) != NULL;
+    *differs = *differs || (is_text_key && !slice_equal(pair.key, name));
+    return (text->size == 0 || buffer_append(text, " ", 1)) &&
+           search_value_print(text, is_text_key ? pair.key : name, pair.value);
+}
+
+/* `from ann` found nothing, but `from:ann` asks for more. Like the other offers, it fails silently. */
+static void offer_pairs_as_text(struct cli *cli, struct rpc_search search)
+{
+    const struct rpc_search_key *also = search.also.items;
+    struct buffer text = {0};
+    struct rpc_count found = {0};
+    struct connection_error error;
+    bool differs = false;
+    bool done = print_pair(&text, (struct rpc_search_key){.key = search.key, .value = search.value},
+                           &differs);
+    for (size_t i = 0; done && i < search.also.count; i++) {
+        done = print_pair(&text, also[i], &differs);
+    }
+    search.key = slice_of(SEARCH_KEY_QUERY);
+    search.value = buffer_slice(&text);
+    search.also.count = 0;
+    search.before_sequence = search.before_time_ms = 0;
+    if (done && differs && !failed(cli_try(cli, RPC_REPORT_COUNT, &search, &found, &error)) &&
+        found.count > 0) {
+        (void)fflush(stdout);
+        if (found.count == UINT64_MAX) {
+            (void)fprintf(stderr, "  Try: %s\n", output_safe(&cli->arena, search.value));
+        } else {
+            print_offer(cli, &(struct rpc_offer){.query = search.value,
+                                                 .count = found.count,
+                                                 .requests = found.requests,
+                                                 .uncounted = found.uncounted});
+        }
+    }
+    buffer_release(&text);
+}
+
 /* For people only. The rows are printed already, so a failure here is not reported. */
 static void print_offers(struct cli *cli, const struct rpc_search *search, bool is_empty)
 {
     struct rpc_explanation explanation = {0};
     struct connection_error error;
-    if (cli->json || cli->csv || !slice_equal(search->key, slice_of(SEARCH_KEY_QUERY)) ||
-        failed(cli_try(cli, RPC_RECORDS_EXPLAIN, search, &explanation, &error))) {
+    if (cli->json || cli->csv) {
+        return;
+    }
+    const bool is_text = slice_equal(search->key, slice_of(SEARCH_KEY_QUERY));
+    if (is_empty && !is_text) {
+        offer_pairs_as_text(cli, *search);
+    }
+    if (!is_text || failed(cli_try(cli, RPC_RECORDS_EXPLAIN, search, &explanation, &error))) {
         return;
     }
     (void)fflush(stdout);
