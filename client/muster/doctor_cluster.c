@@ -244,7 +244,8 @@ static void look_at_feed(struct doctor *doctor, const struct rpc_cluster_status 
     bool is_explained = !behind && lag_ms >= FEED_LAG_WARNING_MS;
     const char *remedy = behind
                              ? "Check whether a muster-feed is slow, was stopped, or is blocked by "
-                               "a full export queue, and whether the appliance's clock is right."
+                               "a full export queue, and whether the appliance's clock and "
+                               "the feed's --timezone are right."
                          : silent ? "Check whether muster-feed runs on the members, and whether "
                                     "its logs are still being written."
                                   : "";

@@ -78,8 +78,13 @@ static struct status check_ports(struct setup *setup, const struct setup_unit *u
 
 static struct status start(struct setup *setup, const struct setup_unit *unit, bool is_running)
 {
+    /* In a plan, a unit whose files change has not been stopped yet. */
+    const bool is_restart = !is_running && is(setup, "is-active", unit);
     if ((is_running && is(setup, "is-enabled", unit)) ||
-        !setup_will(setup, "start %s, now and at every boot", unit->name)) {
+        !setup_will(setup,
+                    is_restart ? "restart %s, and start it at every boot"
+                               : "start %s, now and at every boot",
+                    unit->name)) {
         return OK;
     }
     const struct status status = setup_unit_control(setup, "enable", unit->name);

@@ -542,7 +542,8 @@ PROBLEM(FEED_FILES,
     "Its journal names each file and the reason.")
 PROBLEM(FEED_SERIAL,
     "the feed of {feed} does not store the log of a host that has no serial number",
-    "Its journal names the host. Add --serial HOST=NUMBER and restart the feed.")
+    "Its journal names the host. Run `muster setup --gateway HOST=SERIAL` there. If you configured "
+    "the feed by hand, add --serial HOST=SERIAL and restart it.")
 PROBLEM(FEED_FULL,
     "the feed of {feed} has no room for syslog: senders over TCP wait, and messages over UDP "
     "are dropped",

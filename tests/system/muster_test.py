@@ -431,6 +431,7 @@ def check_doctor(c):
                     if (f["subject"], f["verdict"], f["code"]) == (subject, verdict, kind) and text in f["what"]]
             c.equal(f"{name}: {subject} in {found}", len(seen), 1)
         c.equal(f"{name}: remedies", [f for f in found if (f["verdict"] == "ok") != (f["remedy"] == "")], [])
+        return found
 
     run("all is well", 0, [("quorum", "ok", "ok", "leader esa2"), ("members", "ok", "ok", "the same version"),
                            ("feed", "ok", "ok", "after its message"),
@@ -445,7 +446,8 @@ def check_doctor(c):
         {"cloud_pause_until_ms": now_ms + hour_ms})
     run("a pause that is over", 0, [("quota", "ok", "ok", "")], {"cloud_pause_until_ms": now_ms - hour_ms})
     run("no record", 7, [("feed", "warning", "no-records", "")], lag_ms=None)
-    run("late records", 7, [("feed", "warning", "feed-lag", "11 min after its message")], lag_ms=660000)
+    late = run("late records", 7, [("feed", "warning", "feed-lag", "11 min after its message")], lag_ms=660000)
+    c.equal("a wrong zone is a cause", [f["subject"] for f in late if "--timezone" in f["remedy"]], ["feed"])
     run("no records any more", 7, [("feed", "warning", "feed-silent", "")], stored_ago_ms=25 * hour_ms)
     run("another version", 7, [("tool", "warning", "version", "the node that answers is 0.0.9")], version="0.0.9")
     problem = {"what": "esa3 is not reached", "remedy": "Check it", "about": "members"}

@@ -77,6 +77,7 @@ def refusals(host: Host) -> None:
                            ("--join muster2.cut --yes", "token")):
         contains(host.run(f"muster setup {options}", expect=USAGE), words)
     contains(host.run(f"{FIRST} --check"), "form the cluster hq", SYSLOG, f"{host.address}:7671")
+    contains(host.run("muster status", expect=UNREACHABLE), "`muster setup`")
     check_equal("after refusals and a check", picture_of(host), {})
 
 
@@ -118,7 +119,9 @@ def joins(first: Host, host: Host, command: str) -> None:
 
 def changes(first: Host, second: Host) -> None:
     """A gateway is added on one host. What somebody wrote stays."""
-    first.run("muster setup --gateway esa3=SERIAL-3 --gateway esa2= --yes")
+    send_message(first.address, "esa3", 2, "second@example.org")
+    wait_for("the remedy", lambda: "muster setup --gateway HOST=SERIAL" in first.attempt("muster status").stdout)
+    contains(first.run("muster setup --gateway esa3=SERIAL-3 --gateway esa2= --yes"), "- restart muster-syslog@mail")
     wanted = SYSLOG.replace("esa2=SERIAL-2", "esa3=SERIAL-3")
     check_equal("syslog", lines_of(first, "syslog-mail.conf"), [wanted])
     second.run("echo 'log_level = debug' >>/etc/muster/musterd.conf; echo '# mine' >>/etc/muster/syslog-mail.conf; "
@@ -130,6 +133,11 @@ def changes(first: Host, second: Host) -> None:
     second.run("rm /etc/muster/syslog-mail.conf; muster setup --yes")
     send_message(second.address, "esa3", 3, "third@example.org")
     check_equal("found", find_on_page(f"{first.address}:8443", "ann", PASSWORD, "third@example.org"), [("SERIAL-3", 3)])
+    for pairs, text in (("from third@example.org", "from:third@example.org"),
+                        ("mid 3 domain example.com recipient postmaster", "mid:3 domain:example.com to:postmaster")):
+        contains(first.run(f"muster records search {pairs}"), "No matching records", f"1 message found by: {text}\n")
+    check_equal("no offer", first.run("muster records search from nobody@example.org"), "No matching records.\n")
+    contains(first.run("muster records search to postmaster", expect=USAGE), "to:ann")
     contains(first.run("muster setup --page 7670 --yes", expect=REFUSED), "cannot listen on tcp:7670")
     check_ready(first)
 
@@ -187,7 +195,9 @@ def main() -> None:
         refusals(first)
         interrupted(first)
         joins(first, second, "muster setup --join - --yes")
-        joins(first, third, "muster setup --join TOKEN --yes")
+        contains(third.run("muster setup --join - --yes --host 127.0.0.1", token_of(first), expect=REFUSED),
+                 "at 127.0.0.1, add --host")
+        joins(first, third, f"muster setup --join TOKEN --yes --host {third.address}")
         wait_for("three voters", lambda: ask(first, "status")["can_lose"] == 1)
         changes(first, second)
         third.switch_off()

@@ -359,7 +359,7 @@ export const problems = {
   ],
   feed_serial: [
     'フィード {feed} は、シリアル番号のないホストのログを保存していません。',
-    'ホスト名はフィードのジャーナルにあります。--serial HOST=NUMBER を追加してフィードを再起動してください。',
+    'ホスト名はフィードのジャーナルにあります。そのノードで `muster setup --gateway HOST=SERIAL` を実行してください。手動で設定したフィードは、--serial HOST=SERIAL を追加して再起動してください。',
   ],
   feed_full: [
     'フィード {feed} に syslog を保存する空きがありません。TCP の送信元は待機し、UDP のメッセージは破棄されます。',
