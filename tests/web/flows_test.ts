@@ -86,6 +86,7 @@ for (const { name: by, press, write } of hands) {
       await write(page.getByLabel('Node name'), 'mx4');
       await press(page.getByRole('button', { name: 'Create join command' }));
       await page.getByText('muster cluster join --yes --token-file -').waitFor();
+      await page.getByText('muster setup --join -').waitFor();
       await page.getByText('muster registration deregister').waitFor();
       assert.equal(stage.calls('cluster.token.create')[0]?.for_name, 'mx4');
       const members = stage.mock.world.status.members;

@@ -168,6 +168,8 @@ export function AddMachine({ onClose }: { onClose: () => void }) {
         onClose={onClose}
       >
         <Command text={` muster cluster join --yes --token-file - <<'END'\n${token}\nEND\n`} />
+        <p>{t('add_machine_setup')}</p>
+        <Command text="muster setup --join -" />
         <p>{t('add_machine_first')}</p>
         <Command text="muster registration deregister" />
         <p class="row" role="status">

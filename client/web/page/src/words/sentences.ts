@@ -358,6 +358,10 @@ export const sentences = {
   machine_name: ['Node name', 'ノード名'],
   make_token: ['Create join command', '参加コマンドを作成'],
   add_machine_type: ['Run this on {name}', '{name} で次を入力してください'],
+  add_machine_setup: [
+    'On a host that is not set up yet, run this instead and paste the token:',
+    '未セットアップのホストでは、代わりに次を実行してトークンを貼り付けてください:',
+  ],
   add_machine_first: [
     'If that node has its own cloud registration, deregister it first:',
     'そのノードが単独でクラウドに登録されている場合は、先に登録を解除してください:',
