@@ -67,6 +67,12 @@ static struct status add_argument(struct cli *cli, struct slice text, struct val
         return OK;
     }
     struct status status = add_found(cli, text, values);
+    if (!cli->json && values->count == before + 1 && memchr(text.data, '@', text.size) != NULL &&
+        slice_equal(values->items[before].type, slice_of("domain"))) {
+        (void)fprintf(stderr,
+                      "note: %s stands for its domain; for the address, give --type email\n",
+                      output_safe(&cli->arena, text));
+    }
     return failed(status) || values->count > before
                ? status
                : fail(STATUS_INVALID,

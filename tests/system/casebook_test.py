@@ -72,6 +72,8 @@ def files(node, number):
 def refusals(cluster, world, number):
     leader = cluster.leader()
     check("is not an address" in leader.muster("case", "add", number, "hello", expect=USAGE), "a word is no observable")
+    said = leader.muster("case", "add", "99", "ann@example.org", expect=REFUSED)
+    check("ann@example.org stands for its domain" in said, said)
     many = " ".join(f"host{i}.example" for i in range(501))
     check("none was added" in leader.muster("case", "add", number, "-", secret=many, expect=USAGE), "too many")
     check("--title" in leader.muster("case", "edit", number, expect=USAGE), "nothing to edit")
