@@ -128,7 +128,9 @@ def check_mail_and_web(site: Installation, truth: sqlite3.Connection) -> None:
     check(mail > web == 3, f"the truth does not tell the story: {mail}, {web}")
     site.node.muster("records", "search", f"{PAYROLL_LINK} to:nobody")
     said = site.world.cli_outputs[-1][2]
-    check(f"  {mail} messages and 3 web requests found by: {PAYROLL_LINK}" in said, said)
+    counted, _ = true_parts(truth, f"counts AND ({where_of(('url', PAYROLL_LINK))})")
+    check(counted < mail, "the wave has no rewritten message")
+    check(f"  {counted} messages and 3 web requests found by: {PAYROLL_LINK}" in said, said)
     case = site.node.call("case.new", {"observables": [{"type": "url", "value": PAYROLL_LINK}]})["case"]["id"]
     shown = site.run("muster", "case", "show", case)
     cells = next(line.split() for line in shown.splitlines() if line.startswith("url "))
