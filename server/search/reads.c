@@ -144,13 +144,23 @@ static void begin_next(struct reads *reads)
     }
 }
 
+/* A message that lacks recipients concerns a search that does not find it, too: the answer warns of it. */
+static struct status flush_for(struct store *store, const struct record_query *query)
+{
+    const struct record_query cut = {
+        .keys = {{.kind = RECORD_KEY_RECIPIENT, .value = slice_of(RECORD_KEY_OVERFLOW)}},
+        .key_count = 1};
+    const struct status status = store_flush_for(store, query);
+    return failed(status) ? status : store_flush_for(store, &cut);
+}
+
 void reads_begin(struct read_job *job)
 {
     struct daemon *daemon = job->call->daemon;
     job->work.data = job;
     call_hold(job->call);
     daemon->searched_at_ms = uv_now(daemon->loop);
-    job->status = store_flush_for(daemon->store, job->query);
+    job->status = flush_for(daemon->store, job->query);
     if (failed(job->status)) {
         finish(job);
         return;
