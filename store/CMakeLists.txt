@@ -12,6 +12,7 @@ add_room(store
         rows/archive_row.c
         rows/backup_row.c
         rows/deletion_row.c
+        rows/misdated_row.c
         rows/directory_row.c
         rows/web_access_row.c
         rows/block_cache.c

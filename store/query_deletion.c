@@ -9,6 +9,7 @@
 #include "query_records.h"
 #include "rows/block_table.h"
 #include "rows/deletion_row.h"
+#include "rows/misdated_row.h"
 #include "store/deletion_view.h"
 #include "store_state.h"
 
@@ -23,6 +24,14 @@ struct status store_deletion(struct store *store, struct arena *arena, struct de
     reader_begin(&txn, store, arena);
     deletion_row_get(&txn, out);
     return reader_end(&txn, store, true, "limits");
+}
+
+struct status store_misdated(struct store *store, struct arena *arena, struct misdated *out)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    misdated_row_get(&txn, out);
+    return reader_end(&txn, store, true, "misdated periods");
 }
 
 struct status store_deletion_log(struct store *store, struct arena *arena, uint64_t before,

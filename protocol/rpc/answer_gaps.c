@@ -56,12 +56,15 @@ static bool say_deleted(struct rpc_deleted deleted, answer_time_format format_ti
     char web[ANSWER_GAP_TIME_SIZE];
     const bool has_mail = deleted.mail_before_ms != 0;
     const bool has_web = deleted.web_before_ms != 0;
-    (void)snprintf(out, ANSWER_GAP_TEXT_SIZE, "muster has deleted %s%s%s%s%s",
+    (void)snprintf(out, ANSWER_GAP_TEXT_SIZE, "muster has deleted %s%s%s%s%s%s%s",
                    has_mail ? "mail from before " : "",
                    has_mail ? format_time(deleted.mail_before_ms, mail) : "",
                    has_mail && has_web ? " and " : "", has_web ? "web requests from before " : "",
-                   has_web ? format_time(deleted.web_before_ms, web) : "");
-    return has_mail || has_web;
+                   has_web ? format_time(deleted.web_before_ms, web) : "",
+                   deleted.misdated && (has_mail || has_web) ? ", and " : "",
+                   deleted.misdated ? "records of this period whose dates were taken for wrong"
+                                    : "");
+    return has_mail || has_web || deleted.misdated;
 }
 
 static bool say(bool applies, const char *text, char *out)

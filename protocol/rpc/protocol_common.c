@@ -44,6 +44,7 @@ const struct codec rpc_missing_codec = CODEC(struct rpc_missing, "missing", miss
 static const struct codec_field deleted_fields[] = {
     CODEC_OPTIONAL(struct rpc_deleted, 1, mail_before_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_deleted, 2, web_before_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_deleted, 3, misdated, CODEC_BOOL, 1),
 };
 const struct codec rpc_deleted_codec = CODEC(struct rpc_deleted, "deleted", deleted_fields);
 
@@ -55,6 +56,7 @@ void rpc_deleted_add(struct rpc_deleted *all, struct rpc_deleted one)
     if (one.web_before_ms > all->web_before_ms) {
         all->web_before_ms = one.web_before_ms;
     }
+    all->misdated = all->misdated || one.misdated;
 }
 
 static const struct codec_field freshness_fields[] = {

@@ -53,6 +53,7 @@ static const struct codec_field deliveries_fields[] = {
     CODEC_OPTIONAL(struct rpc_deliveries, 5, next, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_deliveries, 6, next_time_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_deliveries, 7, recipients_cut, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_deliveries, 8, misdated, CODEC_BOOL, 1),
 };
 const struct codec rpc_deliveries_codec =
     CODEC(struct rpc_deliveries, "deliveries", deliveries_fields);

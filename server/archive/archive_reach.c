@@ -41,6 +41,8 @@ void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uin
 {
     struct archive_view view;
     *reach = (struct archive_reach){0};
+    reach->deleted.misdated =
+        failed(store_misdated(daemon->store, &reach->arena, &reach->misdated));
     if (failed(store_archive(daemon->store, &reach->arena, &view))) {
         archive_complete_from(daemon->store, 0, reach->deleted_before_ms);
         return;
@@ -127,6 +129,7 @@ void archive_reach_end(struct archive_reach *reach)
     archive_link_destroy(reach->link);
     reach->link = NULL;
     reach->months = (struct codec_list){0};
+    reach->misdated = (struct misdated){0};
     arena_release(&reach->arena);
 }
 
@@ -135,6 +138,16 @@ uint64_t archive_reach_cut_ms(const struct archive_reach *reach, enum archive_sc
     return reach == NULL || failed(reach->status) || reach->complete_from_ms[scope] == 0
                ? 0
                : reach->complete_from_ms[scope] + ARCHIVE_START_SPREAD_MS;
+}
+
+/* A date that is still to come was wrong indeed. One before the cut is the archive's, or has a note already. */
+static bool meets_misdated(const struct archive_reach *reach, enum archive_scope kind,
+                           uint64_t since_ms, uint64_t until_ms)
+{
+    const uint64_t now_ms = clock_now_ms();
+    const uint64_t from_ms = higher(reach->complete_from_ms[kind], reach->deleted_before_ms[kind]);
+    return misdated_meets(kind == ARCHIVE_WEB ? &reach->misdated.web : &reach->misdated.mail,
+                          higher(since_ms, from_ms), until_ms < now_ms ? until_ms : now_ms);
 }
 
 void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, uint64_t since_ms,
@@ -152,6 +165,10 @@ void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, 
     }
     const bool is_first = reach->until_ms == 0;
     until_ms = until_ms == 0 ? UINT64_MAX : until_ms;
+    if ((scope != ARCHIVE_WEB && meets_misdated(reach, ARCHIVE_MAIL, since_ms, until_ms)) ||
+        (scope != ARCHIVE_MAIL && meets_misdated(reach, ARCHIVE_WEB, since_ms, until_ms))) {
+        reach->deleted.misdated = true;
+    }
     reach->scope = is_first || reach->scope == scope ? scope : ARCHIVE_ALL;
     reach->since_ms = is_first || since_ms < reach->since_ms ? since_ms : reach->since_ms;
     reach->until_ms = until_ms > reach->until_ms ? until_ms : reach->until_ms;

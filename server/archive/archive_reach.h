@@ -22,6 +22,7 @@
 #include "archive_ledger.h"
 #include "archive_overlap.h"
 #include "protocol/protocol.h"
+#include "store/misdated.h"
 
 struct daemon;
 
@@ -46,6 +47,7 @@ struct archive_reach {
     uint64_t complete_from_ms[ARCHIVE_SCOPE_COUNT];
     /* Without an archive, what the cluster has deleted; with one, what has expired there. */
     uint64_t deleted_before_ms[ARCHIVE_SCOPE_COUNT];
+    struct misdated misdated;
     /* Monotonic. */
     uint64_t end_at_ms;
     /* The archiver has a failure, so waiting for the mark is in vain. */

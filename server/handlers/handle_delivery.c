@@ -441,6 +441,7 @@ static void reply(struct call *call, const struct rpc_records *found)
                       found->freshness.stale,
         .recipients_cut = found->freshness.recipients_cut,
         .deleted_before_ms = found->freshness.deleted.mail_before_ms,
+        .misdated = found->freshness.deleted.misdated,
     };
     bool done = shown != NULL;
     for (size_t i = 0; i < found->records.count && done; i++) {

@@ -140,7 +140,8 @@ static void note_deleted(struct archive_reach *reach, const struct search_plan *
 {
     struct archive_reach whole = *reach;
     if (plan->period.from_ms != 0) {
-        archive_reach_cover(&whole, search_archive_scope(plan), plan->period.from_ms, 0);
+        archive_reach_cover(&whole, search_archive_scope(plan), plan->period.from_ms,
+                            period_last_ms(plan->period));
         reach->deleted = whole.deleted;
     }
 }

@@ -47,6 +47,12 @@ static const struct {
                {"last_60_days", 60},
                {"last_90_days", 90}};
 
+/* After the counting: at any time of the period. */
+static bool may_lack_records(const struct filling *filling)
+{
+    return filling->is_reindexing || filling->report->reach->deleted.misdated;
+}
+
 /* After the counting: from when on the tile lacks no record. */
 static uint64_t complete_from(const struct filling *filling)
 {
@@ -113,7 +119,7 @@ static json_t *make_bar(const struct filling *filling, const struct rpc_flow_ste
     /* "14:00" or "01-02", of "2026-01-02T14:00:00.000Z". */
     const char *label = filling->query->days == 1 ? from + 11 : from + 5;
     const char *note =
-        step->at_ms < complete_from(filling) || filling->is_reindexing ? " (part)" : "";
+        step->at_ms < complete_from(filling) || may_lack_records(filling) ? " (part)" : "";
     return json_pack("{ss ss#+ sI so}", "key", from, "label", label, 5, note, "value",
                      count_all(step), "values", values);
 }
@@ -161,7 +167,7 @@ static json_t *make_metric(const struct filling *filling, const char *icon, cons
 {
     char from[CLOCK_TEXT_SIZE];
     (void)clock_format(complete_from(filling), from);
-    const char *note = filling->is_reindexing ? " (part)" : "";
+    const char *note = may_lack_records(filling) ? " (part)" : "";
     json_t *text = complete_from(filling) > filling->period.from_ms
                        ? json_sprintf("%s since %.10s %.5s UTC%s", label, from, from + 11, note)
                        : json_sprintf("%s%s", label, note);

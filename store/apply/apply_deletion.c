@@ -7,6 +7,7 @@
 #include "removal.h"
 #include "rows/archive_row.h"
 #include "rows/deletion_row.h"
+#include "rows/misdated_row.h"
 #include "rows/record_store.h"
 #include "rows/retention_row.h"
 #include "rows/rows.h"
@@ -131,6 +132,10 @@ static uint64_t remove_records(struct removal *removal, const struct records_del
         const uint64_t sequence = records[i].sequence;
         struct record_row row;
         if (record_row_get(txn, sequence, &row)) {
+            if (row.observed_at_ms > removal->now_ms || command->reason == DELETION_FUTURE) {
+                misdated_row_add(txn, command->retention_class != RETENTION_MAIL,
+                                 row.observed_at_ms);
+            }
             removal_take(removal, sequence, &row);
             pending_count += sequence > txn->head->export.mark;
         }

@@ -11,6 +11,7 @@ import time
 from muster_cluster import Cluster, Node, World
 from muster_rpc import RpcError
 from muster_wait import check, check_equal, wait_for
+from web_test import Clock
 
 DAY_S = 86400
 
@@ -227,6 +228,34 @@ def filled_by_future_dates(cluster: Cluster) -> None:
     wait_kept(cluster, mail=1, blocked=0, web=0)
 
 
+def mistaken_confirmation(cluster: Cluster) -> None:
+    """The node was 100 days behind, so the mail in its future was right."""
+    node = cluster.nodes[0]
+    clock = Clock(node)
+    clock.shift(-100 * DAY_S)
+    cluster.form()
+    node.muster("retention", "set", "mail", "10")
+    for first, days_ago in [(1, 50), (101, 20)]:
+        submit_mail(cluster, first, 10, days_ago)
+    clock.shift(-80 * DAY_S)
+    node.muster("retention", "confirm", "future", "--yes")
+    wait_kept(cluster, mail=0, blocked=0, web=0)
+
+    def has_note(command: str) -> bool:
+        code, _, err = node.world.muster(node, *command.split())
+        check_equal(f"{command}: {err}", code, 0)
+        return "whose dates were taken for wrong" in err
+
+    check(not has_note("records search mid 1"), "those dates are still to come")
+    clock.shift(0)
+    for command, expected in [("records search mid 1", True), ("report flow --since 30d", True),
+                              ("report top sender --since 60d --until 40d", True), ("report flow --since 10d", False),
+                              ("records search mid 1 --since 45d --until 25d", False),
+                              ("report web domain --since 60d", False)]:
+        check_equal(command, has_note(command), expected)
+    check(node.call("delivery.search", {"text": "ann@a.example"})["misdated"], "the help desk is told")
+
+
 def main() -> None:
     with World("retention") as world:
         cluster = Cluster(world, 3, export_reports_s=0)
@@ -243,6 +272,8 @@ def main() -> None:
             cluster = Cluster(world, 1)
             cluster.form()
             test(cluster)
+    with World("retention-clock") as world:
+        mistaken_confirmation(Cluster(world, 1))
 
 
 if __name__ == "__main__":

@@ -59,6 +59,7 @@ struct rpc_deliveries {
     uint64_t next;
     uint64_t next_time_ms;
     bool recipients_cut; /* A message has more recipients than are stored. */
+    bool misdated;       /* As in struct rpc_deleted. */
 };
 extern const struct codec rpc_deliveries_codec;
 

@@ -136,10 +136,12 @@ extern const struct codec rpc_missing_codec;
 struct rpc_deleted {
     uint64_t mail_before_ms;
     uint64_t web_before_ms;
+    /* Later records of the period were deleted while their dates lay in the future. An archive is not asked for them. */
+    bool misdated;
 };
 extern const struct codec rpc_deleted_codec;
 
-#define RPC_DELETED_TEXT_SIZE 160
+#define RPC_DELETED_TEXT_SIZE 200
 
 /* Add what another answer says. */
 void rpc_deleted_add(struct rpc_deleted *all, struct rpc_deleted one);

@@ -32,7 +32,8 @@ static void test_rows(void **state)
     check_view(&rpc_freshness_codec, &freshness,
                "{\"index\":\"18446744073709551614\",\"stale\":true,\"age_ms\":null,"
                "\"missing\":{\"since\":null,\"until\":null,\"reason\":\"\"},"
-               "\"deleted\":{\"mail_before\":null,\"web_before\":null},\"reindexing\":false,"
+               "\"deleted\":{\"mail_before\":null,\"web_before\":null,\"misdated\":false},"
+               "\"reindexing\":false,"
                "\"recipients_cut\":false}");
     struct slice texts[] = {slice_of("a: number"), slice_of("b")};
     struct rpc_method_view method = {.method = slice_of("m"),

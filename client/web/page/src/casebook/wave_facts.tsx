@@ -48,6 +48,7 @@ export function WaveFacts({ of: { messages = [], lists = [], has_web, complete, 
         const time = gaps?.deleted?.[`${kind}_before`];
         return time && <p class="danger">{t(`deleted_${kind}`, { time: moment(time) })}</p>;
       })}
+      {gaps?.deleted?.misdated && <p class="danger">{t('misdated')}</p>}
       {FLAGS.map(flag => gaps?.[flag] && <p class="danger">{t(flag)}</p>)}
       {!complete && <p class="danger">{t('affected_incomplete')}</p>}
     </>

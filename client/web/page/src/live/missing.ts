@@ -21,7 +21,7 @@ const WITH_PERIOD = /^(report\.(flow|top|affected|triage|held) |records\.search 
 export function noteMissing(question: string, answer: unknown): void {
   const freshness = (answer as { freshness?: Freshness } | null)?.freshness;
   const gone = freshness?.deleted;
-  if (WITH_PERIOD.test(question) && (gone?.mail_before || gone?.web_before)) {
+  if (WITH_PERIOD.test(question) && (gone?.mail_before || gone?.web_before || gone?.misdated)) {
     deleted.value = { ...deleted.value, [question]: gone };
   }
   const flags = FLAGS.filter(flag => freshness?.[flag]);

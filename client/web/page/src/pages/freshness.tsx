@@ -54,6 +54,9 @@ function Notes() {
     const time = times.sort().at(-1);
     return time ? [t(`deleted_${kind}`, { time: moment(time) })] : [];
   });
+  if (Object.values(deleted.value).some(one => one.misdated)) {
+    sentences.push(t('misdated'));
+  }
   const flags = Object.values(flagged.value).flat();
   sentences.push(...FLAGS.filter(flag => flags.includes(flag)).map(flag => t(flag)));
   return sentences.length > 0 ? (

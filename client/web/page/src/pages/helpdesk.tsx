@@ -82,6 +82,7 @@ function Found({ found, goBack }: { found: Deliveries; goBack: (position: Positi
       {found.messages.length === 0 && !mayLack && <p class="none">{t('desk_none')}</p>}
       {found.recipients_cut && <p class="dim">{t('recipients_cut')}</p>}
       {found.deleted_before && <p class="dim">{t('deleted_mail', { time: moment(found.deleted_before) })}</p>}
+      {found.misdated && <p class="dim">{t('misdated')}</p>}
       {found.more && <Button onPress={() => goBack(older)}>{t('desk_older')}</Button>}
     </>
   );

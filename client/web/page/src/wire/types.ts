@@ -22,6 +22,7 @@ export interface Freshness {
 export interface Deleted {
   mail_before?: Time;
   web_before?: Time;
+  misdated?: boolean;
 }
 
 /* The archive did not answer for this period. */
@@ -647,6 +648,7 @@ export interface Deliveries {
   incomplete: boolean;
   recipients_cut?: boolean;
   deleted_before: Time;
+  misdated?: boolean;
 }
 
 export interface WebSession {

@@ -979,6 +979,10 @@ export const sentences = {
     'Web requests from before {time} have been deleted.',
     '{time} より前の Web リクエストは削除されています。',
   ],
+  misdated: [
+    'Records of this period have been deleted, because their dates were taken for wrong.',
+    'この期間には、日付が誤りとして削除されたレコードがあります。',
+  ],
   begins: ['Data available since {time}.', '{time} から集計しています。'],
   n_messages: ['{n} {n:message|messages}', 'メッセージ {n} 件'],
   on_machine: ['On {name}', '{name}'],

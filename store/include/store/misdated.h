@@ -1,0 +1,36 @@
+/*
+ * The periods of records that were deleted while their dates lay in the future.
+ *
+ * If the leader's clock was the wrong one, those dates were right, and answers about them lack records. The time from
+ * which a class is complete cannot tell that: it would call everything before them incomplete, too.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_MISDATED_H
+#define STORE_MISDATED_H
+
+#include "store/store.h"
+
+/* Of each list. Beyond it, the nearest period is widened. */
+#define MISDATED_PERIODS_MAX 8U
+
+/* Both times are included. */
+struct misdated_period {
+    uint64_t oldest_ms;
+    uint64_t newest_ms;
+};
+
+/* Lists of struct misdated_period, in no order. */
+struct misdated {
+    struct codec_list mail;
+    struct codec_list web;
+};
+
+/* For the thread that applies. */
+MUST_USE struct status store_misdated(struct store *store, struct arena *arena,
+                                      struct misdated *out);
+
+/* Does one of the periods meet this one? Both times are included. */
+bool misdated_meets(const struct codec_list *periods, uint64_t since_ms, uint64_t until_ms);
+
+#endif

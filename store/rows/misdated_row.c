@@ -1,0 +1,76 @@
+/*
+ * Storing and extending the periods of deleted records that were dated in the future.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "misdated_row.h"
+
+#include "store/retention_view.h"
+
+/* A date that is further from all periods is taken for another mistake. */
+#define DISTANCE_MS_MAX (7 * RETENTION_DAY_MS)
+
+static const struct codec_field period_fields[] = {
+    CODEC_FIELD(struct misdated_period, 1, oldest_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct misdated_period, 2, newest_ms, CODEC_U64, UINT64_MAX),
+};
+static const struct codec period_codec =
+    CODEC(struct misdated_period, "misdated_period", period_fields);
+
+static const struct codec_field row_fields[] = {
+    CODEC_NESTED(struct misdated, 1, mail, CODEC_LIST, MISDATED_PERIODS_MAX, &period_codec),
+    CODEC_NESTED(struct misdated, 2, web, CODEC_LIST, MISDATED_PERIODS_MAX, &period_codec),
+};
+static const struct codec row_codec = CODEC(struct misdated, "misdated", row_fields);
+
+void misdated_row_get(struct txn *txn, struct misdated *out)
+{
+    if (!row_get(txn, TABLE_META, slice_of("misdated"), &row_codec, out)) {
+        *out = (struct misdated){0};
+    }
+}
+
+bool misdated_meets(const struct codec_list *periods, uint64_t since_ms, uint64_t until_ms)
+{
+    const struct misdated_period *items = periods->items;
+    for (size_t i = 0; i < periods->count && since_ms <= until_ms; i++) {
+        if (items[i].oldest_ms <= until_ms && items[i].newest_ms >= since_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Of a time outside the period. */
+static uint64_t distance_ms(struct misdated_period period, uint64_t time_ms)
+{
+    return time_ms < period.oldest_ms ? period.oldest_ms - time_ms : time_ms - period.newest_ms;
+}
+
+void misdated_row_add(struct txn *txn, bool is_web, uint64_t time_ms)
+{
+    struct misdated row;
+    misdated_row_get(txn, &row);
+    struct codec_list *list = is_web ? &row.web : &row.mail;
+    if (misdated_meets(list, time_ms, time_ms)) {
+        return;
+    }
+    struct misdated_period periods[MISDATED_PERIODS_MAX];
+    struct misdated_period *nearest = NULL;
+    for (size_t i = 0; i < list->count; i++) {
+        periods[i] = ((const struct misdated_period *)list->items)[i];
+        if (nearest == NULL || distance_ms(periods[i], time_ms) < distance_ms(*nearest, time_ms)) {
+            nearest = &periods[i];
+        }
+    }
+    if (nearest == NULL ||
+        (distance_ms(*nearest, time_ms) > DISTANCE_MS_MAX && list->count < MISDATED_PERIODS_MAX)) {
+        periods[list->count++] = (struct misdated_period){time_ms, time_ms};
+    } else if (time_ms < nearest->oldest_ms) {
+        nearest->oldest_ms = time_ms;
+    } else {
+        nearest->newest_ms = time_ms;
+    }
+    list->items = periods;
+    row_put(txn, TABLE_META, slice_of("misdated"), &row_codec, &row);
+}
