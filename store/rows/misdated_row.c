@@ -11,15 +11,16 @@
 #define DISTANCE_MS_MAX (7 * RETENTION_DAY_MS)
 
 static const struct codec_field period_fields[] = {
-    CODEC_FIELD(struct misdated_period, 1, oldest_ms, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct misdated_period, 2, newest_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct misdated_period, 1, oldest_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct misdated_period, 2, newest_ms, CODEC_U64, UINT64_MAX),
 };
 static const struct codec period_codec =
     CODEC(struct misdated_period, "misdated_period", period_fields);
 
 static const struct codec_field row_fields[] = {
-    CODEC_NESTED(struct misdated, 1, mail, CODEC_LIST, MISDATED_PERIODS_MAX, &period_codec),
-    CODEC_NESTED(struct misdated, 2, web, CODEC_LIST, MISDATED_PERIODS_MAX, &period_codec),
+    CODEC_NESTED_OPTIONAL(struct misdated, 1, mail, CODEC_LIST, MISDATED_PERIODS_MAX,
+                          &period_codec),
+    CODEC_NESTED_OPTIONAL(struct misdated, 2, web, CODEC_LIST, MISDATED_PERIODS_MAX, &period_codec),
 };
 static const struct codec row_codec = CODEC(struct misdated, "misdated", row_fields);
 
