@@ -353,7 +353,8 @@ class Checker:
             if not len(own) <= told["records"] <= model.records_at_most(own):
                 yield f"{len(own)} items of {kind} cannot be {told['records']} records"
         begin = self.period().edges_ms()[0] / 1000
-        lacks = [item for item in gone if item.kind == "mail" and begin <= item.at <= model.fed[item]]
+        reached = model.now - HOUR if model.are_clocks_right else 0
+        lacks = [item for item in gone if item.kind == "mail" and begin <= item.at <= max(model.fed[item], reached)]
         if lacks and model.archive is Outlet.OFF and not self.flow(view, "")["freshness"].get("deleted"):
             yield f"the flow does not say that mail of its period is gone: {some(lacks)}"
 

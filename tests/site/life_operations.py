@@ -62,7 +62,7 @@ def switch_off(site: Site, chance: random.Random) -> str:
 
 def amp_log(site: Site, _chance: random.Random) -> str:
     count = len(site.appliances.unscanned)
-    site.feed_new(site.appliances.amp_logs())
+    site.feed_new(site.appliances.amp_logs(site.model.now))
     return f"the digests of {count} messages"
 
 

@@ -172,10 +172,12 @@ class Appliances:
                 dataclasses.replace(message, mail=dataclasses.replace(message.mail, links=links)))
         return self.write(BULK, "mail_logs", "whole", items, lines)
 
-    def amp_logs(self) -> list[Log]:
+    def amp_logs(self, now: int) -> list[Log]:
+        """Dates over a week ahead get a log of their own, as their mail did: behind others, a feed replaces them."""
         logs = []
-        for gateway in GATEWAYS:
-            items = [item for item in self.unscanned if item.key[0] == gateway.serial]
+        for gateway, is_ahead in itertools.product(GATEWAYS, (False, True)):
+            items = [item for item in self.unscanned
+                     if item.key[0] == gateway.serial and (item.at > now + 7 * DAY) == is_ahead]
             lines = [line for item in items for line in mail_log.message_lines(message_of(item)) if is_digest(line[1])]
             logs += [self.write(gateway, "scanner", "scan", items, lines)] if items else []
         self.unscanned = []

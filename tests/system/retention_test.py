@@ -234,12 +234,13 @@ def mistaken_confirmation(cluster: Cluster) -> None:
     clock = Clock(node)
     clock.shift(-100 * DAY_S)
     cluster.form()
-    node.muster("retention", "set", "mail", "10")
+    node.muster("retention", "set", "mail", "10", "--yes")
     for first, days_ago in [(1, 50), (101, 20)]:
         submit_mail(cluster, first, 10, days_ago)
     clock.shift(-80 * DAY_S)
+    wait_for("the plan", lambda: "20 mail records from" in node.muster("retention", "status"))
     node.muster("retention", "confirm", "future", "--yes")
-    wait_kept(cluster, mail=0, blocked=0, web=0)
+    wait_for("searches find nothing", lambda: not node.call("records.search", {}).get("records"))
 
     def has_note(command: str) -> bool:
         code, _, err = node.world.muster(node, *command.split())
