@@ -75,6 +75,8 @@ static const char *read_number(struct date *date, const char *first, char sign)
     } else if (date->number_count < COUNT(date->numbers)) {
         date->is_day_first = date->is_day_first || *end == '.';
         date->numbers[date->number_count++] = number;
+    } else if (date->year == 0 && end - first == 2 && (sign == '.' || sign == '/')) {
+        date->year = 2000 + number;
     }
     return end;
 }

@@ -504,7 +504,7 @@ static void read_quoted(struct body *body, GMimeMessage *message)
     for (unsigned i = 0; i < body->texts->len && first < TRIAGE_MAILS_MAX; i++) {
         struct mime_reading other = {.arena = reading->arena};
         mime_text_find_quoted(reading->count == first ? reading : &other, body->texts->pdata[i],
-                              body->mail->from, offset_s);
+                              body->mail, offset_s);
         for (size_t k = 0; k < other.count && first + k < reading->count; k++) {
             add_links_of(reading, &other.mails[k], &reading->mails[first + k]);
         }

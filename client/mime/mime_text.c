@@ -21,6 +21,9 @@
 /* A line that is longer may have been wrapped by a mail program. */
 #define WRAPPED_SIZE_MIN 60
 
+/* Of the line above a reply's quote: a date, a long name, and an address that may stand twice. */
+#define ATTRIBUTION_SIZE_MAX 400
+
 static struct slice between(const char *first, const char *end)
 {
     return (struct slice){first, (size_t)(end - first)};
@@ -173,8 +176,8 @@ static bool ends_link(const char *at, bool is_enclosed)
                             begins(at, "”") || begins(at, "※"));
 }
 
-/* Where a sentence goes on in kanji after a letter or digit of a link; else `end`. Kanji that begin a part of the
- * link, or stand before another part, belong to the link. */
+/* The first kanji of a sentence that follows a link's last letter or digit without a blank; else `end`. Kanji that
+ * begin a part of the link, or stand before another part, belong to the link. */
 static const char *find_sentence(const char *first, const char *end)
 {
     const char *kanji = first;
@@ -291,7 +294,7 @@ static const char *const labels[FIELD_COUNT][20] = {
     [FIELD_FROM] = {"From", "Von", "De", "差出人", "送信者", "送信元"},
     [FIELD_SENT] = {"Sent", "Date", "Gesendet", "Datum", "Envoyé", "送信日時", "送信済み", "日付",
                     "日時"},
-    [FIELD_TO] = {"To", "An", "À", "Pour", "宛先"},
+    [FIELD_TO] = {"To", "An", "À", "Pour", "宛先", "送信先"},
     [FIELD_CC] = {"Cc", "Kopie (CC)", "Kopie", "Copie à"},
     [FIELD_SUBJECT] = {"Subject", "Betreff", "Objet", "Sujet", "件名"},
     [FIELD_REPLY_TO] = {"Reply-To", "Antwort an", "Répondre à", "返信先"},
@@ -425,19 +428,74 @@ static struct slice unfold(struct mime_reading *reading, struct slice value, siz
     return kept;
 }
 
-void mime_text_find_quoted(struct mime_reading *reading, const char *text, struct slice reporter,
-                           int offset_s)
+/*
+ * The attribution line above the quote in a reply, which may be wrapped twice:
+ *
+ *     On DATE, NAME wrote:      Am DATE schrieb NAME:      DATE、NAMEのメール:
+ *     NAME wrote on DATE:       NAME schrieb am DATE:      DATE NAME <ADDRESS>:
+ *
+ * The date ends with its time of day, so that no name is taken for a month.
+ */
+#define WRAPPED ".*?(?:\\n.*?){0,2}?"
+#define GAP "[\\s>]++"
+#define CLOCK "\\d:\\d\\d(?::\\d\\d)?+(?:(?: |\u00A0|\u202F)?[AaPp][Mm]\\b)?+(?: [-+]\\d{4})?+"
+static const char attribution_pattern[] =
+    "(?:\uFEFF)?(?|"
+    "((?:On |Am |Le |\\d{4})(?>.{4,50}?" CLOCK "))"
+    "((?: Uhr)?,? schrieb" WRAPPED "|" WRAPPED "(?:wrote|écrit|のメール|書きました|>))"
+    "|(?=(?>.+?" GAP "(?:wrote" GAP "on|schrieb" GAP "am))((?s:.{4,50}?)" CLOCK "))"
+    "((?s:.+?))\\1"
+    ")(?: |\u00A0|\u202F)?(?::|：)[ \\r]*$";
+
+static struct slice group_of(const GMatchInfo *match, const char *text, int number)
 {
+    int first = 0;
+    int end = 0;
+    (void)g_match_info_fetch_pos(match, number, &first, &end);
+    return between(text + first, text + end);
+}
+
+/* Returns the end of the attribution, or the next line if this line begins none. */
+static const char *read_attribution(const GRegex *pattern, const struct line *line,
+                                    struct slice values[FIELD_COUNT])
+{
+    const size_t size = strnlen(line->first, ATTRIBUTION_SIZE_MAX);
+    const char *end = line->next;
+    GMatchInfo *match = NULL;
+    if (line->first < line->end && memchr(line->first, ':', size) != NULL &&
+        g_regex_match_full(pattern, line->first, (gssize)size, 0, 0, &match, NULL)) {
+        values[FIELD_SENT] = group_of(match, line->first, 1);
+        values[FIELD_FROM] = group_of(match, line->first, 2);
+        end = line->first + group_of(match, line->first, 0).size;
+    }
+    g_match_info_free(match);
+    return end;
+}
+
+void mime_text_find_quoted(struct mime_reading *reading, const char *text,
+                           const struct rpc_reported_mail *outer, int offset_s)
+{
+    GRegex *attribution = g_regex_new(
+        attribution_pattern,
+        G_REGEX_RAW | G_REGEX_ANCHORED | G_REGEX_MULTILINE | G_REGEX_NEWLINE_LF, 0, NULL);
     for (const char *at = text; *at != '\0';) {
         struct slice values[FIELD_COUNT] = {0};
         const struct line line = read_line(at);
-        at = line.field == FIELD_COUNT ? line.next : read_block(at, values);
+        if (line.field != FIELD_COUNT) {
+            at = read_block(at, values);
+        } else if (reading->count + 1 < TRIAGE_MAILS_MAX) {
+            /* The last place is kept for a forwarded mail below a long discussion. */
+            at = read_attribution(attribution, &line, values);
+            values[FIELD_SUBJECT] = outer->subject;
+        } else {
+            at = line.next;
+        }
         if (values[FIELD_FROM].data == NULL || values[FIELD_SUBJECT].data == NULL) {
             continue;
         }
         struct rpc_reported_mail *mail = mime_text_add_mail(reading, TRIAGE_FORM_INLINE);
         if (mail == NULL) {
-            return;
+            break;
         }
         mail->from = mime_text_address(reading, values[FIELD_FROM]);
         mail->reply_to = mime_text_address(reading, values[FIELD_REPLY_TO]);
@@ -445,13 +503,14 @@ void mime_text_find_quoted(struct mime_reading *reading, const char *text, struc
         if (values[FIELD_SENT].size > 0) {
             mail->sent_at_ms = mime_date_parse(values[FIELD_SENT], offset_s);
         }
-        add_recipients(reading, mail, reporter);
+        add_recipients(reading, mail, outer->from);
         add_recipients(reading, mail, values[FIELD_TO]);
         add_recipients(reading, mail, values[FIELD_CC]);
         mime_text_find_links(reading, mail, at);
         /* The sender of this mail received the next quoted mail. */
-        reporter = mail->from;
+        outer = mail;
     }
+    g_regex_unref(attribution);
 }
 
 void mime_text_find_saved(struct mime_reading *reading, struct slice file)
@@ -467,5 +526,5 @@ void mime_text_find_saved(struct mime_reading *reading, struct slice file)
     const struct slice text =
         mime_text_keep(reading, converted != NULL ? slice_of(converted) : file, SIZE_MAX);
     g_free(converted);
-    mime_text_find_quoted(reading, text.data, (struct slice){0}, 0);
+    mime_text_find_quoted(reading, text.data, &(struct rpc_reported_mail){0}, 0);
 }

@@ -38,10 +38,10 @@ void mime_text_add_link(struct mime_reading *reading, struct rpc_reported_mail *
 void mime_text_find_links(struct mime_reading *reading, struct rpc_reported_mail *mail,
                           const char *text);
 
-/* Add a mail for each block of From, Sent, To and Subject. `reporter` may be empty; `offset_s` is
- * that of the reporter's zone. */
-void mime_text_find_quoted(struct mime_reading *reading, const char *text, struct slice reporter,
-                           int offset_s);
+/* Add a mail for each block of From, Sent, To and Subject, and for each "On ... wrote:", which takes
+ * the subject of the mail around it. `outer` has the text, or is zero; `offset_s` is that of its zone. */
+void mime_text_find_quoted(struct mime_reading *reading, const char *text,
+                           const struct rpc_reported_mail *outer, int offset_s);
 
 /* The same for a text file, which Outlook saves in the code page of Windows. */
 void mime_text_find_saved(struct mime_reading *reading, struct slice file);

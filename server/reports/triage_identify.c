@@ -215,9 +215,14 @@ static bool fits(const struct search *search, const struct message_record *recor
     const bool says_no_more = mail->sender.size + mail->from.size + mail->subject.size == 0;
     switch (search->key) {
     case TRIAGE_BY_MESSAGE_ID:
+        if ((sum & AGREES_SUBJECT) != 0) {
+            return true;
+        }
         /* The Message-ID of a quoted mail is only that which the report refers to. */
-        return (sum & AGREES_SUBJECT) != 0 ||
-               (!is_inline(mail) && ((sum & AGREES_SENDER) != 0 || says_no_more));
+        if (is_inline(mail)) {
+            return (sum & (AGREES_SENDER | AGREES_RECIPIENT)) != 0 && is_at_time(mail, record);
+        }
+        return (sum & AGREES_SENDER) != 0 || says_no_more;
     case TRIAGE_BY_MID: return (sum & AGREES_SENDER) != 0 && is_at_time(mail, record);
     case TRIAGE_BY_SUBJECT: return fits_by_subject(mail, record, sum);
     case TRIAGE_NOT_FOUND: break;
@@ -367,6 +372,27 @@ static bool is_from_outside(const struct triage_identity *mail)
            !triage_is_own(mail->record.sender, &mail->record.recipients);
 }
 
+/* Whether a mail comes from another domain and quotes its own recipient's thread, as no report does. */
+static bool continues_thread(const struct rpc_reported_mail *mail,
+                             const struct rpc_reported_mail *quoted,
+                             const struct triage_identity *quoted_found)
+{
+    if (!is_inline(quoted) || mail->from.size == 0 ||
+        triage_is_own(mail->from, &mail->recipients)) {
+        return false;
+    }
+    const struct message_record *record = &quoted_found->record;
+    if (is_from_outside(quoted_found)) {
+        return has_any(record, RECORD_KEY_RECIPIENT, &mail->recipients) &&
+               !triage_is_own(mail->from, &record->recipients);
+    }
+    bool is_answer = has_any(record, RECORD_KEY_SENDER, &mail->recipients);
+    for (size_t i = 0; i < mail->recipients.count && !is_answer; i++) {
+        is_answer = slice_equal(quoted->from, ((const struct slice *)mail->recipients.items)[i]);
+    }
+    return is_answer;
+}
+
 /*
  * A report holds the mail, but a mail may hold a real thread as its bait. So the reported one is the
  * outermost from outside, unless that only passes on an attached one. Without such a mail it is the
@@ -378,6 +404,10 @@ static size_t choose_mail(const struct rpc_reported_mail *mails,
     for (size_t i = 0; i < count; i++) {
         if (is_from_outside(&found[i]) &&
             (i > 0 || count == 1 || is_inline(&mails[1]) || !is_from_outside(&found[1]))) {
+            return i;
+        }
+        if (found[i].key == TRIAGE_NOT_FOUND && i + 1 < count &&
+            continues_thread(&mails[i], &mails[i + 1], &found[i + 1])) {
             return i;
         }
     }

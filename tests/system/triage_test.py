@@ -373,6 +373,37 @@ def forms(analyst: Analyst) -> None:
         check_equal(f"{name} is a guess", "by_subject" in guesses(answer), key == "subject")
     check(json.loads(analyst.node.muster("triage", "-", "-o", "json", secret=REPORTED))["found"], "standard input")
     quoted_blocks(analyst)
+    quoted_replies(analyst)
+
+
+def quoted_replies(analyst: Analyst) -> None:
+    def reply(line: str, subject: str = "Re: [EXT] 給与の確認", **headers: str) -> str:
+        text = f"Odd? https://signature.test/\n\n{time.strftime(line, time.gmtime(NOON))}\n> {BAIT}\n"
+        return source("ann@home.example", "help@home.example", subject, text.replace("\n", "\r\n"), NOON + HOUR,
+                      **headers)
+
+    who, address = "Amy May 24", "hr@home.example"
+    thunderbird = f"Am %d.%m.%y um %H:%M schrieb {who}:"
+    for line in (f"On %a, %b %d, %Y at %I:%M\u202f%p {who} <\n{address}>\nwrote:",
+                 f"> On %d %b %Y, at %H:%M, {who} <{address} <mailto:{address}>> wrote:",
+                 f"Am Fr., %d. %b. %Y um %H:%M\u00a0Uhr schrieb {who} <\n{address}>:", thunderbird,
+                 f"{who} <{address}> schrieb am Fr., %d. %b.\n%Y, %H:%M:", f"{who} wrote on %Y/%m/%d %H:%M:",
+                 f"\ufeffLe %d.%m.%Y %H:%M, « {who} » <{address}> a écrit\u00a0:",
+                 f"%Y年%m月%d日(金) %H:%M {who} <{address}>:", f"> %Y/%m/%d %H:%M、人事 <{address}>のメール:",
+                 "%Y/%m/%d %H:%M に 人事 さんは書きました:"):
+        answer = analyst.ask(reply(line))
+        read = answer["mails"][answer["reported"]]
+        check_equal(line, (people(answer), read["from"], read["links"], read["sent_at"], answer["identified_by"]),
+                    (WAVE, address if address in line else "", [BAIT],
+                     time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(NOON)), "subject"))
+    parent = {"In_Reply_To": f"<{PHISH}@mail.test>"}
+    check_equal("a subject of the reporter's", people(analyst.ask(reply(thunderbird, "Odd", **parent))), WAVE)
+    analyst.ask(reply(thunderbird.replace("%H", "03"), "Odd", **parent), expect=1)
+    check_equal("a sentence", len(analyst.ask(reply("On %d %b %Y at %H:%M I got this:"), expect=1)["mails"]), 1)
+    for quote in ("From: desk@carrier.example\nTo: ann@home.example\nSubject: Shipment",
+                  "On 2 Jan 2026, at 09:05, Ann <ann@home.example> wrote:"):
+        answer = analyst.ask(source("n@new.test", "ann@home.example", "Re: Shipment", f"{BAIT}\n\n{quote}\n"), expect=1)
+        check_equal("a stolen thread in a mail that the logs lack", answer["reported"], 0)
 
 
 def quoted_blocks(analyst: Analyst) -> None:
