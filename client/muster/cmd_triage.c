@@ -202,6 +202,7 @@ static void print_guesses(const struct codec_list *guesses)
 {
     static const struct wording sentences[] = {
         {"by_subject", "the mail was identified without its Message-ID or MID"},
+        {"quoted", "the quoted mail was examined; for the one around it, give its headers alone"},
         {"several", "several messages fit equally; the nearest in time was taken"},
         {"holds_another", "the mail quotes or holds another, which was not examined"},
         {"own_sender", "the sender is one of yours. If this is a report, the mail in it was not "
@@ -210,6 +211,8 @@ static void print_guesses(const struct codec_list *guesses)
         {"same_subject", "the wave rests on the subject of a familiar sender"},
         {"same_sender", "the log lacks this mail's link or file, so other mail of its sender may "
                         "have it too; --use sender takes that in"},
+        {"unlogged", "the log lacks this mail's link or file, so copies from other senders may be "
+                     "missing; try --use subject"},
         {"set_aside", "a new link or file seems harmless and is not used; --use takes it in"},
         {"left_out", "known senders' other mail with the same link or file is left out"},
         {"content_only",

@@ -836,22 +836,31 @@ bool triage_features_is_reported(const struct triage_features *features,
     return message->mid == record->mid && slice_equal(message->serial, record->serial);
 }
 
+bool triage_features_are_unlogged(const struct triage_features *features)
+{
+    bool has_bait = false;
+    for (size_t i = 0; i < features->count; i++) {
+        if (features->items[i].used && is_content(&features->items[i])) {
+            if (search_terms_match(&features->terms[i], features->record)) {
+                return false;
+            }
+            has_bait = true;
+        }
+    }
+    return has_bait;
+}
+
 uint64_t triage_features_count_doubtful(const struct triage_features *features)
 {
     const struct rpc_triage_feature *sender = NULL;
-    bool has_bait = false;
-    bool is_logged = false;
     struct search_plan plan;
     for (size_t i = 0; i < features->count; i++) {
         const struct rpc_triage_feature *feature = &features->items[i];
         if (is_kind(feature, FEATURE_SENDER) && !feature->used && !feature->switched) {
             sender = feature;
-        } else if (feature->used && is_content(feature)) {
-            has_bait = true;
-            is_logged = is_logged || search_terms_match(&features->terms[i], features->record);
         }
     }
-    if (sender == NULL || !has_bait || is_logged ||
+    if (sender == NULL || !triage_features_are_unlogged(features) ||
         !plan_mail(features, sender->query, (struct period){.from_ms = features->since_ms},
                    &plan)) {
         return 0;

@@ -87,6 +87,9 @@ bool triage_features_same_subject(const struct triage_features *features,
 bool triage_features_is_reported(const struct triage_features *features,
                                  const struct message_record *message);
 
+/* Whether links or files are used, and the mail's own record has none of them. */
+bool triage_features_are_unlogged(const struct triage_features *features);
+
 /* A partner's abused account answers old threads, so its copies share only a link or file. If the log
  * lacks that, it cannot tell them from honest mail: count the sender's messages outside the wave. */
 uint64_t triage_features_count_doubtful(const struct triage_features *features);

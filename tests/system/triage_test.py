@@ -293,7 +293,7 @@ def hidden_members(analyst: Analyst) -> None:
                  [{"code": "same_subject", "count": 0}, {"code": "same_sender", "count": 2}]))
     answer = analyst.ask(thread, "--use", "sender")
     check_equal("with their sender", (people(answer), guesses(answer)),
-                ({"received": {"thread", "max"}, "held": {"ned"}, "clicked": {"max"}}, {"same_subject"}))
+                ({"received": {"thread", "max"}, "held": {"ned"}, "clicked": {"max"}}, {"same_subject", "unlogged"}))
     bcc = staged("bcc", "boss@gift.test", "Answer me.", From="boss@gift.test")
     answer = analyst.ask(bcc)
     check_equal("To is From", (people(answer), guesses(answer)), ({"received": {"bcc", "kai"}}, {"no_links"}))
@@ -371,6 +371,7 @@ def forms(analyst: Analyst) -> None:
         check_equal(f"the people of {name}", {one: people(answer)[one] for one in WAVE}, WAVE)
         check("signature.test" not in json.dumps(answer["features"]), f"{name} has the reporter's link")
         check_equal(f"{name} is a guess", "by_subject" in guesses(answer), key == "subject")
+        check_equal(f"{name} is said to be quoted", "quoted" in guesses(answer), form == "inline")
     check(json.loads(analyst.node.muster("triage", "-", "-o", "json", secret=REPORTED))["found"], "standard input")
     quoted_blocks(analyst)
     quoted_replies(analyst)
