@@ -599,6 +599,12 @@ static struct slice find_source(struct slice file)
 
 static void read_file(struct walk *walk, struct slice file)
 {
+    /* Old programs on a Mac end their lines with CR alone. */
+    char *copy = NULL;
+    if (file.size > 0 && memchr(file.data, '\n', file.size - 1) == NULL) {
+        copy = g_strdelimit(g_strndup(file.data, file.size), "\r", '\n');
+        file = slice_of(copy);
+    }
     const struct slice source = find_source(file);
     GMimeMessage *message = source.size > 0 ? parse(source) : NULL;
     if (message != NULL) {
@@ -607,6 +613,7 @@ static void read_file(struct walk *walk, struct slice file)
     } else {
         mime_text_find_saved(&walk->reading, slice_cut(file, MIME_TEXT_SIZE_MAX));
     }
+    g_free(copy);
 }
 
 /* Windows saves a text with a mark in front, and perhaps in UTF-16. */

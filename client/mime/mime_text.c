@@ -437,7 +437,7 @@ static struct slice unfold(struct mime_reading *reading, struct slice value, siz
  * The date ends with its time of day, so that no name is taken for a month.
  */
 #define WRAPPED ".*?(?:\\n.*?){0,2}?"
-#define GAP "[\\s>]++"
+#define GAP "[\\s>]{1,8}+"
 #define CLOCK "\\d:\\d\\d(?::\\d\\d)?+(?:(?: |\u00A0|\u202F)?[AaPp][Mm]\\b)?+(?: [-+]\\d{4})?+"
 static const char attribution_pattern[] =
     "(?:\uFEFF)?(?|"

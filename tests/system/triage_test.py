@@ -350,6 +350,7 @@ def forms(analyst: Analyst) -> None:
     for name, mail, form, key in (
             ("headers", "Internet headers\n\n" + headers, "headers", "message_id"),
             ("saved by Notepad", headers.encode("utf-16"), "headers", "message_id"),
+            ("lines that end in CR", REPORTED.replace("\n", ""), "whole", "message_id"),
             ("by MID", renamed, "whole", "mid"),
             ("attached", with_part("ann@home.example", "application/octet-stream; name=m.eml", REPORTED.encode()),
              "attached", "message_id"),
