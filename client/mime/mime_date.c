@@ -55,6 +55,17 @@ static void read_word(struct date *date, const char *word)
     }
 }
 
+/* A day, a month, or after those a year of two digits. */
+static void add_date_number(struct date *date, int number, char before, char after)
+{
+    if (date->number_count < COUNT(date->numbers)) {
+        date->is_day_first = date->is_day_first || after == '.';
+        date->numbers[date->number_count++] = number;
+    } else if (date->year == 0 && number < 100 && (before == '.' || before == '/')) {
+        date->year = 2000 + number;
+    }
+}
+
 /* `sign` is the character before it. Returns its end. */
 static const char *read_number(struct date *date, const char *first, char sign)
 {
@@ -72,11 +83,8 @@ static const char *read_number(struct date *date, const char *first, char sign)
         if (date->clock_count < COUNT(date->clock)) {
             date->clock[date->clock_count++] = number;
         }
-    } else if (date->number_count < COUNT(date->numbers)) {
-        date->is_day_first = date->is_day_first || *end == '.';
-        date->numbers[date->number_count++] = number;
-    } else if (date->year == 0 && end - first == 2 && (sign == '.' || sign == '/')) {
-        date->year = 2000 + number;
+    } else {
+        add_date_number(date, number, sign, *end);
     }
     return end;
 }

@@ -840,12 +840,13 @@ bool triage_features_are_unlogged(const struct triage_features *features)
 {
     bool has_bait = false;
     for (size_t i = 0; i < features->count; i++) {
-        if (features->items[i].used && is_content(&features->items[i])) {
-            if (search_terms_match(&features->terms[i], features->record)) {
-                return false;
-            }
-            has_bait = true;
+        if (!features->items[i].used || !is_content(&features->items[i])) {
+            continue;
         }
+        if (search_terms_match(&features->terms[i], features->record)) {
+            return false;
+        }
+        has_bait = true;
     }
     return has_bait;
 }
