@@ -1319,6 +1319,14 @@ export const sentences = {
     'The mail quotes or holds another, which was not examined.',
     'このメールに引用または添付された別のメールは調べていません。',
   ],
+  guess_quoted: [
+    'The quoted mail was examined. For the one around it, paste its headers.',
+    '引用されたメールを調べました。外側のメールを調べるには、そのヘッダーを貼り付けてください。',
+  ],
+  guess_unlogged: [
+    'The log lacks this mail’s link or file, so copies from other senders may be missing.',
+    'このメールのリンクやファイルがログにないため、ほかの送信者からのメールが漏れている可能性があります。',
+  ],
   guess_own_sender: [
     'The sender is one of yours. If this is a report, the mail in it was not read: drop that mail’s .eml file, or paste its headers.',
     '送信者は組織内のアドレスです。これが報告メールの場合、元のメールは読み取れていません。元のメールの .eml ファイルをドロップするか、ヘッダーを貼り付けてください。',
