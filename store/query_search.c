@@ -26,6 +26,15 @@ static bool may_have(const struct record_row *row, uint64_t kind)
     return record_row_is_bare(row) || record_row_has(row, &overflow);
 }
 
+static bool fits_narrow_keys(const struct record_row *row, const struct index_key *narrow)
+{
+    bool fits = narrow == NULL || record_key_level(row->flags) < STORE_NARROW_KEY_LEVEL;
+    for (size_t i = 0; !fits && i < STORE_NARROW_KEY_COUNT; i++) {
+        fits = record_row_has(row, &narrow[i]);
+    }
+    return fits;
+}
+
 bool query_fits_firmly(const struct record_query *query, const struct record_row *row)
 {
     for (size_t i = 0; i < query->key_count; i++) {
@@ -48,6 +57,9 @@ bool query_fits(const struct record_query *query, const struct record_row *row)
         if (!record_row_has(row, &query->keys[i]) &&
             !(query->loose[i] && may_have(row, query->keys[i].kind)) &&
             !record_row_has_older(row, query, i)) {
+            return false;
+        }
+        if (!fits_narrow_keys(row, query->narrow[i])) {
             return false;
         }
     }

@@ -456,6 +456,101 @@ static bool add_target_keys(const struct key_adder *adder, const struct codec_li
     return added;
 }
 
+/* Keys of one record for the parents of its addresses' domains, see record_narrow_keys(). They are
+ * outside the limit on derived keys, so links and subjects cannot displace them. */
+#define PARENT_KEYS_MAX 16
+
+static const struct record_key any_parent = {.kind = RECORD_KEY_MAILBOX, .value = {"@", 1}};
+
+/* `domain` is normalised, and so much shorter than the buffer. */
+static struct slice parent_value(struct slice domain, char buffer[RECORD_KEY_SIZE_MAX + 1])
+{
+    buffer[0] = '@';
+    memcpy(buffer + 1, domain.data, domain.size);
+    return (struct slice){buffer, domain.size + 1};
+}
+
+/* Take the first label off. False if fewer than two would be left. */
+static bool move_to_parent(struct slice *domain)
+{
+    const char *dot = memchr(domain->data, '.', domain->size);
+    if (dot == NULL) {
+        return false;
+    }
+    *domain =
+        (struct slice){dot + 1, domain->size - (size_t)(dot + 1 - (const char *)domain->data)};
+    return memchr(domain->data, '.', domain->size) != NULL;
+}
+
+/* False when memory runs out. */
+static bool add_parents(struct record_key_list *parents, struct slice domain, struct arena *arena)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    while (parents->count < PARENT_KEYS_MAX && move_to_parent(&domain)) {
+        const struct slice value = parent_value(domain, buffer);
+        if (has_key(parents, RECORD_KEY_MAILBOX, value)) {
+            break;
+        }
+        const struct slice kept = arena_copy(arena, value);
+        if (kept.data == NULL) {
+            return false;
+        }
+        parents->items[parents->count++] =
+            (struct record_key){.kind = RECORD_KEY_MAILBOX, .value = kept};
+    }
+    return true;
+}
+
+/* For the domains that the list has so far. Those of a roster come later. */
+static bool add_parent_keys(const struct key_adder *adder, bool has_roster)
+{
+    struct record_key_list *list = adder->list;
+    struct record_key_list parents = {.items = list->items + list->count};
+    bool is_complete = !has_roster;
+    for (size_t i = 0; is_complete && i < list->count; i++) {
+        const struct record_key *key = &list->items[i];
+        if (key->kind != RECORD_KEY_SENDER_DOMAIN && key->kind != RECORD_KEY_RECIPIENT_DOMAIN) {
+            continue;
+        }
+        if (!add_parents(&parents, key->value, adder->arena)) {
+            return false;
+        }
+        is_complete = parents.count < PARENT_KEYS_MAX &&
+                      !slice_equal(key->value, slice_of(RECORD_KEY_OVERFLOW));
+    }
+    if (is_complete) {
+        list->count += parents.count;
+    } else {
+        list->items[list->count++] = any_parent;
+    }
+    return true;
+}
+
+struct status record_narrow_keys(enum record_key_kind kind, struct slice text, struct arena *arena,
+                                 struct record_key_list *out)
+{
+    char normal[RECORD_KEY_SIZE_MAX + 1];
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    const struct slice domain =
+        record_key_is_person(kind) ? record_domain_asked(text, normal) : (struct slice){0};
+    *out = (struct record_key_list){0};
+    if (domain.size == 0) {
+        return OK;
+    }
+    const struct slice parent = arena_copy(arena, parent_value(domain, buffer));
+    struct record_key *keys = arena_alloc(arena, RECORD_NARROW_KEY_COUNT, sizeof *keys);
+    if (parent.data == NULL || keys == NULL) {
+        return fail(STATUS_NO_MEMORY, "read a question");
+    }
+    keys[0] = (struct record_key){.kind = kind == RECORD_KEY_SENDER ? RECORD_KEY_SENDER_DOMAIN
+                                                                    : RECORD_KEY_RECIPIENT_DOMAIN,
+                                  .value = record_domain_of(parent)};
+    keys[1] = (struct record_key){.kind = RECORD_KEY_MAILBOX, .value = parent};
+    keys[2] = any_parent;
+    *out = (struct record_key_list){.items = keys, .count = RECORD_NARROW_KEY_COUNT};
+    return OK;
+}
+
 bool record_link_targets(const struct message_record *record, struct arena *arena,
                          struct codec_list *out)
 {
@@ -491,10 +586,12 @@ struct status record_keys_at_level(const struct message_record *record, uint64_t
         (!has_roster || roster_expand(&whole, arena)) &&
         (level < RECORD_LINKS_LEVEL || record_link_targets(record, arena, &targets));
     const size_t count_max = whole.observables.count + single + RECORD_DERIVED_KEYS_MAX +
+                             PARENT_KEYS_MAX +
                              2 * (targets.count + whole.recipients.count + whole.outcomes.count);
     *out = (struct record_key_list){.items = arena_alloc(arena, count_max, sizeof(*out->items))};
     if (!is_read || out->items == NULL || !add_keys(&adder, &whole, has_roster) ||
         !record_derived_keys(&whole, &targets, level, arena, out) ||
+        (level >= MESSAGE_ROUTE_LEVEL && !add_parent_keys(&adder, has_roster)) ||
         !add_target_keys(&adder, &targets) || (has_roster && !add_roster(adder, &whole))) {
         return fail(STATUS_NO_MEMORY, "list the keys of a record");
     }

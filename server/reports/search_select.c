@@ -38,6 +38,7 @@ static bool finds_overflow(const struct selecting *selecting, struct record_quer
     struct codec_list found = {0};
     query.keys[index].value = slice_of(RECORD_KEY_OVERFLOW);
     query.older[index] = (struct slice){0};
+    query.narrow[index] = NULL;
     for (bool more = true; more && found.count == 0 && !failed(selection->status);) {
         selection->status =
             report_goes_on(selecting->report)

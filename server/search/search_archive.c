@@ -70,27 +70,65 @@ json_t *search_archive_keys(const struct search_choice *choice)
     return keys_of(choice, false);
 }
 
-/* Add the choice to the values of its field, if it is a single key. */
-static bool add_value(json_t *fields, const struct search_choice *choice, bool is_loose)
+/* Add the key to the values of its field. */
+static bool add_key(json_t *fields, const struct record_key *key, bool is_loose)
 {
     char field[ARCHIVE_FIELD_SIZE];
+    archive_document_key_field(key->kind, field);
+    if (json_object_get(fields, field) == NULL) {
+        const bool takes_overflow = is_loose && record_key_may_be_missing(key->kind);
+        (void)json_object_set_new(fields, field,
+                                  json_pack("[s*]", takes_overflow ? RECORD_KEY_OVERFLOW : NULL));
+    }
+    return json_array_append_new(json_object_get(fields, field),
+                                 json_stringn(key->value.data, key->value.size)) == 0;
+}
+
+/* The values of a term's choices. Each object has an array for each field. */
+struct term_values {
+    json_t *plain;
+    /* Of the choices that have record_narrow_keys(): their own keys, and those. */
+    json_t *wide;
+    json_t *narrow;
+};
+
+/* Add the choice to the values, if it is a single key. */
+static bool add_value(const struct term_values *values, const struct search_choice *choice,
+                      bool is_loose)
+{
     struct arena arena = {0};
     struct record_key_list keys = {0};
-    bool is_added =
-        !failed(record_question(choice->kind, choice->text, &arena, &keys)) && keys.count == 1;
-    if (is_added) {
-        const struct record_key *key = keys.items;
-        archive_document_key_field(key->kind, field);
-        if (json_object_get(fields, field) == NULL) {
-            const bool takes_overflow = is_loose && record_key_may_be_missing(key->kind);
-            (void)json_object_set_new(
-                fields, field, json_pack("[s*]", takes_overflow ? RECORD_KEY_OVERFLOW : NULL));
-        }
-        is_added = json_array_append_new(json_object_get(fields, field),
-                                         json_stringn(key->value.data, key->value.size)) == 0;
+    struct record_key_list narrow = {0};
+    bool is_added = !failed(record_question(choice->kind, choice->text, &arena, &keys)) &&
+                    keys.count == 1 &&
+                    !failed(record_narrow_keys(choice->kind, choice->text, &arena, &narrow)) &&
+                    add_key(narrow.count > 0 ? values->wide : values->plain, keys.items, is_loose);
+    for (size_t i = 0; is_added && i < narrow.count; i++) {
+        is_added = add_key(values->narrow, &narrow.items[i], false);
     }
     arena_release(&arena);
     return is_added;
+}
+
+/* Add a clause for each field. `fields` is borrowed. */
+static json_t *add_fields(json_t *clauses, json_t *fields)
+{
+    for (void *at = json_object_iter(fields); at != NULL; at = json_object_iter_next(fields, at)) {
+        clauses =
+            archive_query_add(clauses, json_pack("{s:{s:O}}", "terms", json_object_iter_key(at),
+                                                 json_object_iter_value(at)));
+    }
+    return clauses;
+}
+
+/* Mail that 0.3.0 archived has no narrow keys. */
+static json_t *narrow_clause_of(const struct term_values *values)
+{
+    json_t *older = json_pack("[{s:{s:[o,{s:{s:s}}]}}]", "bool", "must_not",
+                              archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)),
+                              "exists", "field", ARCHIVE_FIELD_KEY_LEVEL);
+    json_t *all = json_pack("[o]", archive_query_any(add_fields(older, values->narrow)));
+    return archive_query_all(add_fields(all, values->wide));
 }
 
 /* A choice that its keys do not decide cannot exclude anything here. OpenSearch takes 1,024 clauses
@@ -98,20 +136,21 @@ static bool add_value(json_t *fields, const struct search_choice *choice, bool i
 static json_t *clause_of(const struct search_term *term)
 {
     json_t *choices = json_array();
-    json_t *fields = json_object();
+    const struct term_values values = {json_object(), json_object(), json_object()};
     for (size_t i = 0; i < term->count; i++) {
         const struct search_choice *choice = &term->choices[i];
         if ((!term->excludes || search_choice_is_key(choice)) &&
-            !add_value(fields, choice, !term->excludes)) {
+            !add_value(&values, choice, !term->excludes)) {
             choices = archive_query_add(choices, keys_of(choice, !term->excludes));
         }
     }
-    for (void *at = json_object_iter(fields); at != NULL; at = json_object_iter_next(fields, at)) {
-        choices =
-            archive_query_add(choices, json_pack("{s:{s:O}}", "terms", json_object_iter_key(at),
-                                                 json_object_iter_value(at)));
+    choices = add_fields(choices, values.plain);
+    if (json_object_size(values.wide) > 0) {
+        choices = archive_query_add(choices, narrow_clause_of(&values));
     }
-    json_decref(fields);
+    json_decref(values.plain);
+    json_decref(values.wide);
+    json_decref(values.narrow);
     return term->excludes ? json_pack("{s:{s:o}}", "bool", "must_not", choices)
                           : archive_query_any(choices);
 }

@@ -68,6 +68,30 @@ static void add_key_at(struct record_query *query, const struct record_key_list 
     }
 }
 
+_Static_assert(RECORD_NARROW_KEY_COUNT == STORE_NARROW_KEY_COUNT &&
+                   MESSAGE_ROUTE_LEVEL == STORE_NARROW_KEY_LEVEL,
+               "the store follows the keys of record_narrow_keys()");
+
+/* The query's last key is that of this choice. */
+static struct status narrow_last_key(struct record_query *query, const struct search_choice *choice,
+                                     struct arena *arena)
+{
+    struct record_key_list keys;
+    const struct status status = record_narrow_keys(choice->kind, choice->text, arena, &keys);
+    if (failed(status) || keys.count == 0) {
+        return status;
+    }
+    struct index_key *narrow = arena_alloc(arena, keys.count, sizeof *narrow);
+    if (narrow == NULL) {
+        return fail(STATUS_NO_MEMORY, "plan a search");
+    }
+    for (size_t i = 0; i < keys.count; i++) {
+        narrow[i] = (struct index_key){.kind = keys.items[i].kind, .value = keys.items[i].value};
+    }
+    query->narrow[query->key_count - 1] = narrow;
+    return OK;
+}
+
 /* The first key of each choice, and then as many of the others as a query takes. */
 static struct status add_keys(struct search_branch *branch, size_t term_count, struct arena *arena)
 {
@@ -77,12 +101,13 @@ static struct status add_keys(struct search_branch *branch, size_t term_count, s
         const struct search_choice *choice = branch->chosen[i];
         struct status status =
             choice == NULL ? OK : record_question(choice->kind, choice->text, arena, &keys[i]);
-        if (failed(status)) {
-            return status;
-        }
-        if (keys[i].count > 0 && query->key_count < STORE_QUERY_KEYS_MAX) {
+        if (!failed(status) && keys[i].count > 0 && query->key_count < STORE_QUERY_KEYS_MAX) {
             branch->is_sure[i] = search_choice_is_key(choice);
             search_query_add_key(query, &keys[i].items[0]);
+            status = narrow_last_key(query, choice, arena);
+        }
+        if (failed(status)) {
+            return status;
         }
     }
     for (size_t key = 1; key < STORE_QUERY_KEYS_MAX; key++) {
@@ -228,13 +253,25 @@ bool search_plan_needs_recipients(const struct search_plan *plan, const struct k
     return !search_plan_is_web(plan) && asks_for(plan, ranked, is_key_of_recipient);
 }
 
+/* A part of a sender's address is looked up by a key that recipients or links give, too. */
+static bool asks_for_sender_part(const struct search_term *term)
+{
+    bool found = false;
+    for (size_t i = 0; i < term->count; i++) {
+        const struct search_choice *choice = &term->choices[i];
+        found = found || (choice->kind == RECORD_KEY_SENDER && !search_choice_is_key(choice));
+    }
+    return found;
+}
+
 struct search_plan search_plan_any_recipient(const struct search_plan *plan)
 {
     struct search_plan wider = search_plan_all(plan->period, "");
     wider.serial = plan->serial;
     for (size_t i = 0; i < plan->terms.count; i++) {
-        if (!term_asks_for(&plan->terms.items[i], is_key_of_recipient)) {
-            wider.terms.items[wider.terms.count++] = plan->terms.items[i];
+        const struct search_term *term = &plan->terms.items[i];
+        if (!term_asks_for(term, is_key_of_recipient) && !asks_for_sender_part(term)) {
+            wider.terms.items[wider.terms.count++] = *term;
         }
     }
     return wider;

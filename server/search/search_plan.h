@@ -96,7 +96,7 @@ MUST_USE struct status search_plan_note_gaps(const struct search_plan *plan,
 /* Whether recipients that are not stored could change the answer. `ranked` is as above. */
 bool search_plan_needs_recipients(const struct search_plan *plan, const struct key_row *ranked);
 
-/* The plan without the terms that such recipients could decide. Its branch has no keys. */
+/* The plan without the terms whose keys such recipients could give. Its branch has no keys. */
 struct search_plan search_plan_any_recipient(const struct search_plan *plan);
 
 /* Whether one key says all that the choice asks for. */

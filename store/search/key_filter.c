@@ -47,18 +47,33 @@ void key_filter_add(struct key_filter filter, const struct record_row *row)
 
 void key_probe_make(const struct record_query *query, struct key_probe *out)
 {
-    *out = (struct key_probe){
-        .count = query->key_count, .bare = hash_of(&SEARCH_KEY_BARE), .loose = query->loose};
+    *out = (struct key_probe){.count = query->key_count,
+                              .bare = hash_of(&SEARCH_KEY_BARE),
+                              .loose = query->loose,
+                              .outdated = hash_of(&KEY_OUTDATED)};
     for (size_t i = 0; i < query->key_count; i++) {
         const struct index_key overflow = {.kind = query->keys[i].kind,
                                            .value = slice_of(STORE_KEY_OVERFLOW)};
         const struct index_key older = {.kind = query->keys[i].kind, .value = query->older[i]};
         out->hashes[i] = hash_of(&query->keys[i]);
         out->olders[i] = older.value.size == 0                      ? out->hashes[i]
-                         : slice_equal(older.value, overflow.value) ? hash_of(&KEY_OUTDATED)
+                         : slice_equal(older.value, overflow.value) ? out->outdated
                                                                     : hash_of(&older);
         out->overflows[i] = hash_of(&overflow);
+        out->is_narrow[i] = query->narrow[i] != NULL;
+        for (size_t k = 0; out->is_narrow[i] && k < STORE_NARROW_KEY_COUNT; k++) {
+            out->narrow[i][k] = hash_of(&query->narrow[i][k]);
+        }
     }
+}
+
+static bool passes_narrow_keys(struct key_filter filter, const struct key_probe *probe, size_t key)
+{
+    bool passes = !probe->is_narrow[key] || has(filter, probe->outdated);
+    for (size_t i = 0; !passes && i < STORE_NARROW_KEY_COUNT; i++) {
+        passes = has(filter, probe->narrow[key][i]);
+    }
+    return passes;
 }
 
 bool key_filter_passes(struct key_filter filter, const struct key_probe *probe)
@@ -66,6 +81,9 @@ bool key_filter_passes(struct key_filter filter, const struct key_probe *probe)
     for (size_t i = 0; i < probe->count; i++) {
         if (!has(filter, probe->hashes[i]) && !has(filter, probe->olders[i]) &&
             !(probe->loose[i] && (has(filter, probe->overflows[i]) || has(filter, probe->bare)))) {
+            return false;
+        }
+        if (!passes_narrow_keys(filter, probe, i)) {
             return false;
         }
     }

@@ -23,6 +23,10 @@ struct key_probe {
     uint64_t olders[STORE_QUERY_KEYS_MAX];
     uint64_t bare;
     const bool *loose;
+    /* Of record_query.narrow, and what a record has that is too old for those keys. */
+    bool is_narrow[STORE_QUERY_KEYS_MAX];
+    uint64_t narrow[STORE_QUERY_KEYS_MAX][STORE_NARROW_KEY_COUNT];
+    uint64_t outdated;
 };
 
 /* The three bits that a hash sets in its word; they depend on its lowest 18 bits. */

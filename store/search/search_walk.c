@@ -37,6 +37,16 @@ static void open_stand_ins(struct search_walk *walk, const struct search_state *
     }
 }
 
+static void open_narrow_keys(struct search_walk *walk, const struct search_state *state,
+                             const struct index_key *narrow, size_t key)
+{
+    struct stand_ins *out = &walk->stand_ins[key];
+    open_trail(walk, &walk->trails[key], search_hash(state, &narrow[0], false));
+    for (size_t i = 1; i < STORE_NARROW_KEY_COUNT; i++) {
+        open_trail(walk, &out->trails[out->count++], search_hash(state, &narrow[i], false));
+    }
+}
+
 void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filters *filters,
                       const struct search_state *state, const struct record_query *query)
 {
@@ -49,8 +59,12 @@ void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filt
         .outdated_last = state->outdated_last,
     };
     for (size_t i = 0; i < query->key_count; i++) {
-        open_trail(walk, &walk->trails[i], search_hash(state, &query->keys[i], false));
-        open_stand_ins(walk, state, query, i);
+        if (query->narrow[i] != NULL && search_state_key_level(state) >= STORE_NARROW_KEY_LEVEL) {
+            open_narrow_keys(walk, state, query->narrow[i], i);
+        } else {
+            open_trail(walk, &walk->trails[i], search_hash(state, &query->keys[i], false));
+            open_stand_ins(walk, state, query, i);
+        }
     }
 }
 

@@ -54,12 +54,14 @@ def fill(cluster: Cluster, archive: Archive) -> None:
     submit(cluster, [head(200, OLD, subject="held")])
     submit(cluster, [message(300 + i, OLD, attachments=[{"name": name}]) for i, name in enumerate(ODD_NAMES)])
     news = {"sender": "news@wave.test", "recipient_count": 300}
-    submit(cluster, [message(401, OLD, **news, recipients=[f"s{i}@corp.test" for i in range(100)], cut=True),
+    submit(cluster, [message(401, OLD, **news, recipients=[f"s{i}@corp.test" for i in range(100)], cut=True,
+                             observables=[{"type": "domain", "value": "linked.test"}]),
+                     message(403, OLD, sender="bill@mx.shop.test"),
                      message(402, OLD, **news, disposition="split",
                              relations=[{"relation": "rewritten_as", "mid": 401}])])
     cluster.leader().muster("retention", "set", "mail", "7", "--yes")
     wait_for("the failure is told", lambda: archive.status().get("error"))
-    check(count_stored(cluster) == 133 + len(ODD_NAMES), "nothing is deleted before it is archived")
+    check(count_stored(cluster) == 134 + len(ODD_NAMES), "nothing is deleted before it is archived")
     archive.front.fault = archive.front.forward
     wait_for("the old records are deleted", lambda: count_stored(cluster) == 10)
 
@@ -105,6 +107,10 @@ def check_mailings(cluster: Cluster, archive: Archive) -> None:
     def check_notes(written_by: str) -> None:
         told = [lacks(text) for text in ("to:last@far.test", "to:last@far.test mid:3", "mid:401")]
         check(told == [{True}, {False}, {False}], f"the notes for documents of {written_by}: {told}")
+        check(lacks("to:last from:linked.test") == lacks("to:last from:other.test"), f"{written_by}: a link is told")
+        for text, expected in (("from:wave.test", [401, 402]), ("to:corp.test", [401]), ("from:linked.test", []),
+                               ("from:shop.test or to:corp.test", [401, 403])):
+            check(sorted(mids(search(cluster, key="query", value=text))) == expected, f"{written_by}: {text}")
 
     for text in ("sender:news@wave.test", "sender:new"):
         count = ask_whole(cluster, "report.count", {"key": "query", "value": text})
@@ -118,9 +124,11 @@ def check_mailings(cluster: Cluster, archive: Archive) -> None:
 
     wait_for("the case counts alike, and has the note", is_counted)
     check_notes("this release")
-    for hit in archive.search({"terms": {"muster.keys.mid": ["3", "401"]}}):
+    for hit in archive.search({"terms": {"muster.keys.mid": ["3", "401", "403"]}}):
         own = hit["_source"]["muster"]
         del own["key_level"]
+        own["keys"].pop("recipient_domain", None)
+        own["keys"]["mailbox"] = [one for one in own["keys"]["mailbox"] if "@" not in one]
         own["keys"]["recipient"] = [one for one in own["keys"].get("recipient", []) if "@" in one]
         ask(archive.port, "PUT", f"/{hit['_index']}/_doc/{urllib.parse.quote(hit['_id'], '')}?refresh", hit["_source"])
     check_notes("0.3.0")

@@ -137,19 +137,40 @@ def paging(node: Node, hana: Browser) -> None:
 
 
 def busy_domain(node: Node, hana: Browser, request: dict) -> None:
-    """More requests to a site than one search looks at. Its name has the same key as the domain of an address."""
+    """More requests and links to a site than one search looks at. A search for addresses there meets none of them."""
     for first in range(1000, 4000, 1000):
         node.call("records.submit", {"feed": "test", "records": [
             {**request, "icid": icid, "start_ms": AT_MS + icid, "last_ms": AT_MS + icid,
              "observables": [{"type": "domain", "value": "jobs.example"}]} for icid in range(first, first + 1000)]})
-    check(node.call("records.search", {"key": "query", "value": "from:jobs.example", "limit": 50})["more"],
-          "a viewer's page ends among them")
+    node.call("records.submit", {"feed": "test", "records": [
+        mail(mid, "jobs", "3", [("bob@example.com", "delivered", "")]) for mid in range(5000, 5300)]})
+    for text, more in (("domain:jobs.example", True), ("from:jobs.example", False), ("to:jobs.example", False),
+                       ("to:bob from:jobs.example", False)):
+        check_equal(f"a viewer's page of {text} ends among them",
+                    node.call("records.search", {"key": "query", "value": text, "limit": 1})["more"], more)
     check_equal("a visited site and another", hana.call("delivery.search", {"text": "jobs.example"}),
                 hana.call("delivery.search", {"text": "other.example"}))
     node.call("records.submit", {"feed": "test", "records": [
         {**records("plain", "3")[0], "mid": 600, "sender": "hr@jobs.example"}]})
     page = hana.call("delivery.search", {"text": "from:jobs.example"})[1]
     check_equal("older mail from there", ([one["mid"] for one in page["messages"]], page["more"]), ([600], False))
+
+
+def submit_subdomains(node: Node) -> None:
+    """Subdomains; more of them than a record has keys for; and a subject that displaces other keys."""
+    def message(mid: int, sender: str, recipients: list[str]) -> dict:
+        return {**mail(mid, "plain", "3", [(to, "delivered", "") for to in recipients]), "sender": sender}
+    node.call("records.submit", {"feed": "test", "records": [
+        message(801, "a@shop.test", ["b@Mx.EU.corp.test"]), message(802, "a@mx.bücher.shop.test", ["b@corp.test"]),
+        message(803, "a@myshop.test", [f"b@mx.site{number}.corp.test" for number in range(40)]),
+        {**message(804, "a@eu.corp.test", ["b@eu.shop.test"]), "subject": " ".join(f"w{n}" for n in range(150))}]})
+
+
+def subdomains(hana: Browser) -> None:
+    for text, mids in (("from:shop.test", [802, 801]), ("from:bücher.shop.test", [802]), ("to:shop.test", [804]),
+                       ("to:corp.test", [803, 802, 801]), ("to:eu.corp.test", [801]), ("to:site39.corp.test", [803]),
+                       ("eu.corp.test", [804, 801]), ("from:shop.test to:mx.eu.corp.test", [801])):
+        check_equal(text, [one["mid"] for one in hana.call("delivery.search", {"text": text})[1]["messages"]], mids)
 
 
 def warnings(node: Node, hana: Browser) -> None:
@@ -220,7 +241,10 @@ def main() -> None:
         paging(node, hana)
         mailing(node, hana)
         warnings(node, hana)
+        submit_subdomains(node)
+        subdomains(hana)
         busy_domain(node, hana, request)
+        subdomains(hana)  # They are in the runs of the index by now.
         everything_else(node, hana, new_script(node, hana.address, "tickets", "helpdesk"))
 
 

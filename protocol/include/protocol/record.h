@@ -143,6 +143,23 @@ bool record_key_may_be_missing(enum record_key_kind kind);
 MUST_USE struct status record_question(enum record_key_kind kind, struct slice text,
                                        struct arena *arena, struct record_key_list *out);
 
+#define RECORD_NARROW_KEY_COUNT 3
+
+/*
+ * The question "sender: @example.com" or "recipient: @example.com" shares its key with links and web
+ * requests, which the help desk must not notice. From MESSAGE_ROUTE_LEVEL on, a record that answers it
+ * also has one of these narrow keys, which only addresses give:
+ *
+ *     sender_domain or recipient_domain "example.com"
+ *     mailbox "@example.com"     an address is in a subdomain
+ *     mailbox "@"                the record has too many addresses to tell
+ *
+ * So most records need no key for this alone. `*out` is empty for any other question. Fails with
+ * STATUS_NO_MEMORY only.
+ */
+MUST_USE struct status record_narrow_keys(enum record_key_kind kind, struct slice text,
+                                          struct arena *arena, struct record_key_list *out);
+
 /* --------------------------------------------------------------------------- messages (mail) */
 
 #define MESSAGE_RECIPIENTS_MAX 100

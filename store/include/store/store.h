@@ -490,6 +490,8 @@ bool store_needs_filters(const struct store *store);
  * `*more` is false when they are complete. From any thread, but only one at a time. */
 MUST_USE struct status store_filter_step(struct store *store, bool *more);
 
+#define STORE_NARROW_KEY_COUNT 3
+#define STORE_NARROW_KEY_LEVEL 4
 #define STORE_QUERY_KEYS_MAX 8
 #define STORE_LOOKS_MAX 10000 /* Records that one query reads: some milliseconds. */
 
@@ -521,6 +523,9 @@ struct record_query {
     struct slice older[STORE_QUERY_KEYS_MAX];
     /* For each key: the level of keys from which on `older` does not apply; 0: STORE_LEVEL_REKEY. */
     uint8_t levels[STORE_QUERY_KEYS_MAX];
+    /* For each key, NULL or STORE_NARROW_KEY_COUNT keys: a record with keys of STORE_NARROW_KEY_LEVEL
+     * must also have one of these. Once all records are of that level, a search follows only these. */
+    const struct index_key *narrow[STORE_QUERY_KEYS_MAX];
 };
 
 /*
