@@ -28,7 +28,8 @@ static bool may_have(const struct record_row *row, uint64_t kind)
 
 static bool fits_narrow_keys(const struct record_row *row, const struct index_key *narrow)
 {
-    bool fits = narrow == NULL || record_key_level(row->flags) < STORE_NARROW_KEY_LEVEL;
+    bool fits = narrow == NULL || record_key_level(row->flags) < STORE_NARROW_KEY_LEVEL ||
+                record_row_is_bare(row);
     for (size_t i = 0; !fits && i < STORE_NARROW_KEY_COUNT; i++) {
         fits = record_row_has(row, &narrow[i]);
     }

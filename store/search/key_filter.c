@@ -69,7 +69,8 @@ void key_probe_make(const struct record_query *query, struct key_probe *out)
 
 static bool passes_narrow_keys(struct key_filter filter, const struct key_probe *probe, size_t key)
 {
-    bool passes = !probe->is_narrow[key] || has(filter, probe->outdated);
+    bool passes =
+        !probe->is_narrow[key] || has(filter, probe->outdated) || has(filter, probe->bare);
     for (size_t i = 0; !passes && i < STORE_NARROW_KEY_COUNT; i++) {
         passes = has(filter, probe->narrow[key][i]);
     }

@@ -45,6 +45,7 @@ static void open_narrow_keys(struct search_walk *walk, const struct search_state
     for (size_t i = 1; i < STORE_NARROW_KEY_COUNT; i++) {
         open_trail(walk, &out->trails[out->count++], search_hash(state, &narrow[i], false));
     }
+    open_trail(walk, &out->trails[out->count++], search_hash(state, &SEARCH_KEY_BARE, false));
 }
 
 void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filters *filters,

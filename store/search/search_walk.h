@@ -27,7 +27,7 @@ struct trail {
 
 /* What lists the records that may fit a key without having it. */
 struct stand_ins {
-    /* Overflows, bare records, and an older value; or the narrow keys after the first. */
+    /* Overflows, bare records, and an older value; or the other narrow keys, and bare records. */
     struct trail trails[3];
     size_t count;
     bool all_outdated;

@@ -524,7 +524,8 @@ struct record_query {
     /* For each key: the level of keys from which on `older` does not apply; 0: STORE_LEVEL_REKEY. */
     uint8_t levels[STORE_QUERY_KEYS_MAX];
     /* For each key, NULL or STORE_NARROW_KEY_COUNT keys: a record with keys of STORE_NARROW_KEY_LEVEL
-     * must also have one of these. Once all records are of that level, a search follows only these. */
+     * must also have one of these, or be bare. Once all records are of that level, a search follows
+     * these in place of the key. */
     const struct index_key *narrow[STORE_QUERY_KEYS_MAX];
 };
 
