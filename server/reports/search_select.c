@@ -151,6 +151,20 @@ static uint64_t *find_sure(const struct selecting *selecting, const struct searc
     return selecting->lacks_serials ? NULL : found;
 }
 
+/* Keep those with one of the narrow keys, so that mail which only links to a domain is not read. */
+static void keep_narrow(struct selection *selection, const struct index_key *narrow, uint64_t *set)
+{
+    uint64_t *with_any = selection_new_set(selection);
+    uint64_t *with_one = selection_new_set(selection);
+    for (size_t i = 0; i < STORE_NARROW_KEY_COUNT; i++) {
+        (void)selection_narrow(selection, set, &narrow[i], with_one);
+        unite(selection, with_any, with_one);
+    }
+    for (size_t i = 0; !failed(selection->status) && i < selection->word_count; i++) {
+        set[i] = with_any[i];
+    }
+}
+
 static void add_candidates(struct selecting *selecting, const struct search_branch *branch,
                            uint64_t *found)
 {
@@ -190,7 +204,13 @@ static void add_branch(struct selecting *selecting, const struct search_branch *
         add_set(selection, &selecting->doubtful, find_messages(selecting, keys + 1, firm_count));
         return;
     }
-    add_candidates(selecting, branch, find_messages(selecting, query.keys, query.key_count));
+    uint64_t *found = find_messages(selecting, query.keys, query.key_count);
+    for (size_t i = 0; selecting->key_level >= STORE_NARROW_KEY_LEVEL && i < query.key_count; i++) {
+        if (query.narrow[i] != NULL) {
+            keep_narrow(selecting->selection, query.narrow[i], found);
+        }
+    }
+    add_candidates(selecting, branch, found);
     for (size_t i = 0; i < query.key_count; i++) {
         if (stand_ins[i].kind == STAND_IN_KEY) {
             keys[0] = stand_ins[i].key;
