@@ -82,7 +82,7 @@ static bool decode(struct slice rest, const char *kept, struct buffer *out)
     return buffer_append(out, rest.data, rest.size);
 }
 
-/* What the bytes of a line say, whoever wrote them. */
+/* Whether a line's ampersands look escaped. That is no proof: a sender may put "&lt;" into a subject. */
 enum look { LOOK_NEUTRAL, LOOK_PLAIN, LOOK_ESCAPED };
 
 static enum look look_of(struct slice rest)

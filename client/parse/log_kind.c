@@ -45,7 +45,7 @@ static const struct {
     [LOG_KIND_RAW] = {"a mail log with the newest line first", LOG_CLASS_EXPORT, NULL},
     [LOG_KIND_WRAPPED] = {"a log whose lines are wrapped in quotes, XML or unknown columns",
                           LOG_CLASS_OTHER, NULL},
-    [LOG_KIND_JOURNAL] = {"a journal with one field on each line (use journalctl -o json)",
+    [LOG_KIND_JOURNAL] = {"a journal with one field on each line (use journalctl -o json --all)",
                           LOG_CLASS_OTHER, NULL},
     [LOG_KIND_BINARY] = {"no text", LOG_CLASS_OTHER, NULL},
     [LOG_KIND_CR] = {"text with carriage returns for line ends", LOG_CLASS_OTHER, NULL},

@@ -397,16 +397,22 @@ static void take_word(struct slice word, struct slice *before, struct mail_frame
     *before = word;
 }
 
-/* False if the words in front of the level are those of a wrapping. */
-static bool take_front(struct slice front, struct mail_frame *out)
+/* False if the words in front of the level are those of a wrapping. `sender` is the word between two times:
+ * Splunk's UDP input and other collectors put their own time and the sender in front of a whole line. */
+static bool take_front(struct slice front, struct slice sender, struct mail_frame *out)
 {
     out->host = syslog_collected_host(front, out->host);
+    if (out->host.size == 0 && syslog_is_host(sender) && mail_time_offset_of(sender) == NULL) {
+        out->host = sender;
+        out->is_host_added = true;
+    }
     return !scan_is_wrapping(front);
 }
 
 bool mail_frame_parse(struct slice line, struct mail_frame *out)
 {
     struct slice before = {0};
+    struct slice sender = {0};
     struct slice front = {0}; /* From the first word that is no time to the last. */
     *out = (struct mail_frame){0};
     struct syslog_header header;
@@ -420,10 +426,13 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
         scan_blanks(&line);
         if (scan_level(&line, &out->level)) {
             out->text = scan_trim(line);
-            return front.size == 0 || take_front(front, out);
+            return front.size == 0 || take_front(front, sender, out);
         }
         struct mail_time time = {0};
         if (mail_time_scan(&line, &time)) {
+            if (out->time.kind != MAIL_TIME_NONE) {
+                sender = before;
+            }
             out->time = time.kind >= out->time.kind ? time : out->time;
             out->last_time = time;
             before = (struct slice){0};

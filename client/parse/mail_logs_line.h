@@ -48,6 +48,8 @@ struct mail_frame {
     struct slice log;   /* "mail_logs", if a syslog header names it. */
     struct slice level; /* "Info", "Warning", "Critical", ... */
     struct slice text;
+    /* The line itself names no host: `host` is the sender that a collector saw, perhaps a relay. */
+    bool is_host_added;
 };
 
 /*

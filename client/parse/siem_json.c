@@ -271,6 +271,10 @@ static void end_word(struct siem_json *json)
     struct slice word = buffer_slice(&json->text);
     uint64_t number = 0;
     json->state = SIEM_JSON_AFTER_VALUE;
+    /* Without --all, journalctl writes null for a field of more than 4096 bytes. */
+    if (scan_is(word, "null") && scan_is(path_in_row(json), "MESSAGE")) {
+        json->rows->is_omitted = true;
+    }
     if (json->column.rank == 0 || word.size == 0 || !isdigit(*(const unsigned char *)word.data)) {
         return;
     }

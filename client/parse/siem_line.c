@@ -54,6 +54,23 @@ static void drop_kibana_marks(char *text)
     }
 }
 
+/* "June 3rd 2025, 10:00:00.000", of older Kibanas, becomes "2025-06-03 10:00:00.000". */
+static void spell_ordinal_date(char text[TIME_TEXT_SIZE])
+{
+    struct tm parts = {0};
+    char date[sizeof "2025-06-03"];
+    const char *rest = isupper((unsigned char)text[0]) ? strptime(text, "%B %d", &parts) : NULL;
+    if (rest == NULL || strspn(rest, "stndrh") != strlen("th")) {
+        return;
+    }
+    rest = strptime(rest + strlen("th"), " %Y,", &parts);
+    const size_t size = strftime(date, sizeof date, "%F", &parts);
+    if (rest != NULL && size <= (size_t)(rest - text)) {
+        memmove(text + size, rest, strlen(rest) + 1);
+        memcpy(text, date, size);
+    }
+}
+
 /* " CEST", " GMT+02:00" and "+02" at the end become offsets as mail_time_scan() reads them. */
 static void spell_zone(char text[TIME_TEXT_SIZE])
 {
@@ -84,6 +101,7 @@ static struct mail_time read_column_time(struct slice column, uint64_t *out_us)
         return time;
     }
     drop_kibana_marks(text);
+    spell_ordinal_date(text);
     spell_zone(text);
     struct slice rest = slice_of(text);
     if (mail_time_scan(&rest, &time) && !scan_mentions(rest, "PM") && !scan_mentions(rest, "AM")) {
@@ -198,13 +216,30 @@ static bool append_parts(struct buffer *out, const struct parts *parts)
            buffer_append(out, parts->text.data, parts->text.size);
 }
 
+/* Logstash may add the event as a second value of the column, and Kibana joins values with ", ". */
+static struct slice without_repetition(struct slice event)
+{
+    struct slice rest = event;
+    struct slice first;
+    if (!scan_literal(&rest, "CEF:") || !scan_until(&rest, "CEF:0|", &first)) {
+        return event;
+    }
+    const char *bytes = event.data;
+    const size_t size = strlen("CEF:0|") + rest.size;
+    const bool is_repeated = 2 * size + strlen(", ") <= event.size &&
+                             memcmp(bytes + size, ", ", strlen(", ")) == 0 &&
+                             memcmp(bytes, bytes + event.size - size, size) == 0;
+    return is_repeated ? (struct slice){bytes, size} : event;
+}
+
 static struct parts parts_of_cef(struct slice text)
 {
     struct slice before = {0};
     struct slice time;
     struct parts parts = {0};
     (void)cef_line_find(text, &before);
-    parts.text = (struct slice){(const char *)text.data + before.size, text.size - before.size};
+    parts.text = without_repetition(
+        (struct slice){(const char *)text.data + before.size, text.size - before.size});
     struct syslog_header header = syslog_scan_header(&before);
     time = header.time;
     (void)mail_time_scan(&time, &parts.time);
@@ -221,7 +256,9 @@ static struct parts parts_of(struct slice text, struct slice host, struct line_k
     }
     if (what->has_frame) {
         const struct mail_frame *frame = &what->frame;
-        return (struct parts){frame->time, frame->host, frame->level, frame->text};
+        const bool prefers_column = frame->is_host_added && host.size > 0;
+        return (struct parts){frame->time, prefers_column ? host : frame->host, frame->level,
+                              frame->text};
     }
     /* A collector takes "Info:" for the name of a program, and keeps it in another column. */
     struct mail_event event = mail_event_parse(text);
@@ -335,5 +372,6 @@ bool siem_line_unwrap(struct slice line, struct buffer *out)
     siem_json_read(&json, line);
     siem_json_finish(&json);
     siem_rows_release(&rows);
-    return !failed(rows.status) && rows.count == 1 && rows.damaged == 0 && rows.misplaced == 0;
+    return !failed(rows.status) && rows.count == 1 && rows.damaged == 0 && rows.misplaced == 0 &&
+           rows.omitted == 0;
 }

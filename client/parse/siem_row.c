@@ -230,6 +230,7 @@ void siem_rows_clear(struct siem_rows *rows)
     rows->is_oversized = false;
     rows->has_other_text = false;
     rows->has_second_line = false;
+    rows->is_omitted = false;
     rows->has_other_list = false;
 }
 
@@ -250,6 +251,8 @@ void siem_rows_end(struct siem_rows *rows)
     }
     if (rows->is_oversized) {
         rows->damaged++;
+    } else if (row.line.size == 0 && rows->is_omitted) {
+        rows->omitted++;
     } else if (row.line.size == 0) {
         rows->without_line += !rows->has_other_text;
         rows->misplaced += rows->has_other_text;

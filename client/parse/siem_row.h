@@ -51,6 +51,7 @@ struct siem_rows {
     uint64_t count;        /* Rows that had a line. */
     uint64_t without_line; /* And without other log text. */
     uint64_t misplaced;    /* Rows and envelopes with log text that was not read. */
+    uint64_t omitted;      /* Rows whose line journalctl has left out for its size. */
     uint64_t damaged;
 
     struct buffer values[SIEM_FIELD_COUNT];
@@ -58,6 +59,7 @@ struct siem_rows {
     bool is_oversized;
     bool has_other_text;
     bool has_second_line;
+    bool is_omitted;     /* Set by the decoder. */
     bool has_other_list; /* Set by the decoder: a list of objects or lists that are no rows. */
 };
 

@@ -177,6 +177,9 @@ static struct status visit_export(struct walk *walk, enum log_kind kind)
                                     : "rows of CSV that do not fit its header",
               rows->damaged);
     skip_some(walk, LOG_SKIP_UNREADABLE,
+              "long lines that the export leaves out (use journalctl -o json --all)",
+              rows->omitted);
+    skip_some(walk, LOG_SKIP_UNREADABLE,
               "lines without a time (add a column _time or timestamp, in ISO 8601)",
               walk->timeless_count);
     skip_some(walk, LOG_SKIP_UNREADABLE, "lines that are wrapped once more within their column",

@@ -99,6 +99,10 @@ EXPORTS: dict[str, Callable[[list], str]] = {
     "Kibana, CSV": lambda rows: table(["@timestamp", "event.original", "host.name", "message"],
                                       ([f"Jun 3, 2025 @ 10:00:0{at}.000", "-", "esa1", f"Info: {text}"]
                                        for at, text in rows)),
+    "Kibana, ordinal days": lambda rows: table(["@timestamp", "message"], (
+        [f"June 3rd 2025, 10:00:0{at}.000", f"Jun  3 10:00:0{at} esa1 mail: Info: {text}"] for at, text in rows)),
+    "Splunk, behind a relay": lambda rows: table(["host", "_raw"], (
+        ["esa1", f"Jun  3 10:00:0{at} relay {full(at, text)}"] for at, text in rows)),
     "Elasticsearch": lambda rows: json.dumps({"took": 1, "hits": {"total": {"value": 12}, "hits": [
         {"_source": {"message": "parsed", "email": {"attachments": [{"message": "x"}]}, "host": {"name": "esa1"},
                      "event": {"original": f"<166>Jun  3 10:00:0{at} mail_logs: Info: {text}"}, "@timestamp": iso(at)}}
@@ -253,6 +257,8 @@ def test_mixed_export(world: World) -> None:
                 [("MX9", 61, "2025-06-03T10:00:02.000Z", ["bob@example.com"])])
     check_equal("a request", Printed(world, export, "--format=access").fields("serial", "start", "user", "category"),
                 [("wsa1", "2025-06-03T10:00:00.250Z", "CORP\\ann@AD", "IW_comp")])
+    check_equal("CEF twice in its cell", Printed(world, table(["message"], [[f"{iso(0)} esa9 {CEF}, {CEF}"]]))
+                .fields("recipients"), [(["bob@example.com"],)])
     w3c = table(["host", "_raw"], [["wsa1", "2025-06-03 10:00:00 192.0.2.7 http://a.example/"],
                                    ["wsa1", "#Fields: date time c-ip cs-url"]])
     check_equal("W3C", Printed(world, w3c).fields("serial", "start", "client"),
@@ -296,6 +302,8 @@ def test_refused(world: World) -> None:
 def test_unread_parts(world: World) -> None:
     good = [("esa1", 51), ("esa1", 52)]
     export = EXPORTS["Splunk, JSON"](TEXTS)
+    Printed(world, EXPORTS["journald"](TEXTS) + lines([{"_HOSTNAME": "esa1", "MESSAGE": None}])).check(
+        "a long line of a journal", 7, good, "--all): 1")
     for text in full(2, "Start MID 53 ICID 7"), "MID 53 queued for delivery", CEF, ACCESS:
         Printed(world, export + lines([{"line": text}])).check(
             text, 7, good, "in an unknown field (rename it to _raw): 1")
@@ -319,6 +327,8 @@ def test_unread_parts(world: World) -> None:
 
 def test_plain_forms(world: World) -> None:
     for name, front, end in [("Wazuh", "2025 Jun 03 10:00:0{0} mgr->esa1 Jun  3 10:00:0{0} mail_logs: ", ""),
+                             ("Splunk, UDP", "Jun  3 10:00:0{0} esa1 Tue Jun  3 10:00:0{0} 2025 ", ""),
+                             ("a collector", "2025-06-03T10:00:0{0}Z esa1 Jun  3 10:00:0{0} mail_logs: ", ""),
                              ("Kiwi", "2025-06-03 10:00:0{0}\tMail.Info\tesa1\tJun  3 10:00:0{0} mail_logs: ", ""),
                              ("journalctl", "Tue 2025-06-03 12:00:0{0} CEST esa1 mail_logs[7]: ", ""),
                              ("Kiwi, bare", "2025-06-03 10:00:0{0}\tLocal4.Notice\tesa1\t", ""),
