@@ -688,6 +688,8 @@ struct rpc_submitted {
     uint64_t grace_days;
     /* Records that got the times of their message, which is stored in another time zone. */
     uint64_t shifted;
+    /* Records whose message is also stored in another year, and so counts twice. */
+    uint64_t in_other_year;
 };
 extern const struct codec rpc_submitted_codec;
 
