@@ -95,6 +95,17 @@ static void note_shifted(struct feed_link *link, uint64_t count)
     link->shifted += count;
 }
 
+static void note_other_year(struct feed_link *link, uint64_t count)
+{
+    if (count > 0 && link->in_other_year == 0) {
+        (void)fputs("muster-feed: warning: messages of this log are already stored in another "
+                    "year. They now count in both years. Check --year; to remove the wrong ones, "
+                    "see \"Correcting stored times\" in logs.md\n",
+                    stderr);
+    }
+    link->in_other_year += count;
+}
+
 static struct status try_once(struct feed_link *link, const struct feed_batch *batch, size_t from,
                               size_t to)
 {
@@ -110,6 +121,7 @@ static struct status try_once(struct feed_link *link, const struct feed_batch *b
         link->accepted += submitted.accepted;
         link->duplicates += submitted.duplicates;
         note_shifted(link, submitted.shifted);
+        note_other_year(link, submitted.in_other_year);
         feed_old_note_answer(&link->old, &submitted, &batch->records[from], to - from);
     }
     if (submitted.at_limit && submitted.accepted > 0 && !link->has_told_limit) {

@@ -18,7 +18,7 @@ struct row {
     bool is_trouble; /* Left out of the table if it is 0. */
 };
 
-#define ROWS_MAX 32
+#define ROWS_MAX 40
 
 static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_MAX])
 {
@@ -51,6 +51,7 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
         {"accepted", "Stored by the cluster", link->accepted, false},
         {"duplicates", "Already stored", link->duplicates, false},
         {"shifted", "Known in another time zone", link->shifted, true},
+        {"in_other_year", "Also stored in another year", link->in_other_year, true},
         {"rejected", "Refused as invalid", link->rejected, true},
         {"too_old", "Refused as too old, at a limit", link->old.refused.count, true},
         {"expired", "Older than the retention", link->old.expired.count, true},

@@ -115,6 +115,7 @@ static void reply(void *context, struct status status, size_t accepted)
     call_reply(call, &(struct rpc_submitted){.accepted = accepted,
                                              .duplicates = duplicates,
                                              .shifted = ingest->shifted_count,
+                                             .in_other_year = ingest->other_year_count,
                                              .at_limit = submission->is_at_limit,
                                              .expired = ingest->expired.count,
                                              .retention_days = days,

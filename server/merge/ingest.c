@@ -210,6 +210,9 @@ void ingest_on_applied(struct ingest *ingest, size_t new_count)
     unlink_batch(ingest);
     if (ingest->state == INGEST_STORING) {
         ingest->accepted += new_count;
+        for (size_t i = 0; i < ingest->batch.count; i++) {
+            ingest->other_year_count += ingest->batch.found[i].is_in_other_year;
+        }
     } else {
         count_raised(ingest);
     }

@@ -135,8 +135,8 @@ enum ingest_state {
     INGEST_STATE_COUNT,
 };
 
-/* One submission. The caller allocates it, does not move it, and reads nothing but `request`, `expired` and
- * `shifted_count`; and `batch`, while it proposes that. */
+/* One submission. The caller allocates it, does not move it, and reads nothing but `request`, `expired`,
+ * `shifted_count` and `other_year_count`; and `batch`, while it proposes that. */
 struct ingest {
     struct ingest_request request;
     enum ingest_state state;
@@ -165,6 +165,7 @@ struct ingest {
     /* Of the request's records, new or not. */
     struct expired_tally expired;
     size_t shifted_count;
+    size_t other_year_count;
 };
 
 /* On the leader's loop. OK: `done` is called exactly once, later. On failure it is never called and

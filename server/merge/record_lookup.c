@@ -53,6 +53,7 @@ static void note_shift(const struct message_record *part, const struct message_r
                        struct lookup_result *found)
 {
     int64_t shift_ms = 0;
+    found->is_in_other_year |= zone_shift_is_other_year(part, record);
     if (zone_shift_is_possible(record) && zone_shift_find(part, record, &shift_ms) &&
         (!found->has_shift || llabs(shift_ms) < llabs(found->shift_ms))) {
         found->has_shift = true;

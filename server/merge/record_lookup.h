@@ -18,6 +18,7 @@ struct lookup_result {
     /* Another part shows the same event; of several, the nearest counts. See zone_shift.h. */
     bool has_shift;
     int64_t shift_ms;
+    bool is_in_other_year;
 };
 
 /* The records of one command. */

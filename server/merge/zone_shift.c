@@ -13,6 +13,8 @@
 #define QUARTER_MS INT64_C(900000)
 #define SHIFT_MAX_MS (26 * INT64_C(3600000)) /* Zones reach from -12:00 to +14:00. */
 #define SAME_SECOND_MS 999
+#define DAY_MS INT64_C(86400000)
+#define MEAN_YEAR_MS (365 * DAY_MS + DAY_MS / 4)
 
 static bool is_shiftable(uint64_t at_ms)
 {
@@ -229,6 +231,21 @@ bool zone_shift_find(const struct message_record *known, const struct message_re
     }
     return !contradict(known, record) && !would_be_lost(known, record, *shift_ms) &&
            (by_start || show_same_end(known, record));
+}
+
+bool zone_shift_is_other_year(const struct message_record *known,
+                              const struct message_record *record)
+{
+    if (!zone_shift_is_possible(known) || !zone_shift_is_possible(record) || !known->started ||
+        !record->started) {
+        return false;
+    }
+    const int64_t distance_ms = llabs((int64_t)known->start_ms - (int64_t)record->start_ms);
+    const int64_t years = (distance_ms + MEAN_YEAR_MS / 2) / MEAN_YEAR_MS;
+    /* Leap days move a date by less than a day from the mean. */
+    return years > 0 && llabs(distance_ms - years * MEAN_YEAR_MS) <= SHIFT_MAX_MS + DAY_MS &&
+           (distance_ms + SAME_SECOND_MS) % QUARTER_MS <= INT64_C(2) * SAME_SECOND_MS &&
+           is_identified(known, record) && !contradict(known, record);
 }
 
 /* 0 stays: it stands for no time. */

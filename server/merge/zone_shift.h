@@ -6,6 +6,9 @@
  * Stored records never change, and nothing says which zone is right. So the submitted record takes the zone of the
  * stored one, and its feed is told.
  *
+ * A message that comes again in another year is not shifted, for no search of the right period would find it. It is
+ * stored again, and its feed is told.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ZONE_SHIFT_H
@@ -20,6 +23,10 @@ bool zone_shift_is_possible(const struct message_record *record);
  * `record` to those of `known`, and is 0 within one zone. */
 bool zone_shift_find(const struct message_record *known, const struct message_record *record,
                      int64_t *shift_ms);
+
+/* Whether two records with the same serial and id show one message's beginning, whole years apart, in any zones. */
+bool zone_shift_is_other_year(const struct message_record *known,
+                              const struct message_record *record);
 
 /* Also changes the record's lists, in place. */
 void zone_shift_apply(struct message_record *record, int64_t shift_ms);

@@ -585,6 +585,14 @@ def test_yearless(world: World, cluster: Cluster) -> None:
     check_equal(f"{done}", (done.returncode, stored(cluster, "Y")), (0, [51, 52]))
     check_equal("the year", min(row["record"]["start_ms"] for row in cluster.call("records.search", {"limit": 100})[
         "records"] if row["record"]["serial"] == "Y"), SECOND * 1000)
+    text = log.read_text()
+    for name, year, zone, again, warns in [("the same year", 2025, "UTC", text, False),
+                                           ("another sender", 2021, "UTC", text.replace("ann", "joe"), False),
+                                           ("another minute", 2022, "UTC", text.replace("10:00", "10:07"), False),
+                                           ("across a leap day", 2023, "Asia/Tokyo", text, True)]:
+        done = run(world, "muster", "--socket", cluster.nodes[0].socket, "records", "import", "--serial=Y",
+                   f"--year={year}", f"--timezone={zone}", write(log, again))
+        check_equal(f"{name} ({done})", (done.returncode, "count in both years" in done.stderr), (0, warns))
 
 
 def test_zones(world: World, cluster: Cluster) -> None:
