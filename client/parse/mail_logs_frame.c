@@ -397,6 +397,19 @@ static void take_word(struct slice word, struct slice *before, struct mail_frame
     *before = word;
 }
 
+/* The more precise time counts. Behind an earlier time, the word `before` becomes `*sender`. */
+static void take_time(struct mail_time time, struct slice before, struct slice *sender,
+                      struct mail_frame *out)
+{
+    if (out->time.kind != MAIL_TIME_NONE) {
+        *sender = before;
+    }
+    if (time.kind >= out->time.kind) {
+        out->time = time;
+    }
+    out->last_time = time;
+}
+
 /* False if the words in front of the level are those of a wrapping. `sender` is the word between two times:
  * Splunk's UDP input and other collectors put their own time and the sender in front of a whole line. */
 static bool take_front(struct slice front, struct slice sender, struct mail_frame *out)
@@ -430,11 +443,7 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
         }
         struct mail_time time = {0};
         if (mail_time_scan(&line, &time)) {
-            if (out->time.kind != MAIL_TIME_NONE) {
-                sender = before;
-            }
-            out->time = time.kind >= out->time.kind ? time : out->time;
-            out->last_time = time;
+            take_time(time, before, &sender, out);
             before = (struct slice){0};
             continue;
         }
