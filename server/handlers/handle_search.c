@@ -58,8 +58,8 @@ static bool find_some(struct search *search, struct status *status)
             finder->is_at_cut);
 }
 
-/* Addresses share the key of their domain with links and web requests. A page that ended at a record
- * which does not match would tell the help desk of that record. */
+/* In records of 0.3.0, addresses share the key of their domain with links and web requests. A page that
+ * ended at a record which does not match would tell the help desk of that record. */
 static struct status fill_page(struct search *search)
 {
     struct message_finder *finder = &search->finder;
