@@ -393,6 +393,42 @@ static bool continues_thread(const struct rpc_reported_mail *mail,
     return is_answer;
 }
 
+/* Within one domain it may be a report to the help desk of a mail that forges the help desk. */
+static bool is_answer_to(const struct message_record *record, struct slice address)
+{
+    return has(record, RECORD_KEY_RECIPIENT, address) &&
+           !triage_is_own(record->sender, &(struct codec_list){.items = &address, .count = 1});
+}
+
+/* Whether a logged mail from an own address, abused or forged, goes to the people of its quote. */
+static bool continues_own_thread(const struct rpc_reported_mail *mail,
+                                 const struct message_record *record,
+                                 const struct rpc_reported_mail *quoted,
+                                 const struct message_record *quoted_record)
+{
+    /* A forwarded answer that adds no link is taken for a victim's. */
+    if (!is_inline(quoted) || (is_inline(mail) && mail->links.count <= quoted->links.count)) {
+        return false;
+    }
+    if (is_answer_to(record, quoted->from) || is_answer_to(record, quoted_record->sender)) {
+        return true;
+    }
+    if (slice_equal(quoted_record->direction, slice_of("incoming"))) {
+        return has_any(quoted_record, RECORD_KEY_RECIPIENT, &record->recipients) &&
+               !has(quoted_record, RECORD_KEY_RECIPIENT, record->sender);
+    }
+    return has(record, RECORD_KEY_SENDER, quoted->from) ||
+           has(record, RECORD_KEY_SENDER, quoted_record->sender) ||
+           has(record, RECORD_KEY_RECIPIENT, quoted_record->sender);
+}
+
+static bool is_reply(const struct rpc_reported_mail mails[2], const struct triage_identity found[2])
+{
+    return found[0].key == TRIAGE_NOT_FOUND
+               ? continues_thread(&mails[0], &mails[1], &found[1])
+               : continues_own_thread(&mails[0], &found[0].record, &mails[1], &found[1].record);
+}
+
 /*
  * A report holds the mail, but a mail may hold a real thread as its bait. So the reported one is the
  * outermost from outside, unless that only passes on an attached one. Without such a mail it is the
@@ -406,8 +442,7 @@ static size_t choose_mail(const struct rpc_reported_mail *mails,
             (i > 0 || count == 1 || is_inline(&mails[1]) || !is_from_outside(&found[1]))) {
             return i;
         }
-        if (found[i].key == TRIAGE_NOT_FOUND && i + 1 < count &&
-            continues_thread(&mails[i], &mails[i + 1], &found[i + 1])) {
+        if (i + 1 < count && is_reply(&mails[i], &found[i])) {
             return i;
         }
     }

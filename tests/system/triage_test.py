@@ -169,6 +169,15 @@ stage("domain", "a@visited.test", "https://bait9.test/")
 LOGS.mail(NOON, "b@visited.test", at_home("lea"), "About domain", "https://unopened.test/")
 LOGS.visit(NOON + HOUR, "zoe", "https://www.visited.test/")
 
+# Honest mail, and the baits that an abused own account and a forger of its address send in those threads.
+ASKED = LOGS.mail(NOON - HOUR, "pat@client.example", at_home("oli pia"), "Offer")
+LOGS.mail(NOON - HOUR, "oli@home.example", ["pat@client.example"], "Prices")
+ANSWERS = {subject: LOGS.mail(NOON, "oli@home.example", ["pat@client.example"], f"Re: {subject}",
+                              "https://bait11.test/") for subject in ("Offer", "Prices", "Invented")}
+FORGED = LOGS.mail(NOON, "ceo@home.example", at_home("pia"), "Re: Offer", "https://bait12.test/")
+LOGS.records[-1]["direction"] = "incoming"
+PASSED_ON = LOGS.mail(NOON, "pia@home.example", ["abuse@desk.example", "oli@home.example"], "Re: Offer")
+
 
 def source(sender: str, to: str, subject: str, body: str = "", at: int = NOON, **headers: str) -> str:
     encoded = f"=?iso-2022-jp?B?{base64.b64encode(subject.encode('iso-2022-jp')).decode()}?="
@@ -376,6 +385,7 @@ def forms(analyst: Analyst) -> None:
     check(json.loads(analyst.node.muster("triage", "-", "-o", "json", secret=REPORTED))["found"], "standard input")
     quoted_blocks(analyst)
     quoted_replies(analyst)
+    own_replies(analyst)
 
 
 def quoted_replies(analyst: Analyst) -> None:
@@ -406,6 +416,39 @@ def quoted_replies(analyst: Analyst) -> None:
                   "On 2 Jan 2026, at 09:05, Ann <ann@home.example> wrote:"):
         answer = analyst.ask(source("n@new.test", "ann@home.example", "Re: Shipment", f"{BAIT}\n\n{quote}\n"), expect=1)
         check_equal("a stolen thread in a mail that the logs lack", answer["reported"], 0)
+
+
+def own_replies(analyst: Analyst) -> None:
+    """The honest mail below a bait must not be taken for the reported one: containing would block its sender."""
+    oli, pat, pia = "oli@home.example", "pat@client.example", "pia@home.example"
+
+    def quote(sender: str, at: int = NOON - HOUR) -> str:
+        return time.strftime(f"On %d %b %Y, at %H:%M, <{sender}> wrote:\n", time.gmtime(at))
+
+    def reply(mid: int, sender: str, to: str, subject: str, below: str) -> str:
+        return source(sender, to, f"Re: {subject}", f"See this.\n\n{below}> Hello\n", Message_ID=f"<{mid}@mail.test>")
+
+    def inline(text: str) -> str:
+        return source(pia, "help@home.example", "FW",
+                      f"From: {oli}\nTo: {pat}\nSubject: Re: Offer\n\n{text}\n\n{quote(pat)}> Hello\n")
+
+    bait = ANSWERS["Offer"]
+    answer = reply(bait, oli, pat, "Offer", quote(pat))
+    cases = {
+        "to a partner": (answer, bait),
+        "by Outlook": (reply(bait, oli, pat, "Offer", f"From: {pat}\nTo: {oli}\nSubject: Offer\n\n"), bait),
+        "attached": (with_part(pia, "application/octet-stream; name=a.eml", answer.encode()), bait),
+        "inline": (inline("https://bait11.test/"), bait),
+        "above its own mail": (reply(ANSWERS["Prices"], oli, pat, "Prices", quote(oli)), ANSWERS["Prices"]),
+        "above an unknown mail": (reply(ANSWERS["Invented"], oli, pat, "Invented", quote(pat)), ANSWERS["Invented"]),
+        "forged": (reply(FORGED, "ceo@home.example", pia, "Offer", f"From: {pat}\nTo: {pia}\nSubject: Offer\n\n"),
+                   FORGED),
+        "a report that the logs have": (reply(PASSED_ON, pia, f"abuse@desk.example, {oli}", "Offer", quote(pat)),
+                                        ASKED),
+        "a victim's answer, passed on": (inline("Done."), ASKED),
+    }
+    check_equal("the reported MIDs", {name: analyst.ask(mail)["message"]["mid"] for name, (mail, _) in cases.items()},
+                {name: mid for name, (_, mid) in cases.items()})
 
 
 def quoted_blocks(analyst: Analyst) -> None:
