@@ -23,6 +23,7 @@ add_room(protocol
         rpc/answer_gaps.c
         rpc/join_proof.c
         rpc/join_token.c
+        rpc/password_rule.c
         rpc/protocol.c
         rpc/protocol_access.c
         rpc/protocol_affected.c
@@ -101,6 +102,7 @@ add_room(protocol
         remedy.h
         wave.h
         indicators.h
+        password_rule.h
         period.h
         pivot.h
         protocol.h

@@ -8,11 +8,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "parse/mail_appliances.h"
+#include "parse/text_scan.h"
+#include "protocol/password_rule.h"
 #include "protocol/retention_messages.h"
 #include "setup.h"
 
 #define KEY_PATH_DEFAULT "/root/muster-recovery.key"
-#define PASSWORD_TRIES 3
 
 struct status setup_look_at_cluster(struct setup *setup, struct connection_error *error)
 {
@@ -45,12 +47,46 @@ static bool is_being_upgraded(const struct setup *setup)
     return setup->cluster.status.level > 0 && setup->cluster.status.level < SETUP_LEVEL;
 }
 
+/* By its host name or its serial number, as muster-feed finds a zone. */
+static bool is_gateway(struct slice gateways, struct slice name)
+{
+    struct slice item;
+    struct slice host;
+    while (setup_next_item(&gateways, &item)) {
+        if (scan_until(&item, "=", &host) &&
+            (mail_host_is_same(host, name) || mail_host_is_same(item, name))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A misspelt name would shift that gateway's times. A stored zone may outlast its gateway. */
+static int check_zones(const struct setup *setup, struct slice gateways)
+{
+    struct slice zones = cli_value(setup->cli, CLI_TIMEZONE);
+    struct slice item;
+    struct slice name;
+    while (setup_next_item(&zones, &item)) {
+        if (scan_until(&item, "=", &name) && !is_gateway(gateways, name)) {
+            return cli_usage(setup->cli,
+                             "--timezone names %.*s, which is not a known gateway: correct it, or "
+                             "add --gateway %.*s=SERIAL",
+                             SLICE_ARG(name), SLICE_ARG(name));
+        }
+    }
+    return 0;
+}
+
 int setup_store_answers(struct setup *setup)
 {
     const struct rpc_setup *stored = &setup->cluster.stored;
     struct rpc_setup wanted;
     struct rpc_done done;
-    const int exit_code = setup_shared(setup, &wanted);
+    int exit_code = setup_shared(setup, &wanted);
+    if (exit_code == 0) {
+        exit_code = check_zones(setup, wanted.gateways);
+    }
     if (exit_code != 0 ||
         (slice_equal(wanted.syslog, stored->syslog) &&
          slice_equal(wanted.gateways, stored->gateways) &&
@@ -195,19 +231,34 @@ static int ask_password_twice(struct setup *setup, const char *prompt)
     return exit_code;
 }
 
+/* The exit code; a refused password is released. */
+static int check_password(struct setup *setup)
+{
+    const struct status status =
+        password_judge(secret_slice(&setup->password), cli_value(setup->cli, CLI_SETUP_ADMIN));
+    if (failed(status)) {
+        secret_release(&setup->password);
+    }
+    return setup_result(setup, status);
+}
+
 int setup_read_password(struct setup *setup)
 {
     int exit_code = 0;
     if (!needs_admin(setup) || cli_has(setup->cli, CLI_CHECK)) {
         return 0;
     }
-    const char *prompt = setup_text(setup, "Password of %s, at least 12 characters",
-                                    setup->cli->values[CLI_SETUP_ADMIN]);
+    const char *prompt = setup_text(setup, "Password of %s, at least %d characters",
+                                    setup->cli->values[CLI_SETUP_ADMIN], PASSWORD_LENGTH_MIN);
     if (cli_has(setup->cli, CLI_PASSWORD_FILE)) {
         (void)cli_secret(setup->cli, CLI_PASSWORD_FILE, prompt, &setup->password, &exit_code);
+        return exit_code != 0 ? exit_code : check_password(setup);
     }
     while (exit_code == 0 && setup->password.size == 0) {
         exit_code = ask_password_twice(setup, prompt);
+        if (exit_code == 0 && setup->password.size > 0) {
+            (void)check_password(setup);
+        }
     }
     return exit_code;
 }
@@ -219,20 +270,9 @@ int setup_admin(struct setup *setup)
         !setup_will(setup, "add the administrator %s", cli->values[CLI_SETUP_ADMIN])) {
         return 0;
     }
-    int exit_code = 0;
-    for (unsigned tries = 1; exit_code == 0; tries++) {
-        struct rpc_operator_added added = {0};
-        const struct rpc_operator_add add = {.name = cli_value(cli, CLI_SETUP_ADMIN),
-                                             .role = slice_of("admin"),
-                                             .web = secret_slice(&setup->password)};
-        exit_code = cli_call(cli, RPC_OPERATOR_ADD, &add, &added);
-        /* Only the node knows what makes a password too weak. */
-        if (exit_code != rpc_exit_code(RPC_INVALID) || cli_has(cli, CLI_PASSWORD_FILE) ||
-            tries == PASSWORD_TRIES) {
-            break;
-        }
-        secret_release(&setup->password);
-        exit_code = setup_read_password(setup);
-    }
-    return exit_code;
+    struct rpc_operator_added added = {0};
+    const struct rpc_operator_add add = {.name = cli_value(cli, CLI_SETUP_ADMIN),
+                                         .role = slice_of("admin"),
+                                         .web = secret_slice(&setup->password)};
+    return cli_call(cli, RPC_OPERATOR_ADD, &add, &added);
 }

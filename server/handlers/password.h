@@ -9,11 +9,10 @@
 
 #include "base/slice.h"
 #include "base/status.h"
+#include "protocol/password_rule.h"
 
 #define PASSWORD_RUNNING_MAX 2
 #define PASSWORD_WAITING_MAX 32
-#define PASSWORD_SIZE_MAX 256  /* Bytes. crypt(3) takes 511. */
-#define PASSWORD_LENGTH_MIN 12 /* Characters. */
 
 struct call;
 struct password_job;
@@ -33,8 +32,5 @@ typedef void (*password_done)(struct call *call, struct status status, struct sl
 /* Hash a password, which is copied, by the setting in `like`, a hash; empty: by a new one. */
 void password_hash(struct passwords *passwords, struct call *call, struct slice password,
                    struct slice like, password_done done);
-
-/* Is this a password that an operator of that name may have? STATUS_INVALID says what it lacks. */
-MUST_USE struct status password_judge(struct slice password, struct slice name);
 
 #endif

@@ -70,12 +70,17 @@ def refusals(host: Host) -> None:
                            ("--cluster hq --yes --notify 'a@b\nCOMMAND=id'", "--notify takes"),
                            ("--cluster hq --yes --syslog tcp:65536", "--syslog takes"),
                            ("--cluster hq --yes --gateway a=b --timezone Mars/Olympus", "Mars/Olympus"),
+                           ("--cluster hq --check --gateway esa1=b --timezone UTC,esa=+09:00", "esa, which is no"),
                            ("--cluster hq --yes --host 192.0.2.1", "an IP address of this host"),
                            ("--cluster hq --yes --keep-mail 36501", "1 to 36500"),
                            ("--cluster hq --yes --admin ann", "--password-file"),
                            ("--cluster hq --yes --page-certificate /etc/hosts --page-key /etc/hosts", "its key"),
                            ("--join muster2.cut --yes", "token")):
         contains(host.run(f"muster setup {options}", expect=USAGE), words)
+    for name, password, words in (("ann", "eleven char", "12 characters"), ("administrator", "Administrator", "differ")):
+        contains(host.run(f"echo {password} | muster setup --cluster hq --yes --admin {name} --password-file -",
+                          expect=USAGE), words)
+    host.run("muster setup --cluster hq --check --gateway a.example=S1,b=S2 --timezone A=+09:00,s2=UTC")
     contains(host.run(f"{FIRST} --check"), "form the cluster hq", SYSLOG, f"{host.address}:7671")
     contains(host.run("muster status", expect=UNREACHABLE), "`muster setup`")
     check_equal("after refusals and a check", picture_of(host), {})
