@@ -16,6 +16,7 @@ static const struct {
     {"operator", "user"},
     {"case new", "case create"},
     {"case remove", "case delete"},
+    {"node saved discard", "node saved delete"},
     {"appliance add", "appliance login add"},
     {"appliance access", "appliance login list"},
     {"appliance check", "appliance login check"},

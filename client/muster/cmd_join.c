@@ -199,7 +199,7 @@ static void tell_saved(struct cli *cli, bool keep, char last[CMD_PROGRESS_SIZE],
         (void)fprintf(stderr,
                       "%llu of its own records were never exported, and are not in the cluster: "
                       "they are set aside in %s.\n"
-                      "  how to fix: muster node saved submit, or muster node saved discard\n",
+                      "  how to fix: muster node saved submit, or muster node saved delete\n",
                       left, folder);
     } else if (folder[0] != '\0') {
         (void)fprintf(stderr, "What it had as a standalone node is kept in %s.\n", folder);

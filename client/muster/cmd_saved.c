@@ -51,7 +51,7 @@ const struct cli_command saved_commands[] = {
      run_saved_list},
     {"node saved submit", "[LINEAGE]", 0, 1, 0, NULL,
      "Submit them to the cluster: those of one folder, or all", run_saved_submit},
-    {"node saved discard", "LINEAGE", 1, 1, CLI_TAKES(CLI_YES), NULL,
+    {"node saved delete", "LINEAGE", 1, 1, CLI_TAKES(CLI_YES), NULL,
      "Delete such a folder and its records", run_saved_discard},
     {0},
 };

@@ -143,7 +143,7 @@ PROBLEM(SET_ASIDE,
     "{count} records from before {node} joined are not in the cluster, but set aside on that "
     "node",
     "On that node, `muster node saved list` shows where they are and whether they are being "
-    "submitted; `submit` adds them to the cluster, and `discard` deletes them.")
+    "submitted; `submit` adds them to the cluster, and `delete` deletes them.")
 ADVICE(REBUILD_THERE, "Check its disk, then run `muster cluster rebuild` on that node.")
 PROBLEM(MEMBER_DAMAGED,
     "the data of {node} is damaged: {reason}",

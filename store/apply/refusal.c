@@ -152,7 +152,7 @@ static const struct refusal_row {
     [REFUSAL_SAVED_FULL] =
         {"saved_full", "The node keeps unexported records from too many earlier clusters.",
          "See them: muster node saved list. Then submit them (muster node saved submit) or delete "
-         "them (muster node saved discard LINEAGE)."},
+         "them (muster node saved delete LINEAGE)."},
     [REFUSAL_OLD_VERSION] = {"old_version",
                              "The node runs an older version than the cluster requires.",
                              "Install the version of the other members on it "

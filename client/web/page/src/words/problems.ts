@@ -81,7 +81,7 @@ export const problems = {
   member_disk_low: ['{node} のディスクの空きは残り {mib} MiB です。', FREE_DISK],
   set_aside: [
     '{node} の参加前のレコード {count} 件はクラスタになく、そのノードに退避されています。',
-    'そのノードの `muster node saved list` で状況を確認できます。`submit` でクラスタに追加、`discard` で削除します。',
+    'そのノードの `muster node saved list` で状況を確認できます。`submit` でクラスタに追加、`delete` で削除します。',
   ],
   member_damaged: ['{node} のデータが破損しています。{reason}', '{advice}'],
   unreachable: [
