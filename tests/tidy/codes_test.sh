@@ -9,7 +9,7 @@ trap 'rm -rf "$copy"' EXIT
 words=client/web/page/src/words
 table=server/health/problem_table.h
 tar -C "$root" -c server client/mime client/connection protocol/extract store/apply/refusal.c protocol/include/protocol/protocol.h \
-    $words | tar -C "$copy" -x
+    protocol/rpc/password_rule.c $words | tar -C "$copy" -x
 "$node" "$checker" "$copy"
 
 fails() { # FILE SED_SCRIPT COMPLAINT
@@ -41,3 +41,6 @@ fails server/appliance/shell.c 's/"it takes no input"/is_deaf ? "it is deaf" : &
 fails server/appliance/readiness.c 's/"serial", "number"/"licence", "key"/' 'need "licence key" has no row'
 fails server/appliance/gateway.c 's/"a term must be text"/"a term is no text"/' '"a term is no text" has no row in outcomes.ts'
 fails server/cloud/casebook.c 's/"it was deleted in the cloud"/"it is gone"/' '"it is gone" has no row in outcomes.ts'
+fails server/archive/archive_link.c 's/"OpenSearch has not/"OpenSearch never/' 'its cluster yet" has no row'
+fails server/access/directory_link.c 's/"start TLS"/"begin TLS"/' '"begin TLS" has no row'
+fails server/cloud/exchange.c 's/"no device id"/"no device name"/' '"no device name" has no row'

@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import type { Problem } from '../../client/web/page/src/wire/types';
 import { atRest, stage } from './harness';
+import { directory } from './mock/organisation';
 
 const ja = { language: 'ja' } as const;
 
@@ -117,6 +118,31 @@ test('Japanese: the stored error of a registration is worded, and keeps the word
     for (const [i, [, expected]] of rows.entries()) {
       assert.match(texts[i] ?? '', expected);
     }
+  });
+});
+
+test('Japanese: why the archive or the directory fails, with only the library’s words in English', async () => {
+  const error = 'ldaps://dc.example:636: Name or service not known';
+  const rows = [
+    ['install the template: OpenSearch does not accept the user or the password', /名前またはパスワードが違います。/],
+    ['incomplete answer: Empty reply from server', /接続が切断されました。/],
+    [error, /dc.example:636:ホスト名を解決できません。/],
+  ] as const;
+  await stage.visit({ at: 'overview', ...ja }, async page => {
+    const notes = await showProblems(
+      page,
+      rows.map(([text]) => ({ code: 'archive_unchecked', values: [{ name: 'reason', text }], what: text, remedy: '' })),
+    );
+    for (const [i, [, expected]] of rows.entries()) {
+      assert.match((await notes.nth(i).textContent()) ?? '', expected);
+    }
+    assert.deepEqual(await notes.locator('[lang=en]').allTextContents(), [
+      ' (Empty reply from server)',
+      ' (Name or service not known)',
+    ]);
+    await page.route('**/call/directory.status', route => route.fulfill({ json: { ...directory, error } }));
+    await page.getByRole('link', { name: 'ユーザー' }).click();
+    await page.getByText(/ディレクトリ.*ホスト名を解決できません。/).waitFor();
   });
 });
 

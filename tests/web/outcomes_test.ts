@@ -25,6 +25,21 @@ const rows = [
     'フィルタを確認してください。フィルタ Hold:隔離、ドロップ、バウンスのいずれも行いません。',
   ],
   ['it was not compared: a management appliance shows none', '管理アプライアンスはシリアル番号を示しません。'],
+  ...[
+    ['Could not resolve host: api.example', 'ホスト名を解決できません。'],
+    ['Could not resolve proxy: gate.example', 'プロキシの名前を解決できません。'],
+    ['CONNECT tunnel failed, response 407', 'プロキシが接続を拒否しました。'],
+    [
+      "Failed to connect to a.example port 443 after 0 ms: Couldn't connect to server",
+      '接続が拒否されたか、経路がありません。',
+    ],
+    ['Failed to connect to b.example port 443 after 5001 ms: Timeout was reached', '時間内に応答がありませんでした。'],
+    [
+      'SSL certificate problem: certificate has expired',
+      '証明書を検証できません。CA、ホスト名、有効期間を確認してください。',
+    ],
+    ['OpenSSL/3.0.17: error:0A00010B:SSL routines::wrong version number', 'TLS の通信に失敗しました。'],
+  ].map(([words, cause]) => [`Cisco XDR: not reachable: ${words}`, `接続先に到達できません。${cause} (${words})`]),
   ['log in to the console first', 'log in to the console first'],
   ['Blocklist is full', 'Blocklist is full'],
 ];

@@ -131,27 +131,45 @@ function checkTerms() {
 const withoutFormats = text => text.replaceAll(/%[.*\d]*(?:ll?|z)?[sduc]/g, '%');
 const asInSource = beginning => beginning.replaceAll(/\{\w+\}/g, '%').replaceAll('"', '\\"');
 
-/* What these files say is stored or sent as English text: with a case, an action, an appliance, the export, the
- * registration or an API client. The deprecated test protocol is left out. */
-const OUTCOME_SOURCES = {
-  appliance: readdirSync(join(root, 'server/appliance'))
+const sourcesIn = folder =>
+  readdirSync(join(root, 'server', folder))
     .filter(name => name.endsWith('.c'))
-    .map(name => name.slice(0, -2)),
+    .map(name => name.slice(0, -2));
+
+/* What these files say is stored or sent as English text: with a case, an action, an appliance, the export, the
+ * registration, an API client, the archive or the directory. */
+const OUTCOME_SOURCES = {
+  access: ['directory_jobs', 'directory_link', 'ldap_library'],
+  appliance: sourcesIn('appliance'),
+  archive: sourcesIn('archive'),
   cloud: [
     ...['bundle', 'casebook', 'casebook_json', 'cloud_action', 'cloud_casebook', 'cloud_connector', 'cloud_relay'],
-    ...['connector', 'ctia', 'exporter', 'instance', 'visibility'],
+    ...['connector', 'ctia', 'exchange', 'exporter', 'instance', 'registrar', 'visibility'],
   ],
-  https: ['authorised_call', 'oauth', 'oauth_grant'],
+  https: ['authorised_call', 'http_client', 'oauth', 'oauth_grant'],
   musterd: ['life_connector'],
 };
 
 /* Strings that are worded by a code, or are no messages for the page: by what precedes them, and one by one. */
 const BEFORE_OTHER =
-  /(STATUS_NO_MEMORY,|LOG_LEVEL_\w+,|fail_as\(\s*"\w+",\s*\w+,|"module_\w+",|\[EXPORTER_HOLD_\w+\] =)\s*$/;
+  /(STATUS_NO_MEMORY,|LOG_LEVEL_\w+,|fail_as\(\s*"\w+",\s*\w+,|"module_\w+",|"[ ,]*data \w+,?",|\[EXPORTER_HOLD_\w+\] =)\s*$/;
 const OTHERS = [
   /* Parts of messages that have a row. */
   ...['% for that one, or ', 'the registration token', 'the request', 'has too many pages', 'cannot be read'],
   ...['filter for', 'the API client lacks the scope casebook'],
+  ...['no device id', 'tenant or certificate is too long to store', 'no registration id', 'no list of devices'],
+  ...['an unknown registration status', 'no confirmation of the deletion', "it is another device's"],
+  'the name or the password is empty',
+  /* Answers to commands that the page does not have. */
+  ...['give 1 to % URLs, with commas between them', "a user's name cannot have a colon", 'name at most % servers'],
+  'a URL must look like https://search.example.com:9200, without a user, a password or a query',
+  'a prefix has lower-case letters and digits, and after the first also _',
+  ...['a URL is required', 'this is no valid URL', 'a message is submitted with its copies'],
+  /* Failures within the node, which follow a general sentence as its detail. */
+  ...['start an HTTPS call: %', 'start libcurl', 'open the HTTPS client: %', 'not a valid cloud id', 'hold the CA'],
+  ...['check the archive: %', 'connect to the archive: %', 'archive records: %', 'the archive is needed'],
+  ...['record % is not found', 'record % is not found by its name'],
+  ...['musterd is stopping', 'too many questions wait for the directory'],
   /* States of the export. */
   ...['not the leader', 'waiting to try again'],
   /* Sent to others, or internal. */
@@ -171,7 +189,7 @@ function messagesOf(path) {
   return [...text.matchAll(/\/\*.*?\*\/|'(?:\\.|[^'])'|"((?:[^"\\]|\\.)*)"/gs)]
     .filter(match => match[1] && !BEFORE_OTHER.test(text.slice(Math.max(0, match.index - 120), match.index)))
     .map(match => withoutFormats(match[1]).replace(/^%(?=[a-z])|\\n.*/g, ''))
-    .filter(words => /^([a-z%]|`\w+`|Cisco)/.test(words) && /[a-zA-Z]{2}:? [a-zA-Z]/.test(words));
+    .filter(words => /^([a-z%]|`\w+`|Cisco|OpenSearch|TLS)/.test(words) && /[a-zA-Z]{2}:? [a-zA-Z]/.test(words));
 }
 
 /* The last value of a message may be appended to its string elsewhere. */
@@ -224,6 +242,7 @@ function checkRefusals() {
   }
   const aboutInput = [
     'client/mime/mime_mail.c',
+    'protocol/rpc/password_rule.c',
     'client/connection/mail_reader.c',
     ...['terms', 'text', 'value'].map(name => `protocol/extract/search_${name}.c`),
   ].map(source);

@@ -146,7 +146,7 @@ async function lookAt({ record, hold }: RecordAct, appliance: string): Promise<F
   for (const search of searchesFor(record, hold, appliance)) {
     const { messages = [], faults = [], more = false } = await call('quarantine.search', search, { reads: true });
     if (faults[0]) {
-      return { text: t('held_unread', { appliance: plain(appliance), what: plain(faults[0].what, 255) }) };
+      return { text: t('held_unread', { appliance: plain(appliance), what: outcomeText(faults[0].what) }) };
     }
     const match = matchOf(record, messages);
     if (match.messages.length > 0) {

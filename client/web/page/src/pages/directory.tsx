@@ -6,6 +6,8 @@
 import { useReply } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
+import { Reason } from '../show/reason';
+import { keptWords } from '../words/trouble';
 import { parts, t, word } from '../words/words';
 
 export function Directory() {
@@ -22,7 +24,7 @@ export function Directory() {
         <div class="note" role="status">
           <Icon name="warn" />
           <span>
-            {t('directory_down')} <Foreign text={directory.error} max={240} />
+            {t('directory_down')} <Reason {...keptWords(directory.error, '')} />
           </span>
         </div>
       )}

@@ -12,7 +12,7 @@ import { Icon } from '../show/icon';
 import { Reason } from '../show/reason';
 import { route } from '../show/route';
 import { ago, moment } from '../show/time';
-import { errorWords } from '../words/trouble';
+import { errorWords, outcomeText } from '../words/trouble';
 import { t } from '../words/words';
 
 type Asked = Pick<Reply<unknown>, 'at' | 'error' | 'again'>;
@@ -88,7 +88,7 @@ export function Incomplete() {
           ? t('archive_missing', { since: moment(since), until: moment(until) })
           : t('archive_missing_all', { until: moment(until) })}{' '}
         <span class="dim">
-          <Foreign text={periods[0]?.reason ?? ''} />
+          <Foreign text={outcomeText(periods[0]?.reason)} max={512} />
         </span>
       </span>
       <span class="sp" />

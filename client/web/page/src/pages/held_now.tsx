@@ -15,6 +15,7 @@ import { route } from '../show/route';
 import { Moment } from '../show/time';
 import { call } from '../wire/call';
 import type { HeldMessage, HeldMessages, HeldSearch } from '../wire/types';
+import { outcomeText } from '../words/trouble';
 import { number, t, word } from '../words/words';
 
 interface Picked {
@@ -91,7 +92,7 @@ function Found({ found, pick }: { found: HeldMessages; pick: (picked: Picked) =>
     <>
       {faults.map(fault => (
         <p class="foot danger" role="alert">
-          {t('held_unread', { appliance: plain(fault.module), what: plain(fault.what, 255) })}
+          {t('held_unread', { appliance: plain(fault.module), what: outcomeText(fault.what) })}
         </p>
       ))}
       {messages.length > 0 && <Messages messages={messages} pick={pick} />}

@@ -8,6 +8,26 @@
  */
 
 const NEW_LEADER = '実行中にリーダーが交代しました。';
+const LATE = '時間内に応答がありませんでした。';
+const UNREACHABLE = '接続先に到達できません。';
+const UNTRUSTED = '証明書を検証できません。CA、ホスト名、有効期間を確認してください。';
+const NO_TLS = 'TLS の通信に失敗しました。';
+const NOT_SET_UP = 'インデックスを設定できません。';
+const LACKS = 'アーカイブにないレコードがあります。';
+const FOREIGN = 'muster のものではないドキュメントがあります。';
+
+/* Why a connection failed, by a pattern for the words of libcurl, libssh, libldap or the C library. The first counts. */
+export const causes = {
+  'resolve proxy': 'プロキシの名前を解決できません。',
+  'CONNECT tunnel|Proxy CONNECT': 'プロキシが接続を拒否しました。',
+  'resolve host|Resolving timed|service not known|name resolution': 'ホスト名を解決できません。',
+  'timed out|Timeout (was|conn)|connection timeout|too slow': LATE,
+  "Connection refused|t connect to server|No route to|Network is unr|Can't contact":
+    '接続が拒否されたか、経路がありません。',
+  'SSL.* certificate': UNTRUSTED,
+  'reset by peer|Empty reply|transfer closed|Broken pipe': '接続が切断されました。',
+  'OpenSSL|(SSL|TLS) connect': NO_TLS,
+};
 
 export const outcomes = {
   'it holds values that `export omit` withholds':
@@ -96,7 +116,7 @@ export const outcomes = {
   'look up its name: {reason}': 'ホスト名を解決できません。{reason}',
   'log in: {reason}': 'ログインできません。{reason}',
   'open a terminal: {reason}': '端末を開けません。{reason}',
-  'no answer in time': '時間内に応答がありませんでした。',
+  'no answer in time': LATE,
   'no time was left to call it': '接続する時間が残っていませんでした。',
   'the SSH key exchange failed': 'SSH の鍵交換に失敗しました。古いリリースでは SHA-1 の許可が必要な場合があります。',
   'it takes only SHA-1 signatures': 'アプライアンスは SHA-1 の署名しか受け付けません。SHA-1 の許可が必要です。',
@@ -196,6 +216,57 @@ export const outcomes = {
   'Cisco XDR: the answer names no module': 'クラウドの応答に統合モジュールがありません。',
   'Cisco XDR: HTTP status {id}': 'クラウドの応答: HTTP {id}',
   'Cisco XDR: {reason}': 'クラウドとの通信に失敗しました。{reason}',
+  'calls to the cloud are paused until {id}: {reason}': 'クラウドへの要求は {id} まで一時停止されています。{reason}',
+
+  /* Any call by HTTPS. */
+  'not reachable in time': UNREACHABLE,
+  'not reachable': UNREACHABLE,
+  'incomplete answer': '応答が不完全です。',
+  'answer not readable': '応答を読み取れません。',
+  'answer larger than': '応答が大きすぎます。',
+
+  /* The test protocol. Its refusals have codes. */
+  'device service: {reason}; open': 'クラウドとの通信に失敗しました。{reason}',
+  'no device service': 'この URL には何もありません。接続先の設定を確認してください。',
+  'the cloud answered {reason}': 'クラウドが拒否しました。{reason}',
+  "the cloud's answer is not readable": 'クラウドの応答を読み取れません。',
+  'the cloud has been working': '登録は完了していません。中止するには、ポータルでデバイスを削除してください。',
+  'the device certificate was not renewed': 'デバイス証明書を更新できませんでした。',
+  'the cloud no longer accepts': 'クラウドがデバイス証明書を受け付けません。ポータルでデバイスを削除してください。',
+
+  /* The archive. */
+  'OpenSearch does not accept': '名前またはパスワードが違います。',
+  'OpenSearch keeps': FOREIGN,
+  'OpenSearch answers for': '応答が不完全です。',
+  'OpenSearch answers {reason}': 'OpenSearch が要求を拒否しました。{reason}',
+  'OpenSearch has not': 'OpenSearch の準備ができていません。',
+  'some shards': '一部のシャードが応答しません。',
+  'the answer is not one of': 'OpenSearch の応答ではありません。',
+  'the answer has too many': '応答が大きすぎます。',
+  'another OpenSearch': '別の OpenSearch クラスタが応答しています。',
+  'another cluster has adopted': '別のクラスタが引き継ぎました。無効にするか、もう一度有効にして取り戻してください。',
+  'install the template': NOT_SET_UP,
+  'note the adoption': NOT_SET_UP,
+  'add a field to the mapping of {reason}': `${NOT_SET_UP}{reason}`,
+  'an index of the archive lacks': 'インデックスに muster のマッピングがありません。',
+  'two indices match {name}*': '{name}* のインデックスが重複しています。1 つだけ残してください。',
+  'the document {id} was not': `${FOREIGN}({id})`,
+  'its documents have': FOREIGN,
+  'it has not received': 'レコードの送信は完了していません。',
+  'it lacks records': LACKS,
+  'it has lost {reason}': `${LACKS}{reason}`,
+  'the archive has lost': LACKS,
+  'records were moved': 'レコードがアーカイブに移動しました。もう一度お試しください。',
+  'this node cannot decrypt the': 'このノードはパスワードを復号できません。',
+  'the node is stopping': 'ノードが停止しています。',
+
+  /* The directory. */
+  "bind as muster's own user": 'muster のユーザーでログインできません。',
+  'TLS failed: the cert': UNTRUSTED,
+  'TLS failed': NO_TLS,
+  'start TLS': NO_TLS,
+  'the CA certificates cannot': 'CA の証明書を読み取れません。',
+  'libldap is missing': 'libldap がありません。',
 };
 
 /* The beginnings of the names of what a gateway needs. */

@@ -9,7 +9,7 @@ import { language } from '../show/settings';
 import { moment, whole } from '../show/time';
 import type { CallError } from '../wire/call';
 import { code, type Finding, type Problem, type ProblemValue, type Registration } from '../wire/types';
-import { needNames, outcomes } from './outcomes';
+import { causes, needNames, outcomes } from './outcomes';
 import { holes, phrases, problems, terms } from './problems';
 import { cloudErrors, failures, findings, kinds, reasons, refusals } from './refusals';
 import { number, sentenceFor, t, word } from './words';
@@ -83,14 +83,11 @@ function japanese([what = '', remedy = '']: string[], values: Values): Words {
   const details: string[] = [];
   const text = fill(what, values, details).trim();
   /* A cause may be muster's own message, too. */
-  const causes = details.map((detail): Words => {
-    const known = recognisedStored(detail);
-    return known ? japanese(...known) : { text: '', detail };
-  });
+  const inner = details.map(detail => storedWords(detail) ?? { text: '', detail });
   return {
-    text: text + causes.map(cause => cause.text).join(''),
+    text: text + inner.map(cause => cause.text).join(''),
     helps: fill(remedy, values),
-    detail: causes
+    detail: inner
       .map(cause => cause.detail)
       .join(' ')
       .trim(),
@@ -100,7 +97,7 @@ function japanese([what = '', remedy = '']: string[], values: Values): Words {
 /* The name of a group cannot begin with a digit, as that of a hole can. */
 const patternsOf = (rows: [string, string[]][], end = '') =>
   rows.map(([beginning, row]) => {
-    const escaped = beginning.replaceAll(/[.()]/g, '\\$&');
+    const escaped = beginning.replaceAll(/[.()*]/g, '\\$&');
     const source = escaped.replace(/\{(\w+)\}$/, '(?<_$1>.+)').replaceAll(HOLE, '(?<_$2>.+?)');
     return [new RegExp(`^${source}${end}`), row] as const;
   });
@@ -124,14 +121,22 @@ function recognised(message: string, patterns = reasonPatterns): [string[], Valu
   return undefined;
 }
 
-/* The name of a gateway may stand before the message. */
-function recognisedStored(error: string): [string[], Values] | undefined {
+/* A library's words are kept, since they name the host and the port. */
+function causeWords(detail: string): Words | undefined {
+  const row = Object.entries(causes).find(([pattern]) => detail.match(pattern));
+  return row && { text: row[1], detail };
+}
+
+/* The name of a gateway or the URL of a directory may stand before the message. */
+function storedWords(error: string): Words | undefined {
   const known = recognised(error, outcomePatterns) ?? recognised(error);
-  const [, name, reason = ''] = /^([\w.-]+): (.+)/.exec(error) ?? [];
-  if (known || !recognised(reason, outcomePatterns)) {
-    return known;
+  if (known) {
+    return japanese(...known);
   }
-  return [['{name}:{reason}'], { name: { text: name }, reason: { text: reason } }];
+  const [, name, url, reason = ''] = /^([\w.-]+(:\/\/\S+)?): (.+)/.exec(error) ?? [];
+  return recognised(reason, outcomePatterns) || (url && causeWords(reason))
+    ? japanese(['{name}:{reason}'], { name: { text: name }, reason: { text: reason } })
+    : causeWords(error);
 }
 
 /* Null if only the node's own sentences can be shown: it has sent no code, or one that this page does not know. */
@@ -144,12 +149,12 @@ export function problemWords(problem: Problem): Words | null {
   if (isJapanese()) {
     /* A reason that the page can word needs no English. */
     const term = termOf('cloud_error', values.error_code?.text);
-    const known = !term && recognisedStored(values.reason?.text ?? '');
+    const known = !term && storedWords(values.reason?.text ?? '');
     const words = japanese(row, known || term ? { ...values, reason: {} } : values);
     if (!known) {
       return words;
     }
-    const { text, detail } = japanese(...known);
+    const { text, detail } = known;
     return { ...words, text: words.text + text, detail: `${words.detail} ${detail}`.trim() };
   }
   const remedy = row[2] ?? rowOf(phrases, values.advice?.text)?.[1];
@@ -178,9 +183,8 @@ export function errorWords(error: CallError): Words {
   if (row) {
     return japanese(row, values);
   }
-  const known = recognisedStored(error.message);
-  if (known) {
-    const words = japanese(...known);
+  const words = storedWords(error.message);
+  if (words) {
     return { ...words, detail: [words.detail, error.helps].filter(Boolean).join(' — ') };
   }
   const kind = rowOf(kinds, Math.min(error.code, code.refused)) ?? kinds[code.internal];
@@ -192,21 +196,20 @@ export function keptWords(message: string, otherwise: string): Words {
   if (!isJapanese()) {
     return { text: plain(message, VALUE_MAX) };
   }
-  const known = recognisedStored(message);
-  return known ? japanese(...known) : { text: otherwise, detail: message };
+  return storedWords(message) ?? { text: otherwise, detail: message };
 }
 
 /* The stored error of a case or an action, for a line of text. A module's or a gateway's own words stay as they are. */
 export function outcomeText(error = ''): string {
   const [, done, total, gateway = '', worst] = /^done on (\d+) of (\d+) gateways; (.+?): (.*)$/s.exec(error) ?? [];
-  const known = isJapanese() && recognisedStored(error);
+  const known = isJapanese() && storedWords(error);
   if (isJapanese() && done) {
     return `${total} 台中 ${done} 台のゲートウェイで完了しました。${plain(gateway)}: ${outcomeText(worst)}`;
   }
   if (!known) {
     return plain(error, VALUE_MAX);
   }
-  const { text, detail } = japanese(...known);
+  const { text, detail } = known;
   return detail ? `${text} (${plain(detail, VALUE_MAX)})` : text;
 }
 
