@@ -215,7 +215,7 @@ export const refusals = {
 /* By the name that fail_as() gives in the C source. {0} to {2} are its values; {0:reason} is a text of `reasons`. */
 export const failures = {
   search_key: ['この検索キーはありません。', '使えるキーは{@filter}で確認できます。'],
-  search_value: ['{0} の値が正しくありません。', '例: {1}'],
+  search_value: ['{0} の値が正しくありません。', '例: {1:example}'],
   search_time: ['{0} の日時が正しくありません。', '例: 2026-01-31、yesterday、today、2h、7d'],
   search_too_long: ['検索条件は {0} 個までです。', '条件を減らしてください。'],
   search_period: ['期間は 1 つだけ指定できます。', 'since: と until: は 1 回ずつ、「-」なしで書いてください。'],
@@ -406,6 +406,19 @@ export const kinds = {
   11: ['muster の内部でエラーが発生しました。', 'ノードのログを確認してください。'],
   12: ['ノードが停止しています。', SEE_PROBLEMS],
   1000: ['操作は拒否されました。', ''],
+};
+
+/* The English in the examples of protocol/key_table.h, replaced in this order. The values stay as they are typed. */
+export const exampleWords = {
+  'how it begins': 'アドレスの先頭部分',
+  ' (at least two letters)': '（2 文字以上）',
+  ' (a word has at least two letters)': '（各単語は 2 文字以上）',
+  ' (at least /16, or /48 of version 6)': '（/16 以上、IPv6 は /48 以上）',
+  '64 hexadecimal digits': '64 桁の 16 進数',
+  'the appliance as `muster records show` prints it': '`muster records show` が表示するシリアル番号',
+  ', or ': '、',
+  ' or ': '、',
+  ', ': '、',
 };
 
 /* What node.check finds on the way to the cloud, by its code in server/health/checks.c. {name} is the host. */
