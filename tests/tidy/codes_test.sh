@@ -9,7 +9,7 @@ trap 'rm -rf "$copy"' EXIT
 words=client/web/page/src/words
 table=server/health/problem_table.h
 tar -C "$root" -c server client/mime client/connection protocol/extract store/apply/refusal.c protocol/include/protocol/protocol.h \
-    protocol/rpc/password_rule.c $words | tar -C "$copy" -x
+    protocol/include/protocol/key_table.h protocol/rpc/password_rule.c $words | tar -C "$copy" -x
 "$node" "$checker" "$copy"
 
 fails() { # FILE SED_SCRIPT COMPLAINT

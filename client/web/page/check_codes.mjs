@@ -15,7 +15,7 @@ const load = name => {
   return import(`data:text/javascript,${encodeURIComponent(code)}`);
 };
 const { holes, problems, phrases, terms } = await load('problems');
-const { refusals, failures, reasons, cloudErrors, kinds, findings } = await load('refusals');
+const { refusals, failures, reasons, cloudErrors, kinds, findings, exampleWords } = await load('refusals');
 const { outcomes, needNames } = await load('outcomes');
 const { sentences } = await load('sentences');
 
@@ -125,6 +125,17 @@ function checkTerms() {
   }
   for (const [code] of rowsOf('server/health/checks.c', /\[HTTP_BREAK_(?!NONE)\w+\] =\s*\{"([\w-]+)"/g)) {
     checkRow(`finding ${code}`, findings[code], 2, ['name']);
+  }
+}
+
+/* A value has at most two words, such as "Ann Lee". More are a sentence. */
+function checkExamples() {
+  for (const [example] of all(
+    read('protocol/include/protocol/key_table.h').replaceAll(/"\s*\\\n\s*"/g, ''),
+    /FORM_\w+, \d,[\s\\]*"((?:[^"\\]|\\.)*)"/g,
+  )) {
+    const worded = Object.entries(exampleWords).reduce((text, pair) => text.replaceAll(...pair), example);
+    need(!/\(|\w \w+ \w/.test(worded.replace(/`.*`/, '')), `example "${worded}": exampleWords lacks its English`);
   }
 }
 
@@ -265,6 +276,7 @@ function checkRefusals() {
 
 checkProblems();
 checkTerms();
+checkExamples();
 checkRefusals();
 checkOutcomes();
 for (const fault of new Set(faults)) {

@@ -11,7 +11,7 @@ import type { CallError } from '../wire/call';
 import { code, type Finding, type Problem, type ProblemValue, type Registration } from '../wire/types';
 import { causes, needNames, outcomes } from './outcomes';
 import { holes, phrases, problems, terms } from './problems';
-import { cloudErrors, failures, findings, kinds, reasons, refusals } from './refusals';
+import { cloudErrors, exampleWords, failures, findings, kinds, reasons, refusals } from './refusals';
 import { number, sentenceFor, t, word } from './words';
 
 export interface Words {
@@ -37,6 +37,9 @@ function label(name: string): string {
   return isJapanese() ? `「${text}」` : `“${text}”`;
 }
 
+const exampleText = (example: string) =>
+  Object.entries(exampleWords).reduce((text, pair) => text.replaceAll(...pair), plain(example, VALUE_MAX));
+
 function formatted(name: string, prefix: string | undefined, values: Values): string {
   const { text = '', count = Number(text), at } = values[name] ?? {};
   if (holes.number.includes(name) || prefix === 'plain') {
@@ -54,6 +57,9 @@ function formatted(name: string, prefix: string | undefined, values: Values): st
   }
   if (prefix === 'reason') {
     return outcomeText(text);
+  }
+  if (prefix === 'example') {
+    return exampleText(text);
   }
   if (prefix === 'cloud_error') {
     return termOf(prefix, text) ?? '';
