@@ -77,7 +77,8 @@ def refusals(host: Host) -> None:
                            ("--cluster hq --yes --page-certificate /etc/hosts --page-key /etc/hosts", "its key"),
                            ("--join muster2.cut --yes", "token")):
         contains(host.run(f"muster setup {options}", expect=USAGE), words)
-    for name, password, words in (("ann", "eleven char", "12 characters"), ("administrator", "Administrator", "differ")):
+    for name, password, words in (("ann", "eleven char", "12 characters"),
+                                  ("administrator", "Administrator", "differ")):
         contains(host.run(f"echo {password} | muster setup --cluster hq --yes --admin {name} --password-file -",
                           expect=USAGE), words)
     host.run("muster setup --cluster hq --check --gateway a.example=S1,b=S2 --timezone A=+09:00,s2=UTC")
