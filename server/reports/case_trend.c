@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/answer_gaps.h"
 #include "report_archive.h"
 #include "search/reads.h"
 #include "search/search_archive.h"
@@ -26,6 +27,7 @@ struct trend {
     case_trend_done done;
     /* Each day is 24 hours, and the last one ends now. */
     uint64_t days_from_ms;
+    bool has_counts;
 };
 
 struct day_count {
@@ -128,11 +130,12 @@ static void count_all(struct trend *trend, const struct search_term *term,
     if (trend->job.reach.complete_from_ms[ARCHIVE_ALL] > 0) {
         report->reach = &trend->job.reach;
         cut_ms = report_archive_totals(report, term, trend->days_from_ms, observables);
-        /* A case cannot say that a period is missing, so without an answer nothing is counted. */
+        /* Without the archive's answer nothing is counted, and the case is shown all the same. */
         if (cut_ms == 0) {
             return;
         }
     }
+    trend->has_counts = true;
     report->end_at_ms = clock_monotonic_ms() + TREND_MS_MAX;
     for (size_t i = 0; i < term->count; i++) {
         count_in_cluster(trend, term->choices[i], cut_ms, observables[i]);
@@ -160,6 +163,7 @@ static void run(struct read_job *job)
     if (term.count > 0 && !failed(job->status)) {
         struct search_plan plan = search_plan_all((struct period){0}, "");
         plan.terms.items[plan.terms.count++] = term;
+        archive_reach_cover(&job->reach, search_archive_scope(&plan), 0, 0);
         job->status = search_note_gaps(&job->reach, &plan, NULL, trend->report.store,
                                        &trend->casebook->freshness);
     }
@@ -170,6 +174,9 @@ static void on_done(struct read_job *job)
 {
     struct trend *trend = (struct trend *)job;
     if (!job->call->answered) {
+        if (trend->has_counts) {
+            rpc_freshness_merge(&trend->casebook->freshness, reads_freshness(job));
+        }
         trend->done(job->call, trend->casebook);
     }
     free(trend);

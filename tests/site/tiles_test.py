@@ -135,7 +135,20 @@ def check_shortened(comparison: Comparison) -> None:
             query = urllib.parse.urlencode({"params": json.dumps(params)})
             last = site.page.ask("GET", f"/api/v1/file/{path}.csv?{query}")[2].splitlines()[-1]
             check(last == f'"NOTE: {note[:-1]}"' if expected else "NOTE" not in last, f"{path}, {days} days: {last}")
+    check_case(site, {"type": "url", "value": PAYROLL_LINK}, both[:-1])
+    check_case(site, {"type": "email", "value": "ann@a.example"}, f"muster has deleted {of_mail}")
     check_long_list(site, text_of((NOW - 30 * DAY) * 1000))
+
+
+def check_case(site: Installation, observable: dict[str, str], note: str) -> None:
+    """A case counts over all times."""
+    case = site.node.call("case.new", {"observables": [observable]})["case"]["id"]
+    query = urllib.parse.urlencode({"params": json.dumps({"case": case})})
+    last = site.page.ask("GET", f"/api/v1/file/case/case.csv?{query}")[2].splitlines()[-1]
+    check(last == f'"NOTE: {note}"', f"the file of the case: {last}")
+    for command in (["show", case], ["export", case, "--csv"]):
+        code, _, said = site.world.muster(site.node, "case", *command)
+        check(code == 0 and "note: muster has deleted mail from before" in said, f"case {command}: {code}, {said}")
 
 
 def check_long_list(site: Installation, since: str) -> None:
