@@ -32,6 +32,23 @@ void selection_load(struct selection *selection, struct txn *txn, const struct s
 void selection_tally(struct selection *selection, struct txn *txn, struct summary *summary,
                      struct value_table *table);
 
+/* Cache what was made in this transaction, while no other state can be installed; but only once
+ * index_rekey can no longer change the keys of a record. */
+void selection_cache(struct store *store, struct txn *txn, struct summary *summary);
+
+struct hashed_bounds {
+    /* Time or memory did not suffice, so the numbers are no bounds. */
+    bool is_partial;
+    /* Other values may follow the last one. */
+    bool has_more;
+};
+
+/* In selection_hashed.c. Fill the empty table with at least the first `count` admitted values of the set,
+ * in the order of value_table_sort(). Each has a bound of its count, which is nearly always that count. */
+struct hashed_bounds selection_bound_by_hashes(struct selection *selection,
+                                               const struct top_question *asked, size_t count,
+                                               struct value_table *out);
+
 bool selection_has_time(const struct selection *selection);
 
 /* The sequence of a set's bit. */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "rows/record_store.h"
+#include "search/search_index.h"
 #include "search/summary_file.h"
 #include "search/value_column.h"
 #include "search/value_summary.h"
@@ -89,7 +90,7 @@ static bool draft_kind(struct saving *saving, uint64_t kind, size_t index)
     saving->summary.kind = kind;
     saving->column.kind = kind | SUMMARY_KIND_COLUMN;
     bool is_done = column_draft_finish(column, &saving->column.content) &&
-                   summary_draft_add(&saving->draft, &saving->column);
+                   summary_draft_add_column(&saving->draft, &saving->column, column->values.seed);
     for (size_t set = 0; is_done && set < saving->lists.set_count; set++) {
         is_done =
             draft_summary(saving, saving->lists.sets[set] + index * SEGMENT_WORDS, &column->values);
@@ -163,6 +164,15 @@ void selection_load(struct selection *selection, struct txn *txn, const struct s
 {
     struct store *store = selection->store;
     summary_file_load(store->directory, &store->summaries, txn, summary->first, summary->kind);
+}
+
+void selection_cache(struct store *store, struct txn *txn, struct summary *summary)
+{
+    if (search_rekey_phase(txn) >= REKEY_CLEARING) {
+        summary->expired = txn->head->export.expired;
+        summary->generation = search_generation(txn);
+        summary_cache_put(&store->summaries, summary, SUMMARY_VARIANTS_MAX);
+    }
 }
 
 void selection_tally(struct selection *selection, struct txn *txn, struct summary *summary,

@@ -7,8 +7,8 @@
  * 2. Values are counted by the index, the highest bound first, until the next bound could not
  *    reach the list.
  * 3. The list is exact if its last count is above the sum of the floors, or that sum is 0.
- * 4. Otherwise the bounds were too loose, and closer ones are sought (enum basis). The rows that
- *    were counted stay in the list.
+ * 4. Otherwise the bounds were too loose, and closer ones are sought (enum basis), at last by counting
+ *    all values (selection_hashed.c). The rows that were counted stay in the list.
  *
  * The list stays unproven if the time or the table's memory does not suffice for that.
  *
@@ -16,7 +16,8 @@
  */
 #include <string.h>
 
-#include "search/search_index.h"
+#include "search/summary_file.h"
+#include "search/value_column.h"
 #include "search/value_summary.h"
 #include "selection_private.h"
 #include "store_state.h"
@@ -33,14 +34,19 @@
 /* The same with wider summaries, after which closer ones are cheap to make. */
 #define WIDER_EXTRA_COUNTS_MAX 200U
 
+/* Bounds by hashes are too high only if a record has a key twice, so few more are tried at first. */
+#define HASHED_EXTRA_COUNTS 8U
+
+/* An abridged column gives no summary. So many blocks are read instead, which suffices for the edges
+ * of a window; beyond that, counting by hashes is faster. */
+#define ABRIDGED_BLOCKS_MAX 64U
+
 /* What the bounds rest on, from the cheapest to the closest. */
 enum basis {
     /* Any summary that has the set's records: that of all mail serves one appliance or direction. */
     BASIS_WIDER_SUMMARIES,
     /* Summaries of nearly the set's records alone. */
     BASIS_CLOSE_SUMMARIES,
-    /* Every record is counted, and the floors are 0. */
-    BASIS_RECORDS,
 };
 
 struct ranking {
@@ -56,6 +62,7 @@ struct ranking {
     uint64_t floor_sum;
     /* Some records were not read, so there are no bounds. */
     bool is_partial;
+    size_t abridged_blocks;
 };
 
 /* ---- Bounds ---- */
@@ -81,9 +88,6 @@ static bool find_cached(struct store *store, const uint64_t *wanted, enum basis 
 static bool find_summary(struct ranking *ranking, const uint64_t *wanted, struct summary *summary)
 {
     struct store *store = ranking->selection->store;
-    if (ranking->basis == BASIS_RECORDS) {
-        return false;
-    }
     if (find_cached(store, wanted, BASIS_CLOSE_SUMMARIES, summary)) {
         return true;
     }
@@ -93,19 +97,13 @@ static bool find_summary(struct ranking *ranking, const uint64_t *wanted, struct
     return is_found;
 }
 
-/* Make the content of the tally's summary, and cache it. That is done inside the transaction, while
- * no other state can be installed; and only once index_rekey can no longer change the keys of a
- * record. False if memory did not suffice. */
+/* Make the content of the tally's summary, and cache it. False if memory did not suffice. */
 static bool keep_tally(struct store *store, struct txn *txn, struct value_tally tally)
 {
     if (!value_summary_write(tally) || failed(txn->status)) {
         return false;
     }
-    if (search_rekey_phase(txn) >= REKEY_CLEARING) {
-        tally.summary->expired = txn->head->export.expired;
-        tally.summary->generation = search_generation(txn);
-        summary_cache_put(&store->summaries, tally.summary, SUMMARY_VARIANTS_MAX);
-    }
+    selection_cache(store, txn, tally.summary);
     return true;
 }
 
@@ -115,6 +113,22 @@ static bool summarise(struct selection *selection, struct txn *txn, struct summa
     const struct value_tally tally = {summary, &table};
     selection_tally(selection, txn, summary, &table);
     return keep_tally(selection->store, txn, tally);
+}
+
+static bool prefers_hashes(const struct ranking *ranking)
+{
+    return ranking->abridged_blocks > ABRIDGED_BLOCKS_MAX && selection_has_time(ranking->selection);
+}
+
+/* A word of the cover is about one block. */
+static void count_abridged(struct ranking *ranking, struct txn *txn, const struct summary *summary)
+{
+    if (summary_file_has(ranking->selection->store->directory, txn, summary->first,
+                         summary->kind | SUMMARY_KIND_ABRIDGED)) {
+        for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+            ranking->abridged_blocks += summary->cover[word] != 0;
+        }
+    }
 }
 
 static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t *wanted,
@@ -127,9 +141,11 @@ static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t
         return;
     }
     memcpy(summary->cover, wanted, sizeof summary->cover);
-    if (ranking->bounds.is_full || !selection_has_time(ranking->selection)) {
+    count_abridged(ranking, txn, summary);
+    if (prefers_hashes(ranking) || ranking->bounds.is_full ||
+        !selection_has_time(ranking->selection)) {
         ranking->is_partial = true;
-    } else if (ranking->basis != BASIS_RECORDS && summarise(ranking->selection, txn, summary)) {
+    } else if (summarise(ranking->selection, txn, summary)) {
         ranking->floor_sum += value_summary_add(summary, &ranking->bounds);
     } else {
         selection_tally(ranking->selection, txn, summary, &ranking->bounds);
@@ -142,7 +158,7 @@ static void find_bounds(struct ranking *ranking)
     struct selection *selection = ranking->selection;
     struct summary summary = {.kind = ranking->asked.kind};
     struct selection_read read;
-    for (size_t i = selection->segment_count; i-- > 0;) {
+    for (size_t i = selection->segment_count; i-- > 0 && !prefers_hashes(ranking);) {
         const uint64_t *wanted = ranking->asked.set + i * SEGMENT_WORDS;
         if (bits_count(wanted, SEGMENT_WORDS) > 0 && selection_read_begin(selection, &read)) {
             summary.first = selection->segments[i].first;
@@ -219,11 +235,11 @@ static size_t extra_counts_of(const struct ranking *ranking)
 }
 
 /* False if a value that might enter the list was not counted. */
-static bool count_candidates(struct ranking *ranking, struct top_values *list)
+static bool count_candidates(struct ranking *ranking, struct top_values *list, size_t extra_counts)
 {
     struct selection *selection = ranking->selection;
     const struct top_question *asked = &ranking->asked;
-    const size_t counted_max = asked->limit + extra_counts_of(ranking);
+    const size_t counted_max = asked->limit + extra_counts;
     size_t counted = 0;
     for (size_t i = 0; i < ranking->bounds.count && !failed(selection->status); i++) {
         const struct value_entry *entry = &ranking->bounds.entries[i];
@@ -253,12 +269,30 @@ static void rank(struct ranking *ranking, enum basis basis, struct top_values *l
     ranking->floor_sum = 0;
     ranking->is_partial = false;
     find_bounds(ranking);
-    bool is_counted = count_candidates(ranking, list);
+    bool is_counted =
+        !prefers_hashes(ranking) && count_candidates(ranking, list, extra_counts_of(ranking));
     bool is_above_floors = list->count == ranking->asked.limit &&
                            list->items[list->count - 1].count > ranking->floor_sum;
     list->is_exact =
         is_counted && !ranking->is_partial && (ranking->floor_sum == 0 || is_above_floors);
     value_table_release(&ranking->bounds);
+}
+
+/* The same from the counts of all values. False if more extra counts would not help. */
+static bool rank_by_hashes(struct ranking *ranking, size_t extra_counts, struct top_values *list)
+{
+    const size_t limit = ranking->asked.limit;
+    const struct hashed_bounds found = selection_bound_by_hashes(
+        ranking->selection, &ranking->asked, limit + extra_counts, &ranking->bounds);
+    ranking->floor_sum = 0;
+    list->is_exact = count_candidates(ranking, list, ranking->bounds.count) && !found.is_partial;
+    if (list->is_exact && found.has_more) {
+        const struct value_entry *last = &ranking->bounds.entries[ranking->bounds.count - 1];
+        list->is_exact =
+            !enters(list, limit, (struct top_value){.value = last->value, .count = last->count});
+    }
+    value_table_release(&ranking->bounds);
+    return !list->is_exact && !found.is_partial && selection_has_time(ranking->selection);
 }
 
 struct top_values selection_top(struct selection *selection, struct top_question question)
@@ -274,11 +308,15 @@ struct top_values selection_top(struct selection *selection, struct top_question
         return list;
     }
     rank(&ranking, BASIS_WIDER_SUMMARIES, &list);
-    if (!list.is_exact && ranking.has_wider_summary && selection_has_time(selection)) {
+    /* If the last row occurs once, any floor defeats the proof. */
+    const bool stands_out = list.count == question.limit && list.items[list.count - 1].count > 1;
+    if (!list.is_exact && ranking.has_wider_summary && stands_out && !prefers_hashes(&ranking) &&
+        selection_has_time(selection)) {
         rank(&ranking, BASIS_CLOSE_SUMMARIES, &list);
     }
-    if (!list.is_exact && selection_has_time(selection)) {
-        rank(&ranking, BASIS_RECORDS, &list);
+    if (!list.is_exact && selection_has_time(selection) &&
+        rank_by_hashes(&ranking, HASHED_EXTRA_COUNTS, &list)) {
+        (void)rank_by_hashes(&ranking, EXTRA_COUNTS_MAX, &list);
     }
     /* A record with more keys than were stored may have any value. */
     list.is_exact = list.is_exact && count_value(&ranking, slice_of(STORE_KEY_OVERFLOW)) == 0;

@@ -25,7 +25,7 @@
 #include "value_column.h"
 
 /* Part of the stamp: raise it when the file or a summary's content changes its form. */
-#define FORMAT 2U
+#define FORMAT 3U
 
 #define COMPRESSION_LEVEL 1
 #define CONTENT_SIZE_MAX ((size_t)64 << 20U)
@@ -124,6 +124,24 @@ static void remove_entry(struct summary_draft *draft, uint32_t index)
         head->entries[i] = head->entries[i + 1];
         head->entries[i].offset -= gone.size;
     }
+}
+
+bool summary_draft_add_column(struct summary_draft *draft, const struct summary *column,
+                              uint64_t seed)
+{
+    const uint32_t index = draft->head.entry_count;
+    if (!summary_draft_add(draft, column)) {
+        return false;
+    }
+    const uint32_t size_max = draft->head.entries[index].size / 4 * 3;
+    struct summary abridged = {.kind = column->kind | SUMMARY_KIND_ABRIDGED};
+    memcpy(abridged.cover, column->cover, sizeof abridged.cover);
+    if (value_column_abridge(column, seed, size_max, &abridged.content) &&
+        summary_draft_add(draft, &abridged)) {
+        remove_entry(draft, draft->head.entries[index + 1].size <= size_max ? index : index + 1);
+    }
+    buffer_release(&abridged.content);
+    return true;
 }
 
 /* The number of entries if there is no column. */
@@ -261,6 +279,23 @@ void summary_file_load(const char *directory, struct summary_cache *cache, struc
 bool summary_file_read(const char *directory, struct txn *txn, struct summary *out)
 {
     return read_entries(directory, txn, NULL, out);
+}
+
+bool summary_file_has(const char *directory, struct txn *txn, uint64_t first, uint64_t kind)
+{
+    char path[PATH_MAX];
+    struct summary_file_head head;
+    bool is_found = false;
+    const int file = open(path_of(directory, first, path), O_RDONLY | O_CLOEXEC);
+    if (file < 0) {
+        return false;
+    }
+    const uint32_t count = read_head(file, stamp_of(txn, first), &head) ? head.entry_count : 0;
+    for (uint32_t i = 0; i < count && !is_found; i++) {
+        is_found = head.entries[i].kind == kind;
+    }
+    (void)close(file);
+    return is_found;
 }
 
 /* ---- Sweeping ---- */

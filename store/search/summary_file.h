@@ -50,6 +50,10 @@ struct summary_draft {
 /* False if there is no room or no memory for it. */
 bool summary_draft_add(struct summary_draft *draft, const struct summary *summary);
 
+/* The same for a column. It is abridged if that saves a quarter of its bytes. */
+bool summary_draft_add_column(struct summary_draft *draft, const struct summary *column,
+                              uint64_t seed);
+
 /* Take out the largest columns, until the file has at most so many bytes or none is left. */
 void summary_draft_shrink(struct summary_draft *draft, size_t size_max);
 
@@ -63,6 +67,9 @@ void summary_file_load(const char *directory, struct summary_cache *cache, struc
 
 /* Read the entry with the segment and kind of `out`. False if there is none. */
 bool summary_file_read(const char *directory, struct txn *txn, struct summary *out);
+
+/* Whether the segment's file has an entry of this kind. */
+bool summary_file_has(const char *directory, struct txn *txn, uint64_t first, uint64_t kind);
 
 /* True if the segment is settled and has no good file. Any other file of it is removed. */
 bool summary_file_is_due(const char *directory, struct txn *txn, uint64_t first);

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "db/mix.h"
 
 #define DIGIT_BITS 7U
 #define DIGIT_MORE 0x80U
@@ -17,6 +18,13 @@
 struct part_sizes {
     uint32_t counts;
     uint32_t codes;
+    uint32_t singles;
+};
+
+struct __attribute__((packed)) stored_single {
+    uint32_t hash_low;
+    uint8_t hash_high;
+    uint16_t record;
 };
 
 /* ---- Writing ---- */
@@ -51,11 +59,13 @@ void column_draft_end_record(struct column_draft *draft)
 
 bool column_draft_finish(struct column_draft *draft, struct buffer *out)
 {
-    const struct part_sizes sizes = {(uint32_t)draft->counts.size, (uint32_t)draft->codes.size};
+    const struct part_sizes sizes = {(uint32_t)draft->counts.size, (uint32_t)draft->codes.size,
+                                     (uint32_t)draft->singles.size};
     buffer_clear(out);
     bool is_done = !draft->has_failed && buffer_append(out, &sizes, sizeof sizes) &&
                    buffer_append(out, draft->counts.data, draft->counts.size) &&
-                   buffer_append(out, draft->codes.data, draft->codes.size);
+                   buffer_append(out, draft->codes.data, draft->codes.size) &&
+                   buffer_append(out, draft->singles.data, draft->singles.size);
     for (size_t i = 0; is_done && i < draft->values.count; i++) {
         const struct slice value = draft->values.entries[i].value;
         is_done =
@@ -64,6 +74,7 @@ bool column_draft_finish(struct column_draft *draft, struct buffer *out)
     value_table_release(&draft->values);
     buffer_release(&draft->counts);
     buffer_release(&draft->codes);
+    buffer_release(&draft->singles);
     draft->has_failed = false;
     return is_done;
 }
@@ -93,6 +104,8 @@ static inline uint32_t take_number(struct part *part)
 struct counting {
     struct part counts;
     struct part codes;
+    struct part singles;
+    struct part values;
     /* By number; there is room for one value for each byte of the codes. */
     uint32_t *totals;
     uint32_t value_count;
@@ -121,47 +134,195 @@ static bool count_records(struct counting *counting, const uint64_t *cover, cons
     return is_good;
 }
 
-/* Without a table it only looks whether they parse. */
-static bool add_values(const struct counting *counting, struct part values,
-                       struct value_table *table)
+/* Empty if it does not parse. */
+static inline struct slice take_value(struct part *values)
 {
-    for (uint32_t i = 0; i < counting->value_count; i++) {
-        const size_t size = take_number(&values);
-        if (size > (size_t)(values.end - values.at)) {
-            return false;
-        }
-        if (table != NULL && counting->totals[i] > 0) {
-            (void)value_table_add(table, (struct slice){values.at, size}, counting->totals[i]);
-        }
-        values.at += size;
+    const size_t size = take_number(values);
+    if (size > (size_t)(values->end - values->at) || size > UINT16_MAX) {
+        return (struct slice){0};
     }
-    return true;
+    values->at += size;
+    return (struct slice){values->at - size, size};
+}
+
+/* The parts of `out` stand at their beginnings, and parse. The caller frees `out->totals` in any case. */
+static bool count_column(const struct summary *column, const uint64_t *wanted, struct counting *out)
+{
+    const uint8_t *bytes = (const uint8_t *)column->content.data;
+    const size_t size = column->content.size;
+    struct part_sizes sizes;
+    *out = (struct counting){0};
+    if (size < sizeof sizes) {
+        return false;
+    }
+    memcpy(&sizes, bytes, sizeof sizes);
+    if ((uint64_t)sizes.counts + sizes.codes + sizes.singles > size - sizeof sizes ||
+        sizes.singles % sizeof(struct stored_single) != 0) {
+        return false;
+    }
+    out->counts = (struct part){bytes + sizeof sizes, bytes + sizeof sizes + sizes.counts};
+    out->codes = (struct part){out->counts.end, out->counts.end + sizes.codes};
+    out->singles = (struct part){out->codes.end, out->codes.end + sizes.singles};
+    out->values = (struct part){out->singles.end, bytes + size};
+    out->totals = alloc_zeroed((size_t)sizes.codes + 1, sizeof(uint32_t));
+    struct counting counting = *out;
+    bool is_good = out->totals != NULL && count_records(&counting, column->cover, wanted);
+    for (uint32_t i = 0; is_good && i < counting.value_count; i++) {
+        is_good = take_value(&counting.values).size > 0;
+    }
+    out->value_count = counting.value_count;
+    return is_good;
 }
 
 bool value_column_tally(const struct summary *column, uint64_t wanted[SEGMENT_WORDS],
                         struct value_table *table)
 {
-    const uint8_t *bytes = (const uint8_t *)column->content.data;
-    const size_t size = column->content.size;
-    struct part_sizes sizes;
-    if (size < sizeof sizes) {
-        return false;
+    struct counting counting;
+    const bool is_good = count_column(column, wanted, &counting);
+    for (uint32_t i = 0; is_good && i < counting.value_count; i++) {
+        const struct slice value = take_value(&counting.values);
+        if (counting.totals[i] > 0) {
+            (void)value_table_add(table, value, counting.totals[i]);
+        }
     }
-    memcpy(&sizes, bytes, sizeof sizes);
-    if ((uint64_t)sizes.counts + sizes.codes > size - sizeof sizes) {
-        return false;
-    }
-    const uint8_t *codes = bytes + sizeof sizes + sizes.counts;
-    const struct part values = {codes + sizes.codes, bytes + size};
-    struct counting counting = {.counts = {bytes + sizeof sizes, codes},
-                                .codes = {codes, values.at},
-                                .totals = alloc_zeroed((size_t)sizes.codes + 1, sizeof(uint32_t))};
-    const bool is_good =
-        counting.totals != NULL && count_records(&counting, column->cover, wanted) &&
-        add_values(&counting, values, NULL) && add_values(&counting, values, table);
     for (size_t word = 0; is_good && word < SEGMENT_WORDS; word++) {
         wanted[word] &= ~column->cover[word];
     }
     free(counting.totals);
     return is_good;
+}
+
+/* ---- Listing ---- */
+
+uint64_t value_listing_hash(uint64_t seed, struct slice value)
+{
+    return mix_hash(seed, value) >> (64U - LISTED_HASH_BITS);
+}
+
+bool value_listing_add(struct buffer *listing, uint64_t seed, struct slice value, uint32_t count)
+{
+    const struct listed_head head = {
+        .hash = value_listing_hash(seed, value), .count = count, .size = (uint16_t)value.size};
+    return buffer_append(listing, &head, sizeof head) &&
+           buffer_append(listing, value.data, value.size);
+}
+
+static bool list_singles(struct part singles, const uint64_t *wanted, struct buffer *listing)
+{
+    struct stored_single single;
+    bool is_good = true;
+    for (; is_good && singles.at < singles.end; singles.at += sizeof single) {
+        memcpy(&single, singles.at, sizeof single);
+        is_good = single.record < SEGMENT_SIZE;
+        if (is_good && (wanted[single.record / 64] >> single.record % 64 & 1U) != 0) {
+            const struct listed_head head = {.hash = (uint64_t)single.hash_high << 32U |
+                                                     single.hash_low,
+                                             .count = 1,
+                                             .record = single.record};
+            is_good = buffer_append(listing, &head, sizeof head);
+        }
+    }
+    return is_good;
+}
+
+bool value_column_list(const struct summary *column, uint64_t wanted[SEGMENT_WORDS], uint64_t seed,
+                       struct buffer *listing)
+{
+    struct counting counting;
+    bool is_good = count_column(column, wanted, &counting);
+    for (uint32_t i = 0; is_good && i < counting.value_count; i++) {
+        const struct slice value = take_value(&counting.values);
+        is_good =
+            counting.totals[i] == 0 || value_listing_add(listing, seed, value, counting.totals[i]);
+    }
+    is_good = is_good && list_singles(counting.singles, wanted, listing);
+    for (size_t word = 0; is_good && word < SEGMENT_WORDS; word++) {
+        wanted[word] &= ~column->cover[word];
+    }
+    free(counting.totals);
+    return is_good;
+}
+
+/* ---- Abridging ---- */
+
+struct first_occurrence {
+    struct slice value;
+    uint16_t record;
+};
+
+struct abridging {
+    struct counting whole;
+    /* By number. */
+    struct first_occurrence *seen;
+    uint32_t seen_count;
+    struct column_draft draft;
+};
+
+static void abridge_record(struct abridging *abridging, uint16_t record)
+{
+    struct counting *whole = &abridging->whole;
+    for (uint32_t left = take_number(&whole->counts); left > 0; left--) {
+        uint32_t code = take_number(&whole->codes);
+        if (code == 0) {
+            abridging->seen[abridging->seen_count] =
+                (struct first_occurrence){take_value(&whole->values), record};
+            code = ++abridging->seen_count;
+        }
+        if (whole->totals[code - 1] > 1) {
+            column_draft_add(&abridging->draft, abridging->seen[code - 1].value);
+        }
+    }
+    column_draft_end_record(&abridging->draft);
+}
+
+static int compare_occurrences(const void *left, const void *right)
+{
+    return slice_compare(((const struct first_occurrence *)left)->value,
+                         ((const struct first_occurrence *)right)->value);
+}
+
+static void draft_singles(struct abridging *abridging)
+{
+    struct column_draft *draft = &abridging->draft;
+    struct first_occurrence *seen = abridging->seen;
+    size_t count = 0;
+    for (uint32_t i = 0; i < abridging->seen_count; i++) {
+        if (abridging->whole.totals[i] == 1) {
+            seen[count++] = seen[i];
+        }
+    }
+    qsort(seen, count, sizeof *seen, compare_occurrences);
+    for (size_t i = 0; i < count; i++) {
+        const uint64_t hash = value_listing_hash(draft->values.seed, seen[i].value);
+        const struct stored_single single = {(uint32_t)hash, (uint8_t)(hash >> 32U),
+                                             seen[i].record};
+        draft->has_failed |= !buffer_append(&draft->singles, &single, sizeof single);
+    }
+}
+
+bool value_column_abridge(const struct summary *column, uint64_t seed, size_t size_max,
+                          struct buffer *out)
+{
+    struct abridging abridging = {.draft.values.seed = seed};
+    const bool is_good = count_column(column, column->cover, &abridging.whole);
+    size_t single_count = 0;
+    bool is_done = false;
+    for (uint32_t i = 0; is_good && i < abridging.whole.value_count; i++) {
+        single_count += abridging.whole.totals[i] == 1;
+    }
+    if (single_count > 0 && single_count * sizeof(struct stored_single) <= size_max) {
+        abridging.seen = alloc_zeroed(abridging.whole.value_count, sizeof *abridging.seen);
+    }
+    if (abridging.seen != NULL) {
+        for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+            for (uint64_t left = column->cover[word]; left != 0;) {
+                abridge_record(&abridging, (uint16_t)(word * 64 + bit_take(&left)));
+            }
+        }
+        draft_singles(&abridging);
+        is_done = column_draft_finish(&abridging.draft, out);
+    }
+    free(abridging.seen);
+    free(abridging.whole.totals);
+    return is_done;
 }

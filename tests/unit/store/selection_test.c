@@ -23,6 +23,7 @@
 #define PIECE 10000U
 
 #define STEPS_MAX 200U
+#define KEY_TEXT_SIZE 48
 
 enum kind {
     /* A long tail, and campaigns. */
@@ -31,6 +32,8 @@ enum kind {
     KIND_FLAT = 2,
     /* 0 for most messages, 1 for a tenth. */
     KIND_CLASS = 3,
+    /* Long, and nearly all different. A few records have it twice. */
+    KIND_UNIQUE = 4,
     KIND_END,
 };
 
@@ -66,20 +69,32 @@ static struct slice value_text(uint32_t value, char text[16])
     return slice_of(text);
 }
 
+static struct slice key_text(size_t kind, uint32_t value, char text[KEY_TEXT_SIZE])
+{
+    const unsigned long long noise = (value + 1) * 0x9E3779B97F4A7C15ULL;
+    if (kind != KIND_UNIQUE) {
+        return value_text(value, text);
+    }
+    (void)snprintf(text, KEY_TEXT_SIZE, "%06u%llx%llx", value, noise, noise * noise);
+    return slice_of(text);
+}
+
 /* ---- Storing ---- */
 
 static void store_batch(uint64_t last)
 {
     static struct record_put records[STORE_RECORDS_MAX];
     static struct index_key keys[STORE_RECORDS_MAX][KIND_END];
-    static char texts[STORE_RECORDS_MAX][KIND_END + 1][16];
+    static char texts[STORE_RECORDS_MAX][KIND_END + 1][KEY_TEXT_SIZE];
     size_t count = 0;
     for (; world.stored < last; count++) {
         const struct entry *entry = &world.entries[++world.stored];
         for (size_t kind = 1; kind < KIND_END; kind++) {
             keys[count][kind] = (struct index_key){
-                .kind = kind, .value = value_text(entry->values[kind], texts[count][kind])};
+                .kind = kind, .value = key_text(kind, entry->values[kind], texts[count][kind])};
         }
+        const bool repeats = entry->id % 2000 == 5;
+        keys[count][0] = keys[count][KIND_UNIQUE];
         records[count] = (struct record_put){
             .kind = 1,
             .serial = slice_of(entry->id % 5000 == 7 ? "rare" : "usual"),
@@ -87,7 +102,7 @@ static void store_batch(uint64_t last)
             .revision = world.stored,
             .observed_at_ms = entry->time_ms,
             .body = value_text(entry->message, texts[count][KIND_END]),
-            .keys = {.items = keys[count] + 1, .count = KIND_END - 1},
+            .keys = {.items = keys[count] + !repeats, .count = KIND_END - 1U + repeats},
         };
     }
     const struct command command = {.type = COMMAND_RECORDS_PUT,
@@ -119,7 +134,9 @@ static struct entry make_message(uint32_t message)
         .time_ms = (uint64_t)(message + 1 + draw(3)) * STEP_MS,
         .values = {[KIND_SKEWED] = in_campaign ? MESSAGES + message / 9000 : draw(2U << draw(17)),
                    [KIND_FLAT] = draw(20000),
-                   [KIND_CLASS] = draw(10) == 0},
+                   [KIND_CLASS] = draw(10) == 0,
+                   [KIND_UNIQUE] =
+                       message % 9001 == 0 ? VALUES - 1 - message % 4 : message * 7919 % MESSAGES},
     };
 }
 
@@ -305,11 +322,11 @@ static void check_top(struct question question)
     check_flow(&selection, set, &question, truth);
     CHECK(top.is_exact);
     for (size_t i = 0; i < question.limit; i++) {
-        char text[16];
+        char text[KEY_TEXT_SIZE];
         uint32_t count;
         uint32_t value = take_first(truth, &count);
         CHECK_U64(i < top.count ? top.items[i].count : 0, count);
-        CHECK(count == 0 || slice_equal(top.items[i].value, value_text(value, text)));
+        CHECK(count == 0 || slice_equal(top.items[i].value, key_text(question.kind, value, text)));
     }
     arena_release(&arena);
 }
@@ -338,6 +355,7 @@ static void test_flat_values(void **state)
 {
     (void)state;
     check_top((struct question){.kind = KIND_FLAT, .limit = 20});
+    check_top((struct question){.kind = KIND_UNIQUE, .limit = 20});
 }
 
 static bool has_no_time(void *context)
@@ -690,6 +708,16 @@ static void check_saved_list(void)
     arena_release(&arena);
 }
 
+/* The last question finds the listings of the one before it. */
+static void check_unique(void)
+{
+    check_top((struct question){.kind = KIND_UNIQUE, .limit = 20});
+    check_top(
+        (struct question){.kind = KIND_UNIQUE, .until_ms = UINT64_C(43210) * STEP_MS, .limit = 3});
+    check_top((struct question){.kind = KIND_UNIQUE, .threats_only = true, .limit = 1});
+    check_top((struct question){.kind = KIND_UNIQUE, .threats_only = true, .limit = 50});
+}
+
 static void test_saved_summaries(void **state)
 {
     const struct question flat = {.kind = KIND_FLAT, .threats_only = true, .limit = 20};
@@ -700,6 +728,11 @@ static void test_saved_summaries(void **state)
     check_saved_list();
     check_top(flat);
     check_some(3);
+
+    check_row("abridged columns");
+    /* The unique values alone have 16 bytes of noise. */
+    CHECK(file_size_of(first) < 18 * SEGMENT_SIZE);
+    check_unique();
 
     check_row("with room for no column");
     const uint64_t size = file_size_of(first);
@@ -715,6 +748,7 @@ static void test_saved_summaries(void **state)
     store_added();
     fixture_reopen(&world.fixture);
     check_some(2);
+    check_unique();
 
     check_row("a deleted record takes its file along");
     trim(first);

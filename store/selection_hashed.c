@@ -1,0 +1,337 @@
+/*
+ * Candidates of a top list from all values of a set, where summaries prove nothing: nearly all values
+ * tie, or the segments have only abridged columns (value_column.h).
+ *
+ * 1. Each segment's values are listed, and counted by their hashes. The total of its hash bounds a value.
+ * 2. The listings are read again, and the first values by bound and then by bytes are kept. A value that
+ *    a column has only as a hash is read from its record, if it might be among them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/alloc.h"
+#include "rows/record_store.h"
+#include "search/summary_file.h"
+#include "search/value_column.h"
+#include "search/value_summary.h"
+#include "selection_private.h"
+#include "store_state.h"
+
+/* 128 MiB, for twelve million different values. */
+#define SLOTS_MAX ((size_t)16 << 20U)
+#define TOTAL_BITS (64U - LISTED_HASH_BITS)
+#define TOTAL_MAX ((UINT64_C(1) << TOTAL_BITS) - 1)
+
+/* Bytes of the listings that are kept for step 2. The others are made again. */
+#define KEPT_SIZE_MAX ((size_t)32 << 20U)
+
+/* A listing is cached if it is no larger than a summary may be. */
+#define CACHED_SIZE_MAX ((size_t)64 << 10U)
+
+/* Values whose slots are fetched from memory together. */
+#define BATCH_COUNT 32U
+
+/* ---- Totals by hash ---- */
+
+/* Linear probing. A slot is 0, or a hash above its total, which stops at TOTAL_MAX. */
+struct hash_totals {
+    uint64_t *slots;
+    size_t slot_count;
+    size_t count;
+};
+
+static size_t home_of(const struct hash_totals *totals, uint64_t hash)
+{
+    return hash * totals->slot_count >> LISTED_HASH_BITS;
+}
+
+static uint64_t *find_slot(const struct hash_totals *totals, uint64_t hash)
+{
+    size_t at = home_of(totals, hash);
+    while (totals->slots[at] != 0 && totals->slots[at] >> TOTAL_BITS != hash) {
+        at = at + 1 == totals->slot_count ? 0 : at + 1;
+    }
+    return &totals->slots[at];
+}
+
+static bool resize(struct hash_totals *totals, size_t slot_count)
+{
+    struct hash_totals larger = {.slot_count = slot_count < SLOTS_MAX ? slot_count : SLOTS_MAX,
+                                 .count = totals->count};
+    if (larger.slot_count > totals->slot_count) {
+        larger.slots = alloc_zeroed(larger.slot_count, sizeof *larger.slots);
+    }
+    if (larger.slots == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < totals->slot_count; i++) {
+        if (totals->slots[i] != 0) {
+            *find_slot(&larger, totals->slots[i] >> TOTAL_BITS) = totals->slots[i];
+        }
+    }
+    free(totals->slots);
+    *totals = larger;
+    return true;
+}
+
+static size_t take_batch(const struct hash_totals *totals, struct slice *listing,
+                         struct listed_value out[BATCH_COUNT])
+{
+    size_t count = 0;
+    for (; count < BATCH_COUNT && value_listing_next(listing, &out[count]); count++) {
+        __builtin_prefetch(&totals->slots[home_of(totals, out[count].head.hash)]);
+    }
+    return count;
+}
+
+/* False if there is no room. */
+static bool add_listing(struct hash_totals *totals, struct slice listing)
+{
+    struct listed_value batch[BATCH_COUNT];
+    while (listing.size > 0) {
+        if (4 * (totals->count + BATCH_COUNT) > 3 * totals->slot_count &&
+            !resize(totals, 2 * totals->slot_count)) {
+            return false;
+        }
+        const size_t count = take_batch(totals, &listing, batch);
+        for (size_t i = 0; i < count; i++) {
+            uint64_t *slot = find_slot(totals, batch[i].head.hash);
+            const uint64_t total = (*slot & TOTAL_MAX) + batch[i].head.count;
+            totals->count += *slot == 0;
+            *slot = batch[i].head.hash << TOTAL_BITS | (total < TOTAL_MAX ? total : TOTAL_MAX);
+        }
+    }
+    return true;
+}
+
+static uint64_t bound_of(const struct hash_totals *totals, uint64_t hash)
+{
+    const uint64_t total = *find_slot(totals, hash) & TOTAL_MAX;
+    return total == TOTAL_MAX ? UINT64_MAX : total;
+}
+
+/* ---- Listings ---- */
+
+struct candidate {
+    uint64_t bound;
+    struct buffer value;
+};
+
+struct hashing {
+    struct selection *selection;
+    const struct top_question *asked;
+    struct hash_totals totals;
+    /* Of the present segment. */
+    struct summary listing;
+    struct summary column;
+    /* By segment; empty if it was not kept. */
+    struct buffer *kept;
+    size_t kept_size;
+    /* In their order. Those that are not in use have the bound 0. */
+    struct candidate *candidates;
+    size_t candidate_count;
+    /* A value was left out, for lack of time or memory. */
+    bool is_partial;
+};
+
+static bool read_column(struct hashing *hashing, struct txn *txn, uint64_t flags)
+{
+    hashing->column.first = hashing->listing.first;
+    hashing->column.kind = hashing->asked->kind | flags;
+    return summary_file_read(hashing->selection->store->directory, txn, &hashing->column);
+}
+
+/* Of the records in the listing's cover. False if memory did not suffice. */
+static bool make_listing(struct hashing *hashing, struct txn *txn)
+{
+    struct summary *listing = &hashing->listing;
+    struct summary rest = {.first = listing->first, .kind = hashing->asked->kind};
+    struct value_table table = {.seed = hashing->selection->seed};
+    memcpy(rest.cover, listing->cover, sizeof rest.cover);
+    if ((read_column(hashing, txn, SUMMARY_KIND_ABRIDGED) ||
+         read_column(hashing, txn, SUMMARY_KIND_COLUMN)) &&
+        !value_column_list(&hashing->column, rest.cover, table.seed, &listing->content)) {
+        buffer_clear(&listing->content);
+    }
+    value_summary_tally(txn, &(struct value_tally){&rest, &table}, 1);
+    bool is_done = !table.is_full;
+    for (size_t i = 0; is_done && i < table.count; i++) {
+        is_done = value_listing_add(&listing->content, table.seed, table.entries[i].value,
+                                    (uint32_t)table.entries[i].count);
+    }
+    value_table_release(&table);
+    return is_done && !failed(txn->status);
+}
+
+/* It lasts until the next call. */
+static struct slice find_listing(struct hashing *hashing, struct txn *txn, size_t index)
+{
+    struct store *store = hashing->selection->store;
+    struct summary *listing = &hashing->listing;
+    const uint64_t *wanted = hashing->asked->set + index * SEGMENT_WORDS;
+    listing->first = hashing->selection->segments[index].first;
+    if (hashing->kept[index].size > 0 || bits_are_empty(wanted, SEGMENT_WORDS)) {
+        return buffer_slice(&hashing->kept[index]);
+    }
+    if (!summary_cache_find(&store->summaries, wanted, (struct cover_tolerance){0}, listing)) {
+        memcpy(listing->cover, wanted, sizeof listing->cover);
+        if (!selection_has_time(hashing->selection) || !make_listing(hashing, txn)) {
+            hashing->is_partial = true;
+            return (struct slice){0};
+        }
+        if (listing->content.size <= CACHED_SIZE_MAX) {
+            selection_cache(store, txn, listing);
+        }
+    }
+    return buffer_slice(&listing->content);
+}
+
+/* The newest first: if the time runs out, they give the candidates. */
+static void count_hashes(struct hashing *hashing)
+{
+    struct selection *selection = hashing->selection;
+    struct selection_read read;
+    for (size_t i = selection->segment_count;
+         i-- > 0 && !hashing->is_partial && selection_read_begin(selection, &read);) {
+        const struct slice listing = find_listing(hashing, &read.txn, i);
+        selection_read_end(selection, &read);
+        hashing->is_partial |= !add_listing(&hashing->totals, listing);
+        if (listing.size > 0 && hashing->kept_size < KEPT_SIZE_MAX &&
+            buffer_append(&hashing->kept[i], listing.data, listing.size)) {
+            hashing->kept_size += hashing->kept[i].capacity;
+        }
+    }
+}
+
+/* ---- Candidates ---- */
+
+static int compare_with(uint64_t bound, struct slice value, const struct candidate *candidate)
+{
+    if (bound != candidate->bound) {
+        return bound > candidate->bound ? -1 : 1;
+    }
+    return slice_compare(value, buffer_slice(&candidate->value));
+}
+
+static bool beats_last(const struct hashing *hashing, uint64_t bound, struct slice value)
+{
+    return compare_with(bound, value, &hashing->candidates[hashing->candidate_count - 1]) < 0;
+}
+
+/* The value beats the last candidate, and takes over its buffer. */
+static void add_candidate(struct hashing *hashing, uint64_t bound, struct slice value)
+{
+    const struct top_question *asked = hashing->asked;
+    struct candidate *all = hashing->candidates;
+    const size_t last = hashing->candidate_count - 1;
+    size_t at = 0;
+    for (size_t end = last; at < end;) {
+        const size_t middle = (at + end) / 2;
+        if (compare_with(bound, value, &all[middle]) > 0) {
+            at = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    if (compare_with(bound, value, &all[at]) == 0 ||
+        (asked->admits != NULL && !asked->admits(asked->context, value))) {
+        return;
+    }
+    struct candidate added = {bound, all[last].value};
+    buffer_clear(&added.value);
+    hashing->is_partial |= !buffer_append(&added.value, value.data, value.size);
+    memmove(&all[at + 1], &all[at], (last - at) * sizeof *all);
+    all[at] = added;
+}
+
+/* Replace `out` by the value. False if its record is gone, or memory runs out. */
+static bool read_value(struct hashing *hashing, struct txn *txn, struct listed_head head,
+                       struct buffer *out)
+{
+    struct record_row row;
+    struct index_key key;
+    const bool exists = record_row_get(txn, hashing->listing.first + head.record, &row);
+    while (exists && packed_keys_next(&row.keys, &key)) {
+        if (key.kind == hashing->asked->kind &&
+            value_listing_hash(hashing->selection->seed, key.value) == head.hash) {
+            buffer_clear(out);
+            hashing->is_partial |= !buffer_append(out, key.value.data, key.value.size);
+            return out->size > 0;
+        }
+    }
+    return false;
+}
+
+/* The values without bytes ascend, so none of them ranks better than it would with those read last. */
+static void choose_in_listing(struct hashing *hashing, struct txn *txn, struct slice listing)
+{
+    struct listed_value batch[BATCH_COUNT];
+    struct buffer read_last = {0};
+    while (listing.size > 0) {
+        const size_t count = take_batch(&hashing->totals, &listing, batch);
+        for (size_t i = 0; i < count; i++) {
+            const uint64_t bound = bound_of(&hashing->totals, batch[i].head.hash);
+            struct slice value = batch[i].value;
+            if (value.size == 0 && beats_last(hashing, bound, buffer_slice(&read_last)) &&
+                read_value(hashing, txn, batch[i].head, &read_last)) {
+                value = buffer_slice(&read_last);
+            }
+            if (value.size > 0 && beats_last(hashing, bound, value)) {
+                add_candidate(hashing, bound, value);
+            }
+        }
+    }
+    buffer_release(&read_last);
+}
+
+/* The oldest first, because ids tend to ascend with time. */
+static void choose_candidates(struct hashing *hashing)
+{
+    struct selection *selection = hashing->selection;
+    struct selection_read read;
+    for (size_t i = 0; i < selection->segment_count && selection_read_begin(selection, &read);
+         i++) {
+        choose_in_listing(hashing, &read.txn, find_listing(hashing, &read.txn, i));
+        selection_read_end(selection, &read);
+    }
+}
+
+struct hashed_bounds selection_bound_by_hashes(struct selection *selection,
+                                               const struct top_question *asked, size_t count,
+                                               struct value_table *out)
+{
+    struct hashing hashing = {
+        .selection = selection,
+        .asked = asked,
+        .listing.kind = asked->kind | SUMMARY_KIND_LISTING,
+        .kept = selection_alloc(selection, selection->segment_count, sizeof(struct buffer))};
+    const size_t expected = selection_count(selection, asked->set) + BATCH_COUNT;
+    if (hashing.kept == NULL || !resize(&hashing.totals, expected + expected / 2)) {
+        return (struct hashed_bounds){.is_partial = true};
+    }
+    count_hashes(&hashing);
+    /* Twice as many more as are expected to share a hash, which raises their bounds. */
+    count += 2 * hashing.totals.count * hashing.totals.count >> LISTED_HASH_BITS;
+    hashing.candidates = selection_alloc(selection, count, sizeof *hashing.candidates);
+    if (hashing.candidates != NULL) {
+        hashing.candidate_count = count;
+        choose_candidates(&hashing);
+    }
+    for (size_t i = 0; i < hashing.candidate_count; i++) {
+        struct candidate *candidate = &hashing.candidates[i];
+        if (candidate->value.size > 0) {
+            (void)value_table_add(out, buffer_slice(&candidate->value), candidate->bound);
+        }
+        buffer_release(&candidate->value);
+    }
+    for (size_t i = 0; i < selection->segment_count; i++) {
+        buffer_release(&hashing.kept[i]);
+    }
+    buffer_release(&hashing.listing.content);
+    buffer_release(&hashing.column.content);
+    free(hashing.totals.slots);
+    return (struct hashed_bounds){.is_partial = hashing.is_partial || out->is_full,
+                                  .has_more = out->count == count};
+}
