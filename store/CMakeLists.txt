@@ -116,6 +116,7 @@ add_room(store
         scrub.c
         selection.c
         selection_current.c
+        selection_hashed.c
         selection_save.c
         selection_time.c
         selection_top.c
