@@ -160,6 +160,7 @@ def check_long_list(site: Installation, since: str) -> None:
         command("Network.setCookie", name="__Host-muster", value=site.page.cookie, url=address, secure=True)
         shown_at(command, f"{address}#/messages?from={since}&until={text_of(NOW * 1000)}", "Show more",
                  "Mail from before")
+        shown_at(command, f"{address}#/cases/1", "Observables", "Mail from before")
 
 
 def main() -> None:

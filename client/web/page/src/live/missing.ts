@@ -16,7 +16,8 @@ type Flag = (typeof FLAGS)[number];
 export const flagged = signal<Record<string, Flag[]>>({});
 
 /* A search without a period asks for what is kept, and the page says below it how far back that is. */
-const WITH_PERIOD = /^(report\.(flow|top|affected|triage|held) |records\.search .*"since":)/;
+const WITH_PERIOD =
+  /^(report\.(flow|top|affected|triage|held|indicators) |case\.show \{"case"|(records\.search|report\.count) .*"since":)/;
 
 export function noteMissing(question: string, answer: unknown): void {
   const freshness = (answer as { freshness?: Freshness } | null)?.freshness;
