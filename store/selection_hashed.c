@@ -264,7 +264,20 @@ static bool read_value(struct hashing *hashing, struct txn *txn, struct listed_h
     return false;
 }
 
-/* The values without bytes ascend, so none of them ranks better than it would with those read last. */
+/* The singles of a listing ascend, so none ranks better than it would with the bytes of the one read last. */
+static void offer_value(struct hashing *hashing, struct txn *txn, struct listed_value listed,
+                        struct buffer *read_last)
+{
+    const uint64_t bound = bound_of(&hashing->totals, listed.head.hash);
+    if (listed.value.size == 0 && beats_last(hashing, bound, buffer_slice(read_last)) &&
+        read_value(hashing, txn, listed.head, read_last)) {
+        listed.value = buffer_slice(read_last);
+    }
+    if (listed.value.size > 0 && beats_last(hashing, bound, listed.value)) {
+        add_candidate(hashing, bound, listed.value);
+    }
+}
+
 static void choose_in_listing(struct hashing *hashing, struct txn *txn, struct slice listing)
 {
     struct listed_value batch[BATCH_COUNT];
@@ -272,15 +285,7 @@ static void choose_in_listing(struct hashing *hashing, struct txn *txn, struct s
     while (listing.size > 0) {
         const size_t count = take_batch(&hashing->totals, &listing, batch);
         for (size_t i = 0; i < count; i++) {
-            const uint64_t bound = bound_of(&hashing->totals, batch[i].head.hash);
-            struct slice value = batch[i].value;
-            if (value.size == 0 && beats_last(hashing, bound, buffer_slice(&read_last)) &&
-                read_value(hashing, txn, batch[i].head, &read_last)) {
-                value = buffer_slice(&read_last);
-            }
-            if (value.size > 0 && beats_last(hashing, bound, value)) {
-                add_candidate(hashing, bound, value);
-            }
+            offer_value(hashing, txn, batch[i], &read_last);
         }
     }
     buffer_release(&read_last);

@@ -275,6 +275,15 @@ static void abridge_record(struct abridging *abridging, uint16_t record)
     column_draft_end_record(&abridging->draft);
 }
 
+static void abridge_records(struct abridging *abridging, const uint64_t *cover)
+{
+    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+        for (uint64_t left = cover[word]; left != 0;) {
+            abridge_record(abridging, (uint16_t)(word * 64 + bit_take(&left)));
+        }
+    }
+}
+
 static int compare_occurrences(const void *left, const void *right)
 {
     return slice_compare(((const struct first_occurrence *)left)->value,
@@ -314,11 +323,7 @@ bool value_column_abridge(const struct summary *column, uint64_t seed, size_t si
         abridging.seen = alloc_zeroed(abridging.whole.value_count, sizeof *abridging.seen);
     }
     if (abridging.seen != NULL) {
-        for (size_t word = 0; word < SEGMENT_WORDS; word++) {
-            for (uint64_t left = column->cover[word]; left != 0;) {
-                abridge_record(&abridging, (uint16_t)(word * 64 + bit_take(&left)));
-            }
-        }
+        abridge_records(&abridging, column->cover);
         draft_singles(&abridging);
         is_done = column_draft_finish(&abridging.draft, out);
     }
