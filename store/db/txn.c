@@ -153,6 +153,13 @@ static bool find_near(MDB_cursor *cursor, MDB_val key, MDB_val *value)
     return cursor != NULL && mdb_cursor_get(cursor, &key, value, MDB_SET) == MDB_SUCCESS;
 }
 
+static void invalidate_scan(struct txn *txn, enum table table)
+{
+    if (table == TABLE_IDENTITY && txn->hints != NULL) {
+        scan_close(&txn->hints->identity_scan.scan);
+    }
+}
+
 static int put(struct txn *txn, enum table table, struct slice key, struct slice value,
                unsigned flags)
 {
@@ -167,6 +174,7 @@ static int put(struct txn *txn, enum table table, struct slice key, struct slice
     }
     MDB_val mdb_key = val_of(key);
     MDB_val mdb_value = val_of(buffer_slice(&txn->sealed));
+    invalidate_scan(txn, table);
     return mdb_put(txn->mdb, txn->tables[table], &mdb_key, &mdb_value, flags);
 }
 
@@ -261,6 +269,7 @@ static int delete_row(struct txn *txn, enum table table, MDB_val key)
 {
     MDB_cursor *cursor = kept_cursor(txn, table);
     MDB_val value;
+    invalidate_scan(txn, table);
     return find_near(cursor, key, &value) ? mdb_cursor_del(cursor, 0)
                                           : mdb_del(txn->mdb, txn->tables[table], &key, NULL);
 }

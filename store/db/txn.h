@@ -63,11 +63,33 @@ struct group_end {
     uint64_t highest;
 };
 
+/* Walking a table in key order. Each step returns false at the end or after a failure. Writing
+ * to the table between two steps is not allowed. */
+struct scan {
+    struct txn *txn;
+    enum table table;
+    MDB_cursor *cursor;
+    struct slice key;
+    struct slice value;
+    bool has_stepped; /* To this row, which checked it against both neighbours. */
+};
+
+/* Of record_store.c: a scan of TABLE_IDENTITY. While it is open, no row lies between `key` and the scan's row.
+ * Any change of that table closes it, and so does LMDB with the transaction. */
+struct identity_scan {
+    struct scan scan;
+    /* False: there is no row above the key. */
+    bool has_row;
+    uint8_t key[TXN_KEY_SIZE_MAX];
+    size_t key_size;
+};
+
 /* What spares a write transaction searches from the root. It begins as zero with each. */
 struct txn_hints {
     /* Each stays at the row that was used last. LMDB closes them with the transaction. */
     MDB_cursor *records;
     MDB_cursor *identities;
+    struct identity_scan identity_scan;
     struct group_end ends[TXN_GROUP_ENDS_MAX];
     size_t end_count;
 };
@@ -140,17 +162,6 @@ struct slice u64_key(uint64_t number, uint64_t *storage);
 
 /* The number of a key of 8 bytes; latches STATUS_CORRUPT and gives 0 for any other. */
 uint64_t u64_of_key(struct txn *txn, struct slice key);
-
-/* Walking a table in key order. Each step returns false at the end or after a failure. Writing
- * to the table between two steps is not allowed. */
-struct scan {
-    struct txn *txn;
-    enum table table;
-    MDB_cursor *cursor;
-    struct slice key;
-    struct slice value;
-    bool has_stepped; /* To this row, which checked it against both neighbours. */
-};
 
 void scan_open(struct scan *scan, struct txn *txn, enum table table);
 bool scan_first(struct scan *scan);

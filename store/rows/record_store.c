@@ -459,6 +459,14 @@ static bool add_from_block(void *context, struct revision found)
     return !is_left_in_block(story->txn, found.sequence) || add_revision(story, found);
 }
 
+static bool add_scanned(struct story *story, const struct scan *scan)
+{
+    const struct revision found = {
+        .revision = big_endian_get((const uint8_t *)scan->key.data + scan->key.size - 8, 8),
+        .sequence = u64_of_key(story->txn, scan->value)};
+    return add_revision(story, found);
+}
+
 static void add_plain(struct story *story, const struct story_query *query)
 {
     uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
@@ -468,14 +476,54 @@ static void add_plain(struct story *story, const struct story_query *query)
     struct scan scan;
     scan_open(&scan, story->txn, TABLE_IDENTITY);
     bool more = story->down ? scan_below(&scan, from) : scan_seek(&scan, from);
-    while (more && record_is_message(from, scan.key)) {
-        const struct revision found = {
-            .revision = big_endian_get((const uint8_t *)scan.key.data + scan.key.size - 8, 8),
-            .sequence = u64_of_key(story->txn, scan.value)};
-        more =
-            add_revision(story, found) && (story->down ? scan_previous(&scan) : scan_next(&scan));
+    while (more && record_is_message(from, scan.key) && add_scanned(story, &scan)) {
+        more = story->down ? scan_previous(&scan) : scan_next(&scan);
     }
     scan_close(&scan);
+}
+
+static void set_scan_key(struct identity_scan *kept, struct slice key)
+{
+    memcpy(kept->key, key.data, key.size);
+    kept->key_size = key.size;
+}
+
+/* As scan_seek(), but without a search if the scan is there already. */
+static void seek_kept(struct txn *txn, struct identity_scan *kept, struct slice key)
+{
+    kept->scan.txn = txn; /* The writer shares it with the readers within its transaction. */
+    if (kept->scan.cursor != NULL &&
+        slice_compare((struct slice){kept->key, kept->key_size}, key) < 0 &&
+        (!kept->has_row || slice_compare(key, kept->scan.key) <= 0)) {
+        return;
+    }
+    scan_close(&kept->scan);
+    scan_open(&kept->scan, txn, TABLE_IDENTITY);
+    kept->has_row = scan_seek(&kept->scan, key);
+    set_scan_key(kept, key);
+}
+
+/* As add_plain(), within the write transaction. MIDs mostly ascend, so the messages of a new batch fall
+ * between the same two rows, and each message that is indexed begins where the one before it ended. */
+static void add_plain_by_kept_scan(struct story *story, const struct story_query *query)
+{
+    struct identity_scan *kept = &story->txn->hints->identity_scan;
+    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
+    const struct slice from = record_identity(query->kind, query->serial, query->id,
+                                              story->down ? 0 : query->from_revision, storage);
+    seek_kept(story->txn, kept, from);
+    if (!story->down) {
+        while (kept->has_row && record_is_message(from, kept->scan.key) &&
+               add_scanned(story, &kept->scan)) {
+            set_scan_key(kept, kept->scan.key);
+            kept->has_row = scan_next(&kept->scan);
+        }
+    } else if (kept->has_row && record_is_message(from, kept->scan.key)) {
+        add_plain(story, query);
+    }
+    if (failed(story->txn->status)) {
+        scan_close(&kept->scan);
+    }
 }
 
 size_t record_story(struct txn *txn, const struct story_query *query, size_t count_max,
@@ -486,8 +534,13 @@ size_t record_story(struct txn *txn, const struct story_query *query, size_t cou
     story.down = query->below != 0;
     story.count_max = count_max < RECORD_REVISIONS_MAX ? count_max : RECORD_REVISIONS_MAX;
     story.count = 0;
-    if (count_max > 0) {
-        identity_pages_walk(txn, query, &story, add_from_block);
+    if (count_max == 0) {
+        return 0;
+    }
+    identity_pages_walk(txn, query, &story, add_from_block);
+    if (txn->hints != NULL && !failed(txn->status)) {
+        add_plain_by_kept_scan(&story, query);
+    } else {
         add_plain(&story, query);
     }
     for (size_t i = 0; i < story.count; i++) {

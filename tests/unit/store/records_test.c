@@ -466,6 +466,39 @@ static void test_story(void **state)
     fixture_close(&fixture);
 }
 
+static void check_revision(struct fixture *fixture, char mid, uint64_t below, uint64_t revision)
+{
+    const struct story_query query = {
+        .kind = 1, .serial = slice_of("SA"), .id = {&mid, 1}, .below = below};
+    struct record_view found = {0};
+    const struct status status = store_earlier(fixture->store, &fixture->arena, &query, &found);
+    CHECK_CODE(status, revision != 0 ? STATUS_OK : STATUS_NOT_FOUND);
+    CHECK_U64(found.revision, revision);
+}
+
+/* Look-ups within the write transaction share a scan, which must follow every order and every write. */
+static void test_lookups_between_writes(void **state)
+{
+    uint64_t newest[10] = {0};
+    struct fixture fixture;
+    (void)state;
+    fixture_open(&fixture);
+    fixture_form(&fixture);
+    for (const char *mid = "5729352851"; *mid != '\0'; mid++) {
+        struct command command = record_command((uint64_t)(*mid - '0'));
+        struct record_put *put = command.body.records_put.records.items;
+        check_revision(&fixture, *mid, UINT64_MAX, newest[*mid - '0']);
+        put->revision = ++newest[*mid - '0'];
+        CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
+        check_revision(&fixture, *mid, UINT64_MAX, newest[*mid - '0']);
+        for (const char *other = "123456789876543215594"; *other != '\0'; other++) {
+            check_revision(&fixture, *other, UINT64_MAX, newest[*other - '0']);
+            check_revision(&fixture, *other, 0, newest[*other - '0'] != 0);
+        }
+    }
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -478,6 +511,7 @@ int main(void)
         cmocka_unit_test(test_calls),
         cmocka_unit_test(test_calls_of_many_clocks),
         cmocka_unit_test(test_story),
+        cmocka_unit_test(test_lookups_between_writes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
