@@ -7,6 +7,10 @@
 
 #include <string.h>
 
+#if defined(__x86_64__)
+#include <emmintrin.h>
+#endif
+
 #define SPELLED_SIZE 3 /* Before the value. */
 #define REFERENCE_SIZE 4
 #define REFERENCE 0x80U
@@ -81,20 +85,30 @@ bool packed_keys_spell(struct buffer *out, const struct index_key *key)
 
 typedef uint8_t lanes __attribute__((vector_size(16)));
 
+/* A bit for each lane that is all ones. The others are zero. */
+static unsigned bits_of(lanes matches)
+{
+#if defined(__x86_64__)
+    return (unsigned)_mm_movemask_epi8((__m128i)matches);
+#else
+    const lanes weights = {1, 2, 4, 8, 16, 32, 64, 128, 1, 2, 4, 8, 16, 32, 64, 128};
+    const uint64_t sum = UINT64_C(0x0101010101010101); /* Adds all bytes up in the highest. */
+    uint64_t halves[2];
+    matches &= weights;
+    memcpy(halves, &matches, sizeof halves);
+    return (unsigned)(halves[0] * sum >> 56U | halves[1] * sum >> 56U << 8U);
+#endif
+}
+
 /* A bit for each of the 16 places from `at` on where the value's first and last byte fit. */
 static unsigned likely_places(const uint8_t *at, struct slice value)
 {
-    const lanes weights = {1, 2, 4, 8, 16, 32, 64, 128, 1, 2, 4, 8, 16, 32, 64, 128};
-    const uint64_t sum = UINT64_C(0x0101010101010101); /* Adds all bytes up in the highest. */
     const uint8_t *bytes = value.data;
     lanes first;
     lanes last;
-    uint64_t halves[2];
     memcpy(&first, at, sizeof first);
     memcpy(&last, at + value.size - 1, sizeof last);
-    first = (lanes)(first == bytes[0]) & (lanes)(last == bytes[value.size - 1]) & weights;
-    memcpy(halves, &first, sizeof halves);
-    return (unsigned)(halves[0] * sum >> 56U | halves[1] * sum >> 56U << 8U);
+    return bits_of((lanes)(first == bytes[0]) & (lanes)(last == bytes[value.size - 1]));
 }
 
 /* As memmem(), which takes longer to prepare than this takes to search the body of a record. */
