@@ -167,7 +167,19 @@ static enum skim_result step(struct skim *skim, struct slice bytes,
     return close_value(skim) ? SKIM_COMPLETE : SKIM_PARTIAL;
 }
 
-/* Most values are small numbers and short texts in the middle of a container. This passes them as step() would. */
+/* The size of a short text, an unsigned number or a boolean with this first byte; otherwise SIZE_MAX. */
+static size_t short_value_size(uint8_t first)
+{
+    if ((first & 0xE0U) == 0xA0U) {
+        return 1U + (first & 0x1FU);
+    }
+    if (first <= 0x7F || first == 0xC2 || first == 0xC3) {
+        return 1;
+    }
+    return first >= 0xCC && first <= 0xCF ? 1U + (1U << (first - 0xCCU)) : SIZE_MAX;
+}
+
+/* Most values are numbers and short texts in the middle of a container. This passes them as step() would. */
 static void pass_short_values(struct skim *skim, struct slice bytes, size_t size_max)
 {
     const uint8_t *start = bytes.data;
@@ -176,9 +188,8 @@ static void pass_short_values(struct skim *skim, struct slice bytes, size_t size
     size_t at = skim->at;
     size_t count = 0;
     for (; count + 1 < *expected && at < end; count++) {
-        bool is_text = (start[at] & 0xE0U) == 0xA0U;
-        size_t size = is_text ? 1U + (start[at] & 0x1FU) : 1U;
-        if ((!is_text && start[at] > 0x7F) || size > end - at) {
+        const size_t size = short_value_size(start[at]);
+        if (size > end - at) {
             break;
         }
         at += size;
