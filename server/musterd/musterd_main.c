@@ -36,6 +36,9 @@
 /* Of the C library. Each keeps the space of the largest report that a thread has made in it. */
 #define HEAPS_MAX 4
 
+/* Freed memory that stays with a heap. Otherwise the kernel maps and zeroes it anew for each batch of records. */
+#define KEPT_MEMORY_SIZE (8 << 20)
+
 enum option_key {
     OPTION_FILE = 'c',
     OPTION_CHECK = 0x100,
@@ -238,6 +241,8 @@ int main(int argc, char **argv)
     raise_files();
     (void)setenv("UV_THREADPOOL_SIZE", WORKER_THREADS, 0);
     (void)mallopt(M_ARENA_MAX, HEAPS_MAX);
+    (void)mallopt(M_MMAP_THRESHOLD, KEPT_MEMORY_SIZE);
+    (void)mallopt(M_TRIM_THRESHOLD, KEPT_MEMORY_SIZE);
     int exit_code;
     struct life_next next = {0};
     do {
