@@ -193,7 +193,9 @@ struct status summary_file_write(const char *directory, struct txn *txn, uint64_
         return fail_errno(errno, "create %s", draft_path);
     }
     struct status status = OK;
-    if (!write_whole(file, &draft->head, size_of(&draft->head)) ||
+    /* With ThreadSanitizer, gcc 12 takes `&draft->head` for the checksum alone, and refuses the size. */
+    _Static_assert(offsetof(struct summary_draft, head) == 0, "a draft begins with its head");
+    if (!write_whole(file, draft, size_of(&draft->head)) ||
         !write_whole(file, draft->contents.data, draft->contents.size) ||
         rename(draft_path, path_of(directory, first, path)) != 0) {
         status = fail_errno(errno, "write %s", draft_path);
