@@ -190,6 +190,13 @@ static int verify_snapshot(const char *path)
 
 const char *argp_program_version = "musterd " MUSTER_VERSION;
 
+static void configure_heaps(void)
+{
+    (void)mallopt(M_ARENA_MAX, HEAPS_MAX);
+    (void)mallopt(M_MMAP_THRESHOLD, KEPT_MEMORY_SIZE);
+    (void)mallopt(M_TRIM_THRESHOLD, KEPT_MEMORY_SIZE);
+}
+
 int main(int argc, char **argv)
 {
     if (argc == 3 && strcmp(argv[1], SNAPSHOT_VERIFY_OPTION) == 0) {
@@ -240,9 +247,7 @@ int main(int argc, char **argv)
     process_harden();
     raise_files();
     (void)setenv("UV_THREADPOOL_SIZE", WORKER_THREADS, 0);
-    (void)mallopt(M_ARENA_MAX, HEAPS_MAX);
-    (void)mallopt(M_MMAP_THRESHOLD, KEPT_MEMORY_SIZE);
-    (void)mallopt(M_TRIM_THRESHOLD, KEPT_MEMORY_SIZE);
+    configure_heaps();
     int exit_code;
     struct life_next next = {0};
     do {
