@@ -487,7 +487,7 @@ static void test_lookups_between_writes(void **state)
     for (const char *mid = "5729352851"; *mid != '\0'; mid++) {
         struct command command = record_command((uint64_t)(*mid - '0'));
         struct record_put *put = command.body.records_put.records.items;
-        check_revision(&fixture, *mid, UINT64_MAX, newest[*mid - '0']);
+        check_revision(&fixture, (char)(*mid - 1), UINT64_MAX, newest[*mid - '1']);
         put->revision = ++newest[*mid - '0'];
         CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
         check_revision(&fixture, *mid, UINT64_MAX, newest[*mid - '0']);
