@@ -206,3 +206,6 @@ add_test(NAME system.units
 
 
 
+
+add_library(visible_close MODULE visible_close.c)
+target_compile_definitions(visible_close PRIVATE _GNU_SOURCE)
