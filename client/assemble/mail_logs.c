@@ -751,6 +751,7 @@ static struct status read_line(struct mail_logs *logs, struct slice line, uint64
     logs->line = line;
     logs->host = frame.host;
     logs->begins_file = event.kind == MAIL_LOG_BEGIN;
+    mail_appliances_continue(all, &frame);
     if (all->is_open && event.kind != MAIL_VERSION && event.kind != MAIL_OFFSET &&
         mail_appliances_known(all, frame.host) == NULL) {
         if (!event.has_mid && event.kind < MAIL_ICID_NEW) { /* Any program may have sent it. */
@@ -870,6 +871,10 @@ struct status mail_logs_configure(const struct mail_logs_options *options,
     appliances->is_open = options->is_open;
     appliances->year = options->year;
     mail_appliances_resume(appliances, &options->contexts);
+    /* The next file of a folder may be another appliance's. */
+    appliances->continues_one = options->contexts.count == 1 &&
+                                options->contexts.items[0].serial[0] != '\0' &&
+                                (!options->in_turns || options->serial != NULL);
     reader->unwrap = siem_line_unwrap;
     reader->charset = options->charset;
     reader->charset_is_guess = options->charset_is_guess;

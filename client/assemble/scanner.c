@@ -35,6 +35,7 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     uint64_t at_ms = 0;
     if (mail_frame_parse(line, &frame)) {
         event = mail_event_parse(frame.text);
+        mail_appliances_continue(&log->appliances, &frame);
     }
     if (!event.by_scanner) {
         return line_log_other(log, line);

@@ -14,6 +14,7 @@
 #define FALLS_SPAN_MS UINT64_C(86400000)
 #define WHOLE_SIZE (UINT64_C(256) << 10) /* The beginning of the input is looked at whole. */
 #define SAMPLE_SHARE 100
+#define MID_GAP_MAX 100 /* From one file of a gateway to its next. */
 
 /* NULL if there are too many; their reader will say so. */
 static struct feed_mixture_host *find_host(struct feed_mixture *mixture, struct slice name)
@@ -51,6 +52,22 @@ static bool add_number(struct feed_series *series, uint64_t number, uint64_t at_
     return falls;
 }
 
+/* Whether a new MID comes from another file, as in "manager->/logs/esa2", and does not follow the last one. */
+static bool add_path(struct feed_mixture_host *host, struct slice line,
+                     const struct mail_frame *frame, uint64_t mid)
+{
+    struct slice front = {line.data,
+                          (size_t)((const char *)frame->level.data - (const char *)line.data)};
+    struct slice word;
+    const bool has_path =
+        !syslog_is_host(frame->host) && scan_until(&front, "->", &word) && scan_word(&front, &word);
+    const uint64_t last_hash = host->path_hash;
+    const uint64_t last_mid = host->mids.number;
+    host->path_hash = has_path ? scan_hash(word) : 0;
+    return host->path_hash != last_hash && last_mid != 0 &&
+           (mid <= last_mid || mid - last_mid > MID_GAP_MAX);
+}
+
 static void warn(struct slice host)
 {
     const struct slice name = syslog_is_host(host) ? host : slice_of("one appliance");
@@ -76,16 +93,20 @@ static bool read_line(struct feed_mixture *mixture, struct slice line)
     if (event.kind == MAIL_VERSION) {
         forget_numbers(host);
     }
-    if ((!is_message && event.kind != MAIL_ICID_NEW) ||
-        !add_number(series, is_message ? event.mid : event.icid, frame.time.ms)) {
+    if (!is_message && event.kind != MAIL_ICID_NEW) {
         return false;
     }
+    const bool is_other_log = is_message && add_path(host, line, &frame, event.mid);
+    if (!add_number(series, is_message ? event.mid : event.icid, frame.time.ms) && !is_other_log) {
+        return false;
+    }
+    const bool is_mixed = is_other_log || series->fall_count >= FALLS_MIN;
     mixture->is_suspect = true;
-    if (series->fall_count >= FALLS_MIN && !host->is_reported) {
+    if (is_mixed && !host->is_reported) {
         host->is_reported = true;
         warn(frame.host);
     }
-    return series->fall_count >= FALLS_MIN;
+    return is_mixed;
 }
 
 bool feed_mixture_read(struct feed_mixture *mixture, struct slice chunk)

@@ -3,7 +3,8 @@
  * in their place. Their messages would be stored under one serial number, and those with equal MIDs merged.
  *
  * A gateway counts its MIDs and ICIDs up. So the sign is a number that does not rise although the time does, again and
- * again. A reset does that once, and a header line between two numbers explains it.
+ * again. A reset does that once, and a header line between two numbers explains it. Wazuh's archives.log
+ * names the file that a line came from: there it is enough that another file does not continue the MIDs.
  *
  * Of a large input only samples are looked at, so that reading is not slowed.
  *
@@ -24,6 +25,7 @@ struct feed_series {
 
 struct feed_mixture_host {
     uint64_t name_hash;
+    uint64_t path_hash; /* Of the file that the last MID came from; 0: unknown. */
     struct feed_series mids;
     struct feed_series icids;
     bool is_reported;

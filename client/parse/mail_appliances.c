@@ -267,3 +267,30 @@ void mail_appliances_resume(struct mail_appliances *all, const struct mail_logs_
     }
     all->change_count = 0;
 }
+
+void mail_appliances_continue(struct mail_appliances *all, const struct mail_frame *frame)
+{
+    struct mail_appliance *appliance = &all->items[0];
+    if (!all->continues_one) {
+        return;
+    }
+    all->continues_one = false;
+    if (all->count != 1 || slice_equal(frame->host, frame->older_host) ||
+        !slice_equal(host_of(appliance), frame->older_host)) {
+        return;
+    }
+    /* Lines without a host may still come, and keep their appliance. */
+    if (frame->older_host.size == 0) {
+        appliance = &all->items[all->count++];
+        *appliance = all->items[0];
+    }
+    struct mail_logs_context *context = &appliance->context;
+    const struct slice host = slice_cut(frame->host, MAIL_HOST_SIZE_MAX);
+    const struct slice given = mail_appliances_given(all, host);
+    (void)slice_to_text(host, context->host, sizeof context->host);
+    if (given.size > 0) {
+        (void)slice_to_text(given, context->serial, sizeof context->serial);
+        appliance->is_given = true;
+    }
+    number_appliance(all, appliance);
+}

@@ -78,6 +78,8 @@ struct mail_appliances {
     bool names_unknown; /* Without a serial, the host's name serves as one. */
     bool is_open;       /* Anybody may send lines: the hosts of `serials` have the first places. */
     uint64_t year;
+    /* Until the first line: a checkpoint gave one appliance, and the log goes on with that one. */
+    bool continues_one;
 };
 
 /* "esa1", "ESA1" and "esa1.example.com" are one machine. */
@@ -116,5 +118,12 @@ void mail_appliances_at(struct mail_appliances *all, uint64_t position,
 
 /* Begin as a checkpoint says. */
 void mail_appliances_resume(struct mail_appliances *all, const struct mail_logs_contexts *contexts);
+
+/*
+ * Call before a line's appliance is looked up. Checkpoints of 0.3.0 lack the sender that a collector puts before a
+ * line, so the sender of the first line takes the serial, zone and year of a checkpoint's only appliance.
+ * Checkpoints have no version to tell by: 0.3.0 would refuse a new field after a downgrade.
+ */
+void mail_appliances_continue(struct mail_appliances *all, const struct mail_frame *frame);
 
 #endif

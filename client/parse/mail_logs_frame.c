@@ -439,6 +439,7 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
         scan_blanks(&line);
         if (scan_level(&line, &out->level)) {
             out->text = scan_trim(line);
+            out->older_host = out->host;
             return front.size == 0 || take_front(front, sender, out);
         }
         struct mail_time time = {0};

@@ -50,6 +50,8 @@ struct mail_frame {
     struct slice text;
     /* The line itself names no host: `host` is the sender that a collector saw, perhaps a relay. */
     bool is_host_added;
+    /* What 0.3.0 took for the host, if `host` is a collector's sender: nothing, or Kiwi's priority. Else `host`. */
+    struct slice older_host;
 };
 
 /*

@@ -435,6 +435,12 @@ def starts(mids: Iterable[int]) -> str:
                    for at, mid in enumerate(mids))
 
 
+def by_files(agent: str, mids: list[int]) -> str:
+    """Wazuh's archives.log, with each message from another file."""
+    return "".join(f"2025 Jun 03 10:00:00 {agent}->/logs/{file} {full(0, f'Start MID {mid} ICID 0')}\n"
+                   for file, mid in enumerate(mids))
+
+
 def test_mixtures(world: World) -> None:
     two = [101, 5101, 102, 5102, 103, 5103, 104]
     turns = "".join(plain(at).decode().replace(f"MID {at}", f"MID {mid}").replace(
@@ -446,6 +452,8 @@ def test_mixtures(world: World) -> None:
             ("an export", lines({"_raw": line, "host": "hf1"} for line in starts(two).splitlines()[::-1]), True),
             ("two hosts", "".join(f"{iso(at)} esa{at % 2} mail: Info: Start MID {mid} ICID 0\n"
                                   for at, mid in enumerate(two)), False),
+            ("Wazuh, equal MIDs", by_files("mgr", [1, 1]), True), ("an agent", by_files("(a) any", [1, 5101]), True),
+            ("Wazuh, rotated files", by_files("mgr", [1, 2, 4]), False),
             ("a reset", starts([7, 8, 9, 1, 2, 3]), False), ("files with headers", turns, False),
             ("newest first", "".join(starts(range(1, 8)).splitlines(True)[::-1]), False)]:
         check_equal(name, "seem to be those of several gateways" in Printed(world, log).said, is_mixed)
@@ -693,6 +701,25 @@ def test_senders(world: World, cluster: Cluster) -> None:
                 ["a@x.invalid", "b@x.invalid", "c@x.invalid"])
 
 
+def test_older_checkpoint(world: World, cluster: Cluster) -> None:
+    """0.3.0 saw no collector's sender. The header lines here leave the host in the checkpoint that it left."""
+    for number, (older, front) in enumerate([("", "Jun  3 10:00:00 esa1 "), ("", "2025 Jun 03 10:00:00 mgr->esa1 "),
+                                             ("<22>1 - Mail.Info - - - - ", "2025-06-03 10:00:00\tMail.Info\tesa1\t")]):
+        log = write(pathlib.Path(world.directory, f"collected{number}"), "".join(
+            f"{older}{full(0, text)}\n" for text in ("Version: 15.0.0-104 SN: K", "Time offset from UTC: 900 seconds")))
+        run(world, "muster-feed", "--socket", cluster.nodes[0].socket, f"--state={log}.state", log)
+        with log.open("a") as file:
+            file.write(f"{front}{full(0, 'Start MID 1 ICID 0')}\n")
+        for serial, options in ("K", []), ("L", ["--serial=L"]), ("M", ["--serial=esa1=M"]):
+            done = run(world, "muster-feed", "--print", "-q", f"--state={log}.state", *options, log)
+            check_equal(f"{front}{options} ({done.stderr})",
+                        [(one["serial"], one["start"]) for one in map(json.loads, done.stdout.splitlines())],
+                        [(serial, "2025-06-03T09:45:00.000Z")])
+        with log.open("a") as file:
+            file.write(f"{front.replace('esa1', 'esa2')}{full(0, 'Start MID 2 ICID 0')}\n")
+        Printed(world, log, f"--state={log}.state").check("a second sender", 0, [("K", 1), ("esa2", 2)])
+
+
 def main() -> None:
     with World("wrapped") as world:
         for test in (test_exports, test_disorder, test_mixed_export, test_refused, test_unread_parts, test_plain_forms,
@@ -701,7 +728,8 @@ def main() -> None:
             test(world)
         cluster = Cluster(world, 1)
         cluster.form()
-        for test in test_import, test_service, test_senders, test_yearless, test_zones, test_an_hour_later:
+        for test in (test_import, test_service, test_senders, test_yearless, test_zones, test_an_hour_later,
+                     test_older_checkpoint):
             test(world, cluster)
 
 
