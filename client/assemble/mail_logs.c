@@ -749,9 +749,10 @@ static struct status read_line(struct mail_logs *logs, struct slice line, uint64
     struct mail_event event = mail_event_parse(frame.text);
     struct mail_appliances *all = &logs->memory.appliances;
     logs->line = line;
+    mail_appliances_continue(all, &frame);
+    all->continues_one = !all->is_open && (event.kind == MAIL_VERSION || event.kind == MAIL_OFFSET);
     logs->host = frame.host;
     logs->begins_file = event.kind == MAIL_LOG_BEGIN;
-    mail_appliances_continue(all, &frame);
     if (all->is_open && event.kind != MAIL_VERSION && event.kind != MAIL_OFFSET &&
         mail_appliances_known(all, frame.host) == NULL) {
         if (!event.has_mid && event.kind < MAIL_ICID_NEW) { /* Any program may have sent it. */

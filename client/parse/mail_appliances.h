@@ -78,7 +78,7 @@ struct mail_appliances {
     bool names_unknown; /* Without a serial, the host's name serves as one. */
     bool is_open;       /* Anybody may send lines: the hosts of `serials` have the first places. */
     uint64_t year;
-    /* Until the first line: a checkpoint gave one appliance, and the log goes on with that one. */
+    /* Until the next line: a checkpoint or a header line gave one appliance, whose log this is. */
     bool continues_one;
 };
 
@@ -123,7 +123,8 @@ void mail_appliances_resume(struct mail_appliances *all, const struct mail_logs_
  * Call before a line's appliance is looked up. Checkpoints of 0.3.0 lack the sender that a collector puts before a
  * line, so the sender of the first line takes the serial, zone and year of a checkpoint's only appliance.
  * Checkpoints have no version to tell by: 0.3.0 would refuse a new field after a downgrade.
+ * Where the options name only what 0.3.0 took for the host, that stays the frame's host.
  */
-void mail_appliances_continue(struct mail_appliances *all, const struct mail_frame *frame);
+void mail_appliances_continue(struct mail_appliances *all, struct mail_frame *frame);
 
 #endif
