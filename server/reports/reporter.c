@@ -15,6 +15,7 @@
 #include "cloud/cloud_reports.h"
 #include "node/daemon.h"
 #include "search_select.h"
+#include "store/misdated.h"
 #include "store/retention_view.h"
 
 struct round {
@@ -117,18 +118,32 @@ static void on_sent(void *argument, struct status status)
 /* After the counting, because records are deleted meanwhile, too. */
 static struct status skip_incomplete(struct round *round)
 {
+    struct report *report = &round->report;
     struct retention_view view;
-    struct status status = store_retention(round->report.store, clock_now_ms(), &view);
-    const uint64_t until_ms = failed(status) ? 0 : view.classes[RETENTION_MAIL].complete_from_ms;
-    while (round->due_count > 0 && round->due[round->due_count - 1].from_ms < until_ms) {
+    struct misdated misdated;
+    struct status status = store_retention(report->store, clock_now_ms(), &view);
+    if (!failed(status)) {
+        status = store_misdated(report->store, &report->arena, &misdated);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    size_t kept_count = 0;
+    for (size_t i = 0; i < round->due_count; i++) {
         char hour[CLOCK_TEXT_SIZE];
-        uint64_t from_ms = round->due[--round->due_count].from_ms;
-        hour_at(round->reporter, from_ms)->settled = true;
+        const struct ctim_report due = round->due[i];
+        if (due.from_ms >= view.classes[RETENTION_MAIL].complete_from_ms &&
+            !misdated_meets(&misdated.mail, due.from_ms, due.until_ms - 1)) {
+            round->due[kept_count++] = due;
+            continue;
+        }
+        hour_at(round->reporter, due.from_ms)->settled = true;
         log_event(LOG_LEVEL_NOTICE,
                   "hourly report skipped: some of its records may have been deleted",
-                  log_text("hour", clock_format(from_ms, hour)));
+                  log_text("hour", clock_format(due.from_ms, hour)));
     }
-    return status;
+    round->due_count = kept_count;
+    return OK;
 }
 
 static void on_counted(uv_work_t *work, int code)

@@ -8,6 +8,7 @@ import re
 import subprocess
 import time
 
+from hourly_test import reports
 from muster_cluster import Cluster, Node, World
 from muster_rpc import RpcError
 from muster_wait import check, check_equal, wait_for
@@ -235,10 +236,11 @@ def mistaken_confirmation(cluster: Cluster) -> None:
     clock.shift(-100 * DAY_S)
     cluster.form()
     node.muster("retention", "set", "mail", "10", "--yes")
-    for first, days_ago in [(1, 50), (101, 20)]:
+    last_s = time.time() // 3600 * 3600 + 1800 - 2 * DAY_S
+    for first, days_ago in [(1, 50), (101, 20), (201, (time.time() - last_s) / DAY_S)]:
         submit_mail(cluster, first, 10, days_ago)
     clock.shift(-80 * DAY_S)
-    wait_for("the plan", lambda: "20 mail records from" in node.muster("retention", "status"))
+    wait_for("the plan", lambda: "30 mail records from" in node.muster("retention", "status"))
     node.muster("retention", "confirm", "future", "--yes")
     wait_for("searches find nothing", lambda: not node.call("records.search", {}).get("records"))
 
@@ -250,11 +252,19 @@ def mistaken_confirmation(cluster: Cluster) -> None:
     check(not has_note("records search mid 1"), "those dates are still to come")
     clock.shift(0)
     for command, expected in [("records search mid 1", True), ("report flow --since 30d", True),
-                              ("report top sender --since 60d --until 40d", True), ("report flow --since 10d", False),
+                              ("report top sender --since 60d --until 40d", True), ("report flow --since 1d", False),
                               ("records search mid 1 --since 45d --until 25d", False),
                               ("report web domain --since 60d", False)]:
         check_equal(command, has_note(command), expected)
     check(node.call("delivery.search", {"text": "ann@a.example"})["misdated"], "the help desk is told")
+
+    # Another log has more mail of the hour of the last deleted ones, and of the hours around it.
+    for first, count, hours in [(301, 1, -1), (311, 2, 0), (321, 3, 1)]:
+        submit_mail(cluster, first, count, (time.time() - last_s - hours * 3600) / DAY_S)
+    cluster.add_credentials()
+    cluster.call("export.enable")
+    wait_for("the whole hours are reported", lambda: {1, 3} <= set(reports(cluster)))
+    check_equal("no report of a part of an hour", sorted(reports(cluster)), [1, 3])
 
 
 def main() -> None:
@@ -274,7 +284,7 @@ def main() -> None:
             cluster.form()
             test(cluster)
     with World("retention-clock") as world:
-        mistaken_confirmation(Cluster(world, 1))
+        mistaken_confirmation(Cluster(world, 1, export_reports_s=1))
 
 
 if __name__ == "__main__":
