@@ -24,6 +24,8 @@ _Static_assert(STORE_FINDINGS_MAX >= 2 * RECORD_FINDINGS_COUNT, "a look has spac
 
 struct looker {
     struct alert_look *look;
+    /* Monotonic. */
+    uint64_t end_ms;
     /* Read when the first record needs them. */
     bool is_prepared;
     struct watch_set watches;
@@ -481,9 +483,11 @@ static struct status prepare(struct looker *looker)
     struct alert_look *look = looker->look;
     struct codec_list watched;
     looker->is_prepared = true;
-    const struct status status =
-        store_watched(look->store, &look->arena, &watched, &looker->alerts);
-    return failed(status) ? status : watch_set_init(&looker->watches, watched, &look->arena);
+    struct status status = store_watched(look->store, &look->arena, &watched, &looker->alerts);
+    status = failed(status) ? status : watch_set_init(&looker->watches, watched, &look->arena);
+    /* On a busy machine, a long list of indicators can take all the time, and leave each look one record. */
+    looker->end_ms = clock_monotonic_ms() + LOOK_MS;
+    return status;
 }
 
 static struct status look_at_record(struct looker *looker, const struct record_view *view,
@@ -515,7 +519,7 @@ static bool has_space(const struct looker *looker)
            STORE_FINDINGS_MAX;
 }
 
-static struct status look_at_page(struct looker *looker, uint64_t end_ms)
+static struct status look_at_page(struct looker *looker)
 {
     struct alert_look *look = looker->look;
     struct arena arena = {0};
@@ -528,7 +532,7 @@ static struct status look_at_page(struct looker *looker, uint64_t end_ms)
         status = look_at_record(looker, &views[i], &scratch);
         arena_release(&scratch);
         look->through = views[i].sequence;
-        look->has_more = !has_space(looker) || clock_monotonic_ms() >= end_ms;
+        look->has_more = !has_space(looker) || clock_monotonic_ms() >= looker->end_ms;
     }
     if (!look->has_more) {
         look->has_more = passed == look->through && page.count == 0;
@@ -540,11 +544,10 @@ static struct status look_at_page(struct looker *looker, uint64_t end_ms)
 
 void alert_look_run(struct alert_look *look)
 {
-    struct looker looker = {.look = look};
-    const uint64_t end_ms = clock_monotonic_ms() + LOOK_MS;
+    struct looker looker = {.look = look, .end_ms = clock_monotonic_ms() + LOOK_MS};
     struct status status = OK;
     while (!failed(status) && !look->has_more && look->through < look->last) {
-        status = look_at_page(&looker, end_ms);
+        status = look_at_page(&looker);
     }
     for (size_t i = 0; !failed(status) && i < looker.account_count; i++) {
         status = judge_account(&looker, &looker.accounts[i]);
