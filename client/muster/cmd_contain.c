@@ -141,8 +141,9 @@ static struct item choose_block(struct cli *cli, const struct rpc_wave_block *bl
                 ? slice_of("an unknown number")
                 : record_text(cli, "%llu", (unsigned long long)block->earlier);
         item.detail =
-            record_text(cli, "messages: %llu of the wave, %.*s before it%s%s",
+            record_text(cli, "messages: %llu of the wave, %.*s before it%s%s%s",
                         (unsigned long long)block->messages, SLICE_ARG(earlier),
+                        block->outgoing ? "; it sent outgoing mail, so it may be your own" : "",
                         block->familiar_host ? "; its host was known before" : "",
                         block->unlike ? "; mail with another sender and subject has it" : "");
     }

@@ -205,8 +205,8 @@ static void print_guesses(const struct codec_list *guesses)
         {"quoted", "the quoted mail was examined; for the one around it, give its headers alone"},
         {"several", "several messages fit equally; the nearest in time was taken"},
         {"holds_another", "the mail quotes or holds another, which was not examined"},
-        {"own_sender", "the sender is one of yours. If this is a report, the mail in it was not "
-                       "read: give that mail's .eml file or headers"},
+        {"own_sender", "the sender is one of yours. If this is a report or a victim's answer, the "
+                       "mail in it was not examined: give that mail's .eml file or headers"},
         {"short_history", "the logs begin less than a week earlier, so common things may seem new"},
         {"same_subject", "the wave rests on the subject of a familiar sender"},
         {"same_sender", "the log lacks this mail's link or file, so other mail of its sender may "

@@ -127,6 +127,7 @@ static const struct codec_field block_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_block, 6, refusal, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_wave_block, 7, familiar_host, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_wave_block, 8, unlike, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave_block, 9, outgoing, CODEC_BOOL, 1),
 };
 const struct codec rpc_wave_block_codec = CODEC(struct rpc_wave_block, "wave_block", block_fields);
 

@@ -91,13 +91,14 @@ static struct rpc_wave_block *find_or_add(struct choosing *choosing, enum block_
     return block;
 }
 
-static void count_message(struct choosing *choosing, enum block_kind kind, struct slice text,
-                          bool tells)
+static void count_message(struct choosing *choosing, const struct wave_member *member,
+                          enum block_kind kind, struct slice text, bool tells)
 {
     struct rpc_wave_block *block = find_or_add(choosing, kind, text, tells);
     if (block != NULL) {
         block->messages++;
         block->suggested |= tells;
+        block->outgoing |= member->is_outgoing && kind != BLOCK_LINK;
     }
 }
 
@@ -118,18 +119,19 @@ static void add_member(struct choosing *choosing, const struct wave_member *memb
     const bool is_sender_named = is_named(choosing, BLOCK_SENDER, sender);
     const bool is_from_named = is_named(choosing, BLOCK_SENDER, member->from);
     if (domain.size > 0) {
-        count_message(choosing, BLOCK_SENDER, sender, is_sender_named || is_from_named);
-        count_message(choosing, BLOCK_DOMAIN, domain, is_named(choosing, BLOCK_DOMAIN, domain));
+        count_message(choosing, member, BLOCK_SENDER, sender, is_sender_named || is_from_named);
+        count_message(choosing, member, BLOCK_DOMAIN, domain,
+                      is_named(choosing, BLOCK_DOMAIN, domain));
     }
     /* Few gateways have the dictionary for From headers, so that is never suggested. */
     if (is_from_named && !is_sender_named) {
-        count_message(choosing, BLOCK_FROM, member->from, false);
+        count_message(choosing, member, BLOCK_FROM, member->from, false);
     }
     for (size_t i = 0; i < member->links.count; i++) {
         const struct slice link = ((const struct slice *)member->links.items)[i];
         if (is_named(choosing, BLOCK_LINK, link) ||
             is_named(choosing, BLOCK_DOMAIN, record_url_host(link))) {
-            count_message(choosing, BLOCK_LINK, link, true);
+            count_message(choosing, member, BLOCK_LINK, link, true);
         }
     }
 }
@@ -199,8 +201,8 @@ static void judge(struct report *report, enum block_kind kind, uint64_t first_ms
         host = affected_probe_choices(report, &choice, 1, affected_memory_before(lead_ms));
     }
     block->familiar_host = host == FAMILIARITY_KNOWN;
-    block->suggested =
-        block->suggested && !block->unlike && block->earlier == 0 && host == FAMILIARITY_NEW;
+    block->suggested = block->suggested && !block->unlike && !block->outgoing &&
+                       block->earlier == 0 && host == FAMILIARITY_NEW;
 }
 
 static void add_named_links(struct choosing *choosing)

@@ -178,6 +178,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
         .from = keep(walk, affected_address_in(record->from), WAVE_TEXT_SIZE_MAX),
         .links = links_of(walk, record),
         .holds = holds_of(walk, record),
+        .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
     };
     walk->has_no_memory |= !buffer_append(&walk->members, &member, sizeof member);
 }

@@ -23,6 +23,7 @@ struct wave_member {
     struct codec_list links;
     /* Of struct record_result: those that are quarantined, with the response as it was logged. */
     struct codec_list holds;
+    bool is_outgoing;
     /* Set by wave_likeness_mark(). */
     bool is_unlike;
 };

@@ -318,6 +318,16 @@ class Test:
                 held(2, 0, "ben", subject="Other", quarantine="", received=START_S + hours * 3600)])
             check_equal(f"{hours} hours off", self.states(f"sender:{sender}"), [(247, "unsure"), (248, "gone")])
 
+    def outgoing_sender(self) -> None:
+        """An own domain that is neither set nor learnt."""
+        sender, link = "sam@branch.example", "https://quoted.example/pay"
+        outgoing = "MID {mid} matched all recipients for per-recipient policy DEFAULT in the outbound table\n"
+        self.feed("MX1", lines(7013, "out", outgoing + DELIVERED, sender, link))
+        shown = self.contain(f"sender:{sender} or url:{link}", "--check")
+        check_equal("suggested", {one["value"]: one["suggested"] for one in shown["plan"]["blocks"]},
+                    {sender: False, "branch.example": False, link: True})
+        check_equal("warnings", sum("may be your own" in one["detail"] for one in shown["items"]), 2)
+
     def one_name(self) -> None:
         mail = f"From: {SENDER}\nTo: gus@corp.example\nSubject: {SUBJECT}\n"
         wait_for("the appliances are listed", lambda: "MX2" in self.node.muster("appliance", "list"), 30)
@@ -487,7 +497,7 @@ def main() -> None:
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers,
                      test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
-                     test.spam_in_another_zone, test.one_name,
+                     test.spam_in_another_zone, test.outgoing_sender, test.one_name,
                      test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,
                      test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):
             print(step.__name__, flush=True)

@@ -449,6 +449,10 @@ def own_replies(analyst: Analyst) -> None:
     }
     check_equal("the reported MIDs", {name: analyst.ask(mail)["message"]["mid"] for name, (mail, _) in cases.items()},
                 {name: mid for name, (_, mid) in cases.items()})
+    found = analyst.ask(answer)
+    check_equal("it may be a victim's answer: a warning, and none of the account's honest mail",
+                ("own_sender" in guesses(found), {one["mid"] for one in found["members"] if one["sender"] == oli}),
+                (True, set(ANSWERS.values())))
 
 
 def quoted_blocks(analyst: Analyst) -> None:

@@ -157,6 +157,8 @@ struct rpc_wave_block {
     bool familiar_host;
     /* An unlike message (see struct rpc_held_copy) has it, or the link's host. */
     bool unlike;
+    /* Of a sender or its domain: it sent outgoing mail of the wave, so it is never suggested. */
+    bool outgoing;
     /* Why it cannot be listed. */
     struct slice refusal;
 };

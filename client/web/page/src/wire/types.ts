@@ -937,6 +937,7 @@ export interface WaveBlock {
   earlier: number | null;
   suggested?: boolean;
   familiar_host?: boolean;
+  outgoing?: boolean;
   unlike?: boolean;
   refusal?: string;
 }

@@ -1328,8 +1328,8 @@ export const sentences = {
     'このメールのリンクやファイルがログにないため、ほかの送信者からのメールが漏れている可能性があります。',
   ],
   guess_own_sender: [
-    'The sender is one of yours. If this is a report, the mail in it was not read: drop that mail’s .eml file, or paste its headers.',
-    '送信者は組織内のアドレスです。これが報告メールの場合、元のメールは読み取れていません。元のメールの .eml ファイルをドロップするか、ヘッダーを貼り付けてください。',
+    'The sender is one of yours. If this is a report or a victim’s answer, the mail in it was not examined: drop that mail’s .eml file, or paste its headers.',
+    '送信者は組織内のアドレスです。これが報告メールや被害者の返信の場合、元のメールは調べていません。元のメールの .eml ファイルをドロップするか、ヘッダーを貼り付けてください。',
   ],
   guess_short_history: [
     'The logs begin only {n} {n:day|days} earlier, so common things may seem new.',
@@ -1474,6 +1474,10 @@ export const sentences = {
   contain_unlike: [
     'Include {n} with another sender and another subject (a guess)',
     '送信者も件名も異なる {n} 件も含める（推測）',
+  ],
+  contain_outgoing: [
+    'It sent outgoing mail, so it may be your own.',
+    '送信メールの送信元のため、自組織のものである可能性があります。',
   ],
   contain_block_unlike: [
     'Mail with another sender and another subject has it.',
