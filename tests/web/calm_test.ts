@@ -169,3 +169,16 @@ for (const { name: by, press, write } of hands) {
     });
   });
 }
+
+test('only an administrator sees the figures of a cloud that is not set up', async () => {
+  for (const [who, state, count] of [
+    ['admin', 'fresh cluster', 2],
+    ['analyst', 'full', 2],
+    ['analyst', 'fresh cluster', 0],
+  ] as const) {
+    await stage.visit({ who, state, at: 'overview' }, async page => {
+      await page.getByRole('heading', { name: 'Members' }).waitFor();
+      assert.equal(await page.locator('.facts, .balance').count(), count, `${who}, ${state}`);
+    });
+  }
+});

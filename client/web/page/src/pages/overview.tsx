@@ -335,6 +335,9 @@ export function OverviewPage() {
   if (!status) {
     return <Failed reply={reply} />;
   }
+  /* Others cannot set the cloud up, as in `muster try`. */
+  const showsCloud =
+    atLeast('admin') || status.registration.state !== 'disabled' || status.export.delivered > 0 || apiClient.value;
   return (
     <>
       <div class="head">
@@ -352,11 +355,11 @@ export function OverviewPage() {
           <a href="#/alerts">{t('alerts_are_open', { n: status.open_alerts })}</a>
         </div>
       ) : null}
-      <Facts status={status} />
+      {showsCloud && <Facts status={status} />}
       <LeftToDo status={status} />
       <div class="gap">
         <Appliances />
-        <ExportBalance balance={status.export} />
+        {showsCloud && <ExportBalance balance={status.export} />}
         <RetentionPanel />
         <BackupPanel backup={status.backup} />
         <div class="panel">
