@@ -750,7 +750,6 @@ static struct status read_line(struct mail_logs *logs, struct slice line, uint64
     struct mail_appliances *all = &logs->memory.appliances;
     logs->line = line;
     mail_appliances_continue(all, &frame);
-    all->continues_one = !all->is_open && (event.kind == MAIL_VERSION || event.kind == MAIL_OFFSET);
     logs->host = frame.host;
     logs->begins_file = event.kind == MAIL_LOG_BEGIN;
     if (all->is_open && event.kind != MAIL_VERSION && event.kind != MAIL_OFFSET &&

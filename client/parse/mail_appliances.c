@@ -268,22 +268,9 @@ void mail_appliances_resume(struct mail_appliances *all, const struct mail_logs_
     all->change_count = 0;
 }
 
-/* NULL if there are several. */
-static struct mail_appliance *find_only_current(struct mail_appliances *all)
-{
-    struct mail_appliance *found = NULL;
-    size_t count = 0;
-    for (size_t i = 0; i < all->count; i++) {
-        if (all->items[i].is_current) {
-            found = &all->items[i];
-            count++;
-        }
-    }
-    return count == 1 ? found : NULL;
-}
-
 void mail_appliances_continue(struct mail_appliances *all, struct mail_frame *frame)
 {
+    struct mail_appliance *appliance = &all->items[0];
     if (frame->host.data != frame->older_host.data && is_named(all, frame->older_host) &&
         !is_named(all, frame->host)) {
         frame->host = frame->older_host;
@@ -292,17 +279,14 @@ void mail_appliances_continue(struct mail_appliances *all, struct mail_frame *fr
         return;
     }
     all->continues_one = false;
-    struct mail_appliance *older = find_only_current(all);
-    struct mail_appliance *appliance = older;
-    if (older == NULL || all->count == MAIL_APPLIANCES_MAX ||
-        slice_equal(frame->host, frame->older_host) ||
-        !slice_equal(host_of(older), frame->older_host)) {
+    if (all->count != 1 || slice_equal(frame->host, frame->older_host) ||
+        !slice_equal(host_of(appliance), frame->older_host)) {
         return;
     }
     /* Lines without a host may still come, and keep their appliance. */
     if (frame->older_host.size == 0) {
         appliance = &all->items[all->count++];
-        *appliance = *older;
+        *appliance = all->items[0];
     }
     struct mail_logs_context *context = &appliance->context;
     const struct slice host = slice_cut(frame->host, MAIL_HOST_SIZE_MAX);

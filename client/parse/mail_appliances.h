@@ -78,7 +78,7 @@ struct mail_appliances {
     bool names_unknown; /* Without a serial, the host's name serves as one. */
     bool is_open;       /* Anybody may send lines: the hosts of `serials` have the first places. */
     uint64_t year;
-    /* Until the next line: a checkpoint or a header line gave one appliance, whose log this is. */
+    /* Until the first line: a checkpoint gave one appliance, whose log this is. */
     bool continues_one;
 };
 

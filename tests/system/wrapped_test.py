@@ -715,11 +715,8 @@ def test_older_checkpoint(world: World, cluster: Cluster) -> None:
             check_equal(f"{front}{options} ({done.stderr})",
                         [(one["serial"], one["start"]) for one in map(json.loads, done.stdout.splitlines())],
                         [(serial, "2025-06-03T09:45:00.000Z")])
-        for serial, options in [("K", []), ("L", ["--serial=Mail.Info=L" if older else "--serial=L"])]:
-            done = run(world, "muster-feed", "--print", "-q", *options, log)
-            check_equal(f"without a checkpoint: {front}{options} ({done.stderr})",
-                        [(one["serial"], one["start"]) for one in map(json.loads, done.stdout.splitlines())],
-                        [(serial, "2025-06-03T09:45:00.000Z")])
+        if older:
+            Printed(world, log, "--serial=Mail.Info=L").check("the option that 0.3.0 needed", 0, [("L", 1)])
         with log.open("a") as file:
             file.write(f"{front.replace('esa1', 'esa2')}{full(0, 'Start MID 2 ICID 0')}\n")
         Printed(world, log, f"--state={log}.state").check("a second sender", 0, [("K", 1), ("esa2", 2)])
