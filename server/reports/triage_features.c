@@ -531,6 +531,21 @@ static void add_sender_subject(struct triage_features *features, struct slice se
     add(features, &pair);
 }
 
+/* A new colleague's address would draw honest mail into the wave, and containing would delete it. A Reply-To
+ * elsewhere is the attacker's. */
+static void set_aside_own(struct triage_features *features, struct slice sender,
+                          struct slice reply_to)
+{
+    const bool is_reply_own =
+        triage_is_own(reply_to, &(struct codec_list){.items = &sender, .count = 1});
+    for (size_t i = 0; i < features->count; i++) {
+        struct rpc_triage_feature *feature = &features->items[i];
+        if (feature->used && (is_reply_own || !is_kind(feature, FEATURE_REPLY_TO))) {
+            set_aside(feature, "own");
+        }
+    }
+}
+
 void triage_features_find(struct triage_features *features)
 {
     struct report *report = features->report;
@@ -543,7 +558,11 @@ void triage_features_find(struct triage_features *features)
     if (!slice_equal(from, sender)) {
         add_header(features, FEATURE_FROM, from);
     }
-    add_header(features, FEATURE_REPLY_TO, address_of(report, record->reply_to, mail->reply_to));
+    const struct slice reply_to = address_of(report, record->reply_to, mail->reply_to);
+    add_header(features, FEATURE_REPLY_TO, reply_to);
+    if (features->is_sender_own) {
+        set_aside_own(features, sender, reply_to);
+    }
     add_links(features, FEATURE_HOST);
     add_files(features, &mail->files);
     add_files(features, &record->attachments);

@@ -342,20 +342,6 @@ static bool may_be_answer(const struct triage *triage, const struct triage_ident
            slice_equal(identity->record.direction, slice_of("outgoing"));
 }
 
-/* A new colleague's address would draw honest mail into the wave, and containing would delete it. */
-static void ignore_own_sender(struct triage_features *features)
-{
-    for (size_t i = 0; i < features->count; i++) {
-        struct rpc_triage_feature *feature = &features->items[i];
-        if (feature->used && (slice_equal(feature->kind, slice_of("sender")) ||
-                              slice_equal(feature->kind, slice_of("sender_domain")) ||
-                              slice_equal(feature->kind, slice_of("from")))) {
-            feature->used = false;
-            feature->why = slice_of("own");
-        }
-    }
-}
-
 /* ---- All together ---- */
 
 static void examine(struct triage *triage, const struct rpc_triage_query *asked,
@@ -369,14 +355,11 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
     struct triage_features *features = &triage->features;
     struct rpc_triage *out = triage->out;
     out->identified_by = slice_of(keys[identity->key]);
+    features->is_sender_own = may_be_answer(triage, identity);
     choose_period(triage, asked->since_ms);
     out->features = (struct codec_list){features->items, features->count};
     guess_if(triage, features->is_cut || features->mail->cut, "cut", 0);
-    const bool is_answer = may_be_answer(triage, identity);
-    guess_if(triage, is_answer || may_be_report(triage, identity), "own_sender", 0);
-    if (is_answer) {
-        ignore_own_sender(features);
-    }
+    guess_if(triage, features->is_sender_own || may_be_report(triage, identity), "own_sender", 0);
     if (!out->found) {
         for (size_t i = 0; i < features->count; i++) {
             features->items[i].used = false;

@@ -453,6 +453,9 @@ def own_replies(analyst: Analyst) -> None:
     check_equal("it may be a victim's answer: a warning, and none of the account's honest mail",
                 ("own_sender" in guesses(found), {one["mid"] for one in found["members"] if one["sender"] == oli}),
                 (True, set(ANSWERS.values())))
+    for address, is_used in (oli, False), ("oli@elsewhere.test", True):
+        features = analyst.ask(f"Reply-To: {address}\r\n{answer}")["features"]
+        check_equal(f"Reply-To {address}", any(one["used"] for one in features if one["kind"] == "reply_to"), is_used)
 
 
 def quoted_blocks(analyst: Analyst) -> None:
