@@ -122,6 +122,15 @@ static bool may_delete(struct apply *apply, const struct retention_row *retentio
 
 /* ---- Deleting ---- */
 
+static void note_misdated(struct removal *removal, const struct records_delete *command,
+                          uint64_t time_ms)
+{
+    if (time_ms > removal->now_ms || command->reason == DELETION_FUTURE) {
+        misdated_row_add(removal->inventory.txn, command->retention_class != RETENTION_MAIL,
+                         time_ms);
+    }
+}
+
 /* Returns how many of the records were pending. */
 static uint64_t remove_records(struct removal *removal, const struct records_delete *command)
 {
@@ -132,10 +141,7 @@ static uint64_t remove_records(struct removal *removal, const struct records_del
         const uint64_t sequence = records[i].sequence;
         struct record_row row;
         if (record_row_get(txn, sequence, &row)) {
-            if (row.observed_at_ms > removal->now_ms || command->reason == DELETION_FUTURE) {
-                misdated_row_add(txn, command->retention_class != RETENTION_MAIL,
-                                 row.observed_at_ms);
-            }
+            note_misdated(removal, command, row.observed_at_ms);
             removal_take(removal, sequence, &row);
             pending_count += sequence > txn->head->export.mark;
         }
