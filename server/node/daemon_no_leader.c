@@ -58,7 +58,6 @@ struct status daemon_no_leader(struct daemon *daemon)
             "`muster cluster token create` on a member, then `muster cluster join` here.");
     }
     consensus_status(daemon->consensus, raft);
-    bool leads = raft->event.role == CONSENSUS_LEADER;
     for (size_t i = 0; i < raft->member_count; i++) {
         const struct consensus_member *node = &raft->members[i];
         bool self = node->node_id == daemon->identity.node_id;
@@ -66,8 +65,8 @@ struct status daemon_no_leader(struct daemon *daemon)
             continue;
         }
         voters++;
-        if (self || (node->connected &&
-                     (!leads || node->heard_ms_ago <= daemon->config.election_timeout_ms))) {
+        /* The same test in every role: a leader that steps down must not take back what it said. */
+        if (self || node->connected) {
             reached++;
         } else {
             used =
@@ -75,7 +74,7 @@ struct status daemon_no_leader(struct daemon *daemon)
         }
     }
     /* A quorum has just voted for it, and has yet to answer its first entry. */
-    const bool is_just_elected = leads && !raft->event.ready;
+    const bool is_just_elected = raft->event.role == CONSENSUS_LEADER && !raft->event.ready;
     arena_release(&arena);
     if (voters > 0 && reached <= voters / 2 && !is_just_elected && !has_just_lost_leader(daemon)) {
         return no_quorum(daemon, reached, voters, down);
