@@ -87,8 +87,12 @@ static void on_check(uv_check_t *check)
     membership_step(daemon->membership);
     joiner_on_applied(daemon->joiner);
     arrivals_step(&life->arrivals, daemon, clock_monotonic_ms());
-    upkeep_step_chore(&life->upkeep, daemon, CHORE_COMPRESS);
-    deleter_step(&life->deleter, daemon, life->upkeep.chores[CHORE_COMPRESS].is_proposing);
+    /* Nothing is deleted for space that compressing would free. */
+    const bool may_delete = clock_monotonic_ms() >= life->deleter.next_at_ms;
+    upkeep_compress(&life->upkeep, daemon, may_delete);
+    if (may_delete) {
+        deleter_step(&life->deleter, daemon, life->upkeep.chores[CHORE_COMPRESS].is_proposing);
+    }
     review_callers(life);
     dispatch_early(daemon);
 }

@@ -10,6 +10,9 @@
 /* A block that loses a record to anything but records_delete is stored plain again. */
 #define REWIND_MS 600000
 
+/* Half of the default flush_delay_ms: most records then reach LMDB's file compressed. */
+#define GATHER_MS 25
+
 struct status compressor_next(struct compressor *compressor, struct store *store,
                               struct arena *arena, struct records_compress *out)
 {
@@ -19,6 +22,8 @@ struct status compressor_next(struct compressor *compressor, struct store *store
         compressor->rewind_at_ms = now_ms + REWIND_MS;
     }
     const struct status status = store_compress_work(store, arena, &compressor->position, out);
+    const bool has_caught_up = out->blocks.count < STORE_COMPRESS_BLOCKS_MAX;
+    compressor->gather_until_ms = has_caught_up ? now_ms + GATHER_MS : 0;
     return failed(status) || out->blocks.count > 0 ? status
                                                    : (struct status){.code = STATUS_NOT_FOUND};
 }

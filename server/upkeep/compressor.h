@@ -15,6 +15,8 @@ struct compressor {
     struct compress_position position;
     /* Monotonic. */
     uint64_t rewind_at_ms;
+    /* Monotonic. Until then, another command would be small. */
+    uint64_t gather_until_ms;
 };
 
 /* The next command, in `arena`. STATUS_NOT_FOUND if none is due. */

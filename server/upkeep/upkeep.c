@@ -216,3 +216,10 @@ void upkeep_step(struct upkeep *upkeep, struct daemon *daemon)
         upkeep_step_chore(upkeep, daemon, (enum chore_kind)i);
     }
 }
+
+void upkeep_compress(struct upkeep *upkeep, struct daemon *daemon, bool is_urgent)
+{
+    if (is_urgent || clock_monotonic_ms() >= upkeep->compressor.gather_until_ms) {
+        upkeep_step_chore(upkeep, daemon, CHORE_COMPRESS);
+    }
+}

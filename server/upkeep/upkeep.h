@@ -49,7 +49,11 @@ struct upkeep {
 /* With every tick. */
 void upkeep_step(struct upkeep *upkeep, struct daemon *daemon);
 
-/* One chore alone. Compressing must keep up with the feeds, so it also gets a turn after entries were applied. */
+/* One chore alone. */
 void upkeep_step_chore(struct upkeep *upkeep, struct daemon *daemon, enum chore_kind kind);
+
+/* After entries were applied, since compressing must keep up with the feeds. Each command costs all members a sync,
+ * so records gather for a moment, unless `is_urgent`. */
+void upkeep_compress(struct upkeep *upkeep, struct daemon *daemon, bool is_urgent);
 
 #endif
