@@ -196,6 +196,12 @@ void node_io_assemble(struct consensus *node);
 MUST_USE struct status node_io_open_peers(struct consensus *node,
                                           const struct consensus_options *options);
 void node_io_turn(struct consensus *node);
+
+/* An extra heartbeat of a leader; libraft has no call for one. `committed` is 0, or a committed entry that
+ * is still in memory and was the last one sent to this server. */
+void node_io_send_heartbeat(struct consensus *node, const struct raft_server *server,
+                            uint64_t round, raft_index committed);
+
 void node_io_answer_lost(struct consensus *node);
 void node_io_pass(struct consensus *node, struct raft_wire_message *message);
 

@@ -311,6 +311,31 @@ static int io_send(struct raft_io *io, struct raft_io_send *request,
     return 0;
 }
 
+static void heartbeat_on_sent(struct peer_send *send, struct status status)
+{
+    (void)status; /* A lost one is made up for by libraft's own, which say the same. */
+    free(send);
+}
+
+void node_io_send_heartbeat(struct consensus *node, const struct raft_server *server,
+                            uint64_t round, raft_index committed)
+{
+    struct peer_send *send = alloc_zeroed(1, sizeof *send);
+    struct raft_wire_message message = {
+        .raft = {.type = RAFT_IO_APPEND_ENTRIES,
+                 .server_id = server->id,
+                 .server_address = server->address,
+                 .append_entries = {.term = node->raft.current_term,
+                                    .prev_log_index = committed,
+                                    .prev_log_term = raft_view_term(&node->raft, committed),
+                                    .leader_commit = committed}},
+        .round = round,
+    };
+    if (send != NULL && failed(peers_send(node->peers, send, &message, heartbeat_on_sent))) {
+        free(send);
+    }
+}
+
 /* A leader of this or a later term spoke: note its round before libraft answers it. */
 static void note_leader(struct consensus *node, raft_term term, uint64_t round)
 {

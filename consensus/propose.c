@@ -17,6 +17,9 @@
 #include "base/fault.h"
 #include "node.h"
 
+/* Bytes of an entry that takes clearly longer to apply than a heartbeat takes to send and answer. */
+#define ANNOUNCED_SIZE_MIN ((size_t)16 << 10U)
+
 struct entry {
     struct raft_apply request;
     struct consensus *node;
@@ -238,6 +241,23 @@ struct status propose_apply_entry(struct consensus *node, uint64_t index, struct
     return machine->apply(machine->context, index, proposals->commands, count, proposals->outcomes);
 }
 
+/*
+ * libraft tells followers of a commit only with the next entry or heartbeat, and a follower applies before it
+ * acknowledges. So each write would wait while the followers apply the one before it. Told now, they
+ * apply beside the leader. The message is the heartbeat that libraft would send if one were due.
+ */
+static void announce_commit(struct consensus *node, raft_index index)
+{
+    const struct raft *raft = &node->raft;
+    for (unsigned i = 0; i < raft->configuration.n; i++) {
+        const struct raft_server *server = &raft->configuration.servers[i];
+        if (server->id != raft->id && server->role == RAFT_VOTER &&
+            raft->leader_state.progress[i].next_index == index + 1) {
+            node_io_send_heartbeat(node, server, node->reads.round, index);
+        }
+    }
+}
+
 int propose_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, void **result)
 {
     struct consensus *node = fsm->data;
@@ -250,6 +270,9 @@ int propose_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, void *
     }
     if (index <= machine->applied_index(machine->context)) {
         return 0; /* A replay: the store had it before the restart, or got it with an image. */
+    }
+    if (node_is_leader(node) && buffer->len >= ANNOUNCED_SIZE_MIN) {
+        announce_commit(node, index);
     }
     struct status status =
         propose_apply_entry(node, index, (struct slice){.data = buffer->base, .size = buffer->len});

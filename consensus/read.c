@@ -3,40 +3,11 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <stdlib.h>
-
-#include "base/alloc.h"
 #include "node.h"
 
-struct heartbeat {
-    struct peer_send send;
-};
-
-static void heartbeat_on_sent(struct peer_send *send, struct status status)
-{
-    (void)status; /* A lost one is made up for by libraft's own, which carry the round as well. */
-    free(send->context);
-}
-
-/* libraft has no call for an extra heartbeat: this one goes past it. */
 static void send_round(void *context, const struct raft_server *server, uint64_t round)
 {
-    struct consensus *node = context;
-    struct heartbeat *heartbeat = alloc_zeroed(1, sizeof *heartbeat);
-    if (heartbeat == NULL) {
-        return;
-    }
-    struct raft_wire_message message = {
-        .raft = {.type = RAFT_IO_APPEND_ENTRIES,
-                 .server_id = server->id,
-                 .server_address = server->address,
-                 .append_entries = {.term = node->raft.current_term}},
-        .round = round,
-    };
-    heartbeat->send.context = heartbeat;
-    if (failed(peers_send(node->peers, &heartbeat->send, &message, heartbeat_on_sent))) {
-        free(heartbeat);
-    }
+    node_io_send_heartbeat(context, server, round, 0);
 }
 
 static uint64_t echoed(void *context, raft_id id)

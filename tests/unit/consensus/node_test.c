@@ -90,6 +90,20 @@ static void test_three(void **state)
     }
 }
 
+static void test_followers_apply_a_large_entry_without_a_heartbeat(void **state)
+{
+    (void)state;
+    make_patient(3);
+    cluster_start(&cluster, 3);
+    cluster_wait_agreed(&cluster);
+    raft_set_heartbeat_timeout(&cluster.nodes[0].consensus->raft, 10 * PATIENCE_MS);
+    const uint64_t term = cluster.nodes[0].event.term;
+    CHECK_U64(cluster_propose(&cluster, 0, 1, 40000, NULL), 1);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(cluster.nodes[2].state.count, 1);
+    CHECK_U64(cluster.nodes[2].event.term, term);
+}
+
 /* Who was held up itself has no reason to think that its leader is gone, or its followers. */
 static void test_held_up(void **state)
 {
@@ -861,6 +875,8 @@ int main(void)
         cmocka_unit_test_teardown(test_alone, remove_cluster),
         cmocka_unit_test_teardown(test_restart, remove_cluster),
         cmocka_unit_test_teardown(test_three, remove_cluster),
+        cmocka_unit_test_teardown(test_followers_apply_a_large_entry_without_a_heartbeat,
+                                  remove_cluster),
         cmocka_unit_test_teardown(test_held_up, remove_cluster),
         cmocka_unit_test_teardown(test_long_off, remove_cluster),
         cmocka_unit_test_teardown(test_refusals, remove_cluster),
