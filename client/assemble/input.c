@@ -139,6 +139,15 @@ struct status input_checkpoint(struct input *input, uint64_t unsafe_position, ui
     return status;
 }
 
+void input_begin_file(struct input *input)
+{
+    if (input->lines != NULL) {
+        mail_appliances_end_header(&input->lines->appliances, input->lines->reader.line_start);
+    } else {
+        mail_logs_begin_file(input->mail_logs);
+    }
+}
+
 void input_stop_awaiting(struct input *input)
 {
     if (input->mail_logs != NULL) {

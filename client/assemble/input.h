@@ -64,6 +64,9 @@ MUST_USE struct status input_flush(struct input *input);
 MUST_USE struct status input_checkpoint(struct input *input, uint64_t unsafe_position,
                                         uint64_t *position, struct buffer *saved);
 
+/* The next chunk is the first of a file. */
+void input_begin_file(struct input *input);
+
 /* See mail_logs_stop_awaiting(). */
 void input_stop_awaiting(struct input *input);
 

@@ -107,10 +107,13 @@ struct status line_log_other(struct line_log *log, struct slice line)
         return status;
     }
     if (event.kind == MAIL_VERSION) {
-        return mail_appliances_name(&log->appliances, event.text, log->position, &log->appliance);
+        status = mail_appliances_name(&log->appliances, event.text, log->position, &log->appliance);
+    } else {
+        mail_appliances_set_offset(&log->appliances, log->appliance, &event, log->position);
     }
-    mail_appliances_set_offset(&log->appliances, log->appliance, &event, log->position);
-    return OK;
+    mail_appliances_begin_header(&log->appliances, log->appliance, &frame, event.kind,
+                                 log->position);
+    return status;
 }
 
 /* A line without a record belongs to its host's appliance, or to that of the host's last record. */

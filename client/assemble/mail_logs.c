@@ -733,6 +733,28 @@ static struct status on_appliance_line(struct mail_logs *logs, const struct mail
     return failed(status) ? status : on_event(logs, event);
 }
 
+/* A header line, or an appliance's first line after one. Other lines are spared these copies of a status. */
+static struct status on_header_or_first_line(struct mail_logs *logs, const struct mail_frame *frame,
+                                             struct mail_event *event)
+{
+    struct mail_memory *memory = &logs->memory;
+    struct status status = OK;
+    if (!mail_frame_has_own_host(frame) &&
+        (event->has_mid || event->kind >= MAIL_ICID_NEW || event->kind == MAIL_OFFSET)) {
+        status = mail_appliances_apply_header(&memory->appliances, memory->line_start,
+                                              &memory->appliance);
+    }
+    if (failed(status)) {
+        return pass_over(logs, status);
+    }
+    status = on_appliance_line(logs, frame, event);
+    if (event->kind == MAIL_VERSION || event->kind == MAIL_OFFSET) {
+        mail_appliances_begin_header(&memory->appliances, memory->appliance, frame, event->kind,
+                                     memory->line_start);
+    }
+    return status;
+}
+
 static struct status read_line(struct mail_logs *logs, struct slice line, uint64_t start)
 {
     struct mail_frame frame;
@@ -766,6 +788,10 @@ static struct status read_line(struct mail_logs *logs, struct slice line, uint64
     if (failed(status)) {
         return pass_over(logs, status);
     }
+    if (event.kind == MAIL_VERSION || event.kind == MAIL_OFFSET ||
+        (!logs->memory.appliance->has_met_header && !mail_frame_has_own_host(&frame))) {
+        return on_header_or_first_line(logs, &frame, &event);
+    }
     return on_appliance_line(logs, &frame, &event);
 }
 
@@ -797,6 +823,11 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
 struct status mail_logs_read(struct mail_logs *logs, struct slice chunk)
 {
     return line_reader_read(&logs->reader, chunk);
+}
+
+void mail_logs_begin_file(struct mail_logs *logs)
+{
+    mail_appliances_end_header(&logs->memory.appliances, logs->reader.line_start);
 }
 
 struct status mail_logs_flush(struct mail_logs *logs)
@@ -870,6 +901,7 @@ struct status mail_logs_configure(const struct mail_logs_options *options,
     appliances->names_unknown = options->names_unknown;
     appliances->is_open = options->is_open;
     appliances->year = options->year;
+    appliances->on_guess = options->on_guess;
     mail_appliances_resume(appliances, &options->contexts);
     /* The next file of a folder may be another appliance's. */
     appliances->continues_one = options->contexts.count == 1 &&

@@ -88,6 +88,8 @@ struct mail_logs_options {
     /* Gets each line, after its records. May be NULL. */
     void (*on_line)(void *context, const struct mail_line *line);
     void *line_context;
+
+    mail_guess_fn on_guess; /* May be NULL. */
 };
 
 static inline void mail_logs_unnamed(const struct mail_logs_options *options, struct slice host,
@@ -145,6 +147,9 @@ void mail_logs_destroy(struct mail_logs *logs); /* Takes NULL. */
 
 /* Fails with STATUS_NO_MEMORY, or as the callback did; the object can then only be destroyed. */
 MUST_USE struct status mail_logs_read(struct mail_logs *logs, struct slice chunk);
+
+/* The next chunk is the first of a file. */
+void mail_logs_begin_file(struct mail_logs *logs);
 
 /* The end of input: gives out all that is open, as incomplete. */
 MUST_USE struct status mail_logs_finish(struct mail_logs *logs);

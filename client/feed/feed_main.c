@@ -441,6 +441,9 @@ static struct status take_chunk(struct feed *feed, struct slice chunk)
     if (!failed(status) && !feed->is_begun) {
         status = judge(feed, chunk);
     }
+    if (feed->follow != NULL && log_follow_begins_file(feed->follow, chunk)) {
+        input_begin_file(feed->input);
+    }
     if (!failed(status)) {
         status = input_read(feed->input, chunk);
     }
@@ -714,6 +717,7 @@ static struct status open_log(struct feed *feed)
     struct buffer context = {0};
     uint64_t position = 0;
     struct status status = OK;
+    feed->options.mail_logs.on_guess = feed_unnamed_on_guess;
     feed->is_format_open = !feed->options.format_is_given && feed->options.syslog.door_count == 0;
     if (feed->options.follow && !feed->options.dry_run) {
         feed_report_name(&feed->report, feed->options.path);

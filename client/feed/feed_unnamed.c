@@ -83,6 +83,29 @@ static void on_line(void *context, struct slice host, struct slice line)
                   fate, failed(status) ? status.message : unnamed->path);
 }
 
+void feed_unnamed_on_guess(enum mail_guess guess, const struct mail_logs_context *sender)
+{
+    if (guess == MAIL_GUESS_HEADER && sender->host[0] == '\0') {
+        (void)fputs("muster-feed: warning: lines without a sender get the serial number and time "
+                    "zone of a header that has one. "
+                    "If they are another gateway's, read them by themselves, with --serial.\n",
+                    stderr);
+    } else if (guess == MAIL_GUESS_HEADER) {
+        (void)fprintf(
+            stderr,
+            "muster-feed: warning: header lines without a sender are taken for those of %s. "
+            "If they are another's, give --serial SENDER=NUMBER and --timezone SENDER=ZONE for "
+            "each sender.\n",
+            sender->host);
+    } else {
+        (void)fprintf(stderr,
+                      "muster-feed: warning: the sender %s counts as an appliance of its own. If "
+                      "several senders "
+                      "are relays of one gateway, give each the same number: --serial %s=NUMBER\n",
+                      sender->host, sender->host);
+    }
+}
+
 static struct status on_record(void *context, const struct message_record *record,
                                uint64_t position)
 {

@@ -36,4 +36,7 @@ MUST_USE struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct fe
 MUST_USE struct status feed_unnamed_sync(struct feed_unnamed *unnamed);
 void feed_unnamed_close(struct feed_unnamed *unnamed);
 
+/* Warns of the guess, with its remedy. */
+void feed_unnamed_on_guess(enum mail_guess guess, const struct mail_logs_context *sender);
+
 #endif

@@ -10,6 +10,8 @@
 
 #include "line_reader.h"
 
+#define UNKNOWN_SERIAL "unknown"
+
 static struct slice host_of(const struct mail_appliance *appliance)
 {
     return slice_of(appliance->context.host);
@@ -38,16 +40,22 @@ void mail_appliances_note(struct mail_appliances *all, const struct mail_applian
     all->change_count++;
 }
 
-void mail_appliances_set_offset(struct mail_appliances *all, struct mail_appliance *appliance,
-                                const struct mail_event *event, uint64_t position)
+static void set_offset(struct mail_appliances *all, struct mail_appliance *appliance,
+                       int64_t offset_s, uint64_t position)
 {
     struct mail_logs_context *context = &appliance->context;
-    int64_t offset_s = event->flag ? -(int64_t)event->number : (int64_t)event->number;
     if (!context->has_offset || context->utc_offset_s != offset_s) {
         mail_appliances_note(all, appliance, position);
         context->has_offset = true;
         context->utc_offset_s = offset_s;
     }
+}
+
+void mail_appliances_set_offset(struct mail_appliances *all, struct mail_appliance *appliance,
+                                const struct mail_event *event, uint64_t position)
+{
+    set_offset(all, appliance, event->flag ? -(int64_t)event->number : (int64_t)event->number,
+               position);
 }
 
 /* Its number is that of the first one with the same serial. */
@@ -87,7 +95,7 @@ static struct status add(struct mail_appliances *all, struct slice host, uint64_
     (void)slice_to_text(host, appliance->context.host, sizeof(appliance->context.host));
     appliance->is_given = serial.size > 0;
     if (serial.size == 0 && all->names_unknown) {
-        serial = host.size > 0 ? host : slice_of("unknown");
+        serial = host.size > 0 ? host : slice_of(UNKNOWN_SERIAL);
     }
     (void)slice_to_text(serial, appliance->context.serial, sizeof(appliance->context.serial));
     appliance->is_current = true;
@@ -192,6 +200,145 @@ struct status mail_appliances_name(struct mail_appliances *all, struct slice ser
     return status;
 }
 
+void mail_appliances_begin_header(struct mail_appliances *all, struct mail_appliance *appliance,
+                                  const struct mail_frame *frame, enum mail_event_kind kind,
+                                  uint64_t position)
+{
+    const size_t index = (size_t)(appliance - all->items);
+    appliance->has_own_header |= kind == MAIL_VERSION;
+    if (all->is_open || mail_frame_has_own_host(frame)) {
+        return;
+    }
+    if (kind == MAIL_VERSION || all->header.index != index || all->header.end <= position) {
+        all->header = (struct mail_header){index, position, UINT64_MAX, kind == MAIL_VERSION};
+    }
+    for (size_t i = 0; i < all->count; i++) {
+        all->items[i].has_met_header = false;
+    }
+}
+
+void mail_appliances_end_header(struct mail_appliances *all, uint64_t position)
+{
+    if (position < all->header.end) {
+        all->header.end = position;
+    }
+}
+
+static bool has_hostless_header(const struct mail_appliances *all, uint64_t position)
+{
+    return all->header.begin <= position && position < all->header.end &&
+           host_of(&all->items[all->header.index]).size == 0;
+}
+
+/* Whether the options or earlier lines give `serial` to another host, and the options not to this one. */
+static bool is_taken(const struct mail_appliances *all, struct slice serial, struct slice host)
+{
+    bool taken = false;
+    for (size_t i = 0; i < all->serial_count; i++) {
+        taken |= slice_equal(all->serials[i].serial, serial);
+    }
+    for (size_t i = 0; i < all->count; i++) {
+        const struct mail_appliance *other = &all->items[i];
+        taken |= host_of(other).size > 0 && !mail_host_is_same(host_of(other), host) &&
+                 slice_equal(slice_of(other->context.serial), serial);
+    }
+    return taken && !slice_equal(mail_appliances_given(all, host), serial);
+}
+
+static void report_guess(const struct mail_appliances *all, enum mail_guess guess,
+                         const struct mail_appliance *sender)
+{
+    if (all->on_guess != NULL) {
+        all->on_guess(guess, &sender->context);
+    }
+}
+
+static bool has_other_host(const struct mail_appliances *all,
+                           const struct mail_appliance *appliance)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        const struct slice host = host_of(&all->items[i]);
+        if (host.size > 0 && !mail_host_is_same(host, host_of(appliance))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Nothing else tells that a second sender goes by its name: its lines are not refused. */
+static void check_relay(struct mail_appliances *all, const struct mail_appliance *sender)
+{
+    if (!all->has_guessed_no_relay && all->names_unknown && !sender->is_given &&
+        strcmp(sender->context.serial, sender->context.host) == 0 && has_other_host(all, sender)) {
+        all->has_guessed_no_relay = true;
+        report_guess(all, MAIL_GUESS_NO_RELAY, sender);
+    }
+}
+
+static bool may_take_header(const struct mail_appliances *all, const struct mail_appliance *sender,
+                            struct slice serial)
+{
+    const struct mail_appliance *header = &all->items[all->header.index];
+    if (sender->has_own_header) {
+        return false;
+    }
+    if (host_of(sender).size == 0) {
+        return !has_other_host(all, header);
+    }
+    return host_of(header).size == 0 && !is_taken(all, serial, host_of(sender));
+}
+
+static void copy_time(struct mail_appliances *all, const struct mail_appliance *source,
+                      struct mail_appliance *sender, uint64_t position)
+{
+    if (source->context.has_offset) {
+        set_offset(all, sender, source->context.utc_offset_s, position);
+    }
+    /* A line without a year is dated near the line before. */
+    if (source->has_time && !sender->has_time) {
+        sender->has_time = true;
+        sender->now_ms = source->now_ms;
+    }
+}
+
+struct status mail_appliances_apply_header(struct mail_appliances *all, uint64_t position,
+                                           struct mail_appliance **sender)
+{
+    if ((*sender)->has_met_header || all->is_open) {
+        return OK;
+    }
+    const struct mail_appliance *header = &all->items[all->header.index];
+    const struct slice serial = slice_of(all->header.has_serial ? header->context.serial : "");
+    if (position < all->header.end && (*sender)->number == header->number) {
+        copy_time(all, header, *sender, position);
+    } else if (position < all->header.end && may_take_header(all, *sender, serial)) {
+        struct status status =
+            serial.size == 0 ? OK : mail_appliances_name(all, serial, position, sender);
+        if (failed(status)) {
+            return status;
+        }
+        copy_time(all, header, *sender, position);
+        report_guess(all, MAIL_GUESS_HEADER, *sender);
+    } else if (!(*sender)->context.has_offset) {
+        /* A relay whose first line comes in a later file or run. */
+        copy_time(all, &all->items[(*sender)->number], *sender, position);
+    }
+    (*sender)->has_met_header = true;
+    check_relay(all, *sender);
+    return OK;
+}
+
+static void move_hostless(struct mail_logs_contexts *contexts, size_t index)
+{
+    for (size_t i = 0; i < contexts->count; i++) {
+        if (i != index && contexts->items[i].host[0] == '\0') {
+            const struct mail_logs_context other = contexts->items[index];
+            contexts->items[index] = contexts->items[i];
+            contexts->items[i] = other;
+        }
+    }
+}
+
 void mail_appliances_at(struct mail_appliances *all, uint64_t position,
                         struct mail_logs_contexts *out)
 {
@@ -216,6 +363,9 @@ void mail_appliances_at(struct mail_appliances *all, uint64_t position,
         }
     }
     out->count = out->count == 0 ? 1 : out->count;
+    if (!all->is_open) {
+        move_hostless(out, has_hostless_header(all, position) ? out->count - 1 : 0);
+    }
 }
 
 /* Whether a checkpoint knows nothing of a host, or a serial that the options now give to another. */
@@ -242,6 +392,16 @@ static struct mail_appliance *place_for(struct mail_appliances *all,
     return failed(status) ? NULL : appliance;
 }
 
+static void resume_header(struct mail_appliances *all, const struct mail_appliance *appliance)
+{
+    const char *serial = appliance->context.serial;
+    const bool has_serial = serial[0] != '\0' && strcmp(serial, UNKNOWN_SERIAL) != 0;
+    if (has_serial || appliance->context.has_offset) {
+        all->header =
+            (struct mail_header){(size_t)(appliance - all->items), 0, UINT64_MAX, has_serial};
+    }
+}
+
 void mail_appliances_resume(struct mail_appliances *all, const struct mail_logs_contexts *contexts)
 {
     struct mail_appliance *appliance = NULL;
@@ -265,6 +425,9 @@ void mail_appliances_resume(struct mail_appliances *all, const struct mail_logs_
         appliance->context.has_offset = context->has_offset;
         number_appliance(all, appliance);
     }
+    if (appliance != NULL && host_of(appliance).size == 0) {
+        resume_header(all, appliance);
+    }
     all->change_count = 0;
 }
 
@@ -285,6 +448,9 @@ void mail_appliances_continue(struct mail_appliances *all, struct mail_frame *fr
     }
     /* Lines without a host may still come, and keep their appliance. */
     if (frame->older_host.size == 0) {
+        if (is_taken(all, slice_of(appliance->context.serial), frame->host)) {
+            return;
+        }
         appliance = &all->items[all->count++];
         *appliance = all->items[0];
     }

@@ -7,6 +7,12 @@
  * from a header line of that host or from the options. Hosts are taken for one appliance only if the
  * options give them one serial, or if one name is the other with its domain.
  *
+ * The sender that a collector puts before a line counts as its host, but may be a relay, and may be missing from the
+ * header lines. So until the next header or file:
+ *   - a header without a host holds for the first sender that follows, unless another host has its serial;
+ *   - the header of a log's only sender holds for lines without a host;
+ *   - a header's offset holds for each sender that has its serial.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef MAIL_APPLIANCES_H
@@ -34,7 +40,8 @@ struct mail_logs_context {
     int64_t quarter;
 };
 
-/* Of all appliances, as a checkpoint keeps them. */
+/* Of all appliances, as a checkpoint keeps them. The one without a host is the last while its header holds:
+ * 0.3.0 would refuse a new field. */
 struct mail_logs_contexts {
     struct mail_logs_context items[MAIL_APPLIANCES_MAX];
     size_t count;
@@ -57,6 +64,8 @@ struct mail_appliance {
     bool has_time;
     bool is_current; /* New lines of the host are its. */
     bool is_given;   /* Its serial is from the options, whatever the log says. */
+    bool has_own_header;
+    bool has_met_header; /* The last header was applied to it, or is another's. */
 };
 
 struct mail_context_change {
@@ -64,6 +73,21 @@ struct mail_context_change {
     size_t index;
     struct mail_appliance before;
 };
+
+/* The last header lines that had no host, or only a collector's sender. */
+struct mail_header {
+    size_t index;   /* Of their appliance. */
+    uint64_t begin; /* Positions between which they hold. */
+    uint64_t end;
+    bool has_serial;
+};
+
+/* What was assumed of a collector's sender. */
+enum mail_guess {
+    MAIL_GUESS_HEADER,   /* A header is the lines', though only one of them has the sender. */
+    MAIL_GUESS_NO_RELAY, /* It is another appliance than the senders before it. */
+};
+typedef void (*mail_guess_fn)(enum mail_guess guess, const struct mail_logs_context *sender);
 
 struct mail_appliances {
     struct mail_appliance items[MAIL_APPLIANCES_MAX];
@@ -80,6 +104,9 @@ struct mail_appliances {
     uint64_t year;
     /* Until the first line: a checkpoint gave one appliance, whose log this is. */
     bool continues_one;
+    struct mail_header header;
+    mail_guess_fn on_guess; /* May be NULL. */
+    bool has_guessed_no_relay;
 };
 
 /* "esa1", "ESA1" and "esa1.example.com" are one machine. */
@@ -126,5 +153,23 @@ void mail_appliances_resume(struct mail_appliances *all, const struct mail_logs_
  * Where the options name only what 0.3.0 took for the host, that stays the frame's host.
  */
 void mail_appliances_continue(struct mail_appliances *all, struct mail_frame *frame);
+
+/* Call after the header line at `position` was applied to `appliance`. */
+void mail_appliances_begin_header(struct mail_appliances *all, struct mail_appliance *appliance,
+                                  const struct mail_frame *frame, enum mail_event_kind kind,
+                                  uint64_t position);
+
+/* Another file begins at `position`. */
+void mail_appliances_end_header(struct mail_appliances *all, uint64_t position);
+
+/* Call for a line of traffic without a host of its own. May replace `*sender`, and fails, as
+ * mail_appliances_name() does. */
+MUST_USE struct status mail_appliances_apply_header(struct mail_appliances *all, uint64_t position,
+                                                    struct mail_appliance **sender);
+
+static inline bool mail_frame_has_own_host(const struct mail_frame *frame)
+{
+    return frame->host.size > 0 && frame->host.data == frame->older_host.data;
+}
 
 #endif

@@ -209,6 +209,9 @@ void siem_rows_offer(struct siem_rows *rows, struct siem_column column, struct s
         column.rank = SIEM_RANK_YEARLESS;
     }
     if (column.field == SIEM_HOST) {
+        if (strcmp(columns[COUNT(columns) - column.rank].name, "location") == 0) {
+            rows->path_hash = scan_hash(value);
+        }
         value = without_port(value);
     }
     if (column.rank <= rows->ranks[column.field] || is_placeholder(value) ||
@@ -227,6 +230,7 @@ void siem_rows_clear(struct siem_rows *rows)
         buffer_clear(&rows->values[i]);
         rows->ranks[i] = 0;
     }
+    rows->path_hash = 0;
     rows->is_oversized = false;
     rows->has_other_text = false;
     rows->has_second_line = false;
@@ -245,7 +249,8 @@ void siem_rows_end(struct siem_rows *rows)
 {
     unbreak_blanks(&rows->values[SIEM_LINE]);
     struct siem_row row = {.line = buffer_slice(&rows->values[SIEM_LINE]),
-                           .time = buffer_slice(&rows->values[SIEM_TIME])};
+                           .time = buffer_slice(&rows->values[SIEM_TIME]),
+                           .path_hash = rows->path_hash};
     if (!has_splunk_source(rows)) {
         row.host = buffer_slice(&rows->values[SIEM_HOST]);
     }

@@ -38,6 +38,7 @@ struct siem_row {
     struct slice line;
     struct slice time;
     struct slice host;
+    uint64_t path_hash; /* Of the file that Wazuh has read the line from; 0: unknown. */
 };
 
 /* `row` is valid during the call only. */
@@ -56,6 +57,7 @@ struct siem_rows {
 
     struct buffer values[SIEM_FIELD_COUNT];
     unsigned ranks[SIEM_FIELD_COUNT];
+    uint64_t path_hash;
     bool is_oversized;
     bool has_other_text;
     bool has_second_line;

@@ -21,6 +21,10 @@ struct walk {
     struct log_member member;
     uint64_t litter_count;
     uint64_t hidden_count;
+    /* Wazuh's "location": of the row being read, and of the last new message without a host. */
+    uint64_t path_hash;
+    uint64_t last_path_hash;
+    bool has_several_paths;
 
     /* Of the export being read. */
     struct siem_rows rows;
@@ -69,12 +73,18 @@ static struct status on_line(void *context, const struct siem_line *line)
     if (line->lacks_time || line->what.kind == LOG_KIND_WRAPPED) {
         return OK;
     }
+    if (walk->path_hash != 0 && line->host.size == 0 && line->what.event.kind == MAIL_START) {
+        walk->has_several_paths |=
+            walk->last_path_hash != 0 && walk->last_path_hash != walk->path_hash;
+        walk->last_path_hash = walk->path_hash;
+    }
     return walk->visitor->on_line(walk->visitor->context, line);
 }
 
 static struct status on_row(void *context, const struct siem_row *row)
 {
     struct walk *walk = context;
+    walk->path_hash = row->path_hash;
     return siem_line_split(row, &walk->room, walk, on_line);
 }
 
@@ -308,6 +318,12 @@ struct status log_contents_walk(int file, const struct log_contents_visitor *vis
         status = fail(STATUS_IO, "interrupted while unpacking");
     }
     walk->member.path = "";
+    if (walk->has_several_paths) {
+        skip(walk, LOG_SKIP_ASIDE,
+             "warning: rows without a host come from several files (\"location\"). If those are of "
+             "several gateways, "
+             "messages with the same MID are merged: export each gateway by itself");
+    }
     skip_some(walk, LOG_SKIP_NO_LOG, "files of a file manager, which are not read",
               walk->litter_count);
     skip_some(walk, LOG_SKIP_UNREADABLE,

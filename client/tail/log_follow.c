@@ -84,6 +84,14 @@ uint64_t log_follow_position(const struct log_follow *follow)
     return follow->segments[follow->segment_count - 1].base + follow->offset;
 }
 
+bool log_follow_begins_file(const struct log_follow *follow, struct slice chunk)
+{
+    if (follow->stage != NULL && follow->offset > chunk.size) {
+        return log_stage_begins_file(follow->stage, follow->offset - chunk.size);
+    }
+    return follow->offset == chunk.size;
+}
+
 const struct log_follow_counts *log_follow_counts(struct log_follow *follow)
 {
     follow->counts.cuts =

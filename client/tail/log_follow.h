@@ -107,6 +107,9 @@ uint64_t log_follow_position(const struct log_follow *follow);
  * says, or with STATUS_FULL if the last checkpoint lies LOG_CHECKPOINT_FILES_MAX files back. */
 MUST_USE struct status log_follow_read(struct log_follow *follow, struct slice *out);
 
+/* Whether the chunk that was just read is the first of a file, or of an archive's member. */
+bool log_follow_begins_file(const struct log_follow *follow, struct slice chunk);
+
 /* Remember that reading must go on at `position`, which must not be before that of the last call.
  * Nothing is written if there is no checkpoint file. Earlier files may be removed even if writing
  * fails: on a full disk, that is what makes the next call succeed. */

@@ -349,15 +349,10 @@ uint64_t log_stage_size(const struct log_stage *stage)
     return stage->size;
 }
 
-struct status log_stage_read(const struct log_stage *stage, uint64_t offset, char *out, size_t size,
-                             size_t *got)
+static const struct piece *get_piece(const struct log_stage *stage, uint64_t offset)
 {
     size_t low = 0;
     size_t high = stage->piece_count;
-    *got = 0;
-    if (offset >= stage->size) {
-        return OK;
-    }
     while (high - low > 1) {
         const size_t middle = low + (high - low) / 2;
         if (stage->pieces[middle].begin <= offset) {
@@ -366,7 +361,22 @@ struct status log_stage_read(const struct log_stage *stage, uint64_t offset, cha
             high = middle;
         }
     }
-    const struct piece *piece = &stage->pieces[low];
+    return &stage->pieces[low];
+}
+
+bool log_stage_begins_file(const struct log_stage *stage, uint64_t offset)
+{
+    return offset < stage->size && get_piece(stage, offset)->begin == offset;
+}
+
+struct status log_stage_read(const struct log_stage *stage, uint64_t offset, char *out, size_t size,
+                             size_t *got)
+{
+    *got = 0;
+    if (offset >= stage->size) {
+        return OK;
+    }
+    const struct piece *piece = get_piece(stage, offset);
     const uint64_t left = piece->begin + piece->size - offset;
     *got = left < size ? (size_t)left : size;
     return log_scratch_read(&stage->scratch, piece->offset + offset - piece->begin, out, *got);

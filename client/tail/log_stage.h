@@ -34,6 +34,8 @@ void log_stage_destroy(struct log_stage *stage); /* Takes NULL. */
 
 uint64_t log_stage_size(const struct log_stage *stage);
 
+bool log_stage_begins_file(const struct log_stage *stage, uint64_t offset);
+
 /* Up to `size` bytes of the text from `offset` on; 0 at its end. */
 MUST_USE struct status log_stage_read(const struct log_stage *stage, uint64_t offset, char *out,
                                       size_t size, size_t *got);

@@ -457,6 +457,9 @@ def test_mixtures(world: World) -> None:
             ("a reset", starts([7, 8, 9, 1, 2, 3]), False), ("files with headers", turns, False),
             ("newest first", "".join(starts(range(1, 8)).splitlines(True)[::-1]), False)]:
         check_equal(name, "seem to be those of several gateways" in Printed(world, log).said, is_mixed)
+    for places, is_mixed in (["/a", "/b"], True), (["/a", "/a"], False), (["192.0.2.1", "192.0.2.2"], False):
+        log = lines({"full_log": full(at, "Start MID 1 ICID 0"), "location": place} for at, place in enumerate(places))
+        check_equal(f"Wazuh's JSON from {places}", "from several files" in Printed(world, log).said, is_mixed)
 
 
 def test_epochs(world: World) -> None:
@@ -722,6 +725,58 @@ def test_older_checkpoint(world: World, cluster: Cluster) -> None:
         Printed(world, log, f"--state={log}.state").check("a second sender", 0, [("K", 1), ("esa2", 2)])
 
 
+def test_headers_without_sender(world: World, cluster: Cluster) -> None:
+    def line(sender: str, text: str) -> str:
+        return (f"Jun  3 10:00:00 {sender} " if sender else "") + full(0, text) + "\n"
+
+    def header(serial: str, hours: int, sender: str = "") -> str:
+        return line(sender, f"Version: 15.0.0-104 SN: {serial}") + line(
+            sender, f"Time offset from UTC: {hours * 3600} seconds")
+
+    def mail(sender: str, mid: int) -> str:
+        return line(sender, f"Start MID {mid} ICID 0") + line(sender, f"Message finished MID {mid} done")
+
+    def read(*arguments: object) -> tuple[str, str]:
+        """Serial number and hour in UTC of each MID, and the warnings."""
+        done = run(world, "muster-feed", "--print", "-q", "--default-timezone=UTC", *arguments)
+        records = sorted(map(json.loads, done.stdout.splitlines()), key=lambda one: one["mid"])
+        return " ".join(f"{one['serial']}@{one['start'][11:13]}" for one in records), done.stderr
+
+    first, two, relays = header("K", 1), mail("a", 1) + mail("b", 2), ["--serial=a=K", "--serial=b=K"]
+    for name, texts, options, expected, warning in [
+            ("one sender", [first + mail("a", 1)], [], "K@09", "taken for those of a"),
+            ("one serial", [first + mail("a", 1)], ["--serial=L"], "L@09", ""),
+            ("the reverse", [header("K", 1, "a") + mail("", 1)], [], "K@09", "lines without a sender get"),
+            ("two senders", [first + two], [], "K@09 b@10", "same number: --serial b=NUMBER"),
+            ("another's serial", [first + two], ["--serial=b=K"], "a@10 K@09", ""),
+            ("two relays", [first + two], relays, "K@09 K@09", ""),
+            ("a relay's header", [header("K", 1, "a") + two], relays, "K@09 K@09", ""),
+            ("summer", [first + mail("a", 1) + header("K", 2) + mail("a", 2)], [], "K@09 K@08", "taken for"),
+            ("two gateways", [first + mail("a", 1), header("L", 2) + mail("a", 2)], [], "K@09 L@08", "taken for"),
+            ("its own header", [header("L", 2, "a") + first + mail("a", 1)], [], "L@08", ""),
+            ("the next file", [first, mail("a", 1)], [], "a@10", "")]:
+        folder = pathlib.Path(world.directory, name)
+        folder.mkdir()
+        with zipfile.ZipFile(f"{folder}.zip", "w") as archive:
+            for number, text in enumerate(texts):
+                path = write(folder / f"mail.@20250603T10000{number}.s", text)
+                os.utime(path, (SECOND, SECOND))
+                archive.write(path, path.name)
+        for source in folder, f"{folder}.zip":
+            found, said = read(*options, source)
+            check_equal(f"{source} ({said})", (found, warning in said, bool(said)), (expected, True, bool(warning)))
+    yearless = first + mail("a", 1).replace(" 2025", "")
+    check_equal("the header's year", Printed(world, yearless, "--year=2026").fields("start"), [(iso(0),)])
+    kiwi = two.replace("Jun  3 10:00:00 a ", "2025-06-03 10:00:00\tMail.Info\ta\t").replace(
+        "Jun  3 10:00:00 b ", "2025-06-03 10:00:00\tMail.Info\tb\t")
+    Printed(world, kiwi, piped=True).check("Kiwi, piped", 0, [("a", 1), ("b", 2)], "relays of one gateway")
+    log = write(pathlib.Path(world.directory, "resumed"), header("J", 2, "c") + first)
+    run(world, "muster-feed", "--socket", cluster.nodes[0].socket, f"--state={log}.state", log)
+    with log.open("a") as file:
+        file.write(two)
+    check_equal("after a checkpoint", read(f"--state={log}.state", log)[0], "K@09 b@10")
+
+
 def main() -> None:
     with World("wrapped") as world:
         for test in (test_exports, test_disorder, test_mixed_export, test_refused, test_unread_parts, test_plain_forms,
@@ -731,7 +786,7 @@ def main() -> None:
         cluster = Cluster(world, 1)
         cluster.form()
         for test in (test_import, test_service, test_senders, test_yearless, test_zones, test_an_hour_later,
-                     test_older_checkpoint):
+                     test_older_checkpoint, test_headers_without_sender):
             test(world, cluster)
 
 

@@ -156,7 +156,7 @@ static void test_completing(void **state)
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
         const struct siem_row row = {slice_of(cases[i].line), slice_of(cases[i].time),
-                                     slice_of("h")};
+                                     slice_of("h"), 0};
         struct buffer room = {0};
         struct buffer line = {0};
         check_row(cases[i].completed);
