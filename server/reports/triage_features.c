@@ -348,6 +348,20 @@ static struct slice address_of(struct report *report, struct slice logged, struc
     return address.size > 0 ? address : one_form(report, RECORD_KEY_SENDER, read);
 }
 
+static void set_aside(struct rpc_triage_feature *feature, const char *why)
+{
+    feature->why = slice_of(why);
+    feature->used = false;
+}
+
+/* A new colleague's address would draw honest mail into the wave, and containing would delete it. */
+static bool is_of_outgoing_domain(const struct triage_features *features, struct slice address)
+{
+    struct slice sender = features->record->sender;
+    return says(features->record->direction, "outgoing") &&
+           triage_is_own(address, &(struct codec_list){.items = &sender, .count = 1});
+}
+
 static void add_sender(struct triage_features *features, struct slice address)
 {
     struct candidate sender = candidate_of(features->report, FEATURE_SENDER, address);
@@ -356,8 +370,15 @@ static void add_sender(struct triage_features *features, struct slice address)
     if (!judge_new(features, &sender)) {
         return;
     }
+    const bool is_own = is_of_outgoing_domain(features, address);
+    if (is_own && sender.view.used) {
+        set_aside(&sender.view, "own");
+    }
     add(features, &sender);
     if (judge_new(features, &domain)) {
+        if (is_own && domain.view.used) {
+            set_aside(&domain.view, "own");
+        }
         widen(features, &domain);
         if (!domain.view.used || total_of(&domain) > total_of(&sender)) {
             add(features, &domain);
@@ -380,9 +401,9 @@ static void add_header(struct triage_features *features, enum feature_kind kind,
     /* The sender writes the header To, often with the address of From. */
     const struct codec_list *recipients =
         features->record->mid != 0 ? &features->record->recipients : &features->mail->recipients;
-    if (header.view.used && triage_is_own(address, recipients)) {
-        header.view.why = slice_of("own");
-        header.view.used = false;
+    if (header.view.used &&
+        (triage_is_own(address, recipients) || is_of_outgoing_domain(features, address))) {
+        set_aside(&header.view, "own");
     }
     add(features, &header);
     if (kind == FEATURE_REPLY_TO && header.view.used) {
@@ -462,12 +483,6 @@ static void add_links(struct triage_features *features, enum feature_kind kind)
     }
 }
 
-static void set_aside(struct rpc_triage_feature *feature, const char *why)
-{
-    feature->why = slice_of(why);
-    feature->used = false;
-}
-
 /* A mail has a bait. So if all its new links and files seem harmless, they are used nonetheless. */
 static void set_aside_shared(struct triage_features *features)
 {
@@ -500,7 +515,8 @@ static void set_aside_footers(struct triage_features *features)
 }
 
 /* A partner's abused account, or a bulk mailer with an address and a link for each recipient: the
- * copies may share only a new subject. It is used if it finds mail that nothing else does. */
+ * copies may share only a new subject. It is used if it finds a copy that nothing else does. The
+ * search is by words, so it also finds longer subjects, which are no reason to use it. */
 static void add_sender_subject(struct triage_features *features, struct slice sender)
 {
     struct report *report = features->report;
@@ -524,26 +540,11 @@ static void add_sender_subject(struct triage_features *features, struct slice se
     }
     if (pair.view.used && triage_features_match(features, features->record)) {
         const struct triage_others others = triage_others_compare(features, &plan);
-        if (others.is_complete && others.unmatched_count == 0) {
+        if (others.is_complete && !others.has_unmatched_copy) {
             set_aside(&pair.view, "weak");
         }
     }
     add(features, &pair);
-}
-
-/* A new colleague's address would draw honest mail into the wave, and containing would delete it. A Reply-To
- * elsewhere is the attacker's. */
-static void set_aside_own(struct triage_features *features, struct slice sender,
-                          struct slice reply_to)
-{
-    const bool is_reply_own =
-        triage_is_own(reply_to, &(struct codec_list){.items = &sender, .count = 1});
-    for (size_t i = 0; i < features->count; i++) {
-        struct rpc_triage_feature *feature = &features->items[i];
-        if (feature->used && (is_reply_own || !is_kind(feature, FEATURE_REPLY_TO))) {
-            set_aside(feature, "own");
-        }
-    }
 }
 
 void triage_features_find(struct triage_features *features)
@@ -558,11 +559,7 @@ void triage_features_find(struct triage_features *features)
     if (!slice_equal(from, sender)) {
         add_header(features, FEATURE_FROM, from);
     }
-    const struct slice reply_to = address_of(report, record->reply_to, mail->reply_to);
-    add_header(features, FEATURE_REPLY_TO, reply_to);
-    if (features->is_sender_own) {
-        set_aside_own(features, sender, reply_to);
-    }
+    add_header(features, FEATURE_REPLY_TO, address_of(report, record->reply_to, mail->reply_to));
     add_links(features, FEATURE_HOST);
     add_files(features, &mail->files);
     add_files(features, &record->attachments);

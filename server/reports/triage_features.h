@@ -29,7 +29,6 @@ struct triage_features {
     struct report *report;
     const struct rpc_reported_mail *mail;
     const struct message_record *record;
-    bool is_sender_own;
     /* The wave's period begins here. */
     uint64_t since_ms;
     /* What was seen in this time makes a link or a file familiar. */

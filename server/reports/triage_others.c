@@ -35,9 +35,12 @@ static struct status visit_compared(void *context, const struct message_story *s
     if (found->first_ms == 0 || message->start_ms < found->first_ms) {
         found->first_ms = message->start_ms;
     }
-    found->has_other_subject |= !triage_features_same_subject(comparing->features, message);
-    found->unmatched_count += !triage_features_match(comparing->features, message) &&
+    const bool is_copy = triage_features_same_subject(comparing->features, message);
+    const bool is_unmatched = !triage_features_match(comparing->features, message) &&
                               !triage_features_is_reported(comparing->features, message);
+    found->has_other_subject |= !is_copy;
+    found->unmatched_count += is_unmatched;
+    found->has_unmatched_copy |= is_unmatched && is_copy;
     return OK;
 }
 

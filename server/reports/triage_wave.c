@@ -355,11 +355,11 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
     struct triage_features *features = &triage->features;
     struct rpc_triage *out = triage->out;
     out->identified_by = slice_of(keys[identity->key]);
-    features->is_sender_own = may_be_answer(triage, identity);
     choose_period(triage, asked->since_ms);
     out->features = (struct codec_list){features->items, features->count};
     guess_if(triage, features->is_cut || features->mail->cut, "cut", 0);
-    guess_if(triage, features->is_sender_own || may_be_report(triage, identity), "own_sender", 0);
+    guess_if(triage, may_be_answer(triage, identity) || may_be_report(triage, identity),
+             "own_sender", 0);
     if (!out->found) {
         for (size_t i = 0; i < features->count; i++) {
             features->items[i].used = false;

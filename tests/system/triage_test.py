@@ -177,6 +177,13 @@ ANSWERS = {subject: LOGS.mail(NOON, "oli@home.example", ["pat@client.example"], 
 FORGED = LOGS.mail(NOON, "ceo@home.example", at_home("pia"), "Re: Offer", "https://bait12.test/")
 LOGS.records[-1]["direction"] = "incoming"
 PASSED_ON = LOGS.mail(NOON, "pia@home.example", ["abuse@desk.example", "oli@home.example"], "Re: Offer")
+UNLINKED = LOGS.mail(NOON, "oli@home.example", ["quin@client.example"], "Re: Offer")
+
+# Honest mail has the words of a bait's subject: of another user of its provider, and of the abused account.
+LOGS.mail(NOON - 9 * DAY, "rex@post.example", at_home("zoe"), "Earlier")
+stage("provider", "crook@post.example")
+stage("words", "rex@post.example", "https://bait13.test/")
+LOGS.mail(NOON, "rex@post.example", at_home("zoe"), "Some words about our provider")
 
 
 def source(sender: str, to: str, subject: str, body: str = "", at: int = NOON, **headers: str) -> str:
@@ -295,6 +302,8 @@ def hidden_members(analyst: Analyst) -> None:
     answer = analyst.ask(staged("bulk"))
     check_equal("a bulk mailer", (people(answer), guesses(answer)),
                 ({"received": {"bulk", "jon"}, "clicked": {"jon"}}, {"same_subject"}))
+    for name in ("provider", "words"):
+        check_equal(f"a longer subject beside {name}", people(analyst.ask(staged(name))), {"received": {name}})
     thread = staged("thread", body="https://bait10.test/v")
     answer = analyst.ask(thread)
     check_equal("old threads", (people(answer), answer["guesses"]),
@@ -449,13 +458,15 @@ def own_replies(analyst: Analyst) -> None:
     }
     check_equal("the reported MIDs", {name: analyst.ask(mail)["message"]["mid"] for name, (mail, _) in cases.items()},
                 {name: mid for name, (_, mid) in cases.items()})
-    found = analyst.ask(answer)
-    check_equal("it may be a victim's answer: a warning, and none of the account's honest mail",
-                ("own_sender" in guesses(found), {one["mid"] for one in found["members"] if one["sender"] == oli}),
-                (True, set(ANSWERS.values())))
-    for address, is_used in (oli, False), ("oli@elsewhere.test", True):
-        features = analyst.ask(f"Reply-To: {address}\r\n{answer}")["features"]
-        check_equal(f"Reply-To {address}", any(one["used"] for one in features if one["kind"] == "reply_to"), is_used)
+    for name, mail in ("with a quote", answer), ("without a quote", reply(bait, oli, pat, "Offer", "")):
+        found = analyst.ask(mail)
+        check_equal(f"{name}: a warning, the copy without a link, and no honest mail",
+                    ("own_sender" in guesses(found), {one["mid"] for one in found["members"]}),
+                    (True, {*ANSWERS.values(), UNLINKED}))
+        for domain, used in ("home.example", set()), ("elsewhere.test", {"from", "reply_to"}):
+            features = analyst.ask(mail.replace(oli, f"a@{domain}\r\nReply-To: b@{domain}", 1))["features"]
+            check_equal(f"{name}: headers at {domain}",
+                        {one["kind"] for one in features if one["used"]} & {"from", "reply_to"}, used)
 
 
 def quoted_blocks(analyst: Analyst) -> None:
