@@ -385,9 +385,13 @@ static struct slice detail_of(struct cli *cli, const struct rpc_pivot_answer *an
     const struct rpc_action_outcome *outcomes = answer->outcomes.items;
     struct slice text = slice_of("");
     for (size_t i = 0; i < answer->outcomes.count; i++) {
-        if (outcomes[i].error.size > 0) {
+        struct slice said = outcomes[i].error;
+        if (said.size == 0 && is(outcomes[i].state, "done") && !is(answer->state, "done")) {
+            said = slice_of("completed");
+        }
+        if (said.size > 0) {
             text = record_text(cli, "%.*s%s%.*s: %.*s", SLICE_ARG(text), text.size > 0 ? "; " : "",
-                               SLICE_ARG(outcomes[i].appliance), SLICE_ARG(outcomes[i].error));
+                               SLICE_ARG(outcomes[i].appliance), SLICE_ARG(said));
         }
     }
     return text;

@@ -19,7 +19,7 @@
 
 /* Different subjects and senders that the summary names. */
 #define EXAMPLES_MAX 3
-/* Gateways whose errors one row names. */
+/* Gateways whose errors one row names, and as many that have done their part. */
 #define OUTCOMES_MAX 12
 
 struct writer {
@@ -106,6 +106,11 @@ static bool is(struct slice text, const char *word)
     return slice_equal(text, slice_of(word));
 }
 
+static struct slice actor_words(struct slice actor)
+{
+    return is(actor, "uid 0") ? slice_of("root") : actor;
+}
+
 static void put_head(struct writer *writer, const struct rpc_case *casebook, uint64_t now_ms)
 {
     put(writer, "# Case ");
@@ -118,10 +123,10 @@ static void put_head(struct writer *writer, const struct rpc_case *casebook, uin
     }
     put_time(writer, "\n- Created ", casebook->created_ms);
     put(writer, " by ");
-    put_text(writer, casebook->created_by);
+    put_text(writer, actor_words(casebook->created_by));
     if (casebook->owner.size > 0) {
         put(writer, "\n- Owner: ");
-        put_text(writer, casebook->owner);
+        put_text(writer, actor_words(casebook->owner));
     }
     if (casebook->closed_ms != 0) {
         put_time(writer, "\n- Closed ", casebook->closed_ms);
@@ -377,6 +382,13 @@ static void put_action(struct writer *writer, const struct rpc_pivot_answer *act
     put_cell(writer, " | ", action->value);
     put_cell(writer, " | ", state_words(action->state));
     for (size_t i = 0, count = 0; i < action->outcomes.count && count < OUTCOMES_MAX; i++) {
+        if (is(outcomes[i].state, "done") && !is(action->state, "done")) {
+            count++;
+            put_cell(writer, "; ", outcomes[i].appliance);
+            put(writer, ": completed");
+        }
+    }
+    for (size_t i = 0, count = 0; i < action->outcomes.count && count < OUTCOMES_MAX; i++) {
         if (outcomes[i].error.size > 0) {
             count++;
             put_cell(writer, "; ", outcomes[i].appliance);
@@ -386,7 +398,7 @@ static void put_action(struct writer *writer, const struct rpc_pivot_answer *act
     if (action->outcomes.count == 0 && action->error.size > 0) {
         put_cell(writer, ": ", action->error);
     }
-    put_cell(writer, " | ", case_view_name(action->by));
+    put_cell(writer, " | ", actor_words(case_view_name(action->by)));
     put_cell(writer, " | ", action->reason);
     put(writer, " |\n");
 }
@@ -420,7 +432,7 @@ static void put_notes(struct writer *writer, const struct rpc_case *casebook)
     for (size_t i = 0; i < casebook->notes.count && has_room(writer); i++) {
         put_time(writer, "\nAt ", notes[i].at_ms);
         put(writer, ", by ");
-        put_text(writer, notes[i].by);
+        put_text(writer, actor_words(notes[i].by));
         put(writer, ":\n");
         put_quotation(writer, notes[i].text);
     }

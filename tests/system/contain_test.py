@@ -135,6 +135,8 @@ class Test:
                  "3 held copies were deleted", "2 entries were added", r"`CORP\ann@AD`", "`gus@corp.example`",
                  "At least 2 of them were not deleted or released", "| mx2 | 12 |",
                  r"`` Confirm \| <b>your</b> `pay` ``", "> &nbsp;===")
+        check_equal("uid 0 is called root", ("uid 0" in self.report, "by root" in self.report),
+                    (False, os.geteuid() == 0))
         outside_code = re.sub(r"(`+)(?!`).*?(?<!`)\1(?!`)", "", self.report)
         check(not re.search(r"<|evil\.|\*Ann|^> [#1=]", outside_code, re.M), f"text became markup: {outside_code}")
 
@@ -237,6 +239,9 @@ class Test:
         self.two.state(rest_fault="html", rest_fault_on="GET")
         copies = self.contain(SEARCH, "--check")["plan"]["copies"]
         check_equal("a gateway that fails", [one["state"] for one in copies if one["appliance"] == "mx2"], ["unread"])
+        done = self.contain(SEARCH, "--held", "keep", "--block", "domain", *ACT, expect=EXIT_FAILED)
+        contains(next(one["detail"] for one in done["items"] if one["state"] == "failed"), "mx1: completed; mx2: ")
+        contains(self.node.muster("case", "report", done["case"]), "| failed; mx1: completed; mx2: ")
         self.two.state(rest_fault="")
         self.feed("MX3", lines(30, "ivy", HELD, "boss@corp.example"))
         done = self.contain("sender:boss@corp.example", "--block", "sender,domain", *ACT, expect=EXIT_LEFT)
