@@ -16,7 +16,7 @@ import { outcomeText } from '../words/trouble';
 import { number, t, word } from '../words/words';
 import { carryOut, type Item, persist } from './contain_items';
 import { took } from './current';
-import { kindName, Outcomes, ReasonField } from './remedy';
+import { actionSummary, kindName, Outcomes, ReasonField } from './remedy';
 import { WaveFacts } from './wave_facts';
 
 interface ContainProps {
@@ -92,8 +92,7 @@ function itemsOf({ copies = [] }: WavePlan, choices: Choices): Item[] {
   return [...listings, ...acts];
 }
 
-const summaryOf = (items: Item[]) =>
-  t('contain_summary', { done: items.filter(one => one.state === 'done').length, n: items.length });
+const summaryOf = (items: Item[]) => actionSummary(items.map(({ answer, state }) => ({ ...answer, state })));
 
 function Results({ id, items, again }: { id: string; items: Item[]; again: () => Promise<void> }) {
   const isOpen = items.some(one => one.state !== 'done') && items.every(one => one.state !== 'asked');

@@ -78,6 +78,13 @@ export function Outcomes({ of, all }: { of: Answer; all?: boolean }) {
   );
 }
 
+export function actionSummary(actions: { state: string; outcomes?: Answer['outcomes'] }[]): string {
+  const open = actions.filter(one => one.state !== 'done');
+  const n = open.filter(one => one.outcomes?.some(at => at.state === 'done')).length;
+  const summary = t('contain_summary', { done: actions.length - open.length, n: actions.length });
+  return n > 0 ? `${summary} ${t('contain_partly', { n })}` : summary;
+}
+
 export function ReasonField({ value, onValue }: { value: string; onValue: (value: string) => void }) {
   return (
     <Field

@@ -5,7 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { ComponentChildren } from 'preact';
-import { actionName, isAboutMessage, Outcomes, StateTag } from '../casebook/remedy';
+import { actionName, actionSummary, isAboutMessage, Outcomes, StateTag } from '../casebook/remedy';
 import { WaveFacts } from '../casebook/wave_facts';
 import { read } from '../live/reply';
 import { Button } from '../show/controls';
@@ -101,7 +101,7 @@ function Done({ actions, more, wave }: { actions: Answer[]; more: boolean | unde
         {actions.length === 0 && <p>{t('case_report_no_action')}</p>}
         {[...totals].map(([name, all]) => (
           <p>
-            {name}: {t('contain_summary', { done: all.filter(one => one.state === 'done').length, n: all.length })}
+            {name}: {actionSummary(all)}
           </p>
         ))}
         {left > 0 && <p class="danger">{t('case_report_left', { n: left })}</p>}

@@ -1492,6 +1492,7 @@ export const sentences = {
   contain_familiar: ['Its host was known before.', 'このホストは以前から使われています。'],
   contain_no_actions: ['Nothing can be done at the gateways:', 'ゲートウェイは操作できません:'],
   contain_summary: ['{done} of {n} {n:action|actions} completed.', '{n} 件中 {done} 件の操作が完了しました。'],
+  contain_partly: ['{n} completed on some gateways only.', '{n} 件は一部のゲートウェイでのみ完了しました。'],
   contain_gone: [
     'The gateway’s answer was lost, but the quarantine no longer has the message.',
     'ゲートウェイの応答は失われましたが、メッセージは隔離からなくなっています。',
