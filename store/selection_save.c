@@ -3,9 +3,11 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <assert.h>
 #include <string.h>
 
 #include "rows/record_store.h"
+#include "search/inventory.h"
 #include "search/search_index.h"
 #include "search/summary_file.h"
 #include "search/value_column.h"
@@ -14,41 +16,64 @@
 #include "store_state.h"
 
 _Static_assert(SAVED_SETS_MAX + 2 <= SUMMARY_FILE_COVERS_MAX &&
-                   (SAVED_SETS_MAX + 1) * SAVED_KIND_END < SUMMARY_FILE_ENTRIES_MAX,
+                   (SAVED_SETS_MAX + 1) * SAVED_KIND_END + (1U << COLUMN_TAG_BITS) <
+                       SUMMARY_FILE_ENTRIES_MAX,
                "the columns and the summary of revisions fit, too");
 
 /* Fewer records of a segment are read as fast as its column. */
 #define COLUMN_RECORDS_MIN 8U
 
+/* Kinds that share a draft. The index of each is its bit in a tag. */
+struct kind_group {
+    unsigned kinds[COLUMN_TAG_BITS];
+    unsigned count;
+    struct column_draft draft;
+};
+
 struct saving {
     struct saved_lists lists;
-    /* By kind. */
-    struct column_draft columns[SAVED_KIND_END];
-    struct summary column;
+    /* By their lowest kind. */
+    struct kind_group groups[SAVED_KIND_END];
+    /* By kind; NULL if it is not saved. */
+    struct kind_group *group_of[SAVED_KIND_END];
+    unsigned tag_of[SAVED_KIND_END];
+    struct summary section;
+    struct buffer abridged;
+    /* Of the present group's kinds. */
+    struct summary columns[COLUMN_TAG_BITS];
     struct summary summary;
     struct summary_draft draft;
 };
 
-static bool is_saved(const struct saving *saving, uint64_t kind)
+static void group_kinds(struct saving *saving, uint64_t seed)
 {
-    return kind < SAVED_KIND_END && (saving->lists.kinds >> kind & 1U) != 0;
+    for (uint64_t left = saving->lists.kinds; left != 0;) {
+        const unsigned kind = bit_take(&left);
+        uint64_t overlapping = saving->lists.overlapping_kinds;
+        struct kind_group *group =
+            &saving->groups[(overlapping >> kind & 1U) != 0 ? bit_take(&overlapping) : kind];
+        assert(group->count < COLUMN_TAG_BITS);
+        saving->group_of[kind] = group;
+        saving->tag_of[kind] = 1U << group->count;
+        group->kinds[group->count++] = kind;
+        group->draft.values.seed = seed;
+    }
 }
 
 /* False if it is gone. */
-static bool add_record(struct saving *saving, struct txn *txn, uint64_t sequence)
+static bool add_record(struct saving *saving, struct txn *txn, uint32_t place)
 {
     struct record_row row;
     struct index_key key;
-    if (!record_row_get(txn, sequence, &row)) {
+    if (!record_row_get(txn, saving->summary.first + place, &row)) {
         return false;
     }
     while (packed_keys_next(&row.keys, &key)) {
-        if (is_saved(saving, key.kind) && !slice_equal(key.value, slice_of(STORE_KEY_OVERFLOW))) {
-            column_draft_add(&saving->columns[key.kind], key.value);
+        if (key.kind < SAVED_KIND_END && saving->group_of[key.kind] != NULL &&
+            !slice_equal(key.value, slice_of(STORE_KEY_OVERFLOW))) {
+            column_draft_add(&saving->group_of[key.kind]->draft, place, key.value,
+                             saving->tag_of[key.kind]);
         }
-    }
-    for (uint64_t left = saving->lists.kinds; left != 0;) {
-        column_draft_end_record(&saving->columns[bit_take(&left)]);
     }
     return true;
 }
@@ -61,41 +86,74 @@ static void read_segment(struct saving *saving, struct txn *txn, size_t index)
         for (size_t set = 0; set < saving->lists.set_count; set++) {
             left |= saving->lists.sets[set][index * SEGMENT_WORDS + word];
         }
-        saving->column.cover[word] = 0;
+        saving->section.cover[word] = 0;
         while (left != 0) {
             const unsigned bit = bit_take(&left);
-            const bool exists = add_record(saving, txn, saving->summary.first + word * 64 + bit);
-            saving->column.cover[word] |= (uint64_t)exists << bit;
+            const bool exists = add_record(saving, txn, (uint32_t)word * 64 + bit);
+            saving->section.cover[word] |= (uint64_t)exists << bit;
         }
     }
 }
 
-static bool draft_summary(struct saving *saving, const uint64_t *set, struct value_table *table)
+static bool draft_summary(struct saving *saving, const struct summary *column, const uint64_t *set,
+                          struct value_table *table)
 {
     struct summary *summary = &saving->summary;
     uint64_t wanted[SEGMENT_WORDS];
     for (size_t word = 0; word < SEGMENT_WORDS; word++) {
-        wanted[word] = summary->cover[word] = set[word] & saving->column.cover[word];
+        wanted[word] = summary->cover[word] = set[word] & saving->section.cover[word];
     }
     return bits_are_empty(wanted, SEGMENT_WORDS) ||
-           (value_column_tally(&saving->column, wanted, table) &&
+           (value_column_tally(column, wanted, table) &&
             value_summary_write((struct value_tally){summary, table}) &&
             summary_draft_add(&saving->draft, summary));
 }
 
-/* Empties the draft of the column. False if memory did not suffice. */
-static bool draft_kind(struct saving *saving, uint64_t kind, size_t index)
+/* Add the section to the file, and to the columns of its kinds. */
+static bool draft_section(struct saving *saving, const struct kind_group *group, unsigned tag)
 {
-    struct column_draft *column = &saving->columns[kind];
-    saving->summary.kind = kind;
-    saving->column.kind = kind | SUMMARY_KIND_COLUMN;
-    bool is_done = column_draft_finish(column, &saving->column.content) &&
-                   summary_draft_add_column(&saving->draft, &saving->column, column->values.seed);
-    for (size_t set = 0; is_done && set < saving->lists.set_count; set++) {
-        is_done =
-            draft_summary(saving, saving->lists.sets[set] + index * SEGMENT_WORDS, &column->values);
+    struct buffer *section = &saving->section.content;
+    uint64_t kinds = 0;
+    buffer_clear(&saving->abridged);
+    bool is_done =
+        column_draft_write(&group->draft, tag, false, section) &&
+        (group->count > 1 || column_draft_write(&group->draft, tag, true, &saving->abridged));
+    for (uint64_t left = tag; is_done && left != 0;) {
+        const unsigned member = bit_take(&left);
+        kinds |= UINT64_C(1) << group->kinds[member];
+        is_done = buffer_append(&saving->columns[member].content, section->data, section->size);
     }
+    return is_done && summary_draft_add_section(&saving->draft, kinds, &saving->section,
+                                                buffer_slice(&saving->abridged));
+}
+
+/* Empties the group's draft. False if memory did not suffice. */
+static bool draft_group(struct saving *saving, struct kind_group *group, size_t index)
+{
+    struct value_table table = {.seed = group->draft.values.seed};
+    bool is_done = column_draft_sort(&group->draft);
+    for (unsigned tag = 1; is_done && tag < 1U << group->count; tag++) {
+        is_done = draft_section(saving, group, tag);
+    }
+    column_draft_release(&group->draft);
+    for (unsigned member = 0; member < group->count; member++) {
+        saving->summary.kind = group->kinds[member];
+        for (size_t set = 0; is_done && set < saving->lists.set_count; set++) {
+            is_done = draft_summary(saving, &saving->columns[member],
+                                    saving->lists.sets[set] + index * SEGMENT_WORDS, &table);
+        }
+        buffer_release(&saving->columns[member].content);
+    }
+    value_table_release(&table);
     return is_done;
+}
+
+static uint64_t count_stored(struct txn *txn, uint64_t first)
+{
+    uint64_t stored[SEGMENT_WORDS];
+    memset(stored, UINT8_MAX, sizeof stored);
+    inventory_mask(txn, (struct bit_range){stored, first, first + SEGMENT_SIZE - 1}, false);
+    return bits_count(stored, SEGMENT_WORDS);
 }
 
 static void save_segment(struct selection *selection, struct txn *txn, size_t index,
@@ -108,15 +166,15 @@ static void save_segment(struct selection *selection, struct txn *txn, size_t in
     bool is_done = !summary_cache_get(&selection->store->summaries, summary) ||
                    summary_draft_add(&saving->draft, summary);
     read_segment(saving, txn, index);
-    for (uint64_t left = saving->lists.kinds; left != 0;) {
-        is_done = draft_kind(saving, bit_take(&left), index) && is_done;
+    for (size_t kind = 0; kind < SAVED_KIND_END; kind++) {
+        is_done = draft_group(saving, &saving->groups[kind], index) && is_done;
     }
-    summary_draft_shrink(&saving->draft, saving->lists.record_size_max *
-                                             bits_count(saving->column.cover, SEGMENT_WORDS));
+    summary_draft_shrink(&saving->draft, saving->lists.thousand_size_max *
+                                             count_stored(txn, summary->first) / 1000);
     selection->status = is_done ? summary_file_write(selection->store->directory, txn,
                                                      summary->first, &saving->draft)
                                 : fail(STATUS_NO_MEMORY, "summarise records");
-    buffer_release(&saving->draft.contents);
+    summary_draft_release(&saving->draft);
 }
 
 void selection_save(struct selection *selection, struct saved_lists lists)
@@ -127,9 +185,7 @@ void selection_save(struct selection *selection, struct saved_lists lists)
         return;
     }
     saving->lists = lists;
-    for (size_t kind = 0; kind < SAVED_KIND_END; kind++) {
-        saving->columns[kind].values.seed = selection->seed;
-    }
+    group_kinds(saving, selection->seed);
     for (size_t i = selection->segment_count; i-- > 0 && selection_read_begin(selection, &read);) {
         if (summary_file_is_due(selection->store->directory, &read.txn,
                                 selection->segments[i].first)) {
@@ -137,8 +193,9 @@ void selection_save(struct selection *selection, struct saved_lists lists)
         }
         selection_read_end(selection, &read);
     }
+    buffer_release(&saving->abridged);
     buffer_release(&saving->summary.content);
-    buffer_release(&saving->column.content);
+    buffer_release(&saving->section.content);
 }
 
 struct sequence_range selection_sweep(struct selection *selection, size_t segments_max)
@@ -182,6 +239,7 @@ void selection_tally(struct selection *selection, struct txn *txn, struct summar
     struct summary rest = *summary;
     if (bits_count(rest.cover, SEGMENT_WORDS) >= COLUMN_RECORDS_MIN &&
         summary_file_read(selection->store->directory, txn, &column)) {
+        /* After a failure the records are read. What was counted twice only loosens a bound. */
         (void)value_column_tally(&column, rest.cover, table);
     }
     buffer_release(&column.content);

@@ -46,7 +46,10 @@ enum { SET_MAIL, SET_THREATS, SET_OUTGOING, SET_REQUESTS, SET_BLOCKED, SET_COUNT
 
 static struct saved_lists find_sets(struct selection *selection)
 {
-    struct saved_lists lists = {.set_count = SET_COUNT};
+    struct saved_lists lists = {.set_count = SET_COUNT,
+                                .overlapping_kinds = 1U << RECORD_KEY_DOMAIN |
+                                                     1U << RECORD_KEY_PARENT_DOMAIN |
+                                                     1U << RECORD_KEY_SENDER_DOMAIN};
     lists.sets[SET_MAIL] = find_counted(selection, RECORD_CLASS_MAIL);
     lists.sets[SET_THREATS] = report_class(selection, lists.sets[SET_MAIL], "threat");
     lists.sets[SET_OUTGOING] = find_counted(selection, "outgoing");
@@ -72,7 +75,7 @@ static struct status save(const struct summary_maker *maker)
         selection.segments_within = due;
         selection_begin(&selection);
         struct saved_lists lists = find_sets(&selection);
-        lists.record_size_max = maker->record_size * SAVED_PERCENT / 100;
+        lists.thousand_size_max = 1000 * maker->record_size * SAVED_PERCENT / 100;
         selection_save(&selection, lists);
         report.status = failed(selection.status) ? OK : fail(STATUS_BUSY, "there is more to save");
     }

@@ -25,9 +25,12 @@
 #include "value_column.h"
 
 /* Part of the stamp: raise it when the file or a summary's content changes its form. */
-#define FORMAT 3U
+#define FORMAT 4U
 
-#define COMPRESSION_LEVEL 1
+/* The kind of a summary is that of a key, below this, and its form. */
+#define KEY_KIND_END 64U
+
+#define COMPRESSION_LEVEL 5
 #define CONTENT_SIZE_MAX ((size_t)64 << 20U)
 #define FOLDER_MODE 0700
 #define FILE_MODE 0600
@@ -80,36 +83,65 @@ static uint32_t checksum_of(const struct summary_file_head *head)
 
 /* ---- Writing ---- */
 
-bool summary_draft_add(struct summary_draft *draft, const struct summary *summary)
+void summary_draft_release(struct summary_draft *draft)
+{
+    buffer_release(&draft->contents);
+    (void)ZSTD_freeCCtx(draft->compressor);
+}
+
+/* Each part of a section gets a block of its own, and so its own Huffman code. */
+static bool append_frame(struct summary_draft *draft, struct slice content, bool is_section)
+{
+    const size_t room =
+        ZSTD_compressBound(content.size) + COLUMN_PART_COUNT * ZSTD_compressBound(0);
+    if (draft->compressor == NULL) {
+        draft->compressor = ZSTD_createCCtx();
+    }
+    if (draft->compressor == NULL || !buffer_reserve(&draft->contents, room)) {
+        return false;
+    }
+    ZSTD_inBuffer in = {.src = content.data};
+    ZSTD_outBuffer out = {.dst = draft->contents.data + draft->contents.size, .size = room};
+    bool is_done = !ZSTD_isError(ZSTD_initCStream(draft->compressor, COMPRESSION_LEVEL)) &&
+                   !ZSTD_isError(ZSTD_CCtx_setPledgedSrcSize(draft->compressor, content.size));
+    for (enum column_part part = 0; is_done && is_section && part < COLUMN_PART_COUNT; part++) {
+        in.size = value_column_part_end(content, part);
+        is_done = ZSTD_compressStream2(draft->compressor, &out, &in, ZSTD_e_flush) == 0;
+    }
+    in.size = content.size;
+    if (!is_done || ZSTD_compressStream2(draft->compressor, &out, &in, ZSTD_e_end) != 0) {
+        return false;
+    }
+    draft->contents.size += out.pos;
+    return true;
+}
+
+static bool add_entry(struct summary_draft *draft, uint64_t kinds, uint16_t form,
+                      const uint64_t *cover, struct slice content)
 {
     struct summary_file_head *head = &draft->head;
-    struct buffer *contents = &draft->contents;
-    const size_t room = ZSTD_compressBound(summary->content.size);
-    uint32_t cover = 0;
-    while (cover < head->cover_count &&
-           memcmp(head->covers[cover], summary->cover, sizeof summary->cover) != 0) {
-        cover++;
+    struct summary_file_entry entry = {
+        .kinds = kinds, .form = form, .offset = (uint32_t)draft->contents.size};
+    while (entry.cover < head->cover_count &&
+           memcmp(head->covers[entry.cover], cover, sizeof head->covers[0]) != 0) {
+        entry.cover++;
     }
-    if (cover == SUMMARY_FILE_COVERS_MAX || head->entry_count == SUMMARY_FILE_ENTRIES_MAX ||
-        !buffer_reserve(contents, room)) {
+    if (entry.cover == SUMMARY_FILE_COVERS_MAX || head->entry_count == SUMMARY_FILE_ENTRIES_MAX ||
+        !append_frame(draft, content, form != 0)) {
         return false;
     }
-    char *frame = contents->data + contents->size;
-    const size_t size =
-        ZSTD_compress(frame, room, summary->content.data, summary->content.size, COMPRESSION_LEVEL);
-    if (ZSTD_isError(size)) {
-        return false;
-    }
-    memcpy(head->covers[cover], summary->cover, sizeof summary->cover);
-    head->cover_count += cover == head->cover_count;
-    head->entries[head->entry_count++] =
-        (struct summary_file_entry){.kind = (uint16_t)summary->kind,
-                                    .cover = (uint16_t)cover,
-                                    .offset = (uint32_t)contents->size,
-                                    .size = (uint32_t)size,
-                                    .checksum = crc32c(0, (struct slice){frame, size})};
-    contents->size += size;
+    memcpy(head->covers[entry.cover], cover, sizeof head->covers[0]);
+    head->cover_count += entry.cover == head->cover_count;
+    entry.size = (uint32_t)draft->contents.size - entry.offset;
+    entry.checksum = crc32c(0, (struct slice){draft->contents.data + entry.offset, entry.size});
+    head->entries[head->entry_count++] = entry;
     return true;
+}
+
+bool summary_draft_add(struct summary_draft *draft, const struct summary *summary)
+{
+    return add_entry(draft, UINT64_C(1) << summary->kind, 0, summary->cover,
+                     buffer_slice(&summary->content));
 }
 
 static void remove_entry(struct summary_draft *draft, uint32_t index)
@@ -126,22 +158,34 @@ static void remove_entry(struct summary_draft *draft, uint32_t index)
     }
 }
 
-bool summary_draft_add_column(struct summary_draft *draft, const struct summary *column,
-                              uint64_t seed)
+bool summary_draft_add_section(struct summary_draft *draft, uint64_t kinds,
+                               const struct summary *section, struct slice abridged)
 {
     const uint32_t index = draft->head.entry_count;
-    if (!summary_draft_add(draft, column)) {
+    if (!add_entry(draft, kinds, SUMMARY_KIND_COLUMN, section->cover,
+                   buffer_slice(&section->content))) {
         return false;
     }
-    const uint32_t size_max = draft->head.entries[index].size / 4 * 3;
-    struct summary abridged = {.kind = column->kind | SUMMARY_KIND_ABRIDGED};
-    memcpy(abridged.cover, column->cover, sizeof abridged.cover);
-    if (value_column_abridge(column, seed, size_max, &abridged.content) &&
-        summary_draft_add(draft, &abridged)) {
+    const uint32_t size_max = draft->head.entries[index].size / 8 * 7;
+    if (abridged.size > 0 &&
+        add_entry(draft, kinds, SUMMARY_KIND_ABRIDGED, section->cover, abridged)) {
         remove_entry(draft, draft->head.entries[index + 1].size <= size_max ? index : index + 1);
     }
-    buffer_release(&abridged.content);
     return true;
+}
+
+/* A column that lacked one of its sections would give too low counts. */
+static void remove_columns(struct summary_draft *draft, uint64_t kinds)
+{
+    for (uint32_t i = draft->head.entry_count; i-- > 0;) {
+        struct summary_file_entry *entry = &draft->head.entries[i];
+        if (entry->form != 0) {
+            entry->kinds &= ~kinds;
+        }
+        if (entry->kinds == 0) {
+            remove_entry(draft, i);
+        }
+    }
 }
 
 /* The number of entries if there is no column. */
@@ -150,7 +194,7 @@ static uint32_t find_largest_column(const struct summary_file_head *head)
     uint32_t largest = head->entry_count;
     uint32_t size = 0;
     for (uint32_t i = 0; i < head->entry_count; i++) {
-        if ((head->entries[i].kind & SUMMARY_KIND_COLUMN) != 0 && head->entries[i].size > size) {
+        if (head->entries[i].form != 0 && head->entries[i].size > size) {
             largest = i;
             size = head->entries[i].size;
         }
@@ -165,7 +209,7 @@ void summary_draft_shrink(struct summary_draft *draft, size_t size_max)
         if (largest == draft->head.entry_count) {
             return;
         }
-        remove_entry(draft, largest);
+        remove_columns(draft, draft->head.entries[largest].kinds);
     }
 }
 
@@ -216,6 +260,13 @@ static bool read_head(int file, uint64_t stamp, struct summary_file_head *head)
            head->checksum == checksum_of(head);
 }
 
+static bool serves(const struct summary_file_entry *entry, uint64_t kind)
+{
+    const uint64_t key_kind = kind % KEY_KIND_END;
+    return entry->form == kind - key_kind && (entry->kinds >> key_kind & 1U) != 0;
+}
+
+/* Appends to the content. */
 static bool read_summary(int file, const struct summary_file_head *head,
                          const struct summary_file_entry *entry, struct summary *out)
 {
@@ -225,19 +276,19 @@ static bool read_summary(int file, const struct summary_file_head *head,
                        (ssize_t)entry->size &&
                    crc32c(0, (struct slice){frame, entry->size}) == entry->checksum;
     const unsigned long long size = is_read ? ZSTD_getFrameContentSize(frame, entry->size) : 0;
-    buffer_clear(&out->content);
-    is_read = is_read && size <= CONTENT_SIZE_MAX && buffer_reserve(&out->content, size + 1) &&
-              ZSTD_decompress(out->content.data, size, frame, entry->size) == size;
+    is_read =
+        is_read && size <= CONTENT_SIZE_MAX && buffer_reserve(&out->content, size + 1) &&
+        ZSTD_decompress(out->content.data + out->content.size, size, frame, entry->size) == size;
     if (is_read) {
-        out->content.size = size;
+        out->content.size += size;
         memcpy(out->cover, head->covers[entry->cover], sizeof out->cover);
     }
     free(frame);
     return is_read;
 }
 
-/* Reads the entries with the segment and kind of `out` into it, one after the other. With a cache, each is put there.
- * False if there is none. */
+/* Reads the entries with the segment and kind of `out` into it, one after the other. With a cache, each is put there;
+ * without one, they are joined. False if there is none. */
 static bool read_entries(const char *directory, struct txn *txn, struct summary_cache *cache,
                          struct summary *out)
 {
@@ -245,13 +296,14 @@ static bool read_entries(const char *directory, struct txn *txn, struct summary_
     struct summary_file_head head;
     const size_t variants_max = out->kind == SUMMARY_KIND_REVISIONS ? 1 : SUMMARY_VARIANTS_MAX;
     bool is_read = false;
+    buffer_clear(&out->content);
     const int file = open(path_of(directory, out->first, path), O_RDONLY | O_CLOEXEC);
     if (file < 0) {
         return false;
     }
     const uint32_t count = read_head(file, stamp_of(txn, out->first), &head) ? head.entry_count : 0;
     for (uint32_t i = 0; i < count; i++) {
-        if (head.entries[i].kind != out->kind) {
+        if (!serves(&head.entries[i], out->kind)) {
             continue;
         }
         is_read = read_summary(file, &head, &head.entries[i], out);
@@ -261,6 +313,7 @@ static bool read_entries(const char *directory, struct txn *txn, struct summary_
         }
         if (cache != NULL) {
             summary_cache_put(cache, out, variants_max);
+            buffer_clear(&out->content);
         }
     }
     (void)close(file);
@@ -294,7 +347,7 @@ bool summary_file_has(const char *directory, struct txn *txn, uint64_t first, ui
     }
     const uint32_t count = read_head(file, stamp_of(txn, first), &head) ? head.entry_count : 0;
     for (uint32_t i = 0; i < count && !is_found; i++) {
-        is_found = head.entries[i].kind == kind;
+        is_found = serves(&head.entries[i], kind);
     }
     (void)close(file);
     return is_found;

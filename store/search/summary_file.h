@@ -22,7 +22,10 @@
 #define SUMMARY_FILE_ENTRIES_MAX 400U
 
 struct summary_file_entry {
-    uint16_t kind;
+    /* A bit for each kind of key that it serves; several only for a section of columns. */
+    uint64_t kinds;
+    /* 0, SUMMARY_KIND_COLUMN or SUMMARY_KIND_ABRIDGED. */
+    uint16_t form;
     uint16_t cover;
     /* Of its content, which is compressed. */
     uint32_t offset;
@@ -41,18 +44,22 @@ struct summary_file_head {
     uint64_t covers[SUMMARY_FILE_COVERS_MAX][SEGMENT_WORDS];
 };
 
-/* A file that is being made. Begins as zero; the caller releases `contents`. */
+/* A file that is being made. Begins as zero; see summary_draft_release(). */
 struct summary_draft {
     struct summary_file_head head;
     struct buffer contents;
+    struct ZSTD_CCtx_s *compressor;
 };
+
+void summary_draft_release(struct summary_draft *draft);
 
 /* False if there is no room or no memory for it. */
 bool summary_draft_add(struct summary_draft *draft, const struct summary *summary);
 
-/* The same for a column. It is abridged if that saves a quarter of its bytes. */
-bool summary_draft_add_column(struct summary_draft *draft, const struct summary *column,
-                              uint64_t seed);
+/* The same for a section of the columns of these kinds. If `abridged` is not empty and saves an eighth of the
+ * bytes, it is taken instead. */
+bool summary_draft_add_section(struct summary_draft *draft, uint64_t kinds,
+                               const struct summary *section, struct slice abridged);
 
 /* Take out the largest columns, until the file has at most so many bytes or none is left. */
 void summary_draft_shrink(struct summary_draft *draft, size_t size_max);
@@ -65,7 +72,7 @@ MUST_USE struct status summary_file_write(const char *directory, struct txn *txn
 void summary_file_load(const char *directory, struct summary_cache *cache, struct txn *txn,
                        uint64_t first, uint64_t kind);
 
-/* Read the entry with the segment and kind of `out`. False if there is none. */
+/* Read the column with the segment and kind of `out`. False if there is none. */
 bool summary_file_read(const char *directory, struct txn *txn, struct summary *out);
 
 /* Whether the segment's file has an entry of this kind. */

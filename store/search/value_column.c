@@ -5,78 +5,266 @@
  */
 #include "value_column.h"
 
+#include <endian.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/alloc.h"
 #include "db/mix.h"
+#include "store/store.h"
 
 #define DIGIT_BITS 7U
 #define DIGIT_MORE 0x80U
 #define NUMBER_SIZE_MAX 5U
 
-struct part_sizes {
-    uint32_t counts;
-    uint32_t codes;
-    uint32_t singles;
-};
+#define TAG_MASK ((1U << COLUMN_TAG_BITS) - 1)
+#define HASH_SIZE (LISTED_HASH_BITS / 8)
+#define BITMAP_COUNT_MIN (SEGMENT_SIZE / 8)
 
-struct __attribute__((packed)) stored_single {
-    uint32_t hash_low;
-    uint8_t hash_high;
-    uint16_t record;
-};
+/* Bytes behind a section's last part, so that so many may be read at once from anywhere in it. */
+#define PADDING_SIZE 32U
 
-/* ---- Writing ---- */
+/* So many zeros of a Rice code are read at once. With the rest of the code they fit into 57 bits. */
+#define ZEROS_AT_ONCE 32U
 
-static bool put_number(struct buffer *out, uint32_t number)
+/* The bits of a gap that its Rice code has in binary: about the logarithm of the mean gap. */
+static inline unsigned low_bits_of(uint32_t count)
 {
-    if (out->capacity - out->size < NUMBER_SIZE_MAX && !buffer_reserve(out, NUMBER_SIZE_MAX)) {
+    return (unsigned)(__builtin_clz(count - 1) - __builtin_clz(SEGMENT_SIZE - 1));
+}
+
+/* ---- Drafts ---- */
+
+struct drafted_value {
+    struct slice value;
+    uint32_t *postings;
+    size_t count;
+};
+
+static void add_occurrence(struct column_draft *draft, uint32_t number, unsigned tag)
+{
+    const uint32_t occurrence = number << COLUMN_TAG_BITS | tag;
+    draft->has_failed |= !buffer_append(&draft->occurrences, &occurrence, sizeof occurrence);
+}
+
+void column_draft_add(struct column_draft *draft, uint32_t place, struct slice value, unsigned tag)
+{
+    if (place != draft->place) {
+        draft->place = place;
+        add_occurrence(draft, place, 0);
+    }
+    add_occurrence(draft, (uint32_t)value_table_add(&draft->values, value, 1), tag);
+}
+
+static void add_posting(struct drafted_value *value, uint32_t place, unsigned tag)
+{
+    if (value->count == 0 || value->postings[value->count - 1] >> COLUMN_TAG_BITS != place) {
+        value->postings[value->count++] = place << COLUMN_TAG_BITS;
+    }
+    value->postings[value->count - 1] |= tag;
+}
+
+static int compare_drafted(const void *left, const void *right)
+{
+    return slice_compare(((const struct drafted_value *)left)->value,
+                         ((const struct drafted_value *)right)->value);
+}
+
+bool column_draft_sort(struct column_draft *draft)
+{
+    const struct value_table *values = &draft->values;
+    draft->sorted = alloc_zeroed(values->count + 1, sizeof *draft->sorted);
+    draft->postings = alloc_bytes(draft->occurrences.size + sizeof *draft->postings);
+    if (draft->has_failed || values->is_full || draft->sorted == NULL || draft->postings == NULL) {
         return false;
     }
-    for (; number >= DIGIT_MORE; number >>= DIGIT_BITS) {
-        out->data[out->size++] = (char)(number | DIGIT_MORE);
+    uint32_t *postings = draft->postings;
+    for (size_t i = 0; i < values->count; i++) {
+        draft->sorted[i] = (struct drafted_value){values->entries[i].value, postings, 0};
+        postings += values->entries[i].count;
     }
-    out->data[out->size++] = (char)number;
+    uint32_t place = 0;
+    uint32_t occurrence;
+    for (size_t at = 0; at < draft->occurrences.size; at += sizeof occurrence) {
+        memcpy(&occurrence, draft->occurrences.data + at, sizeof occurrence);
+        if ((occurrence & TAG_MASK) == 0) {
+            place = occurrence >> COLUMN_TAG_BITS;
+        } else {
+            add_posting(&draft->sorted[occurrence >> COLUMN_TAG_BITS], place,
+                        occurrence & TAG_MASK);
+        }
+    }
+    qsort(draft->sorted, values->count, sizeof *draft->sorted, compare_drafted);
     return true;
 }
 
-void column_draft_add(struct column_draft *draft, struct slice value)
+void column_draft_release(struct column_draft *draft)
 {
-    const size_t known_count = draft->values.count;
-    const size_t number = value_table_add(&draft->values, value, 1);
-    draft->has_failed |=
-        draft->values.is_full ||
-        !put_number(&draft->codes, number < known_count ? (uint32_t)number + 1 : 0);
-    draft->count++;
-}
-
-void column_draft_end_record(struct column_draft *draft)
-{
-    draft->has_failed |= !put_number(&draft->counts, draft->count);
-    draft->count = 0;
-}
-
-bool column_draft_finish(struct column_draft *draft, struct buffer *out)
-{
-    const struct part_sizes sizes = {(uint32_t)draft->counts.size, (uint32_t)draft->codes.size,
-                                     (uint32_t)draft->singles.size};
-    buffer_clear(out);
-    bool is_done = !draft->has_failed && buffer_append(out, &sizes, sizeof sizes) &&
-                   buffer_append(out, draft->counts.data, draft->counts.size) &&
-                   buffer_append(out, draft->codes.data, draft->codes.size) &&
-                   buffer_append(out, draft->singles.data, draft->singles.size);
-    for (size_t i = 0; is_done && i < draft->values.count; i++) {
-        const struct slice value = draft->values.entries[i].value;
-        is_done =
-            put_number(out, (uint32_t)value.size) && buffer_append(out, value.data, value.size);
-    }
     value_table_release(&draft->values);
-    buffer_release(&draft->counts);
-    buffer_release(&draft->codes);
-    buffer_release(&draft->singles);
-    draft->has_failed = false;
-    return is_done;
+    buffer_release(&draft->occurrences);
+    free(draft->sorted);
+    free(draft->postings);
+    *draft = (struct column_draft){.values.seed = draft->values.seed};
+}
+
+/* ---- Writing ---- */
+
+struct section_writer {
+    struct buffer parts[COLUMN_PART_COUNT];
+    struct slice previous;
+    uint32_t stepped_place;
+    /* Of COLUMN_GAPS, until they fill a byte. */
+    uint32_t bits;
+    uint32_t bit_count;
+    /* Of the present value. */
+    uint16_t places[SEGMENT_SIZE];
+    uint32_t count;
+    bool has_failed;
+};
+
+static void put_bytes(struct section_writer *writer, enum column_part part, const void *bytes,
+                      size_t size)
+{
+    writer->has_failed |= !buffer_append(&writer->parts[part], bytes, size);
+}
+
+/* The lowest byte of the number. */
+static inline void put_byte(struct section_writer *writer, enum column_part part, size_t number)
+{
+    struct buffer *out = &writer->parts[part];
+    if (out->size < out->capacity || buffer_reserve(out, 1)) {
+        out->data[out->size++] = (char)number;
+    } else {
+        writer->has_failed = true;
+    }
+}
+
+static void put_number(struct section_writer *writer, enum column_part part, size_t number)
+{
+    for (; number >= DIGIT_MORE; number >>= DIGIT_BITS) {
+        put_byte(writer, part, number | DIGIT_MORE);
+    }
+    put_byte(writer, part, number);
+}
+
+/* At most 24 bits, unless they are zeros. */
+static void put_bits(struct section_writer *writer, uint32_t bits, uint32_t count)
+{
+    writer->bits |= bits << writer->bit_count;
+    for (writer->bit_count += count; writer->bit_count >= 8; writer->bit_count -= 8) {
+        put_byte(writer, COLUMN_GAPS, writer->bits);
+        writer->bits >>= 8U;
+    }
+}
+
+static void put_step(struct section_writer *writer)
+{
+    const size_t step = (writer->places[0] + SEGMENT_SIZE - writer->stepped_place) % SEGMENT_SIZE;
+    put_byte(writer, COLUMN_STEPS_LOW, step);
+    put_byte(writer, COLUMN_STEPS_HIGH, step >> 8U);
+    writer->stepped_place = writer->places[0];
+}
+
+static void put_bitmap(struct section_writer *writer)
+{
+    uint64_t bitmap[SEGMENT_WORDS] = {0};
+    for (uint32_t i = 0; i < writer->count; i++) {
+        bit_set(bitmap, writer->places[i]);
+    }
+    put_bytes(writer, COLUMN_BITMAPS, bitmap, sizeof bitmap);
+}
+
+static void put_gaps(struct section_writer *writer)
+{
+    const unsigned low_bits = low_bits_of(writer->count);
+    uint32_t next = 0;
+    for (uint32_t i = 0; i < writer->count; i++) {
+        const uint32_t gap = writer->places[i] - next;
+        put_bits(writer, 0, gap >> low_bits);
+        put_bits(writer, (gap & ((1U << low_bits) - 1)) << 1U | 1U, low_bits + 1);
+        next = writer->places[i] + 1U;
+    }
+}
+
+static void put_value(struct section_writer *writer, struct slice value)
+{
+    const char *bytes = value.data;
+    const char *previous = writer->previous.data;
+    size_t shared = 0;
+    while (shared < value.size && shared < writer->previous.size &&
+           bytes[shared] == previous[shared]) {
+        shared++;
+    }
+    writer->previous = value;
+    put_number(writer, COLUMN_COUNTS, writer->count);
+    put_number(writer, COLUMN_PREFIX_SIZES, shared);
+    put_number(writer, COLUMN_SUFFIX_SIZES, value.size - shared);
+    put_bytes(writer, COLUMN_SUFFIXES, bytes + shared, value.size - shared);
+    if (writer->count == 1) {
+        put_step(writer);
+    } else if (writer->count >= BITMAP_COUNT_MIN) {
+        put_bitmap(writer);
+    } else {
+        put_gaps(writer);
+    }
+}
+
+static void select_places(struct section_writer *writer, const struct drafted_value *value,
+                          unsigned tag)
+{
+    writer->count = 0;
+    for (size_t i = 0; i < value->count; i++) {
+        if ((value->postings[i] & TAG_MASK) == tag) {
+            writer->places[writer->count++] = (uint16_t)(value->postings[i] >> COLUMN_TAG_BITS);
+        }
+    }
+}
+
+/* Releases the parts. */
+static bool join_parts(struct section_writer *writer, struct buffer *out)
+{
+    static const char padding[PADDING_SIZE];
+    uint32_t sizes[COLUMN_PART_COUNT];
+    put_bits(writer, 0, 7);
+    for (size_t part = 0; part < COLUMN_PART_COUNT; part++) {
+        sizes[part] = (uint32_t)writer->parts[part].size;
+    }
+    buffer_clear(out);
+    bool is_done = !writer->has_failed && buffer_append(out, sizes, sizeof sizes);
+    for (size_t part = 0; part < COLUMN_PART_COUNT; part++) {
+        is_done = is_done && buffer_append(out, writer->parts[part].data, sizes[part]);
+        buffer_release(&writer->parts[part]);
+    }
+    return is_done && buffer_append(out, padding, sizeof padding);
+}
+
+bool column_draft_write(const struct column_draft *draft, unsigned tag, bool is_abridged,
+                        struct buffer *out)
+{
+    struct section_writer writer = {0};
+    for (size_t i = 0; i < draft->values.count; i++) {
+        const struct slice value = draft->sorted[i].value;
+        select_places(&writer, &draft->sorted[i], tag);
+        if (is_abridged && writer.count == 1) {
+            const uint64_t hash = htole64(value_listing_hash(draft->values.seed, value));
+            put_bytes(&writer, COLUMN_HASHES, &hash, HASH_SIZE);
+            put_step(&writer);
+        } else if (writer.count > 0) {
+            put_value(&writer, value);
+        }
+    }
+    return join_parts(&writer, out);
+}
+
+size_t value_column_part_end(struct slice section, enum column_part part)
+{
+    uint32_t sizes[COLUMN_PART_COUNT];
+    size_t end = sizeof sizes;
+    memcpy(sizes, section.data, sizeof sizes);
+    for (size_t i = 0; i <= part; i++) {
+        end += sizes[i];
+    }
+    return end;
 }
 
 /* ---- Counting ---- */
@@ -89,6 +277,9 @@ struct part {
 /* UINT32_MAX at the end. */
 static inline uint32_t take_number(struct part *part)
 {
+    if (part->at < part->end && *part->at < DIGIT_MORE) {
+        return *part->at++;
+    }
     uint32_t number = 0;
     for (unsigned shift = 0; part->at < part->end && shift < NUMBER_SIZE_MAX * DIGIT_BITS;
          shift += DIGIT_BITS) {
@@ -101,95 +292,175 @@ static inline uint32_t take_number(struct part *part)
     return UINT32_MAX;
 }
 
-struct counting {
-    struct part counts;
-    struct part codes;
-    struct part singles;
-    struct part values;
-    /* By number; there is room for one value for each byte of the codes. */
-    uint32_t *totals;
-    uint32_t value_count;
+static inline size_t size_left(const struct part *part)
+{
+    return (size_t)(part->end - part->at);
+}
+
+static inline uint64_t load_word(const uint8_t *bytes)
+{
+    uint64_t word;
+    memcpy(&word, bytes, sizeof word);
+    return le64toh(word);
+}
+
+struct column_reader {
+    const uint64_t *wanted;
+    /* The sections behind the present one. */
+    struct part rest;
+    struct part parts[COLUMN_PART_COUNT];
+    /* How many of COLUMN_GAPS were read. */
+    size_t bit_count;
+    uint32_t stepped_place;
+    bool has_failed;
+    size_t value_size;
+    char value[STORE_KEY_SIZE_MAX + PADDING_SIZE];
 };
 
-static bool count_record(struct counting *counting, bool is_wanted)
+static struct column_reader begin_column(const struct summary *column, const uint64_t *wanted)
 {
-    for (uint32_t left = take_number(&counting->counts); left > 0; left--) {
-        const uint32_t code = take_number(&counting->codes);
-        if (code > counting->value_count) {
-            return false;
-        }
-        counting->totals[code == 0 ? counting->value_count++ : code - 1] += is_wanted;
+    const uint8_t *bytes = (const uint8_t *)column->content.data;
+    return (struct column_reader){.wanted = wanted, .rest = {bytes, bytes + column->content.size}};
+}
+
+/* False after the last one, or after a failure. */
+static bool next_section(struct column_reader *reader)
+{
+    const struct slice section = {reader->rest.at, size_left(&reader->rest)};
+    const size_t head_size = COLUMN_PART_COUNT * sizeof(uint32_t);
+    if (reader->has_failed || section.size < head_size ||
+        section.size < value_column_part_end(section, COLUMN_PART_COUNT - 1) + PADDING_SIZE) {
+        reader->has_failed |= section.size > 0;
+        return false;
     }
+    const uint8_t *at = reader->rest.at + head_size;
+    for (enum column_part part = 0; part < COLUMN_PART_COUNT; part++) {
+        reader->parts[part] =
+            (struct part){at, reader->rest.at + value_column_part_end(section, part)};
+        at = reader->parts[part].end;
+    }
+    reader->rest.at = at + PADDING_SIZE;
+    reader->bit_count = 0;
+    reader->stepped_place = 0;
+    reader->value_size = 0;
     return true;
 }
 
-static bool count_records(struct counting *counting, const uint64_t *cover, const uint64_t *wanted)
+/* 1 or 0. */
+static inline uint32_t count_place(const struct column_reader *reader, uint64_t place)
 {
-    bool is_good = true;
-    for (size_t word = 0; is_good && word < SEGMENT_WORDS; word++) {
-        for (uint64_t left = cover[word]; is_good && left != 0;) {
-            is_good = count_record(counting, (wanted[word] >> bit_take(&left) & 1U) != 0);
+    return reader->wanted[place / 64 % SEGMENT_WORDS] >> place % 64 & 1U;
+}
+
+static inline uint32_t count_step(struct column_reader *reader)
+{
+    struct part *low = &reader->parts[COLUMN_STEPS_LOW];
+    struct part *high = &reader->parts[COLUMN_STEPS_HIGH];
+    if (low->at == low->end || high->at == high->end) {
+        reader->has_failed = true;
+        return 0;
+    }
+    const uint32_t step = (uint32_t)*high->at++ << 8U | *low->at++;
+    reader->stepped_place = (reader->stepped_place + step) % SEGMENT_SIZE;
+    return count_place(reader, reader->stepped_place);
+}
+
+static uint32_t count_bitmap(struct column_reader *reader)
+{
+    struct part *bitmaps = &reader->parts[COLUMN_BITMAPS];
+    uint64_t bitmap[SEGMENT_WORDS];
+    if (size_left(bitmaps) < sizeof bitmap) {
+        reader->has_failed = true;
+        return 0;
+    }
+    memcpy(bitmap, bitmaps->at, sizeof bitmap);
+    bitmaps->at += sizeof bitmap;
+    return (uint32_t)bits_count_both(bitmap, reader->wanted, SEGMENT_WORDS);
+}
+
+static inline uint32_t count_gaps(struct column_reader *reader, uint32_t left)
+{
+    const struct part *gaps = &reader->parts[COLUMN_GAPS];
+    const unsigned low_bits = low_bits_of(left);
+    const size_t end = 8 * size_left(gaps);
+    size_t at = reader->bit_count;
+    uint64_t place = 0;
+    uint32_t total = 0;
+    while (left > 0 && at < end) {
+        const uint64_t bits = load_word(gaps->at + at / 8) >> at % 8;
+        if ((uint32_t)bits == 0) {
+            place += ZEROS_AT_ONCE << low_bits;
+            at += ZEROS_AT_ONCE;
+            continue;
+        }
+        const unsigned zeros = (unsigned)__builtin_ctzll(bits);
+        place += zeros << low_bits | (bits >> (zeros + 1) & ((1U << low_bits) - 1));
+        at += zeros + 1 + low_bits;
+        total += count_place(reader, place++);
+        left--;
+    }
+    reader->bit_count = at;
+    reader->has_failed |= left > 0;
+    return total;
+}
+
+static inline bool take_value(struct column_reader *reader)
+{
+    struct part *suffixes = &reader->parts[COLUMN_SUFFIXES];
+    const size_t shared = take_number(&reader->parts[COLUMN_PREFIX_SIZES]);
+    const size_t size = take_number(&reader->parts[COLUMN_SUFFIX_SIZES]);
+    if (shared > reader->value_size || size == 0 || size > size_left(suffixes) ||
+        shared + size > STORE_KEY_SIZE_MAX) {
+        return false;
+    }
+    /* A copy of a fixed size needs no call. */
+    memcpy(reader->value + shared, suffixes->at, PADDING_SIZE);
+    if (size > PADDING_SIZE) {
+        memcpy(reader->value + shared, suffixes->at, size);
+    }
+    suffixes->at += size;
+    reader->value_size = shared + size;
+    return true;
+}
+
+/* Go to the section's next value that wanted records have, and return their count. 0 at its end. */
+static uint32_t next_value(struct column_reader *reader)
+{
+    uint32_t total = 0;
+    while (total == 0 && !reader->has_failed && size_left(&reader->parts[COLUMN_COUNTS]) > 0) {
+        const uint32_t count = take_number(&reader->parts[COLUMN_COUNTS]);
+        if (count == 0 || !take_value(reader)) {
+            reader->has_failed = true;
+        } else if (count == 1) {
+            total = count_step(reader);
+        } else if (count >= BITMAP_COUNT_MIN) {
+            total = count_bitmap(reader);
+        } else {
+            total = count_gaps(reader, count);
         }
     }
-    return is_good;
+    return total;
 }
 
-/* Empty if it does not parse. */
-static inline struct slice take_value(struct part *values)
+static bool end_column(const struct column_reader *reader, const struct summary *column,
+                       uint64_t *wanted)
 {
-    const size_t size = take_number(values);
-    if (size > (size_t)(values->end - values->at) || size > UINT16_MAX) {
-        return (struct slice){0};
+    for (size_t word = 0; !reader->has_failed && word < SEGMENT_WORDS; word++) {
+        wanted[word] &= ~column->cover[word];
     }
-    values->at += size;
-    return (struct slice){values->at - size, size};
-}
-
-/* The parts of `out` stand at their beginnings, and parse. The caller frees `out->totals` in any case. */
-static bool count_column(const struct summary *column, const uint64_t *wanted, struct counting *out)
-{
-    const uint8_t *bytes = (const uint8_t *)column->content.data;
-    const size_t size = column->content.size;
-    struct part_sizes sizes;
-    *out = (struct counting){0};
-    if (size < sizeof sizes) {
-        return false;
-    }
-    memcpy(&sizes, bytes, sizeof sizes);
-    if ((uint64_t)sizes.counts + sizes.codes + sizes.singles > size - sizeof sizes ||
-        sizes.singles % sizeof(struct stored_single) != 0) {
-        return false;
-    }
-    out->counts = (struct part){bytes + sizeof sizes, bytes + sizeof sizes + sizes.counts};
-    out->codes = (struct part){out->counts.end, out->counts.end + sizes.codes};
-    out->singles = (struct part){out->codes.end, out->codes.end + sizes.singles};
-    out->values = (struct part){out->singles.end, bytes + size};
-    out->totals = alloc_zeroed((size_t)sizes.codes + 1, sizeof(uint32_t));
-    struct counting counting = *out;
-    bool is_good = out->totals != NULL && count_records(&counting, column->cover, wanted);
-    for (uint32_t i = 0; is_good && i < counting.value_count; i++) {
-        is_good = take_value(&counting.values).size > 0;
-    }
-    out->value_count = counting.value_count;
-    return is_good;
+    return !reader->has_failed;
 }
 
 bool value_column_tally(const struct summary *column, uint64_t wanted[SEGMENT_WORDS],
                         struct value_table *table)
 {
-    struct counting counting;
-    const bool is_good = count_column(column, wanted, &counting);
-    for (uint32_t i = 0; is_good && i < counting.value_count; i++) {
-        const struct slice value = take_value(&counting.values);
-        if (counting.totals[i] > 0) {
-            (void)value_table_add(table, value, counting.totals[i]);
+    struct column_reader reader = begin_column(column, wanted);
+    while (next_section(&reader)) {
+        for (uint32_t count = next_value(&reader); count > 0; count = next_value(&reader)) {
+            (void)value_table_add(table, (struct slice){reader.value, reader.value_size}, count);
         }
     }
-    for (size_t word = 0; is_good && word < SEGMENT_WORDS; word++) {
-        wanted[word] &= ~column->cover[word];
-    }
-    free(counting.totals);
-    return is_good;
+    return end_column(&reader, column, wanted);
 }
 
 /* ---- Listing ---- */
@@ -207,127 +478,30 @@ bool value_listing_add(struct buffer *listing, uint64_t seed, struct slice value
            buffer_append(listing, value.data, value.size);
 }
 
-static bool list_singles(struct part singles, const uint64_t *wanted, struct buffer *listing)
+static void list_singles(struct column_reader *reader, struct buffer *listing)
 {
-    struct stored_single single;
-    bool is_good = true;
-    for (; is_good && singles.at < singles.end; singles.at += sizeof single) {
-        memcpy(&single, singles.at, sizeof single);
-        is_good = single.record < SEGMENT_SIZE;
-        if (is_good && (wanted[single.record / 64] >> single.record % 64 & 1U) != 0) {
-            const struct listed_head head = {.hash = (uint64_t)single.hash_high << 32U |
-                                                     single.hash_low,
+    struct part hashes = reader->parts[COLUMN_HASHES];
+    for (; !reader->has_failed && size_left(&hashes) >= HASH_SIZE; hashes.at += HASH_SIZE) {
+        if (count_step(reader) > 0) {
+            const struct listed_head head = {.hash = load_word(hashes.at) &
+                                                     ((UINT64_C(1) << LISTED_HASH_BITS) - 1),
                                              .count = 1,
-                                             .record = single.record};
-            is_good = buffer_append(listing, &head, sizeof head);
+                                             .record = (uint16_t)reader->stepped_place};
+            reader->has_failed |= !buffer_append(listing, &head, sizeof head);
         }
     }
-    return is_good;
 }
 
 bool value_column_list(const struct summary *column, uint64_t wanted[SEGMENT_WORDS], uint64_t seed,
                        struct buffer *listing)
 {
-    struct counting counting;
-    bool is_good = count_column(column, wanted, &counting);
-    for (uint32_t i = 0; is_good && i < counting.value_count; i++) {
-        const struct slice value = take_value(&counting.values);
-        is_good =
-            counting.totals[i] == 0 || value_listing_add(listing, seed, value, counting.totals[i]);
-    }
-    is_good = is_good && list_singles(counting.singles, wanted, listing);
-    for (size_t word = 0; is_good && word < SEGMENT_WORDS; word++) {
-        wanted[word] &= ~column->cover[word];
-    }
-    free(counting.totals);
-    return is_good;
-}
-
-/* ---- Abridging ---- */
-
-struct first_occurrence {
-    struct slice value;
-    uint16_t record;
-};
-
-struct abridging {
-    struct counting whole;
-    /* By number. */
-    struct first_occurrence *seen;
-    uint32_t seen_count;
-    struct column_draft draft;
-};
-
-static void abridge_record(struct abridging *abridging, uint16_t record)
-{
-    struct counting *whole = &abridging->whole;
-    for (uint32_t left = take_number(&whole->counts); left > 0; left--) {
-        uint32_t code = take_number(&whole->codes);
-        if (code == 0) {
-            abridging->seen[abridging->seen_count] =
-                (struct first_occurrence){take_value(&whole->values), record};
-            code = ++abridging->seen_count;
+    struct column_reader reader = begin_column(column, wanted);
+    while (next_section(&reader)) {
+        for (uint32_t count = next_value(&reader); count > 0; count = next_value(&reader)) {
+            const struct slice value = {reader.value, reader.value_size};
+            reader.has_failed |= !value_listing_add(listing, seed, value, count);
         }
-        if (whole->totals[code - 1] > 1) {
-            column_draft_add(&abridging->draft, abridging->seen[code - 1].value);
-        }
+        list_singles(&reader, listing);
     }
-    column_draft_end_record(&abridging->draft);
-}
-
-static void abridge_records(struct abridging *abridging, const uint64_t *cover)
-{
-    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
-        for (uint64_t left = cover[word]; left != 0;) {
-            abridge_record(abridging, (uint16_t)(word * 64 + bit_take(&left)));
-        }
-    }
-}
-
-static int compare_occurrences(const void *left, const void *right)
-{
-    return slice_compare(((const struct first_occurrence *)left)->value,
-                         ((const struct first_occurrence *)right)->value);
-}
-
-static void draft_singles(struct abridging *abridging)
-{
-    struct column_draft *draft = &abridging->draft;
-    struct first_occurrence *seen = abridging->seen;
-    size_t count = 0;
-    for (uint32_t i = 0; i < abridging->seen_count; i++) {
-        if (abridging->whole.totals[i] == 1) {
-            seen[count++] = seen[i];
-        }
-    }
-    qsort(seen, count, sizeof *seen, compare_occurrences);
-    for (size_t i = 0; i < count; i++) {
-        const uint64_t hash = value_listing_hash(draft->values.seed, seen[i].value);
-        const struct stored_single single = {(uint32_t)hash, (uint8_t)(hash >> 32U),
-                                             seen[i].record};
-        draft->has_failed |= !buffer_append(&draft->singles, &single, sizeof single);
-    }
-}
-
-bool value_column_abridge(const struct summary *column, uint64_t seed, size_t size_max,
-                          struct buffer *out)
-{
-    struct abridging abridging = {.draft.values.seed = seed};
-    const bool is_good = count_column(column, column->cover, &abridging.whole);
-    size_t single_count = 0;
-    bool is_done = false;
-    for (uint32_t i = 0; is_good && i < abridging.whole.value_count; i++) {
-        single_count += abridging.whole.totals[i] == 1;
-    }
-    if (single_count > 0 && single_count * sizeof(struct stored_single) <= size_max) {
-        abridging.seen = alloc_zeroed(abridging.whole.value_count, sizeof *abridging.seen);
-    }
-    if (abridging.seen != NULL) {
-        abridge_records(&abridging, column->cover);
-        draft_singles(&abridging);
-        is_done = column_draft_finish(&abridging.draft, out);
-    }
-    free(abridging.seen);
-    free(abridging.whole.totals);
-    return is_done;
+    return end_column(&reader, column, wanted);
 }

@@ -2,16 +2,13 @@
  * A column: the values of one kind of key in the records of a segment. Counting some of the records from it takes a
  * fiftieth of the time that reading them does.
  *
- *     sizes of the next three parts   4 each
- *     counts   for each record of the cover: how many values it has
- *     codes    for each of those: 0 at a value's first occurrence, or else 1 more than its number
- *     singles  in the order of their values: hash 5, the record's place in the segment 2
- *     values   in the order of their first occurrence: size, bytes
+ * A column is one or more sections. Kinds of key that mostly have the same values, as a domain and its parents, share
+ * the sections with those. A section has its values in ascending order, each with the places of its records in the
+ * segment. It begins with the sizes of its parts (enum column_part), 4 bytes each. Like bytes stand together, so that
+ * they compress well. Counts and the sizes of values have 7 bits in a byte, the lowest first.
  *
- * Counts, codes and sizes have 7 bits in a byte, the lowest first.
- *
- * Only an abridged column has singles: the values that occur once in the segment, which its other parts leave out. So
- * Message-IDs, links and the hashes of files take a quarter of the bytes.
+ * An abridged column is one section. It has only the hashes of its singles: the values that occur once in the segment.
+ * So Message-IDs, links and the hashes of files take a quarter of the bytes.
  *
  * A listing has the values of some of a segment's records, with their counts. Singles keep their order in it.
  *
@@ -32,34 +29,63 @@
 
 #define LISTED_HASH_BITS 40U
 
-/* Begins as zero, with the seed of `values`. */
+/* Of the kinds that share a draft, each has one bit of a tag. */
+#define COLUMN_TAG_BITS 3U
+
+enum column_part {
+    /* For each value: the count of its records, how many bytes it shares with the beginning of the value before
+     * it, how many follow, and those bytes. */
+    COLUMN_COUNTS,
+    COLUMN_PREFIX_SIZES,
+    COLUMN_SUFFIX_SIZES,
+    COLUMN_SUFFIXES,
+    /* For each value of one record: the two bytes of the step from the previous such
+     * place, modulo the segment's size. */
+    COLUMN_STEPS_LOW,
+    COLUMN_STEPS_HIGH,
+    /* For each value of an eighth of the segment or more. */
+    COLUMN_BITMAPS,
+    /* For each other value: the gaps between its places in a Rice code, the lowest bit first. */
+    COLUMN_GAPS,
+    /* Of the singles, in the order of their values. */
+    COLUMN_HASHES,
+    COLUMN_PART_COUNT,
+};
+
+/* Begins as zero, with the seed of `values`. Values are added, then sorted, then written. */
 struct column_draft {
     struct value_table values;
-    struct buffer counts;
-    struct buffer codes;
-    struct buffer singles;
-    /* Values of the present record. */
-    uint32_t count;
+    /* Each is a uint32_t: a value's number above its tag, or with the tag 0 the place of those that follow. */
+    struct buffer occurrences;
+    uint32_t place;
+    struct drafted_value *sorted;
+    /* The places of each value together, each above its tag. */
+    uint32_t *postings;
     bool has_failed;
 };
 
-void column_draft_add(struct column_draft *draft, struct slice value);
-void column_draft_end_record(struct column_draft *draft);
+/* Places ascend. If a record has a value several times, the tags are combined. */
+void column_draft_add(struct column_draft *draft, uint32_t place, struct slice value, unsigned tag);
 
-/* Replace `out` by the column, and empty the draft. False if memory did not suffice. */
-bool column_draft_finish(struct column_draft *draft, struct buffer *out);
+/* False if memory did not suffice, now or before. */
+bool column_draft_sort(struct column_draft *draft);
 
-/* Replace `out` by the abridged form of a column. False if it would have no singles, or more than
- * `size_max` bytes of them, or if memory did not suffice. */
-bool value_column_abridge(const struct summary *column, uint64_t seed, size_t size_max,
-                          struct buffer *out);
+/* Replace `out` by the section of the occurrences with exactly this tag. False if memory did not suffice. */
+bool column_draft_write(const struct column_draft *draft, unsigned tag, bool is_abridged,
+                        struct buffer *out);
+
+/* The draft is empty afterwards, and keeps its seed. */
+void column_draft_release(struct column_draft *draft);
+
+/* The offset behind a part of a section that column_draft_write() made. */
+size_t value_column_part_end(struct slice section, enum column_part part);
 
 /* Add the values of the `wanted` records that an unabridged column covers to the table, and take those out of `wanted`.
- * False, with both as they were, if the column does not parse or memory runs out. */
+ * False, with `wanted` as it was, if the column does not parse. The table may then have some of the values. */
 bool value_column_tally(const struct summary *column, uint64_t wanted[SEGMENT_WORDS],
                         struct value_table *table);
 
-/* The same for any column, but they are appended to a listing. After a failure that may have some of them. */
+/* The same for any column, but they are appended to a listing. Also false if memory runs out. */
 bool value_column_list(const struct summary *column, uint64_t wanted[SEGMENT_WORDS], uint64_t seed,
                        struct buffer *listing);
 

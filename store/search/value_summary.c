@@ -110,8 +110,12 @@ bool value_summary_write(struct value_tally tally)
     struct value_table *table = tally.table;
     struct buffer *out = &tally.summary->content;
     const uint32_t dropped = drop_rare(table);
-    value_table_sort(table);
-    const uint32_t floor = find_floor(table, dropped);
+    uint32_t floor = find_floor(table, dropped);
+    /* The order matters only if some values do not fit. */
+    if (floor != dropped) {
+        value_table_sort(table);
+        floor = find_floor(table, dropped);
+    }
     buffer_clear(out);
     bool done = !table->is_full && buffer_append(out, &floor, sizeof floor);
     for (size_t i = 0; done && i < table->count && table->entries[i].count > floor; i++) {

@@ -149,8 +149,10 @@ struct saved_lists {
     size_t set_count;
     /* A bit for each. */
     uint64_t kinds;
-    /* Bytes for each record, within which lists of other sets are provided for, too. */
-    uint64_t record_size_max;
+    /* Up to three of those, which mostly have the same values in a record. Such a value is saved once. */
+    uint64_t overlapping_kinds;
+    /* Bytes for a thousand stored records, within which lists of other sets are provided for, too. */
+    uint64_t thousand_size_max;
 };
 
 /* Write what selection_top() would read for these lists to disk, for each segment that has no such file. It outlasts

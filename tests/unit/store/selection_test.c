@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "search/summary_file.h"
+#include "search/value_column.h"
 #include "store_fixture.h"
 #include "store_state.h"
 
@@ -659,11 +660,12 @@ static void save_all(struct store *store, uint64_t record_size_max)
                                       .segments_within = due,
                                       .is_same_message = has_same_body};
         selection_begin(&selection);
-        selection_save(&selection,
-                       (struct saved_lists){.sets = {selection_messages(&selection, NULL, 0)},
-                                            .set_count = 1,
-                                            .kinds = (1U << KIND_END) - 2,
-                                            .record_size_max = record_size_max});
+        selection_save(&selection, (struct saved_lists){
+                                       .sets = {selection_messages(&selection, NULL, 0)},
+                                       .set_count = 1,
+                                       .kinds = (1U << KIND_END) - 2,
+                                       .overlapping_kinds = 1U << KIND_SKEWED | 1U << KIND_CLASS,
+                                       .thousand_size_max = 1000 * record_size_max});
         CHECK_OK(selection.status);
         arena_release(&arena);
     }
@@ -718,6 +720,36 @@ static void check_unique(void)
     check_top((struct question){.kind = KIND_UNIQUE, .threats_only = true, .limit = 50});
 }
 
+/* Count every other record from the saved column. False if there is none. */
+static bool check_column(uint64_t first, enum kind kind)
+{
+    struct store *store = world.fixture.store;
+    struct summary column = {.first = first, .kind = kind | SUMMARY_KIND_COLUMN};
+    struct value_table table = {0};
+    uint64_t wanted[SEGMENT_WORDS] = {0};
+    char text[KEY_TEXT_SIZE];
+    struct txn txn;
+    struct head head;
+    flushed_begin(&txn, store, NULL, &head);
+    const bool is_saved = summary_file_read(store->directory, &txn, &column);
+    CHECK_OK(flushed_end(&txn, store));
+    for (uint64_t place = 1; is_saved && place < SEGMENT_SIZE; place += 2) {
+        const struct entry *entry = &world.entries[first + place];
+        if (world.current[entry->message] == first + place) {
+            bit_set(wanted, place);
+            /* Minus one, which the column has to make up for. */
+            (void)value_table_add(&table, key_text(kind, entry->values[kind], text), UINT64_MAX);
+        }
+    }
+    CHECK(!is_saved || value_column_tally(&column, wanted, &table));
+    for (size_t i = 0; i < table.count; i++) {
+        CHECK_U64(table.entries[i].count, 0);
+    }
+    value_table_release(&table);
+    buffer_release(&column.content);
+    return is_saved;
+}
+
 static void test_saved_summaries(void **state)
 {
     const struct question flat = {.kind = KIND_FLAT, .threats_only = true, .limit = 20};
@@ -729,13 +761,24 @@ static void test_saved_summaries(void **state)
     check_top(flat);
     check_some(3);
 
+    CHECK(check_column(first, KIND_SKEWED) && check_column(first, KIND_FLAT) &&
+          check_column(first, KIND_CLASS));
+
     check_row("abridged columns");
     /* The unique values alone have 16 bytes of noise. */
     CHECK(file_size_of(first) < 18 * SEGMENT_SIZE);
     check_unique();
 
-    check_row("with room for no column");
+    check_row("a column is left out whole, although it shares sections");
     const uint64_t size = file_size_of(first);
+    for (uint64_t room = 3; room > 0; room--) {
+        CHECK(unlink(file_of(first)) == 0);
+        save_all(world.fixture.store, room);
+        check_column(first, KIND_SKEWED);
+        check_column(first, KIND_CLASS);
+    }
+
+    check_row("with room for no column");
     CHECK(unlink(file_of(first)) == 0);
     save_all(world.fixture.store, 0);
     CHECK(file_size_of(first) > 0 && file_size_of(first) < size / 2);
