@@ -262,7 +262,7 @@ static void check_and_route(struct call *call)
 void dispatch_early(struct daemon *daemon)
 {
     if (daemon->founding_since_ms == 0 ||
-        (daemon->phase <= DAEMON_RUNNING && daemon_is_new(daemon) &&
+        (daemon->phase <= DAEMON_RUNNING && store_convert_due(daemon->store) &&
          clock_monotonic_ms() < daemon->founding_since_ms + FOUNDING_MS)) {
         return;
     }

@@ -18,8 +18,8 @@
 bool dispatch(struct daemon *daemon, const struct rpc_frame *frame, const struct caller *caller,
               void *connection, call_answer answer);
 
-/* A new node has nothing true to say before its first entry, so calls wait for that. This lets them go on when it is
- * applied or overdue, and fails them when the daemon stops. */
+/* A new node has nothing true to say before its first entry, and no index before its second, so calls wait for those.
+ * This lets them go on when both are applied or overdue, and fails them when the daemon stops. */
 void dispatch_early(struct daemon *daemon);
 
 #endif

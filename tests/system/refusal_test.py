@@ -102,7 +102,7 @@ class Refusals:
         check_equal("the state after join --check", after, before)
 
     def first_answer(self):
-        """A new node never passes for one that joins, however early it is asked."""
+        """A new node never passes for one that joins or is being upgraded, however early it is asked."""
         for number in range(5):
             node = Node(self.world, f"new{number}", self.cloud)
             began = time.monotonic()
@@ -110,6 +110,13 @@ class Refusals:
             status = wait_for("it answers", node.status, ignore=PASSING, poll_s=0.0002)
             check_equal("standing of a new node", status["standing"], "standalone")
             check(status.get("members") or time.monotonic() > began + FOUNDING_S, f"answered too early: {status}")
+            is_in_time = time.monotonic() < began + FOUNDING_S
+            record = {"serial": "S", "mid": 1, "revision": 1, "start_ms": 1000, "last_ms": 1000,
+                      "disposition": "delivered"}
+            node.call("records.submit", {"records": [record]})
+            found = node.call("records.search", {"key": "mid", "value": "1"})
+            check_equal("records of a new node", len(found["records"]), 1)
+            check(not (is_in_time and found["freshness"].get("reindexing")), "a new node speaks of an upgrade")
             node.stop()
 
     # ---- A registered appliance does not join ----
