@@ -73,6 +73,17 @@ static void review_callers(struct life *life)
     }
 }
 
+/* A new node sets up its index before any record enters the log, so none is taken for an older release's. */
+static void step_founding(struct life *life)
+{
+    struct daemon *daemon = &life->daemon;
+    if (daemon->founding_since_ms != 0 && daemon->phase == DAEMON_RUNNING) {
+        upkeep_step_chore(&life->upkeep, daemon, CHORE_CONVERT);
+        upkeep_step_chore(&life->upkeep, daemon, CHORE_REKEY);
+    }
+    dispatch_early(daemon);
+}
+
 /* Once per turn of the loop, after everything that arrived in it was handled. */
 static void on_check(uv_check_t *check)
 {
@@ -94,7 +105,7 @@ static void on_check(uv_check_t *check)
         deleter_step(&life->deleter, daemon, life->upkeep.chores[CHORE_COMPRESS].is_proposing);
     }
     review_callers(life);
-    dispatch_early(daemon);
+    step_founding(life);
 }
 
 static void close_parts(struct life *life);
@@ -139,7 +150,7 @@ static void on_tick(uv_timer_t *timer)
     access_log_step(&life->access_log, now_ms);
     access_reviews_step(&life->access_log, now_ms);
     directory_jobs_step(&life->directory.jobs, now_ms);
-    dispatch_early(daemon);
+    step_founding(life);
     rpc_server_sweep(daemon->rpc_server, now_ms);
     if (daemon->forwarder != NULL) {
         forwarder_sweep(daemon->forwarder, now_ms);
