@@ -213,7 +213,13 @@ void mail_appliances_begin_header(struct mail_appliances *all, struct mail_appli
         all->header = (struct mail_header){index, position, UINT64_MAX, kind == MAIL_VERSION};
     }
     for (size_t i = 0; i < all->count; i++) {
-        all->items[i].has_met_header = false;
+        struct mail_appliance *other = &all->items[i];
+        other->has_met_header = false;
+        /* Another relay's next line may come only in a later file or run. */
+        if (kind == MAIL_OFFSET && other->number == appliance->number &&
+            other->context.has_offset) {
+            set_offset(all, other, appliance->context.utc_offset_s, position);
+        }
     }
 }
 

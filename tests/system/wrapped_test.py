@@ -752,6 +752,7 @@ def test_headers_without_sender(world: World, cluster: Cluster) -> None:
             ("two relays", [first + two], relays, "K@09 K@09", ""),
             ("a relay's header", [header("K", 1, "a") + two], relays, "K@09 K@09", ""),
             ("summer", [first + mail("a", 1) + header("K", 2) + mail("a", 2)], [], "K@09 K@08", "taken for"),
+            ("an idle relay", [first + two + header("K", 2, "a"), mail("b", 3)], relays, "K@09 K@09 K@08", ""),
             ("two gateways", [first + mail("a", 1), header("L", 2) + mail("a", 2)], [], "K@09 L@08", "taken for"),
             ("its own header", [header("L", 2, "a") + first + mail("a", 1)], [], "L@08", ""),
             ("the next file", [first, mail("a", 1)], [], "a@10", "")]:
