@@ -106,8 +106,11 @@ int setup_check_options(struct setup *setup)
     if (is_stdin(cli, CLI_SETUP_JOIN) && is_stdin(cli, CLI_PASSWORD_FILE)) {
         return cli_usage(cli, "only one of the token and the password can come from stdin");
     }
-    if (cli->connect.address != NULL || cli->json || cli->csv || cli->stale) {
-        return cli_usage(cli, "setup works on this host, and takes no --address, --stale or -o");
+    /* Without --socket, the path is the environment's own string, which setup ignores. */
+    const bool has_socket = cli->connect.socket_path != getenv("MUSTER_SOCKET");
+    if (has_socket || cli->connect.address != NULL || cli->json || cli->csv || cli->stale) {
+        return cli_usage(cli, "setup works on this host's service, and takes no --socket, "
+                              "--address, --stale or -o");
     }
     return 0;
 }

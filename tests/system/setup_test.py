@@ -75,6 +75,7 @@ def refusals(host: Host) -> None:
                            ("--cluster hq --yes --keep-mail 36501", "1 to 36500"),
                            ("--cluster hq --yes --admin ann", "--password-file"),
                            ("--cluster hq --yes --page-certificate /etc/hosts --page-key /etc/hosts", "its key"),
+                           ("--cluster hq --check --socket /run/other.sock", "takes no --socket"),
                            ("--join muster2.cut --yes", "token")):
         contains(host.run(f"muster setup {options}", expect=USAGE), words)
     for name, password, words in (("ann", "eleven char", "12 characters"),
@@ -120,7 +121,7 @@ def joins(first: Host, host: Host, command: str) -> None:
     check("cloud" not in said, f"the join speaks of the cloud: {said}")
     check_ready(host)
     check_equal("syslog", lines_of(host, "syslog-mail.conf"), lines_of(first, "syslog-mail.conf"))
-    contains(host.run("muster setup --join - --yes", token), "nothing to change")
+    contains(host.run("MUSTER_SOCKET=/run/other.sock muster setup --join - --yes", token), "nothing to change")
 
 
 def changes(first: Host, second: Host) -> None:
