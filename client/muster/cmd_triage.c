@@ -209,8 +209,8 @@ static void print_guesses(const struct codec_list *guesses)
                        "mail in it was not examined: give that mail's .eml file or headers"},
         {"short_history", "the logs begin less than a week earlier, so common things may seem new"},
         {"same_subject", "the wave rests on the subject of a familiar sender"},
-        {"same_sender", "the log lacks this mail's link or file, so other mail of its sender may "
-                        "have it too; --use sender takes that in"},
+        {"same_sender", "other mail of its sender or domain may belong to the wave; "
+                        "--use sender or sender_subject takes that in"},
         {"unlogged", "the log lacks this mail's link or file, so copies from other senders may be "
                      "missing; try --use subject"},
         {"set_aside", "a new link or file seems harmless and is not used; --use takes it in"},

@@ -871,15 +871,16 @@ uint64_t triage_features_count_doubtful(const struct triage_features *features)
 {
     const struct rpc_triage_feature *sender = NULL;
     struct search_plan plan;
-    for (size_t i = 0; i < features->count; i++) {
+    for (size_t i = 0; i < features->count && sender == NULL; i++) {
         const struct rpc_triage_feature *feature = &features->items[i];
-        if (is_kind(feature, FEATURE_SENDER) && !feature->used && !feature->switched) {
+        /* A bulk mailer's address is new in each copy, so its domain and subject stand for it. */
+        if ((is_kind(feature, FEATURE_SENDER) || is_kind(feature, FEATURE_SENDER_SUBJECT)) &&
+            !feature->used && !feature->switched) {
             sender = feature;
         }
     }
-    if (sender == NULL || !triage_features_are_unlogged(features) ||
-        !plan_mail(features, sender->query, (struct period){.from_ms = features->since_ms},
-                   &plan)) {
+    if (sender == NULL || !plan_mail(features, sender->query,
+                                     (struct period){.from_ms = features->since_ms}, &plan)) {
         return 0;
     }
     return triage_others_compare(features, &plan).unmatched_count;

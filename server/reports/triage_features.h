@@ -90,8 +90,8 @@ bool triage_features_is_reported(const struct triage_features *features,
 /* Whether links or files are used, and the mail's own record has none of them. */
 bool triage_features_are_unlogged(const struct triage_features *features);
 
-/* A partner's abused account answers old threads, so its copies share only a link or file. If the log
- * lacks that, it cannot tell them from honest mail: count the sender's messages outside the wave. */
+/* An abused account's copies may differ in subject and link, or the log may lack the link. Nothing
+ * then tells them from honest mail: count the sender's messages outside the wave. */
 uint64_t triage_features_count_doubtful(const struct triage_features *features);
 
 /* Whether it shares more than links and files: the sender, the subject, or an address that is used. */

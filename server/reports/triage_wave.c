@@ -313,7 +313,7 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     guess_if(triage, identity->index + 1 < out->mails.count, "holds_another", 0);
     guess_if(triage, triage_features_use(features, "sender_subject"), "same_subject", 0);
     guess_if(triage, doubtful > 0, "same_sender", doubtful);
-    guess_if(triage, doubtful == 0 && triage_features_are_unlogged(features), "unlogged", 0);
+    guess_if(triage, triage_features_are_unlogged(features), "unlogged", 0);
     guess_if(triage, aside > 0, "set_aside", aside);
     guess_if(triage, features->left_out_count > 0, "left_out", features->left_out_count);
     guess_if(triage, triage->content_only_count > 0, "content_only", triage->content_only_count);

@@ -278,12 +278,12 @@ def choices(analyst: Analyst) -> None:
 
 
 def harmless_features(analyst: Analyst) -> None:
-    doubts = {"shared": "set_aside", "brand": "set_aside", "footer": "set_aside", "banner": "set_aside",
-              "ticket": "left_out"}
+    doubts = {"shared": {"set_aside"}, "brand": {"set_aside"}, "footer": {"set_aside"},
+              "banner": {"set_aside", "same_sender"}, "ticket": {"left_out"}}
     for name in BAITED:
         answer = analyst.ask(staged(name))
         check_equal(f"the people of {name}", people(answer), {"received": {name}, "clicked": {name}})
-        check_equal(f"the guesses of {name}", guesses(answer), {doubts[name]} if name in doubts else set())
+        check_equal(f"the guesses of {name}", guesses(answer), doubts.get(name, set()))
         given = [one["value"] for one in answer["observables"]]
         check(all("bait" in value or value == STAGED[name][1] for value in given), f"a case of {name} gets {given}")
     for name, feature in (("shared", "fair.example"), ("ticket", "host")):
@@ -304,11 +304,13 @@ def hidden_members(analyst: Analyst) -> None:
                 ({"received": {"bulk", "jon"}, "clicked": {"jon"}}, {"same_subject"}))
     for name in ("provider", "words"):
         check_equal(f"a longer subject beside {name}", people(analyst.ask(staged(name))), {"received": {name}})
+        check({"code": "same_sender", "count": 1} in analyst.ask(staged(name))["guesses"], f"{name}: it may be a copy")
     thread = staged("thread", body="https://bait10.test/v")
     answer = analyst.ask(thread)
     check_equal("old threads", (people(answer), answer["guesses"]),
                 ({"received": {"thread"}, "clicked": {"max"}},
-                 [{"code": "same_subject", "count": 0}, {"code": "same_sender", "count": 2}]))
+                 [{"code": "same_subject", "count": 0}, {"code": "same_sender", "count": 2},
+                  {"code": "unlogged", "count": 0}]))
     answer = analyst.ask(thread, "--use", "sender")
     check_equal("with their sender", (people(answer), guesses(answer)),
                 ({"received": {"thread", "max"}, "held": {"ned"}, "clicked": {"max"}}, {"same_subject", "unlogged"}))

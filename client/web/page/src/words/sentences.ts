@@ -1340,8 +1340,8 @@ export const sentences = {
     '既知の送信者の件名だけを根拠にまとめています。',
   ],
   guess_same_sender: [
-    'The log lacks this mail’s link or file, so {n} other {n:message|messages} of its sender may have it too. Tick the sender to include {n:it|them}.',
-    'このメールのリンクやファイルがログにないため、同じ送信者のほかの {n} 通にも含まれている可能性があります。対象にするには送信者を選択してください。',
+    '{n} other {n:message|messages} of its sender or domain may belong to the wave. Tick the sender, or its subject, to include {n:it|them}.',
+    '同じ送信者またはドメインのほかの {n} 通も同じ攻撃のメールである可能性があります。対象にするには送信者か、その件名を選択してください。',
   ],
   guess_set_aside: [
     'New links or files that seem harmless are not used: {n}.',
