@@ -145,7 +145,7 @@ static struct item choose_block(struct cli *cli, const struct rpc_wave_block *bl
                         (unsigned long long)block->messages, SLICE_ARG(earlier),
                         block->outgoing ? "; it sent outgoing mail, so it may be your own" : "",
                         block->familiar_host ? "; its host was known before" : "",
-                        block->unlike ? "; mail with another sender and subject has it" : "");
+                        block->unlike ? "; mail that may be unrelated has it" : "");
     }
     return item;
 }
@@ -153,8 +153,8 @@ static struct item choose_block(struct cli *cli, const struct rpc_wave_block *bl
 static const char *explain_guess(const struct rpc_held_copy *copy, bool is_chosen)
 {
     if (copy->unlike) {
-        return is_chosen ? "a guess: it has another sender and subject"
-                         : "it has another sender and subject; --guessed includes it";
+        return is_chosen ? "a guess: it has another subject, and may be unrelated"
+                         : "it has another subject, and may be unrelated; --guessed includes it";
     }
     return is_chosen ? "a guess: it only looks the same"
                      : "one there looks the same; --guessed includes it";

@@ -479,8 +479,11 @@ static void run_job(struct read_job *read)
                                               job->report.store, &job->freshness);
     }
     if (job->is_plan && !failed(job->report.status)) {
-        wave_likeness_mark(&job->report, &job->reading, containing->query.subject,
-                           containing->observables);
+        /* A triage without observables has a familiar sender in its search. */
+        const bool is_none_telling = is_told && containing->query.observables.count == 0;
+        wave_likeness_mark(&job->report, &job->reading, &containing->search.terms,
+                           containing->query.subject,
+                           is_none_telling ? (struct codec_list){0} : containing->observables);
         job->offer = wave_blocks(&job->report, &job->reading, containing->observables);
     }
     read->status = job->report.status;

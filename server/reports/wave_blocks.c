@@ -46,14 +46,14 @@ static bool is_below(struct slice name, struct slice domain)
            memcmp(end - domain.size, domain.data, domain.size) == 0;
 }
 
-static bool is_named(const struct choosing *choosing, enum block_kind kind, struct slice text)
+static bool is_named(struct codec_list observables, enum block_kind kind, struct slice text)
 {
-    const struct observable *all = choosing->observables.items;
+    const struct observable *all = observables.items;
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     if (!record_key_normalise(kinds[kind].form, text, buffer, &text)) {
         return false;
     }
-    for (size_t i = 0; i < choosing->observables.count; i++) {
+    for (size_t i = 0; i < observables.count; i++) {
         if (slice_equal(all[i].type, slice_of(kinds[kind].type)) &&
             (slice_equal(all[i].value, text) ||
              (kind == BLOCK_DOMAIN && is_below(text, all[i].value)))) {
@@ -61,6 +61,12 @@ static bool is_named(const struct choosing *choosing, enum block_kind kind, stru
         }
     }
     return false;
+}
+
+bool wave_link_is_named(struct codec_list observables, struct slice link)
+{
+    return is_named(observables, BLOCK_LINK, link) ||
+           is_named(observables, BLOCK_DOMAIN, record_url_host(link));
 }
 
 /* NULL if the text is not of that kind, or there are too many. */
@@ -116,12 +122,12 @@ static void add_member(struct choosing *choosing, const struct wave_member *memb
 {
     const struct slice sender = member->message.sender;
     const struct slice domain = domain_of(sender);
-    const bool is_sender_named = is_named(choosing, BLOCK_SENDER, sender);
-    const bool is_from_named = is_named(choosing, BLOCK_SENDER, member->from);
+    const bool is_sender_named = is_named(choosing->observables, BLOCK_SENDER, sender);
+    const bool is_from_named = is_named(choosing->observables, BLOCK_SENDER, member->from);
     if (domain.size > 0) {
         count_message(choosing, member, BLOCK_SENDER, sender, is_sender_named || is_from_named);
         count_message(choosing, member, BLOCK_DOMAIN, domain,
-                      is_named(choosing, BLOCK_DOMAIN, domain));
+                      is_named(choosing->observables, BLOCK_DOMAIN, domain));
     }
     /* Few gateways have the dictionary for From headers, so that is never suggested. */
     if (is_from_named && !is_sender_named) {
@@ -129,8 +135,7 @@ static void add_member(struct choosing *choosing, const struct wave_member *memb
     }
     for (size_t i = 0; i < member->links.count; i++) {
         const struct slice link = ((const struct slice *)member->links.items)[i];
-        if (is_named(choosing, BLOCK_LINK, link) ||
-            is_named(choosing, BLOCK_DOMAIN, record_url_host(link))) {
+        if (wave_link_is_named(choosing->observables, link)) {
             count_message(choosing, member, BLOCK_LINK, link, true);
         }
     }

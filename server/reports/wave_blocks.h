@@ -29,4 +29,7 @@ struct wave_blocks {
 struct wave_blocks wave_blocks(struct report *report, const struct wave_reading *reading,
                                struct codec_list observables);
 
+/* Whether such a list has the link, or a domain of its host. */
+bool wave_link_is_named(struct codec_list observables, struct slice link);
+
 #endif

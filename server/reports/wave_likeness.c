@@ -7,6 +7,8 @@
 
 #include <stdlib.h>
 
+#include "wave_blocks.h"
+
 enum trait { TRAIT_SENDER, TRAIT_SUBJECT, TRAIT_COUNT };
 
 struct candidate {
@@ -97,7 +99,31 @@ static const struct candidate *find_model(const struct candidate *all, size_t co
     return like_count > count / 2 ? best : NULL;
 }
 
-void wave_likeness_mark(struct report *report, struct wave_reading *reading, struct slice subject,
+static bool asks_for_subject(const struct search_terms *search)
+{
+    bool found = false;
+    for (size_t i = 0; i < search->count; i++) {
+        const struct search_term *term = &search->items[i];
+        for (size_t choice = 0; !term->excludes && choice < term->count; choice++) {
+            found |= term->choices[choice].kind == RECORD_KEY_WORD;
+        }
+    }
+    return found;
+}
+
+static bool has_named_link(struct codec_list observables, const struct wave_member *member)
+{
+    const struct slice *links = member->links.items;
+    for (size_t i = 0; i < member->links.count; i++) {
+        if (wave_link_is_named(observables, links[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void wave_likeness_mark(struct report *report, struct wave_reading *reading,
+                        const struct search_terms *search, struct slice subject,
                         struct codec_list observables)
 {
     const size_t count = reading->member_count;
@@ -116,8 +142,12 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading, str
     count_shared(all, count, TRAIT_SENDER);
     count_shared(all, count, TRAIT_SUBJECT);
     const struct candidate *model = find_model(all, count, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
+    const bool needs_link = subject.size > 0 && asks_for_subject(search);
     for (size_t i = 0; i < count; i++) {
-        all[i].member->is_unlike =
-            !all[i].is_named && (model == NULL || !resembles(&all[i], model));
+        const bool is_like =
+            model != NULL && resembles(&all[i], model) &&
+            (!needs_link || shares(all[i].traits[TRAIT_SUBJECT], model->traits[TRAIT_SUBJECT]) ||
+             has_named_link(observables, all[i].member));
+        all[i].member->is_unlike = !all[i].is_named && !is_like;
     }
 }

@@ -6,6 +6,9 @@
  * envelope sender or subject with most others, if these are more than half of the wave. A message is unlike
  * if it shares neither with the model, and no observable names its sender or From address.
  *
+ * A search for the words of the reported subject also finds the sender's honest mail with a longer subject.
+ * In such a wave the same sender counts only together with a link that an observable names.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_WAVE_LIKENESS_H
@@ -15,7 +18,8 @@
 
 /* Set `is_unlike` of each member. `subject` is that of the reported mail, or empty. `observables` is a list
  * of struct observable in their one form. A failure is the report's. */
-void wave_likeness_mark(struct report *report, struct wave_reading *reading, struct slice subject,
+void wave_likeness_mark(struct report *report, struct wave_reading *reading,
+                        const struct search_terms *search, struct slice subject,
                         struct codec_list observables);
 
 #endif

@@ -191,7 +191,7 @@ class Test:
                                                 for mid, (sender, subject) in mails.items()])
         search = "domain:bait.example or domain:bank.example"
 
-        def guessed(text: str, **more: str) -> list[int]:
+        def guessed(text: str, **more: object) -> list[int]:
             copies = self.node.call("case.plan", {"search": {"key": "query", "value": text}, **more}, 60)["copies"]
             return sorted(one["mid"] for one in copies if one["state"] == "guessed")
 
@@ -199,6 +199,11 @@ class Test:
         check_equal("beside a reported mail", guessed(search, subject="Your statement"), [70, 71, 72])
         check_equal("without a main part", guessed(f"{search} -sender:a@bait.example"), [71, 73])
         check_equal("senders that are named", guessed("sender:b@bait.example or sender:news@bank.example"), [])
+        by_words = "sender:a@bait.example subject:pay"
+        for links, expected in (([], [72]), ([bait + "2"], [72]), ([bait], [])):
+            telling = [{"type": "url", "value": link} for link in links]
+            check_equal(f"the sender's mail with the subject's words, if {links} tell",
+                        guessed(by_words, subject="Pay now", observables=telling), expected)
         contains(self.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE),
                  'from <news@bank.example> with the subject "Your statement":\n  leave   MID 73 ',
                  'from <a@bait.example> with the subject "Pay now":\n  delete  MID 70 ')

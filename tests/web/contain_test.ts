@@ -105,7 +105,7 @@ test('contain: the plan names sender and subject, and a copy with others is a ch
     const text = await dialog.innerText();
     assert.match(text, /2 × billing@evil.example: <b>Confirm<\/b> your details/);
     assert.match(text, /another subject \(a guess\)\s+1 × books@partner.example: Invoice 7/);
-    await dialog.getByLabel('Include 1 with another sender').check();
+    await dialog.getByLabel('Include 1 with another subject').check();
     await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
     await dialog.getByText(/of 4 actions completed/).waitFor();
     await dialog.locator('li .tag.warn').waitFor({ state: 'detached' });

@@ -133,7 +133,7 @@ struct rpc_held_copy {
     /* As in struct rpc_wave_message. */
     struct slice sender;
     struct slice subject;
-    /* It shares neither with the reported mail, or without one with most of the wave. */
+    /* It may be unrelated to the reported mail, or without one to most of the wave. */
     bool unlike;
     /* An earlier copy is the same message in another quarantine. A release needs both, a deletion only that. */
     bool further;

@@ -34,7 +34,7 @@ type Held = 'delete' | 'release' | 'keep';
 
 interface Choices {
   held: Held;
-  /* Copies that only look the same, and those with another sender and subject. */
+  /* Copies that only look the same, and those that may be unrelated. */
   guessed: boolean;
   unlike: boolean;
   blocks: WaveBlock[];

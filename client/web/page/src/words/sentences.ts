@@ -1472,16 +1472,16 @@ export const sentences = {
     '内容が一致するだけの {n} 件も含める（推測）',
   ],
   contain_unlike: [
-    'Include {n} with another sender and another subject (a guess)',
-    '送信者も件名も異なる {n} 件も含める（推測）',
+    'Include {n} with another subject (a guess)',
+    '件名が異なる {n} 件も含める（推測）',
   ],
   contain_outgoing: [
     'It sent outgoing mail, so it may be your own.',
     '送信メールの送信元のため、自組織のものである可能性があります。',
   ],
   contain_block_unlike: [
-    'Mail with another sender and another subject has it.',
-    '送信者も件名も異なるメールに含まれています。',
+    'Mail that may be unrelated has it.',
+    '無関係の可能性があるメールに含まれています。',
   ],
   contain_left: ['{n} other held {n:copy is|copies are} left alone', 'ほかの {n} 件は操作しません'],
   contain_more: [
