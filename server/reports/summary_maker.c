@@ -215,7 +215,8 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
     /* An earlier release, to which the cluster can still return, would never remove the files. */
     maker->may_save =
         store_takes(store, COMMAND_RECORDS_DELETE) && disk_watch_state(&daemon->disk) == DISK_OK;
-    return maker->summarises || has_deleted;
+    /* The sweep sees only the deletions that were flushed. */
+    return maker->summarises || (has_deleted && !failed(store_flush(store)));
 }
 
 void summary_maker_step(struct summary_maker *maker, struct daemon *daemon, uint64_t now_ms)

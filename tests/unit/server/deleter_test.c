@@ -5,11 +5,14 @@
  */
 #include "deleter.h"
 
+#include <unistd.h>
+
 #include "base/clock.h"
 #include "deletion_choice.h"
 #include "intake.h"
 #include "node/daemon.h"
 #include "protocol/record.h"
+#include "reports/summary_maker.h"
 #include "store_fixture.h"
 
 #define HOUR_MS RETENTION_HOUR_MS
@@ -853,6 +856,31 @@ static void test_archive_comes_first(void **state)
     end();
 }
 
+static void test_unflushed_deletion_removes_summaries(void **state)
+{
+    struct summary_maker maker = {0};
+    char path[2 * SCRATCH_PATH_SIZE];
+    (void)state;
+    begin((struct config){0});
+    (void)snprintf(path, sizeof path, "%s/summaries/1", fixture.options.directory);
+    APPLY(INDEX_REKEY, .index_rekey = {.steps = 1, .level = STORE_KEY_LEVEL_MAX});
+    add_mail(17000, START_MS - HOUR_MS);
+    CHECK_OK(store_flush(fixture.store));
+    do {
+        summary_maker_step(&maker, &node, maker.next_at_ms + 1);
+        CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
+    } while (maker.status.code == STATUS_BUSY);
+    CHECK(access(path, F_OK) == 0);
+
+    apply(advance_command(0, 1));
+    APPLY(RECORDS_TRIM, .records_trim = {.sequence = 2});
+    CHECK_U64(export_now().retained, 16999);
+    summary_maker_step(&maker, &node, maker.next_at_ms);
+    CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
+    CHECK(access(path, F_OK) != 0);
+    end();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -881,6 +909,7 @@ int main(void)
         cmocka_unit_test(test_requests_never_displace_mail),
         cmocka_unit_test(test_store_is_made_too_small),
         cmocka_unit_test(test_archive_comes_first),
+        cmocka_unit_test(test_unflushed_deletion_removes_summaries),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
