@@ -122,6 +122,30 @@ static bool has_named_link(struct codec_list observables, const struct wave_memb
     return false;
 }
 
+/* Observables also name other members' links that were clicked, so only those of the model count. */
+static void mark_by_content(struct report *report, struct wave_reading *reading,
+                            const struct wave_member *model, struct codec_list observables)
+{
+    struct observable *all = observables.items;
+    struct observable *baits = arena_alloc(&report->arena, observables.count, sizeof *baits);
+    size_t count = 0;
+    if (baits == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "read a wave");
+        return;
+    }
+    for (size_t i = 0; i < observables.count; i++) {
+        if (has_named_link((struct codec_list){&all[i], 1}, model)) {
+            baits[count++] = all[i];
+        }
+    }
+    for (size_t i = 0; i < reading->member_count; i++) {
+        struct wave_member *member = &reading->members[i];
+        member->is_unlike = !shares(member->message.subject, model->message.subject) &&
+                            !(shares(member->message.sender, model->message.sender) &&
+                              has_named_link((struct codec_list){baits, count}, member));
+    }
+}
+
 void wave_likeness_mark(struct report *report, struct wave_reading *reading,
                         const struct search_terms *search, struct slice subject,
                         struct codec_list observables)
@@ -142,12 +166,12 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
     count_shared(all, count, TRAIT_SENDER);
     count_shared(all, count, TRAIT_SUBJECT);
     const struct candidate *model = find_model(all, count, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
-    const bool needs_link = subject.size > 0 && asks_for_subject(search);
+    if (model != NULL && subject.size > 0 && asks_for_subject(search)) {
+        mark_by_content(report, reading, model->member, observables);
+        return;
+    }
     for (size_t i = 0; i < count; i++) {
-        const bool is_like =
-            model != NULL && resembles(&all[i], model) &&
-            (!needs_link || shares(all[i].traits[TRAIT_SUBJECT], model->traits[TRAIT_SUBJECT]) ||
-             has_named_link(observables, all[i].member));
-        all[i].member->is_unlike = !all[i].is_named && !is_like;
+        all[i].member->is_unlike =
+            !all[i].is_named && (model == NULL || !resembles(&all[i], model));
     }
 }

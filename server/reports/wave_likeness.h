@@ -7,7 +7,7 @@
  * if it shares neither with the model, and no observable names its sender or From address.
  *
  * A search for the words of the reported subject also finds the sender's honest mail with a longer subject.
- * In such a wave the same sender counts only together with a link that an observable names.
+ * In such a wave a message needs the model's subject, or its sender and one of its named links.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

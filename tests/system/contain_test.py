@@ -185,7 +185,9 @@ class Test:
         both = f"MID {{mid}} URL {bank} has reputation 0.0 matched Condition: URL Reputation Rule\n{HELD}"
         mails = {70: ("a@bait.example", "Pay now"), 71: ("b@bait.example", "Pay now"),
                  72: ("a@bait.example", "Pay today"), 73: ("news@bank.example", "Your statement")}
-        self.feed("MX2", "".join(lines(mid, "ned", both, sender, bank if mid == 73 else bait, subject)
+        own = "https://portal.example/77"
+        self.feed("MX2", "".join(lines(mid, "ned", both.replace(bank, own) if mid == 72 else both, sender,
+                                       bank if mid == 73 else bait, subject)
                                  for mid, (sender, subject) in mails.items()))
         self.two.state(deleted=[], quarantined=[held(mid + 100, mid, "ned", sender=sender, subject=subject)
                                                 for mid, (sender, subject) in mails.items()])
@@ -200,10 +202,11 @@ class Test:
         check_equal("without a main part", guessed(f"{search} -sender:a@bait.example"), [71, 73])
         check_equal("senders that are named", guessed("sender:b@bait.example or sender:news@bank.example"), [])
         by_words = "sender:a@bait.example subject:pay"
-        for links, expected in (([], [72]), ([bait + "2"], [72]), ([bait], [])):
-            telling = [{"type": "url", "value": link} for link in links]
-            check_equal(f"the sender's mail with the subject's words, if {links} tell",
-                        guessed(by_words, subject="Pay now", observables=telling), expected)
+        for named, expected in (({}, [72]), ({"url": own}, [72]), ({"email": "a@bait.example"}, [72]),
+                                ({"url": bait}, [])):
+            observables = [{"type": kind, "value": value} for kind, value in named.items()]
+            check_equal(f"the sender's mail with the subject's words, in a case with {named}",
+                        guessed(by_words, subject="Pay now", observables=observables), expected)
         contains(self.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE),
                  'from <news@bank.example> with the subject "Your statement":\n  leave   MID 73 ',
                  'from <a@bait.example> with the subject "Pay now":\n  delete  MID 70 ')
