@@ -9,7 +9,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/record_result.h"
 #include "search/message_finder.h"
@@ -230,7 +229,6 @@ void held_mail(struct report *report, const struct search_plan *plan, struct rpc
     walk(&holding, *plan, REPORT_MS_MAX * 2 / 3);
     holding.disposition = slice_of(message_disposition_name(MESSAGE_PENDING));
     walk(&holding, *plan, REPORT_MS_MAX / 3);
-    report->reach->deleted.web_before_ms = 0; /* No web request is ever held. */
     qsort(places, out->places.count, sizeof *places, compare_places);
     for (size_t i = 0; i < out->places.count; i++) {
         finish_place(&holding, &places[i]);

@@ -6,6 +6,7 @@
 #include "search_archive.h"
 
 #include "https/json_read.h"
+#include "protocol/record_outcome.h"
 
 static bool begins(struct slice text, const char *word)
 {
@@ -20,6 +21,12 @@ static enum archive_scope scope_of(const struct search_choice *choice)
     if (choice->kind == RECORD_KEY_CLASS &&
         record_key_normalise(choice->kind, choice->text, room, &class)) {
         return begins(class, RECORD_DIRECTION_WEB) ? ARCHIVE_WEB : ARCHIVE_MAIL;
+    }
+    /* No web request is ever held. */
+    if (choice->kind == RECORD_KEY_DISPOSITION &&
+        (message_disposition_is(choice->text, MESSAGE_QUARANTINED) ||
+         message_disposition_is(choice->text, MESSAGE_PENDING))) {
+        return ARCHIVE_MAIL;
     }
     return key_row_get(choice->kind)->is_mail ? ARCHIVE_MAIL : ARCHIVE_ALL;
 }

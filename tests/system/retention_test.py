@@ -235,7 +235,9 @@ def mistaken_confirmation(cluster: Cluster) -> None:
     clock = Clock(node)
     clock.shift(-100 * DAY_S)
     cluster.form()
-    node.muster("retention", "set", "mail", "10", "--yes")
+    for kind in "mail", "blocked", "web":
+        node.muster("retention", "set", kind, "10", "--yes")
+    feed_requests(cluster, 1, 70)
     last_s = time.time() // 3600 * 3600 + 1800 - 2 * DAY_S
     for first, days_ago in [(1, 50), (101, 20), (201, (time.time() - last_s) / DAY_S)]:
         submit_mail(cluster, first, 10, days_ago)
@@ -254,7 +256,8 @@ def mistaken_confirmation(cluster: Cluster) -> None:
     for command, expected in [("records search mid 1", True), ("report flow --since 30d", True),
                               ("report top sender --since 60d --until 40d", True), ("report flow --since 1d", False),
                               ("records search mid 1 --since 45d --until 25d", False),
-                              ("report web domain --since 60d", False)]:
+                              ("report web domain --since 60d", False), ("report web domain --since 75d", True),
+                              ("report held --since 75d --until 65d", False), ("report held --since 75d", True)]:
         check_equal(command, has_note(command), expected)
     check(node.call("delivery.search", {"text": "ann@a.example"})["misdated"], "the help desk is told")
 
@@ -265,6 +268,24 @@ def mistaken_confirmation(cluster: Cluster) -> None:
     cluster.call("export.enable")
     wait_for("the whole hours are reported", lambda: {1, 3} <= set(reports(cluster)))
     check_equal("no report of a part of an hour", sorted(reports(cluster)), [1, 3])
+
+    key, path = (f"{cluster.world.directory}/{name}" for name in ("key", "snapshot"))
+    node.muster("cluster", "recovery-key", key)
+    node.muster("snapshot", "save", path)
+    node.kill()
+    cluster.nodes = [Node(cluster.world, name, cluster.cloud) for name in "xyz"]
+    cluster.start()
+    node = cluster.nodes[0]
+    cluster.wait_standalone(node)
+    node.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")
+    cluster.wait_member(node)
+    for other in cluster.nodes[1:]:
+        cluster.join(other, node)
+    cluster.wait_voters(3)
+    check(has_note("records search mid 1"), "the note outlasts a restore")
+    node.kill()
+    node = cluster.leader()
+    check(has_note("records search mid 1") and not has_note("report flow --since 1d"), "a new leader has the periods")
 
 
 def main() -> None:
