@@ -180,6 +180,7 @@ add_room(server
         reports/held_mail.c
         reports/report.c
         reports/report_archive.c
+        reports/report_overlap.c
         reports/report_top.c
         reports/reporter.c
         reports/summary_maker.c

@@ -59,18 +59,24 @@ struct slice archive_document_name(struct slice serial, struct slice id,
     return slice_of(out);
 }
 
+struct slice archive_document_id(struct slice serial, struct slice id, uint64_t start_ms,
+                                 char out[ARCHIVE_ID_SIZE])
+{
+    char name[ARCHIVE_NAME_SIZE];
+    (void)archive_document_name(serial, id, name);
+    (void)snprintf(out, ARCHIVE_ID_SIZE, "%llu/%s", (unsigned long long)start_ms, name);
+    return slice_of(out);
+}
+
 void archive_document_write_address(struct json_writer *json, const char *prefix,
                                     const struct record_view *record, uint64_t start_ms)
 {
     char index[ARCHIVE_INDEX_SIZE];
-    char name[ARCHIVE_NAME_SIZE];
-    char text[TEXT_SIZE];
+    char id[ARCHIVE_ID_SIZE];
     const struct archive_month month = {.month = archive_month_of(start_ms),
                                         .is_web = record->kind == RECORD_WEB};
     json_member(json, "_index", slice_of(archive_month_index(prefix, &month, index)));
-    (void)archive_document_name(record->serial, record->id, name);
-    (void)snprintf(text, sizeof text, "%llu/%s", (unsigned long long)start_ms, name);
-    json_member(json, "_id", slice_of(text));
+    json_member(json, "_id", archive_document_id(record->serial, record->id, start_ms, id));
 }
 
 static void write_kind(struct json_writer *json, const struct record_key_list *keys,
@@ -239,6 +245,18 @@ static int compare_revisions(const void *left, const void *right)
     }
     /* The cluster's copy knows what became of its export. */
     return (one->fate == RECORD_ARCHIVED) - (other->fate == RECORD_ARCHIVED);
+}
+
+bool archive_revisions_have(const struct codec_list *list, const struct record_view *wanted)
+{
+    const struct record_view *revisions = list->items;
+    for (size_t i = 0; i < list->count; i++) {
+        if (revisions[i].revision == wanted->revision &&
+            slice_equal(revisions[i].body, wanted->body)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool archive_revisions_add(struct codec_list *revisions, const struct codec_list *more,

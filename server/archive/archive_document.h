@@ -39,6 +39,13 @@ void archive_document_key_field(enum record_key_kind kind, char out[ARCHIVE_FIEL
 struct slice archive_document_name(struct slice serial, struct slice id,
                                    char out[ARCHIVE_NAME_SIZE]);
 
+/* OpenSearch allows 512 bytes. */
+#define ARCHIVE_ID_SIZE 513
+
+/* "START/SERIAL/ID", a document's _id. */
+struct slice archive_document_id(struct slice serial, struct slice id, uint64_t start_ms,
+                                 char out[ARCHIVE_ID_SIZE]);
+
 /* Write _index and _id of the message of this record, if it starts at `start_ms`. */
 void archive_document_write_address(struct json_writer *json, const char *prefix,
                                     const struct record_view *record, uint64_t start_ms);
@@ -58,6 +65,9 @@ void archive_document_write(struct json_writer *json, const struct message_story
  * STATUS_IO if muster cannot have written the document. */
 MUST_USE struct status archive_document_read(const json_t *hit, struct arena *arena,
                                              struct codec_list *out);
+
+/* Whether a list of struct record_view has this revision, byte for byte. */
+bool archive_revisions_have(const struct codec_list *list, const struct record_view *wanted);
 
 /* Add `more` to `*revisions`, but none twice. Both are lists of struct record_view with one serial
  * and id; the result is in the order of revisions. False when memory runs out. */

@@ -1,173 +1,329 @@
 /*
- * Finding the records of the overlap.
+ * Giving each message of the overlap to the cluster or to the archive.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "archive_overlap.h"
 
-#define PAGE_COUNT 100U
+#include <stdio.h>
 
-/* Pages of one walk through the store: as many records as a batch of the archiver has. */
-#define PAGES_MAX 20U
+#define NUMBER_SIZE 24
 
-static bool is_taken(const struct archive_overlap *overlap, uint64_t sequence)
+void archive_overlap_release(struct archive_overlap *overlap)
 {
-    const uint64_t *taken = overlap->taken.items;
-    for (size_t i = 0; i < overlap->taken.count; i++) {
-        if (taken[i] == sequence) {
-            return true;
-        }
-    }
-    return false;
+    json_decref(overlap->added);
+    json_decref(overlap->excluded);
+    buffer_release(&overlap->partial);
+    buffer_release(&overlap->changes);
+    *overlap = (struct archive_overlap){0};
 }
 
-static void take_page(struct archive_overlap *overlap, const struct codec_list *page,
-                      bool takes_web, struct codec_list *out)
+/* ---- What is known ---- */
+
+static const char *key_of(uint64_t sequence, char out[NUMBER_SIZE])
 {
-    const struct record_view *records = page->items;
-    for (size_t i = 0; i < page->count && overlap->taken.count < ARCHIVE_OVERLAP_MAX; i++) {
-        if ((takes_web || records[i].kind != RECORD_WEB) &&
-            !is_taken(overlap, records[i].sequence)) {
-            ((uint64_t *)overlap->taken.items)[overlap->taken.count++] = records[i].sequence;
-            ((struct record_view *)out->items)[out->count++] = records[i];
-        }
-    }
+    (void)snprintf(out, NUMBER_SIZE, "%llu", (unsigned long long)sequence);
+    return out;
 }
 
-struct status archive_overlap_take(struct archive_overlap *overlap,
-                                   const struct record_query *query, bool takes_web,
-                                   struct arena *arena, struct codec_list *out)
+bool archive_overlap_has(const struct archive_overlap *overlap, uint64_t sequence)
 {
-    if (overlap->taken.items == NULL) {
-        overlap->taken.items = arena_alloc(overlap->arena, ARCHIVE_OVERLAP_MAX, sizeof(uint64_t));
-    }
-    *out = (struct codec_list){
-        .items = arena_alloc(arena, ARCHIVE_OVERLAP_MAX, sizeof(struct record_view))};
-    if (overlap->taken.items == NULL || out->items == NULL) {
-        return fail(STATUS_NO_MEMORY, "read records");
-    }
-    struct record_position position = {0};
-    for (size_t i = 0; i < PAGES_MAX && overlap->taken.count < ARCHIVE_OVERLAP_MAX; i++) {
-        struct codec_list page = {0};
-        const struct status status =
-            store_find_newest(overlap->store, arena, query, PAGE_COUNT, &page, &position);
-        if (failed(status)) {
-            return status;
-        }
-        take_page(overlap, &page, takes_web, out);
-        if (position.sequence == 0) {
-            break;
-        }
-    }
-    return OK;
+    char key[NUMBER_SIZE];
+    return json_object_get(overlap->added, key_of(sequence, key)) != NULL;
 }
 
-/* ---- Records that the archive has not got yet ---- */
-
-/* Those that may belong to a message before the cut. */
-struct waiting {
-    struct arena arena;
-    uint64_t mark;
-    uint64_t complete_from_ms;
-    struct archive_named named[ARCHIVE_OVERLAP_MAX];
-    uint64_t sequences[ARCHIVE_OVERLAP_MAX];
-    size_t count;
-    uint64_t last_sequence;
-    bool is_all;
-};
-
-static struct status add_waiting(struct waiting *waiting, const struct record_view *record)
+bool archive_overlap_is_partial(const struct archive_overlap *overlap, uint64_t sequence)
 {
-    struct message_record message = {0};
-    const struct status status = record->kind != RECORD_MESSAGE
-                                     ? OK
-                                     : codec_decode(&message_record_codec, CODEC_SHORT,
-                                                    record->body, &waiting->arena, &message);
-    if (!failed(status) && archive_may_have_more(&message, waiting->complete_from_ms)) {
-        waiting->named[waiting->count] =
-            (struct archive_named){.serial = record->serial, .id = record->id};
-        waiting->sequences[waiting->count++] = record->sequence;
-    }
-    return status;
+    char key[NUMBER_SIZE];
+    const json_t *found = json_object_get(overlap->added, key_of(sequence, key));
+    return json_is_true(found);
 }
 
-static struct status read_waiting(struct store *store, struct waiting *waiting)
+bool archive_overlap_is_excluded(const struct archive_overlap *overlap, struct slice id)
 {
-    struct record_query query = {0};
-    struct status status = OK;
-    for (size_t page = 0; page < PAGES_MAX && !failed(status) && !waiting->is_all &&
-                          waiting->count + PAGE_COUNT <= ARCHIVE_OVERLAP_MAX;
-         page++) {
-        struct codec_list found = {0};
-        status =
-            store_find(store, &waiting->arena, &query, PAGE_COUNT, &found, &query.before_sequence);
-        const struct record_view *records = found.items;
-        if (!failed(status) && found.count > 0 && waiting->last_sequence == 0) {
-            waiting->last_sequence = records->sequence;
-        }
-        for (size_t i = 0; !failed(status) && i < found.count; i++) {
-            status = records[i].sequence > waiting->mark ? add_waiting(waiting, &records[i]) : OK;
-        }
-        waiting->is_all = query.before_sequence <= waiting->mark + 1;
-    }
-    return status;
+    char key[ARCHIVE_ID_SIZE];
+    return slice_to_text(id, key, sizeof key) && json_object_get(overlap->excluded, key) != NULL;
 }
 
-static struct status list_changes(struct archive_overlap *overlap, struct archive_link *link,
-                                  struct waiting *waiting)
+json_t *archive_overlap_query(const struct archive_overlap *overlap)
 {
-    struct archive_named *asked[ARCHIVE_OVERLAP_MAX] = {0};
-    for (size_t i = 0; i < waiting->count; i++) {
-        asked[i] = &waiting->named[i];
+    json_t *ids = json_array();
+    for (void *at = json_object_iter(overlap->excluded); at != NULL;
+         at = json_object_iter_next(overlap->excluded, at)) {
+        ids = archive_query_add(ids, json_string(json_object_iter_key(at)));
     }
-    const struct status status =
-        archive_query_complete(link, asked, waiting->count, &waiting->arena);
-    size_t count = 0;
-    for (size_t i = 0; i < waiting->count; i++) {
-        count += waiting->named[i].revisions.count;
-    }
-    struct record_position *changes = arena_alloc(overlap->arena, count, sizeof *changes);
-    if (changes == NULL) {
-        return fail(STATUS_NO_MEMORY, "read documents");
-    }
-    overlap->changes = (struct codec_list){.items = changes, .count = count};
-    for (size_t i = 0; i < waiting->count; i++) {
-        const struct record_view *revisions = waiting->named[i].revisions.items;
-        for (size_t at = 0; at < waiting->named[i].revisions.count; at++) {
-            *changes++ =
-                (struct record_position){revisions[at].observed_at_ms, waiting->sequences[i]};
-        }
-    }
-    return status;
-}
-
-struct status archive_overlap_find_changes(struct archive_overlap *overlap,
-                                           struct archive_link *link, uint64_t mark,
-                                           uint64_t complete_from_ms)
-{
-    if (overlap->has_changes) {
-        return OK;
-    }
-    overlap->has_changes = true;
-    struct waiting waiting = {.mark = mark, .complete_from_ms = complete_from_ms};
-    struct status status = read_waiting(overlap->store, &waiting);
-    if (!failed(status) && waiting.is_all) {
-        status = list_changes(overlap, link, &waiting);
-    } else {
-        overlap->unread_sequence = waiting.last_sequence;
-    }
-    arena_release(&waiting.arena);
-    return status;
+    return archive_query_not(json_pack("{s:{s:o}}", "ids", "values", ids));
 }
 
 uint64_t archive_overlap_awaited(const struct archive_overlap *overlap, struct period period)
 {
-    const struct record_position *changes = overlap->changes.items;
     uint64_t sequence = overlap->unread_sequence;
-    for (size_t i = 0; i < overlap->changes.count; i++) {
-        if (period_has(period, changes[i].time_ms) && changes[i].sequence > sequence) {
-            sequence = changes[i].sequence;
+    struct record_position change;
+    for (size_t at = 0; at < overlap->changes.size; at += sizeof change) {
+        memcpy(&change, overlap->changes.data + at, sizeof change);
+        if (period_has(period, change.time_ms) && change.sequence > sequence) {
+            sequence = change.sequence;
         }
     }
     return sequence;
+}
+
+/* ---- One name ---- */
+
+/* A sequence alone does not tell: an adoption or a restore gives it out again. */
+static bool is_copy(const struct codec_list *own, const struct record_view *archived)
+{
+    const struct record_view *revisions = own->items;
+    for (size_t i = 0; i < own->count; i++) {
+        if (revisions[i].sequence == archived->sequence &&
+            revisions[i].stored_at_ms == archived->stored_at_ms) {
+            return true;
+        }
+    }
+    return archive_revisions_have(own, archived);
+}
+
+bool archive_overlap_merge(struct codec_list *own, const struct codec_list *archived,
+                           struct arena *arena)
+{
+    const struct record_view *revisions = archived->items;
+    struct record_view *others = arena_alloc(arena, archived->count, sizeof *others);
+    size_t count = 0;
+    for (size_t i = 0; others != NULL && i < archived->count; i++) {
+        if (!is_copy(own, &revisions[i])) {
+            others[count++] = revisions[i];
+        }
+    }
+    return others != NULL && archive_revisions_add(own, &(struct codec_list){others, count}, arena);
+}
+
+/* One message, with the revisions of both sides. */
+struct merged {
+    const struct archive_named *archived;
+    const struct message_story *story;
+    const struct record_view *revisions;
+    /* From before the archive was asked. */
+    uint64_t mark;
+};
+
+static bool add_member(json_t **object, const char *key, bool value)
+{
+    if (*object == NULL) {
+        *object = json_object();
+    }
+    return json_object_set_new(*object, key, json_boolean(value)) == 0;
+}
+
+/* As archive_overlap_awaited(), for one message. */
+static uint64_t find_awaited(const struct merged *merged)
+{
+    const size_t count = merged->story->revision_count;
+    const size_t kept_from = archive_document_kept_from(merged->revisions, count);
+    uint64_t awaited = 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct record_view *revision = &merged->revisions[i];
+        if ((i == 0 || i >= kept_from) && revision->sequence > awaited &&
+            !archive_revisions_have(&merged->archived->revisions, revision)) {
+            awaited = revision->sequence;
+        }
+    }
+    return awaited > 0 && awaited <= merged->mark ? UINT64_MAX : awaited;
+}
+
+/* The document that the message has or will get at this start, and copies of it under other ids. */
+static bool exclude(struct archive_overlap *overlap, const struct archive_named *archived,
+                    uint64_t start_ms)
+{
+    char id[ARCHIVE_ID_SIZE];
+    const struct archive_hit *hits = archived->hits.items;
+    (void)archive_document_id(archived->serial, archived->id, start_ms, id);
+    bool is_done = add_member(&overlap->excluded, id, true);
+    for (size_t i = 0; i < archived->hits.count && is_done; i++) {
+        const struct record_view *first = hits[i].revisions.items;
+        if (first->observed_at_ms == start_ms && slice_to_text(hits[i].id, id, sizeof id)) {
+            is_done = add_member(&overlap->excluded, id, true);
+        }
+    }
+    return is_done;
+}
+
+static bool add_sequence(struct archive_overlap *overlap, uint64_t sequence, bool is_partial)
+{
+    char key[NUMBER_SIZE];
+    if (sequence > overlap->last_sequence) {
+        overlap->last_sequence = sequence;
+    }
+    return add_member(&overlap->added, key_of(sequence, key), is_partial) &&
+           (!is_partial || buffer_append(&overlap->partial, &sequence, sizeof sequence));
+}
+
+static bool add_message(struct archive_overlap *overlap, const struct merged *merged)
+{
+    const struct message_story *story = merged->story;
+    size_t own_count = 0;
+    for (size_t i = 0; i < story->revision_count; i++) {
+        own_count += merged->revisions[i].fate != RECORD_ARCHIVED;
+    }
+    const bool is_partial = own_count < story->revision_count && story->newest.kind != RECORD_WEB &&
+                            story->whole.start_ms < overlap->mail_from_ms;
+    const uint64_t awaited = find_awaited(merged);
+    if (awaited == UINT64_MAX && overlap->shared->doubted_before_ms <= story->whole.last_ms) {
+        overlap->shared->doubted_before_ms = story->whole.last_ms + 1;
+    }
+    bool is_done = true;
+    for (size_t i = 0; own_count > 0 && i < story->revision_count && is_done; i++) {
+        const struct record_view *revision = &merged->revisions[i];
+        const struct record_position change = {revision->observed_at_ms, awaited};
+        is_done = is_partial ? buffer_append(&overlap->changes, &change, sizeof change)
+                             : exclude(overlap, merged->archived, revision->observed_at_ms);
+        if (is_done && revision->fate != RECORD_ARCHIVED) {
+            is_done = add_sequence(overlap, revision->sequence, is_partial);
+        }
+    }
+    return is_done;
+}
+
+static struct status add_name(struct archive_overlap *overlap, struct codec_list revisions,
+                              const struct archive_named *archived, uint64_t mark)
+{
+    const struct status no_memory = fail(STATUS_NO_MEMORY, "compare records");
+    struct arena arena = {0};
+    struct codec_list stories = {0};
+    struct status status = archive_overlap_merge(&revisions, &archived->revisions, &arena)
+                               ? message_stories_group(&revisions, &arena, &stories)
+                               : no_memory;
+    struct merged merged = {archived, stories.items, revisions.items, mark};
+    for (size_t i = 0; i < stories.count && !failed(status); i++) {
+        status = add_message(overlap, &merged) ? OK : no_memory;
+        merged.revisions += merged.story->revision_count;
+        merged.story++;
+    }
+    arena_release(&arena);
+    return status;
+}
+
+/* ---- Many names ---- */
+
+/* The cluster's revisions of the record's name; none if all were added before. */
+static struct status read_own(const struct archive_overlap *overlap,
+                              const struct record_view *record, struct arena *arena,
+                              struct codec_list *out)
+{
+    const struct story_query query = {.kind = record->kind,
+                                      .serial = record->serial,
+                                      .id = record->id,
+                                      .below = UINT64_MAX,
+                                      .time_ms = record->observed_at_ms};
+    *out = (struct codec_list){0};
+    const struct status status =
+        store_story(overlap->store, arena, &query, STORY_REVISIONS_MAX, out);
+    const struct record_view *revisions = out->items;
+    for (size_t i = 0; !failed(status) && i < out->count; i++) {
+        if (!archive_overlap_has(overlap, revisions[i].sequence)) {
+            return OK;
+        }
+    }
+    out->count = 0;
+    return status;
+}
+
+static struct status add_some(struct archive_overlap *overlap, const struct record_view *records,
+                              size_t record_count)
+{
+    const uint64_t mark = overlap->shared->mark;
+    struct arena arena = {0};
+    struct codec_list own[ARCHIVE_OVERLAP_STEP];
+    struct archive_named archived[ARCHIVE_OVERLAP_STEP];
+    struct archive_named *asked[ARCHIVE_OVERLAP_STEP] = {0};
+    struct status status = OK;
+    size_t count = 0;
+    for (size_t i = 0; i < record_count && !failed(status); i++) {
+        status = read_own(overlap, &records[i], &arena, &own[count]);
+        archived[count] = (struct archive_named){.serial = records[i].serial, .id = records[i].id};
+        asked[count] = &archived[count];
+        count += own[count].count > 0;
+    }
+    if (!failed(status)) {
+        status = archive_query_complete(overlap->link, asked, count, &arena);
+    }
+    for (size_t i = 0; i < count && !failed(status); i++) {
+        status = add_name(overlap, own[i], &archived[i], mark);
+    }
+    arena_release(&arena);
+    return status;
+}
+
+struct status archive_overlap_add(struct archive_overlap *overlap, const struct codec_list *records)
+{
+    struct status status = OK;
+    for (size_t i = 0; i < records->count && !failed(status); i += ARCHIVE_OVERLAP_STEP) {
+        const size_t left = records->count - i;
+        status = add_some(overlap, (const struct record_view *)records->items + i,
+                          left < ARCHIVE_OVERLAP_STEP ? left : ARCHIVE_OVERLAP_STEP);
+    }
+    return status;
+}
+
+struct status archive_overlap_add_hits(struct archive_overlap *overlap,
+                                       const struct codec_list *hits)
+{
+    struct arena arena = {0};
+    struct record_view *records = arena_alloc(&arena, hits->count, sizeof *records);
+    if (records == NULL) {
+        return fail(STATUS_NO_MEMORY, "read documents");
+    }
+    for (size_t i = 0; i < hits->count; i++) {
+        const struct archive_hit *hit = (const struct archive_hit *)hits->items + i;
+        records[i] = *(const struct record_view *)hit->revisions.items;
+    }
+    const struct status status =
+        archive_overlap_add(overlap, &(struct codec_list){records, hits->count});
+    arena_release(&arena);
+    return status;
+}
+
+/* ---- Records that the archive has not got yet ---- */
+
+static struct status add_waiting_page(struct archive_overlap *overlap, struct codec_list page,
+                                      uint64_t mark, struct arena *arena)
+{
+    struct record_view *records = page.items;
+    size_t count = 0;
+    for (size_t i = 0; i < page.count && records[i].sequence > mark; i++) {
+        struct message_record message = {0};
+        const struct status status = records[i].kind != RECORD_MESSAGE
+                                         ? OK
+                                         : codec_decode(&message_record_codec, CODEC_SHORT,
+                                                        records[i].body, arena, &message);
+        if (failed(status)) {
+            return status;
+        }
+        if (archive_may_have_more(&message, overlap->mail_from_ms)) {
+            records[count++] = records[i];
+        }
+    }
+    return archive_overlap_add(overlap, &(struct codec_list){records, count});
+}
+
+struct status archive_overlap_add_waiting(struct archive_overlap *overlap)
+{
+    const uint64_t mark = overlap->shared->mark;
+    struct record_query query = {0};
+    struct status status = OK;
+    /* Mostly nothing waits, which the last record tells. */
+    for (size_t count = 1; overlap->mail_from_ms > 0 && !overlap->has_waiting && !failed(status);
+         count = ARCHIVE_OVERLAP_STEP) {
+        struct arena arena = {0};
+        struct codec_list page = {0};
+        status = store_find(overlap->store, &arena, &query, count, &page, &query.before_sequence);
+        const struct record_view *last = page.items;
+        if (!failed(status) && page.count > 0 && last->sequence > mark + ARCHIVE_OVERLAP_MAX) {
+            overlap->unread_sequence = last->sequence;
+        } else if (!failed(status)) {
+            status = add_waiting_page(overlap, page, mark, &arena);
+        }
+        overlap->has_waiting = overlap->unread_sequence != 0 || query.before_sequence <= mark + 1;
+        arena_release(&arena);
+    }
+    return status;
 }

@@ -40,18 +40,6 @@ static struct status add_entry(struct comparison *comparison, const struct recor
     return status;
 }
 
-static bool has_revision(const struct codec_list *list, const struct record_view *wanted)
-{
-    const struct record_view *revisions = list->items;
-    for (size_t i = 0; i < list->count; i++) {
-        if (revisions[i].revision == wanted->revision &&
-            slice_equal(revisions[i].body, wanted->body)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Count the messages of which the archive lacks a revision that their document would keep. */
 static struct archive_difference find_difference(const struct archive_entry *entry,
                                                  const struct codec_list *archived, uint64_t mark)
@@ -66,7 +54,7 @@ static struct archive_difference find_difference(const struct archive_entry *ent
         bool is_held = true;
         for (size_t i = 0; i < count && is_held; i++) {
             is_held = (i > 0 && i < kept_from) || revisions[i].sequence > mark ||
-                      has_revision(archived, &revisions[i]);
+                      archive_revisions_have(archived, &revisions[i]);
         }
         archive_difference_add(&difference,
                                (struct archive_difference){!is_held, start_ms, start_ms});
@@ -183,25 +171,6 @@ struct status archive_proof_records(struct archive_proof *proof, const struct co
                             records->count - i < STEP_COUNT ? records->count - i : STEP_COUNT);
         arena_release(&comparison.arena);
     }
-    return status;
-}
-
-struct status archive_proof_compare(struct archive_proof *proof, const struct codec_list *records,
-                                    bool *out_differs)
-{
-    struct status status = OK;
-    size_t differing_count = 0;
-    for (size_t i = 0; i < records->count && !failed(status) && differing_count == 0;
-         i += STEP_COUNT) {
-        struct archive_entry entries[STEP_COUNT];
-        struct comparison comparison = {.proof = proof, .entries = entries};
-        struct archive_difference found;
-        status = compare_records(&comparison, (const struct record_view *)records->items + i,
-                                 records->count - i < STEP_COUNT ? records->count - i : STEP_COUNT,
-                                 &found, &differing_count);
-        arena_release(&comparison.arena);
-    }
-    *out_differs = differing_count > 0;
     return status;
 }
 

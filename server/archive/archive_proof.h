@@ -39,10 +39,6 @@ MUST_USE struct status archive_proof_init(struct archive_proof *proof, struct da
 MUST_USE struct status archive_proof_records(struct archive_proof *proof,
                                              const struct codec_list *records);
 
-/* Whether it lacks any of them. This writes nothing, and needs only `store`, `link` and `mark`. */
-MUST_USE struct status archive_proof_compare(struct archive_proof *proof,
-                                             const struct codec_list *records, bool *out_differs);
-
 /* archive_proof_records() for the records of a deletion. It first makes sure which archive answers, and ends
  * after some seconds if none does. */
 MUST_USE struct status archive_proof_deletion(struct archive_proof *proof,

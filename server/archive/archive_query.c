@@ -12,7 +12,7 @@
 #define PATH_SIZE 320
 
 /* Names of one request, and documents of one answer. */
-#define COMPLETE_MAX 100
+#define COMPLETE_MAX 500
 
 static json_t *text_of(struct slice text)
 {
@@ -60,6 +60,28 @@ json_t *archive_query_all(json_t *clauses)
 json_t *archive_query_any(json_t *clauses)
 {
     return json_pack("{s:{s:o,s:i}}", "bool", "should", clauses, "minimum_should_match", 1);
+}
+
+json_t *archive_query_not(json_t *clause)
+{
+    return json_pack("{s:{s:o}}", "bool", "must_not", clause);
+}
+
+json_t *archive_query_class(enum retention_class class)
+{
+    json_t *requests = archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB));
+    if (class == RETENTION_MAIL) {
+        return archive_query_not(requests);
+    }
+    json_t *harmless = json_pack(
+        "[o,o]", archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB " clean")),
+        archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB " refused")));
+    json_t *dropped = archive_query_key(RECORD_KEY_DISPOSITION,
+                                        slice_of(message_disposition_name(MESSAGE_DROPPED)));
+    json_t *allowed = archive_query_all(
+        json_pack("[o,o]", archive_query_any(harmless), archive_query_not(dropped)));
+    return archive_query_all(json_pack(
+        "[o,o]", requests, class == RETENTION_WEB ? allowed : archive_query_not(allowed)));
 }
 
 static int append(const char *bytes, size_t size, void *buffer)
@@ -173,14 +195,29 @@ struct status archive_query_find(struct archive_link *link, json_t *query,
     return status;
 }
 
+static bool add_to_named(struct archive_named *named, const struct archive_hit *hit,
+                         struct arena *arena)
+{
+    struct archive_hit *hits = arena_alloc(arena, named->hits.count + 1, sizeof *hits);
+    if (hits == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < named->hits.count; i++) {
+        hits[i] = ((const struct archive_hit *)named->hits.items)[i];
+    }
+    hits[named->hits.count++] = *hit;
+    named->hits.items = hits;
+    return archive_revisions_add(&named->revisions, &hit->revisions, arena);
+}
+
 static bool add_hit(const struct archive_hit *hit, struct archive_named *const *named, size_t count,
                     struct arena *arena)
 {
     const struct record_view *first = hit->revisions.items;
     bool is_done = true;
     for (size_t i = 0; i < count && is_done; i++) {
-        if (slice_equal(named[i]->serial, first->serial) && slice_equal(named[i]->id, first->id)) {
-            is_done = archive_revisions_add(&named[i]->revisions, &hit->revisions, arena);
+        if (slice_equal(named[i]->id, first->id) && slice_equal(named[i]->serial, first->serial)) {
+            is_done = add_to_named(named[i], hit, arena);
         }
     }
     return is_done;

@@ -12,6 +12,7 @@
 
 #include "archive_document.h"
 #include "protocol/period.h"
+#include "store/retention_class.h"
 
 json_t *archive_query_term(const char *field, struct slice value);
 
@@ -27,6 +28,11 @@ json_t *archive_query_add(json_t *clauses, json_t *clause);
 /* The messages that fit all, or any, of an array of clauses. */
 json_t *archive_query_all(json_t *clauses);
 json_t *archive_query_any(json_t *clauses);
+
+json_t *archive_query_not(json_t *clause);
+
+/* The messages that the cluster keeps as this class: see record_retention_class(). */
+json_t *archive_query_class(enum retention_class class);
 
 /* Send the body of a search. `*out` is as of archive_link_call(); an answer that some shard has
  * not contributed to is a failure. */
@@ -68,6 +74,8 @@ struct archive_named {
     struct slice id;
     /* Of struct record_view, oldest first. */
     struct codec_list revisions;
+    /* Of struct archive_hit: the documents that archive_query_complete() has found. */
+    struct codec_list hits;
 };
 
 /* Add to each the revisions that the archive has. */

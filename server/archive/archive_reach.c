@@ -17,7 +17,8 @@
 /* Two rounds of the archiver. */
 #define MARK_WAIT_MS 3000U
 #define MARK_LOOK_MS 10U
-#define REPAIR_LOOK_MS 200U
+
+#define REPEAT_COUNT_MAX 5U
 
 #define NOT_RECEIVED "it has not received all records yet"
 
@@ -40,7 +41,7 @@ void archive_complete_from(struct store *store, uint64_t adopted_before_ms,
 void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uint64_t end_at_ms)
 {
     struct archive_view view;
-    *reach = (struct archive_reach){0};
+    *reach = (struct archive_reach){.began_ms = clock_monotonic_ms()};
     reach->deleted.misdated =
         failed(store_misdated(daemon->store, &reach->arena, &reach->misdated));
     if (failed(store_archive(daemon->store, &reach->arena, &view))) {
@@ -52,9 +53,6 @@ void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uin
     reach->shared->mark = view.mark;
     reach->end_at_ms = end_at_ms;
     reach->is_stalled = view.error.size > 0;
-    reach->can_repair =
-        daemon_leads(daemon) && !failed(daemon->archiver->checker.own_trouble.status);
-    reach->overlap = (struct archive_overlap){.store = daemon->store, .arena = &reach->arena};
     reach->months = view.months;
     reach->deleted_before_ms[ARCHIVE_MAIL] = archive_month_start_ms(view.mail_from_month);
     reach->deleted_before_ms[ARCHIVE_WEB] = archive_month_start_ms(view.web_from_month);
@@ -63,6 +61,14 @@ void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uin
         reach->status =
             archive_link_unseal(reach->shared, &view.place, &daemon->identity.keys, &reach->link);
     }
+    store_complete_from(daemon->store, clock_now_ms(), reach->class_from_ms);
+    for (size_t i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        reach->class_from_ms[i] = higher(reach->class_from_ms[i], view.adopted_before_ms);
+    }
+    reach->overlap = (struct archive_overlap){.store = reach->store,
+                                              .shared = reach->shared,
+                                              .link = reach->link,
+                                              .mail_from_ms = reach->class_from_ms[RETENTION_MAIL]};
 }
 
 struct archive_sum archive_reach_absent(const struct archive_reach *reach, enum archive_scope scope,
@@ -108,7 +114,7 @@ static void note_missing(struct archive_reach *reach)
     uint64_t from_ms[ARCHIVE_SCOPE_COUNT];
     archive_complete_from(reach->store, reach->complete_from_ms[reach->scope], from_ms);
     const uint64_t complete_ms = from_ms[reach->scope];
-    if (!failed(reach->status) && complete_ms > archive_reach_cut_ms(reach, reach->scope)) {
+    if (!failed(reach->status) && reach->has_moved) {
         reach->status = fail(STATUS_BUSY, "records were moved to the archive meanwhile; ask again");
     }
     if (!failed(reach->status)) {
@@ -126,11 +132,50 @@ void archive_reach_end(struct archive_reach *reach)
     if (reach->store != NULL && reach->until_ms != 0) {
         note_missing(reach);
     }
+    archive_overlap_release(&reach->overlap);
     archive_link_destroy(reach->link);
     reach->link = NULL;
     reach->months = (struct codec_list){0};
     reach->misdated = (struct misdated){0};
     arena_release(&reach->arena);
+}
+
+static bool meets_deletion(const struct archive_reach *reach)
+{
+    uint64_t from_ms[RETENTION_CLASS_COUNT];
+    store_complete_from(reach->store, clock_now_ms(), from_ms);
+    for (enum retention_class class = 0; class < RETENTION_CLASS_COUNT; class ++) {
+        const uint64_t first_ms = higher(reach->class_from_ms[class], reach->since_ms);
+        if (archive_scope_has(reach->scope, class) && first_ms < from_ms[class] &&
+            first_ms <= reach->until_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool archive_reach_repeat(struct archive_reach *reach, struct daemon *daemon)
+{
+    if (!reach->is_needed) {
+        const uint64_t now_ms = clock_monotonic_ms();
+        const unsigned repeat_count = reach->repeat_count + 1;
+        if (reach->store == NULL || reach->until_ms == 0 || failed(reach->status)) {
+            return false;
+        }
+        reach->has_moved = reach->has_moved || meets_deletion(reach);
+        if (!reach->has_moved || repeat_count > REPEAT_COUNT_MAX ||
+            daemon->phase != DAEMON_RUNNING ||
+            now_ms + (now_ms - reach->began_ms) > reach->end_at_ms ||
+            failed(store_flush(reach->store))) {
+            return false;
+        }
+        archive_reach_end(reach);
+        archive_reach_begin(reach, daemon, reach->end_at_ms);
+        reach->repeat_count = repeat_count;
+    }
+    reach->is_needed = false;
+    reach->may_wait = true;
+    return true;
 }
 
 uint64_t archive_reach_cut_ms(const struct archive_reach *reach, enum archive_scope scope)
@@ -140,12 +185,18 @@ uint64_t archive_reach_cut_ms(const struct archive_reach *reach, enum archive_sc
                : reach->complete_from_ms[scope] + ARCHIVE_START_SPREAD_MS;
 }
 
-/* A date that is still to come was wrong indeed. One before the cut is the archive's, or has a note already. */
+/* A date that is still to come was wrong indeed. One before the cluster is complete is the archive's, or has a note already. */
 static bool meets_misdated(const struct archive_reach *reach, enum archive_scope kind,
                            uint64_t since_ms, uint64_t until_ms)
 {
     const uint64_t now_ms = clock_now_ms();
-    const uint64_t from_ms = higher(reach->complete_from_ms[kind], reach->deleted_before_ms[kind]);
+    uint64_t from_ms = UINT64_MAX;
+    for (enum retention_class class = 0; class < RETENTION_CLASS_COUNT; class ++) {
+        if (archive_scope_has(kind, class) && reach->class_from_ms[class] < from_ms) {
+            from_ms = reach->class_from_ms[class];
+        }
+    }
+    from_ms = higher(from_ms, reach->deleted_before_ms[kind]);
     return misdated_meets(kind == ARCHIVE_WEB ? &reach->misdated.web : &reach->misdated.mail,
                           higher(since_ms, from_ms), until_ms < now_ms ? until_ms : now_ms);
 }
@@ -212,24 +263,10 @@ static struct status take_census(struct archive_reach *reach)
     return archive_ledger_count(reach->link, &ledger, &reach->arena, &reach->months);
 }
 
-/* The last stored record above the mark that fits; 0 if there is none. */
-static struct status find_unarchived(const struct archive_reach *reach, struct record_query query,
-                                     uint64_t *out)
-{
-    struct arena arena = {0};
-    struct codec_list found = {0};
-    struct status status;
-    do {
-        status = store_find(reach->store, &arena, &query, 1, &found, &query.before_sequence);
-    } while (!failed(status) && found.count == 0 && query.before_sequence > reach->shared->mark);
-    *out = failed(status) || found.count == 0 ? 0 : ((struct record_view *)found.items)->sequence;
-    arena_release(&arena);
-    return status;
-}
-
 static bool await_mark(struct archive_reach *reach, uint64_t sequence)
 {
-    const bool is_in_vain = reach->is_stalled || reach->outdated.until_ms != 0;
+    const bool is_in_vain =
+        reach->is_stalled || sequence == UINT64_MAX || reach->outdated.until_ms != 0;
     const uint64_t end_at_ms = end_after(reach, is_in_vain ? 0 : MARK_WAIT_MS);
     while (reach->shared->mark < sequence) {
         if (clock_monotonic_ms() >= end_at_ms || reach->shared->is_stopping) {
@@ -241,93 +278,42 @@ static bool await_mark(struct archive_reach *reach, uint64_t sequence)
     return true;
 }
 
-/* A waiting record need not fit the query to change its answer: the release of held mail does not. */
-static struct status await_changes(struct archive_reach *reach, struct period period)
+void archive_reach_note_outdated(struct archive_reach *reach, struct period period,
+                                 const char *reason)
 {
     struct rpc_missing *outdated = &reach->outdated;
-    const struct status status = archive_overlap_find_changes(
-        &reach->overlap, reach->link, reach->shared->mark, reach->complete_from_ms[ARCHIVE_ALL]);
-    if (!failed(status) && !await_mark(reach, archive_overlap_awaited(&reach->overlap, period))) {
-        const bool is_first = outdated->until_ms == 0 || period.from_ms < outdated->since_ms;
-        *outdated =
-            (struct rpc_missing){.since_ms = is_first ? period.from_ms : outdated->since_ms,
-                                 .until_ms = higher(outdated->until_ms, period_last_ms(period)),
-                                 .reason = slice_of(NOT_RECEIVED)};
-    }
-    return status;
+    const bool is_first = outdated->until_ms == 0 || period.from_ms < outdated->since_ms;
+    *outdated = (struct rpc_missing){.since_ms = is_first ? period.from_ms : outdated->since_ms,
+                                     .until_ms = higher(outdated->until_ms, period_last_ms(period)),
+                                     .reason = slice_of(reason)};
 }
 
-static struct status await_repair(struct archive_reach *reach, const struct codec_list *records)
+/* A waiting record need not fit the query to change its answer: the release of held mail does not. */
+void archive_reach_await(struct archive_reach *reach, struct period period)
 {
-    const bool is_outdated = reach->outdated.until_ms != 0;
-    struct archive_proof proof = {.store = reach->store,
-                                  .link = reach->link,
-                                  .mark = is_outdated ? UINT64_MAX : reach->shared->mark};
-    const uint64_t end_at_ms = end_after(reach, reach->can_repair ? MARK_WAIT_MS : 0);
-    bool differs = false;
-    struct status status = archive_proof_compare(&proof, records, &differs);
-    if (failed(status) || !differs) {
-        return status;
+    if (failed(reach->status) || period.from_ms >= reach->class_from_ms[RETENTION_MAIL]) {
+        return;
     }
-    if (is_outdated) {
-        return fail(STATUS_BUSY, NOT_RECEIVED);
+    period = period_before(period, reach->class_from_ms[RETENTION_MAIL]);
+    if (archive_reach_note(reach, archive_overlap_add_waiting(&reach->overlap)) &&
+        !await_mark(reach, archive_overlap_awaited(&reach->overlap, period))) {
+        archive_reach_note_outdated(reach, period, NOT_RECEIVED);
     }
-    reach->shared->doubted_before_ms = archive_reach_cut_ms(reach, ARCHIVE_ALL);
-    while (!failed(status) && differs) {
-        if (clock_monotonic_ms() + REPAIR_LOOK_MS >= end_at_ms || reach->shared->is_stopping) {
-            return fail(STATUS_BUSY, "it lacks records that the cluster has");
-        }
-        uv_sleep(REPAIR_LOOK_MS);
-        status = archive_proof_compare(&proof, records, &differs);
-    }
-    /* The read's census has missed what is back now. */
-    return failed(status) ? status : take_census(reach);
 }
 
-static struct status compare_overlap(struct archive_reach *reach, struct record_query query,
-                                     enum archive_scope scope, struct period period)
+json_t *archive_reach_query(const struct archive_reach *reach, json_t *query)
 {
-    if (period_is_empty(period)) {
-        return OK;
+    json_t *classes = json_array();
+    for (enum retention_class class = 0; class < RETENTION_CLASS_COUNT; class ++) {
+        json_t *before = archive_query_not(archive_query_period(reach->class_from_ms[class], 0));
+        classes = archive_query_add(
+            classes, archive_query_all(json_pack("[o,o]", archive_query_class(class), before)));
     }
-    struct arena arena = {0};
-    struct codec_list records = {0};
-    query.since_ms = period.from_ms;
-    query.until_ms = period_last_ms(period);
-    query.kind = scope == ARCHIVE_WEB ? RECORD_WEB : query.kind;
-    struct status status =
-        archive_overlap_take(&reach->overlap, &query, scope != ARCHIVE_MAIL, &arena, &records);
-    status = failed(status) ? status : await_repair(reach, &records);
-    arena_release(&arena);
-    return status;
+    return archive_query_all(json_pack("[o,o,o]", query, archive_query_any(classes),
+                                       archive_overlap_query(&reach->overlap)));
 }
 
-static struct status check_overlap(struct archive_reach *reach, const struct record_query *query)
-{
-    const enum archive_scope scope = reach->until_ms == 0 ? ARCHIVE_ALL : reach->scope;
-    const uint64_t cut_ms = archive_reach_cut_ms(reach, scope);
-    uint64_t sequence = 0;
-    struct status status = find_unarchived(reach, *query, &sequence);
-    if (!failed(status) && !await_mark(reach, sequence)) {
-        return fail(STATUS_BUSY, NOT_RECEIVED);
-    }
-    if (failed(status) || query->since_ms >= cut_ms) {
-        return status;
-    }
-    const struct period period =
-        period_before(period_through(query->since_ms, query->until_ms), cut_ms);
-    status = await_changes(reach, period);
-    /* Late imports come first: the ledger has long counted the others. */
-    const uint64_t from_ms = reach->complete_from_ms[scope == ARCHIVE_WEB ? scope : ARCHIVE_MAIL];
-    if (!failed(status) && from_ms > 0) {
-        status = compare_overlap(reach, *query, scope, period_before(period, from_ms));
-    }
-    return failed(status) ? status
-                          : compare_overlap(reach, *query, scope, period_from(period, from_ms));
-}
-
-struct archive_link *archive_reach_link(struct archive_reach *reach,
-                                        const struct record_query *query)
+struct archive_link *archive_reach_link(struct archive_reach *reach)
 {
     if (failed(reach->status)) {
         return NULL;
@@ -337,9 +323,6 @@ struct archive_link *archive_reach_link(struct archive_reach *reach,
         return NULL;
     }
     reach->is_counted = reach->is_counted || archive_reach_note(reach, take_census(reach));
-    if (reach->is_counted && query != NULL) {
-        (void)archive_reach_note(reach, check_overlap(reach, query));
-    }
     return failed(reach->status) ? NULL : reach->link;
 }
 
@@ -352,15 +335,19 @@ struct status archive_reach_stories(struct archive_reach *reach, struct store *s
         .kind = query->kind, .serial = query->serial, .id = query->id, .below = UINT64_MAX};
     struct archive_named named = {.serial = query->serial, .id = query->id};
     struct archive_link *link =
-        archive_reach_cut_ms(reach, scope) > 0 ? archive_reach_link(reach, NULL) : NULL;
+        archive_reach_cut_ms(reach, scope) > 0 ? archive_reach_link(reach) : NULL;
     struct status status = archive_reach_check(reach);
+    struct codec_list revisions = {0};
     *out = (struct codec_list){0};
     if (!failed(status)) {
-        status = store_story(store, arena, &newest, STORY_REVISIONS_MAX, &named.revisions);
+        status = store_story(store, arena, &newest, STORY_REVISIONS_MAX, &revisions);
     }
     if (!failed(status) && link != NULL) {
         struct archive_named *const list[] = {&named};
         (void)archive_reach_note(reach, archive_query_complete(link, list, 1, arena));
+        if (!archive_overlap_merge(&revisions, &named.revisions, arena)) {
+            return fail(STATUS_NO_MEMORY, "read documents");
+        }
     }
-    return failed(status) ? status : message_stories_group(&named.revisions, arena, out);
+    return failed(status) ? status : message_stories_group(&revisions, arena, out);
 }

@@ -1,18 +1,18 @@
 /*
  * How far one read reaches into the archive, and what is missing from its answer.
  *
- * The cluster has every record from some time on. A little later lies the *cut*: messages that
- * start before it are read from the archive, all others from the cluster, so none comes twice.
+ * The cluster answers for all that it holds. Of each class it has every record from some time on, so the
+ * archive is asked only for documents before that time, and without the overlap (archive_overlap.h).
+ * An hour after the latest of these times lies the *cut*: a read of later times needs no archive.
  *
  * A read begins on a thread that must not wait for the archive. If it finds that it needs the
  * archive, it ends, and is run again from its beginning on one that may (search/reads.h). If the
- * archive then fails, or lacks records that the cluster has taken, the cluster alone answers, and
+ * archive then fails, or the overlap is too large, the cluster alone answers, and
  * the answer names the period that is incomplete. So it does for months of which the archive has
  * lost documents (archive_ledger.h). It also names what was deleted for good.
  *
- * The cluster still holds some records from before the cut (archive_overlap.h). A read waits until
- * they are sent, and compares them with their documents. If those differ, it calls the checker and
- * waits for the repair; without one, the cluster alone answers, as above.
+ * If the cluster deletes records of the period meanwhile, neither side may have counted them. The read
+ * is then run again, too.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -34,27 +34,41 @@ enum archive_scope {
     ARCHIVE_SCOPE_COUNT,
 };
 
+static inline bool archive_scope_has(enum archive_scope scope, enum retention_class class)
+{
+    return scope != (class == RETENTION_MAIL ? ARCHIVE_WEB : ARCHIVE_MAIL);
+}
+
 /* Zero is a read without an archive. */
 struct archive_reach {
     /* The read has ended early, and must be run again with `may_wait`. */
     bool is_needed;
     bool may_wait;
+    /* Records came or went, so that both sides may have counted them, or neither. */
+    bool has_moved;
+    unsigned repeat_count;
 
     struct store *store;
     struct archive_shared *shared;
     struct archive_link *link;
     /* 0: the cluster has deleted nothing, or there is no archive. */
     uint64_t complete_from_ms[ARCHIVE_SCOPE_COUNT];
+    uint64_t class_from_ms[RETENTION_CLASS_COUNT];
     /* Without an archive, what the cluster has deleted; with one, what has expired there. */
     uint64_t deleted_before_ms[ARCHIVE_SCOPE_COUNT];
     struct misdated misdated;
     /* Monotonic. */
+    uint64_t began_ms;
     uint64_t end_at_ms;
     /* The archiver has a failure, so waiting for the mark is in vain. */
     bool is_stalled;
-    /* This node leads, and its checker has no failure. */
-    bool can_repair;
     struct archive_overlap overlap;
+    /* Of the count that is under way (reports/report_overlap.h): the sum of its overlap's sequences, and whether
+     * those are only of messages that fit its search. */
+    uint64_t held_sum;
+    bool is_narrow;
+    /* The last period whose requests of the class that is kept longer were counted on both sides. */
+    struct period compared;
     /* The ledger; once `is_counted`, as this read's own census has found it. */
     struct arena arena;
     struct codec_list months;
@@ -82,6 +96,9 @@ void archive_complete_from(struct store *store, uint64_t adopted_before_ms,
 
 void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uint64_t end_at_ms);
 
+/* After a run. True if the read must be run again, on a thread that may wait; the reach is ready for that. */
+bool archive_reach_repeat(struct archive_reach *reach, struct daemon *daemon);
+
 /* Sets `missing`, which borrows from the reach, and frees the rest. */
 void archive_reach_end(struct archive_reach *reach);
 
@@ -95,9 +112,18 @@ void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, 
                          uint64_t until_ms);
 
 /* The link, if the archive can be asked now. Otherwise NULL, and either `is_needed` or the status
- * is set. With a query, it first makes sure that the archive has the cluster's records that fit. */
-struct archive_link *archive_reach_link(struct archive_reach *reach,
-                                        const struct record_query *query);
+ * is set. */
+struct archive_link *archive_reach_link(struct archive_reach *reach);
+
+/* Narrow a query to the documents that the archive answers for, as far as the overlap is known. */
+json_t *archive_reach_query(const struct archive_reach *reach, json_t *query);
+
+/* The archive answers, but perhaps not rightly for this period. `reason` is a literal. */
+void archive_reach_note_outdated(struct archive_reach *reach, struct period period,
+                                 const char *reason);
+
+/* With the link: wait until the documents of a period's partial messages are up to date, or note that they are not. */
+void archive_reach_await(struct archive_reach *reach, struct period period);
 
 /* What the archive has lost in the months of a period, once archive_reach_link() has given the link. */
 struct archive_sum archive_reach_absent(const struct archive_reach *reach, enum archive_scope scope,

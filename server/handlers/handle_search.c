@@ -101,7 +101,7 @@ static bool find_archived(struct archive_reach *reach, uint64_t sequence,
     struct arena arena = {0};
     struct codec_list hits = {0};
     struct archive_link *link =
-        archive_reach_cut_ms(reach, ARCHIVE_ALL) > 0 ? archive_reach_link(reach, NULL) : NULL;
+        archive_reach_cut_ms(reach, ARCHIVE_ALL) > 0 ? archive_reach_link(reach) : NULL;
     if (link != NULL && sequence <= INT64_MAX) {
         json_t *query =
             archive_query_all(json_pack("[{s:{s:I}},o]", "term", "muster.sequence",

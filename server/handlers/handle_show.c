@@ -69,7 +69,7 @@ static struct status add_archived(struct show *show, const struct record_query *
 {
     struct archive_reach *reach = &show->page.job.reach;
     struct archive_link *link =
-        archive_reach_cut_ms(reach, ARCHIVE_MAIL) > 0 ? archive_reach_link(reach, NULL) : NULL;
+        archive_reach_cut_ms(reach, ARCHIVE_MAIL) > 0 ? archive_reach_link(reach) : NULL;
     if (link == NULL) {
         return archive_reach_check(reach);
     }

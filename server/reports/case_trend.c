@@ -14,6 +14,7 @@
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
 #include "report_archive.h"
+#include "report_overlap.h"
 #include "search/reads.h"
 #include "search/search_archive.h"
 #include "search_select.h"
@@ -65,7 +66,10 @@ static bool add_messages(struct trend *trend, const struct search_plan *plan,
         observable->messages += total;
         observable->requests += requests;
         observable->uncounted += total - requests - selection_count(selection, count.counted);
-        observable->last_seen_ms = selection_newest(selection, set.messages).time_ms;
+        const uint64_t newest_ms = selection_newest(selection, set.messages).time_ms;
+        if (newest_ms > observable->last_seen_ms) {
+            observable->last_seen_ms = newest_ms;
+        }
         selection_steps(selection, set.messages,
                         (struct selection_ruler){trend->days_from_ms, REPORT_DAY_MS}, &count,
                         add_to_day);
@@ -74,13 +78,22 @@ static bool add_messages(struct trend *trend, const struct search_plan *plan,
     return set.is_exact && !failed(report->status);
 }
 
-/* The archive has counted what lies before the cut, if that is not 0. */
+static void clear_counts(struct rpc_case_observable *observable)
+{
+    observable->messages = UINT64_MAX;
+    observable->requests = 0;
+    observable->uncounted = 0;
+    observable->last_seen_ms = 0;
+    observable->days.count = 0;
+    memset(observable->days.items, 0, RPC_CASE_DAYS * sizeof(struct rpc_case_day));
+}
+
+/* The archive has counted its part, if the cut is not 0. */
 static void count_in_cluster(struct trend *trend, struct search_choice choice, uint64_t cut_ms,
                              struct rpc_case_observable *observable)
 {
     struct arena arena = {0};
-    struct search_plan plan = {.terms = {.items = {{.choices = &choice, .count = 1}}, .count = 1},
-                               .period.from_ms = cut_ms};
+    struct search_plan plan = {.terms = {.items = {{.choices = &choice, .count = 1}}, .count = 1}};
     /* Until something is counted, the number says "unknown". */
     if (cut_ms == 0) {
         observable->messages = 0;
@@ -90,11 +103,7 @@ static void count_in_cluster(struct trend *trend, struct search_choice choice, u
         trend->report.status = search_plan_branch(&plan, &arena);
     }
     if (failed(trend->report.status) || !add_messages(trend, &plan, observable)) {
-        observable->messages = UINT64_MAX;
-        observable->requests = 0;
-        observable->uncounted = 0;
-        observable->last_seen_ms = 0;
-        observable->days.count = 0;
+        clear_counts(observable);
     }
     arena_release(&arena);
 }
@@ -126,10 +135,12 @@ static void count_all(struct trend *trend, const struct search_term *term,
                       struct rpc_case_observable *const *observables)
 {
     struct report *report = &trend->report;
+    struct search_plan plan = {.terms = {.items = {*term}, .count = 1}};
     uint64_t cut_ms = 0;
-    if (trend->job.reach.complete_from_ms[ARCHIVE_ALL] > 0) {
+    if (trend->job.reach.complete_from_ms[search_archive_scope(&plan)] > 0) {
         report->reach = &trend->job.reach;
-        cut_ms = report_archive_totals(report, term, trend->days_from_ms, observables);
+        report->status = search_plan_branch(&plan, &report->arena);
+        cut_ms = report_archive_totals(report, &plan, trend->days_from_ms, observables);
         /* Without the archive's answer nothing is counted, and the case is shown all the same. */
         if (cut_ms == 0) {
             return;
@@ -139,6 +150,9 @@ static void count_all(struct trend *trend, const struct search_term *term,
     report->end_at_ms = clock_monotonic_ms() + TREND_MS_MAX;
     for (size_t i = 0; i < term->count; i++) {
         count_in_cluster(trend, term->choices[i], cut_ms, observables[i]);
+    }
+    if (cut_ms != 0) {
+        report_overlap_check(report, &plan);
     }
 }
 
@@ -152,6 +166,7 @@ static void run(struct read_job *job)
     for (size_t i = 0; i < trend->casebook->observables.count && i < RPC_CASE_OBSERVABLES_MAX;
          i++) {
         if (case_choice_of(all[i].type, all[i].value, &choices[term.count])) {
+            clear_counts(&all[i]);
             observables[term.count++] = &all[i];
         }
     }
@@ -179,6 +194,7 @@ static void on_done(struct read_job *job)
         }
         trend->done(job->call, trend->casebook);
     }
+    arena_release(&trend->report.arena);
     free(trend);
 }
 

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "merge/message_merge.h"
 #include "report_archive.h"
+#include "report_overlap.h"
 #include "search_select.h"
 
 /* ---- Selections ---- */
@@ -322,9 +323,9 @@ void report_flow(struct report *report, const struct search_plan *plan, struct r
         wider.counted = slice_of(RECORD_CLASS_MAIL);
     }
     const uint64_t cut_ms = report_archive_flow(report, &wider, plan->counted, steps.step_ms, out);
-    wider.period = period_from(wider.period, cut_ms);
-    if (!period_is_empty(wider.period)) {
-        add_cluster(report, &wider, plan->counted, steps.step_ms, out);
+    add_cluster(report, &wider, plan->counted, steps.step_ms, out);
+    if (cut_ms != 0) {
+        report_overlap_check(report, &wider);
     }
     out->begins_ms = earlier(out->begins_ms, begins_at(report));
     out->oldest_ms = earlier(out->oldest_ms, find_oldest(report, wider.counted));

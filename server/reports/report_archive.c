@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "https/json_read.h"
+#include "report_overlap.h"
 #include "search/search_archive.h"
 #include "search_select.h"
 
@@ -40,13 +41,14 @@ static uint64_t begin(struct report *report, const struct search_plan *plan)
         return 0;
     }
     const uint64_t began_ms = clock_monotonic_ms();
-    const struct archive_link *link = archive_reach_link(report->reach, &window);
+    const struct archive_link *link = archive_reach_link(report->reach);
     report->status = archive_reach_check(report->reach);
     if (link != NULL) {
         search_archive_note_unkeyed(report->reach, plan, NULL);
+        report_overlap_find(report, plan);
     }
     report->end_at_ms += clock_monotonic_ms() - began_ms;
-    return link != NULL ? cut_ms : 0;
+    return link != NULL && !failed(report->reach->status) ? cut_ms : 0;
 }
 
 static uint64_t end(const struct report *report, uint64_t cut_ms)
@@ -66,10 +68,9 @@ static struct search_plan plan_before(const struct search_plan *plan, uint64_t c
 static json_t *aggregate(struct report *report, json_t *query, json_t *aggregations)
 {
     json_t *answer = NULL;
-    json_t *body = json_pack("{s:i,s:b,s:o,s:o}", "size", 0, "track_total_hits", 1, "query", query,
-                             "aggs", aggregations);
-    struct archive_link *link =
-        failed(report->status) ? NULL : archive_reach_link(report->reach, NULL);
+    json_t *body = json_pack("{s:i,s:b,s:o,s:o}", "size", 0, "track_total_hits", 1, "query",
+                             archive_reach_query(report->reach, query), "aggs", aggregations);
+    struct archive_link *link = failed(report->status) ? NULL : archive_reach_link(report->reach);
     if (link == NULL) {
         json_decref(body);
     } else {
@@ -188,7 +189,8 @@ static bool read_doubtful(struct report *report, struct doubts doubts)
          read += READ_COUNT) {
         struct arena arena = {0};
         json_t *query = both(search_archive_query(doubts.plan), search_archive_doubts(doubts.plan));
-        status = archive_query_find(report->reach->link, query, after, READ_COUNT, &arena, &found);
+        status = archive_query_find(report->reach->link, archive_reach_query(report->reach, query),
+                                    after, READ_COUNT, &arena, &found);
         const struct archive_hit *hits = found.items;
         for (size_t i = 0; i < found.count && !failed(status); i++) {
             status = visit_doubtful(&doubts, &hits[i], &arena);
@@ -241,52 +243,6 @@ static bool add_to_count(void *context, const struct archive_hit *hit,
     return true;
 }
 
-/* The cluster counts the end of a message as one of its own if it has deleted the start. */
-static struct status discount_end(struct store *store, const struct search_plan *plan,
-                                  uint64_t cut_ms, const struct archive_hit *hit,
-                                  struct arena *arena, struct search_count *count)
-{
-    struct message_story whole;
-    struct codec_list list = {0};
-    struct status status = archive_hit_story(hit, arena, &whole);
-    if (!failed(status) && search_terms_match(&plan->terms, &whole.whole)) {
-        const struct story_query query = {
-            .kind = whole.newest.kind, .serial = whole.newest.serial, .id = whole.newest.id};
-        status = message_stories(store, arena, &query, &list);
-    }
-    const struct message_story *stories = list.items;
-    for (size_t i = 0; !failed(status) && i < list.count && count->count > count->requests; i++) {
-        const uint64_t start_ms = stories[i].whole.start_ms;
-        if (start_ms >= cut_ms && start_ms <= whole.whole.last_ms &&
-            period_has(plan->period, start_ms) &&
-            search_terms_match(&plan->terms, &stories[i].whole)) {
-            count->count--;
-            /* This may wrap, until the cluster's number is added. */
-            count->uncounted -= !record_is_counted(&stories[i].whole);
-        }
-    }
-    return status;
-}
-
-static void discount_ends(struct report *report, const struct search_plan *plan,
-                          const struct search_plan *before, uint64_t cut_ms,
-                          struct search_count *count)
-{
-    struct arena arena = {0};
-    struct codec_list found = {0};
-    json_t *ends = json_pack("{s:{s:{s:I,s:s}}}", "range", "event.end", "gte", (json_int_t)cut_ms,
-                             "format", "epoch_millis");
-    json_t *query = both(both(search_archive_query(before), class_key(RECORD_CLASS_MAIL)), ends);
-    (void)archive_reach_note(report->reach, archive_query_find(report->reach->link, query,
-                                                               (struct record_position){0},
-                                                               READ_COUNT, &arena, &found));
-    for (size_t i = 0; i < found.count && !failed(report->status); i++) {
-        report->status = discount_end(report->store, plan, cut_ms,
-                                      (const struct archive_hit *)found.items + i, &arena, count);
-    }
-    arena_release(&arena);
-}
-
 static uint64_t count_sure(const json_t *answer, const char *part)
 {
     const uint64_t all = count_in(results_of(answer), part);
@@ -302,7 +258,6 @@ uint64_t report_archive_count(struct report *report, const struct search_plan *w
     }
     const struct search_plan before = plan_before(whole, cut_ms);
     const struct search_plan *plan = &before;
-    const bool crosses = !period_is_empty(period_from(whole->period, cut_ms));
     json_t *answer =
         aggregate(report, search_archive_query(plan),
                   json_pack("{s:o,s:o,s:{s:o,s:o}}", "uncounted", filter(uncounted_mail()),
@@ -319,11 +274,6 @@ uint64_t report_archive_count(struct report *report, const struct search_plan *w
         doubtful > READ_COUNT_MAX ? 0 : clock_monotonic_ms() + READ_SLOWNESS * reading_ms;
     out->is_exact =
         doubtful == 0 || read_doubtful(report, (struct doubts){plan, end_at_ms, add_to_count, out});
-    const uint64_t began_ms = clock_monotonic_ms();
-    if (crosses && out->is_exact && out->count > out->requests) {
-        discount_ends(report, whole, plan, cut_ms, out);
-    }
-    report->end_at_ms += clock_monotonic_ms() - began_ms;
     return end(report, cut_ms);
 }
 
@@ -431,49 +381,50 @@ uint64_t report_archive_flow(struct report *report, const struct search_plan *pl
 
 /* ---- Top lists ---- */
 
-static json_t *ranked_values(const struct report_ranking *asked)
+static json_t *ranking_aggregation(const struct report_ranking *asked, size_t count_max)
 {
     char field[ARCHIVE_FIELD_SIZE];
     archive_document_key_field(asked->key->kind, field);
     const bool is_all = asked->key->ranked == NULL;
     return json_pack("{s:{s:{s:s,s:i,s:i,s:o}}}", "values", "terms", "field", field, "size",
-                     (int)(asked->limit + REPORT_SPARE_ROWS), "shard_size", SHARD_VALUES,
-                     is_all ? "exclude" : "include",
+                     (int)count_max, "shard_size", SHARD_VALUES, is_all ? "exclude" : "include",
                      is_all ? json_pack("[s]", RECORD_KEY_OVERFLOW)
                             : json_string(asked->key->ranked));
 }
 
-/* Add the values that the archive ranks highest. Returns a count that no other value exceeds, or 0
- * if the first `limit` of them are surely in their order. */
-static uint64_t rank(const struct archive_ranking *ranking, struct rpc_top *out)
+struct ranked_values report_archive_rank(struct archive_ranking *ranking, size_t count_max)
 {
-    struct rpc_top_value *rows = out->values.items;
-    const size_t limit = ranking->asked.limit;
+    struct arena *arena = &ranking->report->arena;
     json_t *query = json_incref(ranking->query);
     if (ranking->asked.by == REPORT_BY_THREATS) {
         query = both(query, of_class("threat"));
     } else if (ranking->asked.by == REPORT_BY_BLOCKED) {
         query = both(query, of_disposition(MESSAGE_DROPPED));
     }
-    json_t *answer = aggregate(ranking->report, query, ranked_values(&ranking->asked));
+    json_t *answer =
+        aggregate(ranking->report, query, ranking_aggregation(&ranking->asked, count_max));
     const json_t *values = json_object_get(results_of(answer), "values");
     const json_t *buckets = json_object_get(values, "buckets");
     const uint64_t error =
         json_number(values, "doc_count_error_upper_bound", values == NULL ? 0 : UINT32_MAX);
-    const size_t count =
-        at_most(json_array_size(buckets), error == 0 ? limit : limit + REPORT_SPARE_ROWS);
-    const uint64_t last = json_number(json_array_get(buckets, count - 1), "doc_count", 0);
-    for (size_t i = 0; i < count; i++) {
-        const struct slice value = json_text(json_array_get(buckets, i), "key");
-        rows[i].value = arena_copy(&ranking->report->arena, slice_cut(value, RECORD_KEY_SIZE_MAX));
-        if (rows[i].value.data == NULL) {
+    const size_t count = at_most(json_array_size(buckets), count_max);
+    struct ranked_values out = {
+        .items = arena_alloc(arena, count, sizeof *out.items), .error = error, .bound = error};
+    for (; out.count < count; out.count++) {
+        const json_t *bucket = json_array_get(buckets, out.count);
+        const struct slice value =
+            arena_copy(arena, slice_cut(json_text(bucket, "key"), RECORD_KEY_SIZE_MAX));
+        if (out.items == NULL || value.data == NULL) {
             ranking->report->status = fail(STATUS_NO_MEMORY, "make a report");
             break;
         }
-        out->values.count++;
+        out.items[out.count] =
+            (struct top_value){.value = value, .count = json_number(bucket, "doc_count", 0)};
     }
+    out.bound += json_number(json_array_get(buckets, count_max - 1), "doc_count", 0);
     json_decref(answer);
-    return error == 0 ? 0 : last + error;
+    ranking->cut_ms = end(ranking->report, ranking->cut_ms);
+    return out;
 }
 
 static json_t *column_aggregations(const struct key_row *key)
@@ -512,24 +463,15 @@ static void read_row(const struct archive_ranking *ranking, const json_t *bucket
     arena_release(&arena);
 }
 
-void report_archive_rank(struct archive_ranking *ranking, struct rpc_top *out)
+void report_archive_rank_begin(struct archive_ranking *ranking)
 {
     struct report *report = ranking->report;
-    const struct period period = ranking->plan->period;
     const uint64_t cut_ms = begin(report, ranking->plan);
     if (cut_ms == 0) {
         return;
     }
     search_archive_note_unkeyed(report->reach, ranking->plan, ranking->asked.key);
     ranking->query = select_exactly(report, ranking->plan);
-    ranking->bound = rank(ranking, out);
-    /* A loss before the cut is named in the answer. One after it may have spoilt the choice. */
-    if (period.until_ms > cut_ms &&
-        archive_reach_absent(report->reach, search_archive_scope(ranking->plan), cut_ms,
-                             period_last_ms(period))
-                .count > 0) {
-        ranking->bound = UINT64_MAX;
-    }
     ranking->cut_ms = end(report, cut_ms);
 }
 
@@ -545,9 +487,8 @@ void report_archive_rows(struct archive_ranking *ranking, struct rpc_top *out)
     for (size_t i = 0; i < out->values.count; i++) {
         values = archive_query_add(values, archive_query_key(key->kind, rows[i].value));
     }
-    json_t *query = archive_query_all(json_pack("[O,o,o]", ranking->query,
-                                                archive_query_period(0, ranking->cut_ms - 1),
-                                                archive_query_any(json_incref(values))));
+    json_t *query = archive_query_all(
+        json_pack("[O,o]", ranking->query, archive_query_any(json_incref(values))));
     json_t *answer = aggregate(ranking->report, query,
                                json_pack("{s:{s:{s:o},s:o}}", "rows", "filters", "filters", values,
                                          "aggs", column_aggregations(key)));
@@ -628,17 +569,16 @@ static json_t *select_each(struct report *report, const struct search_plan *plan
     return queries;
 }
 
-uint64_t report_archive_totals(struct report *report, const struct search_term *term,
+uint64_t report_archive_totals(struct report *report, const struct search_plan *whole,
                                uint64_t days_from_ms,
                                struct rpc_case_observable *const *observables)
 {
-    struct search_plan plan = {0};
-    const uint64_t cut_ms = begin(report, &plan);
+    const struct search_term *term = whole->terms.items;
+    const uint64_t cut_ms = begin(report, whole);
     if (cut_ms == 0 || archive_reach_absent(report->reach, ARCHIVE_ALL, 0, cut_ms - 1).count > 0) {
         return 0;
     }
-    plan.period.until_ms = cut_ms;
-    plan.terms.items[plan.terms.count++] = *term;
+    const struct search_plan plan = plan_before(whole, cut_ms);
     json_t *queries = select_each(report, &plan);
     if (queries == NULL) {
         return 0;

@@ -1,8 +1,8 @@
 /*
- * The archive's part of counts and reports: the messages before the cut (archive/archive_reach.h).
+ * The archive's part of counts and reports: what the cluster does not hold (archive/archive_reach.h).
  *
- * Each function returns the cut, from which on the caller adds what the cluster counts. It is 0 if
- * the period does not reach the archive, or the archive does not answer.
+ * Each function returns the cut. The caller adds what the cluster counts, and calls report_overlap_check().
+ * It is 0 if the period does not reach the archive, or the archive does not answer.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -23,9 +23,6 @@ uint64_t report_archive_count(struct report *report, const struct search_plan *w
 uint64_t report_archive_flow(struct report *report, const struct search_plan *plan,
                              struct slice direction, uint64_t step_ms, struct rpc_flow *out);
 
-/* Rows beyond the limit. They prove a list for which OpenSearch admits an error. */
-#define REPORT_SPARE_ROWS 40U
-
 struct archive_ranking {
     /* The caller sets these, and zeroes the rest. */
     struct report *report;
@@ -34,26 +31,35 @@ struct archive_ranking {
 
     /* The functions below set the cut here, instead of returning it. */
     uint64_t cut_ms;
-    /* No other value has more; with 0, none belongs in the list. */
-    uint64_t bound;
 
     /* Private: for exactly the plan's messages. */
     json_t *query;
 };
 
-/* Two top lists do not give the top list of their sum, so the archive names the values for the whole
- * period, without numbers. `out` has space for the limit and the spare rows. */
-void report_archive_rank(struct archive_ranking *ranking, struct rpc_top *out);
+/* The values that one side ranks highest, in their order. */
+struct ranked_values {
+    struct top_value *items;
+    size_t count;
+    /* Each count may be so much too low. */
+    uint64_t error;
+    /* No other value has more. */
+    uint64_t bound;
+};
 
-/* Give each value its numbers before the cut. */
+void report_archive_rank_begin(struct archive_ranking *ranking);
+
+/* They lie in the report's arena. */
+struct ranked_values report_archive_rank(struct archive_ranking *ranking, size_t count_max);
+
+/* Give each value the archive's numbers. */
 void report_archive_rows(struct archive_ranking *ranking, struct rpc_top *out);
 
 void report_archive_rank_release(struct archive_ranking *ranking);
 
-/* Count the messages of each choice of a term, whose choices are keys, for the observable with the same
+/* Count the messages of each choice of a plan's one term, whose choices are keys, for the observable with the same
  * index: those of all times, and RPC_CASE_DAYS steps from `days_from_ms` on. Without a whole answer,
  * the observables stay as they are. */
-uint64_t report_archive_totals(struct report *report, const struct search_term *term,
+uint64_t report_archive_totals(struct report *report, const struct search_plan *whole,
                                uint64_t days_from_ms,
                                struct rpc_case_observable *const *observables);
 

@@ -8,10 +8,19 @@
 #include <regex.h>
 #include <stdlib.h>
 
+#include "base/clock.h"
 #include "protocol/record_names.h"
 #include "protocol/record_result.h"
 #include "report_archive.h"
+#include "report_overlap.h"
 #include "search_select.h"
+
+/* With an archive: values beyond the limit that are counted, and that each side ranks at first. */
+#define SPARE_ROWS 40U
+
+/* Values that each side ranks if those prove nothing, and took no longer than this. */
+#define DEEP_COUNT 2000U
+#define SHALLOW_MS_MAX 1000U
 
 /* The sets that a row's numbers are counted in. */
 struct columns {
@@ -157,7 +166,7 @@ static struct columns select_columns(struct report *report, const struct search_
     return columns;
 }
 
-static struct top_values find_top(struct columns *columns, size_t limit)
+static struct top_values find_top(struct columns *columns, size_t limit, bool describes)
 {
     const char *pattern = columns->key->ranked;
     if (pattern != NULL && regcomp(&columns->ranked_values, pattern, REG_EXTENDED) != 0) {
@@ -168,7 +177,7 @@ static struct top_values find_top(struct columns *columns, size_t limit)
                                           .kind = columns->key->kind,
                                           .limit = limit,
                                           .within = columns->messages,
-                                          .describe = describe_row,
+                                          .describe = describes ? describe_row : NULL,
                                           .admits = pattern != NULL ? is_ranked : NULL,
                                           .context = columns};
     const struct top_values top = selection_top(columns->selection, question);
@@ -183,7 +192,7 @@ static void rank_in_cluster(struct columns *columns, size_t limit, struct rpc_to
 {
     struct report *report = columns->report;
     struct rpc_top_value *rows = out->values.items;
-    const struct top_values top = find_top(columns, limit);
+    const struct top_values top = find_top(columns, limit, true);
     for (size_t i = 0; i < top.count && !failed(report->status); i++) {
         rows[i] = *(const struct rpc_top_value *)top.items[i].details;
         rows[i].value = arena_copy(&report->arena, top.items[i].value);
@@ -217,23 +226,97 @@ static int compare_rows(const void *left, const void *right, void *by)
     return slice_compare(one->value, other->value);
 }
 
-/* The archive may have lost what makes a value rank in the cluster. */
-static void add_own_values(struct columns *columns, size_t limit, struct rpc_top *out)
+/* A value, and what both sides together may have of it. */
+struct candidate {
+    struct slice value;
+    uint64_t count_min;
+    uint64_t count_max;
+};
+
+static int compare_candidates(const void *left, const void *right)
 {
-    struct rpc_top_value *rows = out->values.items;
-    const size_t named_count = out->values.count;
-    struct rpc_top own = {.values.items = rows + named_count};
-    rank_in_cluster(columns, limit, &own);
-    for (size_t i = 0; i < own.values.count; i++) {
-        const struct slice value = rows[named_count + i].value;
+    const struct candidate *one = left;
+    const struct candidate *other = right;
+    if (one->count_min != other->count_min) {
+        return one->count_min > other->count_min ? -1 : 1;
+    }
+    return slice_compare(one->value, other->value);
+}
+
+/* `out` has space for the values of both. Returns their number. */
+static size_t list_candidates(struct ranked_values own, struct ranked_values archived,
+                              struct candidate *out)
+{
+    size_t count = 0;
+    for (; count < own.count; count++) {
+        const struct top_value row = own.items[count];
+        out[count] = (struct candidate){row.value, row.count, row.count + archived.bound};
+    }
+    for (size_t i = 0; i < archived.count; i++) {
+        const struct top_value row = archived.items[i];
         size_t at = 0;
-        while (at < named_count && !slice_equal(rows[at].value, value)) {
+        while (at < own.count && !slice_equal(out[at].value, row.value)) {
             at++;
         }
-        if (at == named_count) {
-            rows[out->values.count++] = (struct rpc_top_value){.value = value};
+        if (at < own.count) {
+            out[at].count_min += row.count;
+            out[at].count_max = out[at].count_min + archived.error;
+        } else {
+            out[count++] =
+                (struct candidate){row.value, row.count, row.count + archived.error + own.bound};
         }
     }
+    qsort(out, count, sizeof *out, compare_candidates);
+    return count;
+}
+
+/* Make `*rival` the one of both that would come first in a list. */
+static void raise_rival(struct candidate *rival, struct slice value, uint64_t count)
+{
+    const struct candidate other = {value, count, count};
+    if (compare_candidates(&other, rival) < 0) {
+        *rival = other;
+    }
+}
+
+/* A value that a side has not named reaches its bound only if it sorts after this one. */
+static struct slice last_named(struct ranked_values side)
+{
+    return side.count > 0 && side.bound > 0 && side.error == 0 ? side.items[side.count - 1].value
+                                                               : slice_of("");
+}
+
+/* Two top lists do not give the top list of their sum. So name the likeliest values, without numbers, and return the
+ * best place that any other could have. */
+static struct candidate choose_values(struct archive_ranking *ranking, struct top_values top,
+                                      size_t depth, struct rpc_top *out)
+{
+    struct report *report = ranking->report;
+    struct rpc_top_value *rows = out->values.items;
+    const struct ranked_values own = {.items = top.items,
+                                      .count = top.count,
+                                      .bound = top.count == depth ? top.items[depth - 1].count : 0};
+    const struct ranked_values archived = report_archive_rank(ranking, depth);
+    struct candidate *all = arena_alloc(&report->arena, own.count + archived.count, sizeof *all);
+    const size_t count = all == NULL ? 0 : list_candidates(own, archived, all);
+    const bool is_own_later = slice_compare(last_named(own), last_named(archived)) > 0;
+    struct candidate rival = {.value = last_named(is_own_later ? own : archived),
+                              .count_min = own.bound + archived.bound};
+    bool has_memory = all != NULL;
+    out->values.count = 0;
+    for (size_t i = 0; i < count && has_memory; i++) {
+        if (i < ranking->asked.limit + SPARE_ROWS) {
+            rows[i] = (struct rpc_top_value){.value = arena_copy(&report->arena, all[i].value)};
+            has_memory = rows[i].value.data != NULL;
+            out->values.count += has_memory;
+        } else {
+            raise_rival(&rival, all[i].value, all[i].count_max);
+        }
+    }
+    if (!has_memory) {
+        report->status = fail(STATUS_NO_MEMORY, "make a report");
+    }
+    return rival;
 }
 
 static void add_own_numbers(struct columns *columns, struct rpc_top *out)
@@ -254,48 +337,62 @@ static void add_own_numbers(struct columns *columns, struct rpc_top *out)
             rows[i].threats += own->threats;
             rows[i].delivered += own->delivered;
             rows[i].blocked += own->blocked;
+        }
+        if (own != NULL && own->last_seen_ms >= rows[i].last_seen_ms) {
             rows[i].last_seen_ms = own->last_seen_ms;
             rows[i].label = own->label;
         }
     }
 }
 
-/* Give the archive's values their numbers, from both sides of the cut. */
-static void count_rows(struct archive_ranking *ranking, struct rpc_top *out)
+/* Each side ranks `depth` values. True if more might prove the list. */
+static bool rank_both(struct archive_ranking *ranking, struct columns columns, size_t depth,
+                      struct rpc_top *out)
 {
-    struct search_plan after = *ranking->plan;
-    struct search_set set;
-    after.period = period_from(after.period, ranking->cut_ms);
-    if (period_is_empty(after.period)) {
-        report_archive_rows(ranking, out);
-        return;
-    }
-    struct columns columns = select_columns(ranking->report, &after, ranking->asked, &set);
-    add_own_values(&columns, ranking->asked.limit, out);
+    struct rpc_top_value *rows = out->values.items;
+    const size_t limit = ranking->asked.limit;
+    const struct top_values top = find_top(&columns, depth, false);
+    const struct candidate rival = choose_values(ranking, top, depth, out);
     report_archive_rows(ranking, out);
     add_own_numbers(&columns, out);
-    report_selection_end(ranking->report, &set.selection);
+    qsort_r(rows, out->values.count, sizeof *rows, compare_rows, &ranking->asked.by);
+    bool is_proven = rival.count_min == 0;
+    if (out->values.count >= limit) {
+        const struct candidate last = {.value = rows[limit - 1].value,
+                                       .count_min = rank_of(&rows[limit - 1], ranking->asked.by)};
+        is_proven = compare_candidates(&last, &rival) <= 0;
+        out->values.count = limit;
+    }
+    out->exact = is_proven && top.is_exact;
+    return !is_proven && ranking->cut_ms != 0;
+}
+
+static void count_rows(struct archive_ranking *ranking, struct rpc_top *out)
+{
+    struct report *report = ranking->report;
+    struct search_set set;
+    const struct columns columns = select_columns(report, ranking->plan, ranking->asked, &set);
+    const size_t depth = ranking->asked.limit + SPARE_ROWS;
+    const uint64_t began_ms = clock_monotonic_ms();
+    if (rank_both(ranking, columns, depth, out) &&
+        clock_monotonic_ms() < began_ms + SHALLOW_MS_MAX) {
+        (void)rank_both(ranking, columns, DEEP_COUNT, out);
+    }
+    report_selection_end(report, &set.selection);
+    report_overlap_check(report, ranking->plan);
 }
 
 /* False if the period does not reach the archive, or the archive does not answer. */
 static bool rank_with_archive(struct report *report, const struct search_plan *plan,
                               struct report_ranking asked, struct rpc_top *out)
 {
-    struct rpc_top_value *rows = out->values.items;
     struct archive_ranking ranking = {.report = report, .plan = plan, .asked = asked};
-    report_archive_rank(&ranking, out);
+    report_archive_rank_begin(&ranking);
     if (ranking.cut_ms != 0) {
         count_rows(&ranking, out);
     }
     report_archive_rank_release(&ranking);
-    if (ranking.cut_ms == 0) {
-        return false;
-    }
-    qsort_r(rows, out->values.count, sizeof *rows, compare_rows, &asked.by);
-    out->values.count = out->values.count < asked.limit ? out->values.count : asked.limit;
-    out->exact = ranking.bound == 0 || (out->values.count == asked.limit &&
-                                        rank_of(&rows[asked.limit - 1], asked.by) > ranking.bound);
-    return true;
+    return ranking.cut_ms != 0;
 }
 
 void report_top(struct report *report, const struct search_plan *plan, struct report_ranking asked,
@@ -303,7 +400,7 @@ void report_top(struct report *report, const struct search_plan *plan, struct re
 {
     asked.limit = asked.limit == 0 ? RPC_TOP_DEFAULT : asked.limit;
     struct rpc_top_value *rows =
-        arena_alloc(&report->arena, 2 * asked.limit + REPORT_SPARE_ROWS, sizeof *rows);
+        arena_alloc(&report->arena, asked.limit + SPARE_ROWS, sizeof *rows);
     if (rows == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "make a report");
         return;
@@ -313,6 +410,7 @@ void report_top(struct report *report, const struct search_plan *plan, struct re
     /* Below the key's level, this is so although no pass has begun. */
     out->freshness.reindexing = key_level != 0 && key_level < asked.key->level;
     if (rank_with_archive(report, plan, asked, out)) {
+        out->exact = out->exact && key_level >= asked.key->level;
         return;
     }
     struct search_set set;

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "report_archive.h"
+#include "report_overlap.h"
 #include "search_select.h"
 
 static struct search_count count_in_cluster(struct report *report, const struct search_plan *plan,
@@ -48,12 +49,8 @@ struct search_count search_count(struct report *report, const struct search_plan
     if (cut_ms == 0) {
         return count_in_cluster(report, plan, reading_ms);
     }
-    struct search_plan after = *plan;
-    after.period = period_from(plan->period, cut_ms);
-    if (period_is_empty(after.period)) {
-        return archived;
-    }
-    const struct search_count kept = count_in_cluster(report, &after, reading_ms);
+    const struct search_count kept = count_in_cluster(report, plan, reading_ms);
+    report_overlap_check(report, plan);
     return (struct search_count){archived.count + kept.count, archived.requests + kept.requests,
                                  kept.is_exact ? archived.uncounted + kept.uncounted : 0,
                                  archived.is_exact && kept.is_exact};

@@ -5,6 +5,9 @@
  */
 #include "search_select.h"
 
+#include <stdlib.h>
+
+#include "archive/archive_reach.h"
 #include "base/clock.h"
 
 struct selecting {
@@ -342,6 +345,43 @@ static bool lacks_serials(const struct selecting *selecting)
     return plan->serial.size > 0 && plan->counted.size == 0 && finds_bare(selecting, query, 0);
 }
 
+struct removing {
+    uint64_t *set;
+    /* In rising order. */
+    uint64_t *sequences;
+    size_t count;
+};
+
+static int compare_sequences(const void *left, const void *right)
+{
+    const uint64_t l = *(const uint64_t *)left;
+    const uint64_t r = *(const uint64_t *)right;
+    return (l > r) - (l < r);
+}
+
+static bool remove_listed(void *context, size_t word, uint64_t bit, uint64_t sequence)
+{
+    struct removing *removing = context;
+    while (removing->count > 0 && removing->sequences[removing->count - 1] >= sequence) {
+        if (removing->sequences[--removing->count] == sequence) {
+            removing->set[word] &= ~bit;
+        }
+    }
+    return removing->count > 0;
+}
+
+/* The archive counts them: see archive/archive_overlap.h. */
+static void remove_partial(struct archive_reach *reach, struct search_set *set)
+{
+    struct buffer *partial = &reach->overlap.partial;
+    struct removing removing = {set->messages, (void *)partial->data,
+                                partial->size / sizeof(uint64_t)};
+    if (removing.count > 0) {
+        qsort(removing.sequences, removing.count, sizeof(uint64_t), compare_sequences);
+        (void)selection_each(&set->selection, set->messages, &removing, remove_listed);
+    }
+}
+
 void search_select_until(struct report *report, const struct search_plan *plan, uint64_t end_at_ms,
                          struct search_set *out)
 {
@@ -368,6 +408,9 @@ void search_select_until(struct report *report, const struct search_plan *plan, 
     out->is_exact = selecting.doubtful == NULL
                         ? !failed(out->selection.status)
                         : selection_each(&out->selection, selecting.doubtful, &selecting, decide);
+    if (plan->period.from_ms < archive_reach_cut_ms(report->reach, ARCHIVE_MAIL)) {
+        remove_partial(report->reach, out);
+    }
 }
 
 struct status search_select_refuse(void)

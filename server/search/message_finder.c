@@ -19,7 +19,9 @@
 struct hit {
     struct record_position at;
     size_t branch;
+    /* One of these is NULL. */
     const struct record_view *record;
+    const struct archive_hit *document;
 };
 
 /* ---- One record ---- */
@@ -84,26 +86,38 @@ static struct status find_other_place(const struct message_finder *finder, size_
     return status;
 }
 
-/* Whether the message starts before the cut, perhaps with parts that only the archive still has. */
-static struct status find_before_cut(const struct message_finder *finder,
-                                     const struct message_story *story, struct arena *arena,
-                                     bool *found)
+/* Whether only the archive still has some parts of the message, so that its document has its place. */
+static struct status find_partial(const struct message_finder *finder,
+                                  const struct message_story *story, bool *found)
 {
-    const uint64_t from_ms =
-        finder->cut_ms == 0 ? 0 : finder->reach->complete_from_ms[ARCHIVE_MAIL];
-    *found = story->whole.start_ms < finder->cut_ms;
-    if (*found || !archive_may_have_more(&story->whole, from_ms)) {
+    struct archive_reach *reach = finder->reach;
+    struct record_view record = story->newest;
+    if (finder->cut_ms == 0) {
         return OK;
     }
-    const struct story_query query = story_query_of(&story->newest, NULL);
-    struct codec_list list;
-    struct status status =
-        archive_reach_stories(finder->reach, finder->store, arena, &query, &list);
-    const struct message_story *stories = list.items;
-    for (size_t i = 0; !failed(status) && i < list.count; i++) {
-        *found = *found || (stories[i].whole.start_ms < finder->cut_ms &&
-                            stories[i].newest.revision >= story->newest.revision);
+    if (!archive_overlap_has(&reach->overlap, record.sequence) &&
+        archive_may_have_more(&story->whole, reach->complete_from_ms[ARCHIVE_MAIL]) &&
+        archive_reach_link(reach) != NULL) {
+        (void)archive_reach_note(
+            reach, archive_overlap_add(&reach->overlap, &(struct codec_list){&record, 1}));
     }
+    *found = archive_overlap_is_partial(&reach->overlap, record.sequence);
+    return archive_reach_check(reach);
+}
+
+static struct status consider_document(struct message_finder *finder,
+                                       const struct archive_hit *document, bool *visited)
+{
+    struct arena arena = {0};
+    struct message_story story;
+    struct status status = archive_hit_story(document, &arena, &story);
+    finder->revision_count += document->revisions.count;
+    if (!failed(status) && !archive_overlap_is_excluded(&finder->reach->overlap, document->id) &&
+        search_terms_match(&finder->plan->terms, &story.whole)) {
+        *visited = true;
+        status = finder->visit(finder->context, &story);
+    }
+    arena_release(&arena);
     return status;
 }
 
@@ -117,6 +131,9 @@ static struct status consider(struct message_finder *finder, const struct hit *h
     struct codec_list list;
     struct status status = message_stories(finder->store, &arena, &query, &list);
     const struct message_story *stories = list.items;
+    if (list.count == 0 && hit->at.time_ms < finder->cut_ms) {
+        finder->reach->has_moved = true;
+    }
     if (!failed(status) && finder->each_revision) {
         place_at(hit->record, &list);
     }
@@ -129,7 +146,7 @@ static struct status consider(struct message_finder *finder, const struct hit *h
             status = find_other_place(finder, hit->branch, &stories[i], &arena, &is_elsewhere);
         }
         if (!is_elsewhere && !failed(status)) {
-            status = find_before_cut(finder, &stories[i], &arena, &is_elsewhere);
+            status = find_partial(finder, &stories[i], &is_elsewhere);
         }
         if (!is_elsewhere && !failed(status)) {
             *visited = true;
@@ -146,10 +163,34 @@ static int compare_hits(const void *left, const void *right)
 {
     const struct hit *l = left;
     const struct hit *r = right;
-    if (l->at.sequence == r->at.sequence) {
+    if (l->at.sequence == r->at.sequence && l->at.time_ms == r->at.time_ms) {
         return (l->branch > r->branch) - (l->branch < r->branch);
     }
     return record_position_is_before(l->at, r->at) ? 1 : -1;
+}
+
+/* The newest first, down to `last`. */
+static struct codec_list sort_hits(struct hit *hits, size_t count, struct record_position last)
+{
+    qsort(hits, count, sizeof *hits, compare_hits);
+    while (count > 0 && record_position_is_before(hits[count - 1].at, last)) {
+        count--;
+    }
+    return (struct codec_list){.items = hits, .count = count};
+}
+
+/* No record at the cut or after it is older than this. */
+static struct record_position cut_of(const struct message_finder *finder)
+{
+    return (struct record_position){.time_ms = finder->cut_ms, .sequence = 1};
+}
+
+static bool is_past_cut(const struct message_finder *finder)
+{
+    const uint64_t until_ms = finder->plan->period.until_ms;
+    return (until_ms != 0 && until_ms <= finder->cut_ms) ||
+           (finder->position.sequence != 0 &&
+            !record_position_is_before(cut_of(finder), finder->position));
 }
 
 /* `*next` gets the position after which this branch would continue. */
@@ -159,7 +200,9 @@ static struct status look_up(const struct message_finder *finder, size_t branch,
 {
     struct record_query query = search_plan_query(finder->plan, &finder->plan->branches[branch]);
     if (!finder->each_revision) {
-        query.since_ms = query.since_ms > finder->cut_ms ? query.since_ms : finder->cut_ms;
+        if (query.since_ms < finder->cut_ms && !is_past_cut(finder)) {
+            query.since_ms = finder->cut_ms;
+        }
         *next = finder->position;
         return store_find_newest(finder->store, arena, &query, count_max, out, next);
     }
@@ -189,14 +232,10 @@ static struct status find_hits(const struct message_finder *finder, size_t count
         for (size_t i = 0; i < found.count; i++) {
             const struct record_view *record = (const struct record_view *)found.items + i;
             const uint64_t time_ms = finder->each_revision ? 0 : record->observed_at_ms;
-            hits[count++] = (struct hit){{time_ms, record->sequence}, branch, record};
+            hits[count++] = (struct hit){{time_ms, record->sequence}, branch, record, NULL};
         }
     }
-    qsort(hits, count, sizeof *hits, compare_hits);
-    while (count > 0 && record_position_is_before(hits[count - 1].at, *next)) {
-        count--;
-    }
-    *out = (struct codec_list){.items = hits, .count = count};
+    *out = sort_hits(hits, count, *next);
     return OK;
 }
 
@@ -207,33 +246,152 @@ bool message_finder_is_spent(const struct message_finder *finder)
            clock_monotonic_ms() >= finder->end_at_ms;
 }
 
-/* Consider the hits of one record, from `*index` on, until one is visited. Moves past them all. */
-static struct status consider_record(struct message_finder *finder, const struct codec_list *list,
-                                     size_t *index)
+/* Consider the hits of one position, from `*index` on, and move past them. A record is visited for one branch only. A
+ * document of an adopted archive can have the position of another message. */
+static struct status consider_position(struct message_finder *finder, const struct codec_list *list,
+                                       size_t *index)
 {
     const struct hit *hits = list->items;
     const struct record_position at = hits[*index].at;
     struct status status = OK;
     bool visited = false;
-    for (; *index < list->count && hits[*index].at.sequence == at.sequence; (*index)++) {
-        status = visited || failed(status) ? status : consider(finder, &hits[*index], &visited);
+    for (; *index < list->count && !record_position_is_before(hits[*index].at, at) &&
+           !failed(status) && !finder->is_full;
+         (*index)++) {
+        if (hits[*index].document != NULL) {
+            status = consider_document(finder, hits[*index].document, &visited);
+        } else if (!visited) {
+            status = consider(finder, &hits[*index], &visited);
+        }
     }
     finder->last_visited = visited && !finder->is_full ? at : finder->last_visited;
     return status;
 }
 
-static struct status step_in_cluster(struct message_finder *finder, size_t count_max,
-                                     size_t *found_count)
+/* ---- The archive ---- */
+
+/* Add the hits that may have a document in the archive's answer to the overlap, in few requests. */
+static struct status add_overlap(struct archive_reach *reach, const struct codec_list *list,
+                                 struct arena *arena)
+{
+    const struct hit *hits = list->items;
+    struct record_view *records = arena_alloc(arena, list->count, sizeof *records);
+    size_t count = 0;
+    if (records == NULL) {
+        return fail(STATUS_NO_MEMORY, "search records");
+    }
+    for (size_t i = 0; i < list->count; i++) {
+        const bool is_web = hits[i].record->kind == RECORD_WEB;
+        if (hits[i].at.time_ms < archive_reach_cut_ms(reach, is_web ? ARCHIVE_WEB : ARCHIVE_MAIL)) {
+            records[count++] = *hits[i].record;
+        }
+    }
+    return archive_overlap_add(&reach->overlap, &(struct codec_list){records, count});
+}
+
+/* The next documents, down to a time. */
+static struct status find_documents(const struct message_finder *finder, size_t count_max,
+                                    uint64_t from_ms, struct arena *arena, struct codec_list *out)
+{
+    struct archive_reach *reach = finder->reach;
+    struct search_plan plan = *finder->plan;
+    plan.period = period_before(plan.period, finder->cut_ms);
+    search_archive_note_unkeyed(reach, &plan, NULL);
+    if (failed(reach->status)) {
+        return reach->status;
+    }
+    json_t *query = archive_query_all(
+        json_pack("[o,o]", search_archive_query(&plan), archive_query_period(from_ms, 0)));
+    const struct status status = archive_query_find(reach->link, archive_reach_query(reach, query),
+                                                    finder->position, count_max, arena, out);
+    return failed(status) ? status : archive_overlap_add_hits(&reach->overlap, out);
+}
+
+/* Merge documents into the cluster's hits, as find_hits() does for a branch. After a failure both stay as they are. */
+static struct status add_documents(const struct message_finder *finder, size_t count_max,
+                                   struct arena *arena, struct codec_list *list,
+                                   struct record_position *next)
+{
+    struct codec_list found = {0};
+    struct status status = add_overlap(finder->reach, list, arena);
+    if (!failed(status)) {
+        status = find_documents(finder, count_max, next->time_ms, arena, &found);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    const struct archive_hit *documents = found.items;
+    struct hit *hits = arena_alloc(arena, list->count + found.count, sizeof *hits);
+    if (hits == NULL) {
+        return fail(STATUS_NO_MEMORY, "search records");
+    }
+    for (size_t i = 0; i < list->count; i++) {
+        hits[i] = ((const struct hit *)list->items)[i];
+    }
+    for (size_t i = 0; i < found.count; i++) {
+        hits[list->count + i] = (struct hit){documents[i].position, SIZE_MAX, NULL, &documents[i]};
+        if (i + 1 == count_max && record_position_is_before(*next, documents[i].position)) {
+            *next = documents[i].position;
+        }
+    }
+    *list = sort_hits(hits, list->count + found.count, *next);
+    return OK;
+}
+
+/* ---- Both ---- */
+
+/* If the archive fails, the cluster takes the step alone. */
+static struct status find_in_both(struct message_finder *finder, size_t count_max,
+                                  struct arena *arena, struct codec_list *out,
+                                  struct record_position *next)
+{
+    struct archive_reach *reach = finder->reach;
+    const struct archive_link *link = archive_reach_link(reach);
+    struct codec_list newest = {0};
+    uint64_t below = 0;
+    struct status status = archive_reach_check(reach);
+    count_max = count_max > ARCHIVE_STEP_COUNT_MIN ? count_max : ARCHIVE_STEP_COUNT_MIN;
+    if (link != NULL && search_archive_scope(finder->plan) != ARCHIVE_WEB) {
+        archive_reach_await(reach, finder->plan->period);
+    }
+    if (!failed(status)) {
+        status = store_find(finder->store, arena, &(struct record_query){0}, 1, &newest, &below);
+    }
+    if (!failed(status)) {
+        status = find_hits(finder, count_max, arena, out, next);
+    }
+    if (failed(status) || failed(reach->status) ||
+        !archive_reach_note(reach, add_documents(finder, count_max, arena, out, next))) {
+        finder->cut_ms = 0;
+        return status;
+    }
+    /* A message that came after the look at the index is no hit, although its document is excluded. */
+    const struct record_view *last = newest.items;
+    if (reach->overlap.last_sequence > (newest.count > 0 ? last->sequence : 0)) {
+        reach->has_moved = true;
+    }
+    /* A partial message among the hits may have shown that its document is behind. */
+    if (reach->overlap.changes.size > 0) {
+        archive_reach_await(reach, finder->plan->period);
+    }
+    return OK;
+}
+
+static struct status take_step(struct message_finder *finder, bool asks_archive, size_t count_max,
+                               size_t *found_count)
 {
     struct arena arena = {0};
     struct codec_list list = {0};
     struct record_position next = {0};
-    struct status status = find_hits(finder, count_max, &arena, &list, &next);
+    struct status status = asks_archive ? find_in_both(finder, count_max, &arena, &list, &next)
+                                        : find_hits(finder, count_max, &arena, &list, &next);
     const struct hit *hits = list.items;
     for (size_t i = 0; i < list.count && !failed(status);) {
         const struct record_position at = hits[i].at;
-        status = consider_record(finder, &list, &i);
-        if (finder->is_full || (i < list.count && message_finder_is_spent(finder))) {
+        status = consider_position(finder, &list, &i);
+        /* The archive may have taken all the time, and its answer is not thrown away. */
+        if (finder->is_full ||
+            (!asks_archive && i < list.count && message_finder_is_spent(finder))) {
             next = at;
             break;
         }
@@ -244,72 +402,6 @@ static struct status step_in_cluster(struct message_finder *finder, size_t count
     return status;
 }
 
-/* ---- The archive ---- */
-
-/* The link, once the archive has what the cluster would find before the cut. */
-static struct archive_link *link_for(struct archive_reach *reach, const struct search_plan *plan)
-{
-    struct archive_link *link = NULL;
-    for (size_t i = 0; i < plan->branch_count; i++) {
-        const struct record_query query = search_plan_query(plan, &plan->branches[i]);
-        link = archive_reach_link(reach, &query);
-    }
-    return link;
-}
-
-static struct status visit_hits(struct message_finder *finder, const struct codec_list *list,
-                                size_t count_max)
-{
-    const struct archive_hit *hits = list->items;
-    struct status status = OK;
-    for (size_t i = 0; i < list->count && !failed(status) && !finder->is_full; i++) {
-        struct arena arena = {0};
-        struct message_story story;
-        status = archive_hit_story(&hits[i], &arena, &story);
-        finder->revision_count += hits[i].revisions.count;
-        if (!failed(status) && search_terms_match(&finder->plan->terms, &story.whole)) {
-            status = finder->visit(finder->context, &story);
-            finder->last_visited = finder->is_full ? finder->last_visited : hits[i].position;
-        }
-        finder->position = finder->is_full ? finder->last_visited : hits[i].position;
-        arena_release(&arena);
-    }
-    if (!finder->is_full && list->count < count_max) {
-        finder->position = (struct record_position){0};
-    }
-    return status;
-}
-
-/* If the archive fails, the cluster takes the step, with what it still has. */
-static struct status step_in_archive(struct message_finder *finder, size_t count_max,
-                                     size_t *found_count)
-{
-    struct arena arena = {0};
-    struct codec_list hits = {0};
-    struct search_plan before = *finder->plan;
-    before.period = period_before(before.period, finder->cut_ms);
-    count_max = count_max > ARCHIVE_STEP_COUNT_MIN ? count_max : ARCHIVE_STEP_COUNT_MIN;
-    struct archive_link *link = link_for(finder->reach, &before);
-    struct status status = archive_reach_check(finder->reach);
-    if (link != NULL) {
-        search_archive_note_unkeyed(finder->reach, &before, NULL);
-    }
-    if (link != NULL && !failed(finder->reach->status) &&
-        archive_reach_note(finder->reach,
-                           archive_query_find(link, search_archive_query(&before), finder->position,
-                                              count_max, &arena, &hits))) {
-        status = visit_hits(finder, &hits, count_max);
-        *found_count = hits.count;
-    } else if (!failed(status)) {
-        finder->cut_ms = 0;
-        status = step_in_cluster(finder, count_max, found_count);
-    }
-    arena_release(&arena);
-    return status;
-}
-
-/* ---- Both ---- */
-
 struct status message_finder_step(struct message_finder *finder, size_t count_max,
                                   size_t *found_count)
 {
@@ -317,16 +409,11 @@ struct status message_finder_step(struct message_finder *finder, size_t count_ma
     const enum archive_scope scope = search_archive_scope(finder->plan);
     struct archive_reach *reach = finder->each_revision ? NULL : finder->reach;
     finder->cut_ms = archive_reach_cut_ms(reach, scope);
-    /* No record at the cut or after it is older than this. */
-    const struct record_position cut = {.time_ms = finder->cut_ms, .sequence = 1};
     const bool reaches = period.from_ms < finder->cut_ms;
-    const bool is_past =
-        (period.until_ms != 0 && period.until_ms <= finder->cut_ms) ||
-        (finder->position.sequence != 0 && !record_position_is_before(cut, finder->position));
-    struct status status = reaches && is_past ? step_in_archive(finder, count_max, found_count)
-                                              : step_in_cluster(finder, count_max, found_count);
+    const bool is_past = is_past_cut(finder);
+    const struct status status = take_step(finder, reaches && is_past, count_max, found_count);
     finder->is_at_cut = reaches && !is_past && !finder->is_full && finder->position.sequence == 0;
-    finder->position = finder->is_at_cut ? cut : finder->position;
+    finder->position = finder->is_at_cut ? cut_of(finder) : finder->position;
     archive_reach_cover(reach, scope,
                         finder->position.sequence == 0 ? period.from_ms : finder->position.time_ms,
                         period_last_ms(period));

@@ -7,8 +7,7 @@
  * message, so whoever pages on meets each message once. A message that several branches find belongs
  * to the first of them.
  *
- * With an archive, the walk leaves the cluster at the cut (archive/archive_reach.h), and continues
- * through the archive's documents in the same order.
+ * Before the cut (archive/archive_reach.h), the archive's documents are merged into the same order.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

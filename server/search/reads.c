@@ -43,14 +43,14 @@ static void on_worked(uv_work_t *work, int code)
     if (code != 0) {
         job->status = fail(STATUS_IO, "read the state: %s", uv_strerror(code));
     }
-    if (!job->reach.is_needed) {
+    if ((failed(job->status) && !job->reach.is_needed) ||
+        !archive_reach_repeat(&job->reach, job->call->daemon)) {
         finish(job);
     } else {
         job->status = OK;
-        job->reach.is_needed = false;
-        job->reach.may_wait = true;
-        line_up(reads->archive, job);
-        begin_next(reads->archive);
+        struct reads *waiting = job->call->daemon->reads->archive;
+        line_up(waiting, job);
+        begin_next(waiting);
     }
     begin_next(reads);
 }

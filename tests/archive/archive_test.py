@@ -13,13 +13,14 @@ from collections.abc import Callable
 from opensearch import OpenSearch
 import checking
 import daily
+import holding
 import invented
 import overlapping
 import reading
 import writing
 
 PARTS = ("writing", "reading", "site", "daily", "losing", "adopting", "filling", "keeping", "replacing", "mishaps",
-         "overlapping", "displacing")
+         "overlapping", "displacing", "holding")
 
 
 def run_together(tests: dict[str, Callable[[], None]]) -> None:
@@ -60,6 +61,7 @@ def main() -> None:
                  "mishaps": lambda: checking.test_mishaps(ports),
                  "overlapping": lambda: overlapping.test_overlapping(ports),
                  "displacing": lambda: overlapping.test_displacing(ports),
+                 "holding": lambda: holding.test(ports),
                  "site": lambda: invented.test(ports, options.seed, options.mails, options.every)}
         run_together({name: tests[name] for name in ([options.only] if options.only else PARTS)})
 

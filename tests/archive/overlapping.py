@@ -67,7 +67,7 @@ def check_stale_import(cluster: Cluster, archive: Archive) -> None:
     make_stale(cluster, archive, 11)
     refuse_writes(archive)
     rows, reason = ask_first(cluster, key="mid", value="11")
-    check(rows == [(11, "delivered")] and reason, f"without a repair, the cluster answers: {rows}, {reason}")
+    check(rows == [(11, "delivered")] and not reason, f"without a repair, the cluster answers: {rows}, {reason}")
     wait_problem(cluster, "archive_differs", "1 message")
     archive.front.fault = archive.front.forward
     wait_for("it is repaired", lambda: "archive_differs" not in problems(cluster), 120, poll_s=0.1)
@@ -78,8 +78,13 @@ def check_lost_import(cluster: Cluster, archive: Archive) -> None:
     archive.wait_complete()
     ask(archive.port, "DELETE", f"{address(archive, 20)}?refresh=true")
     period = {"from_ms": FEBRUARY + 2 * DAY, "until_ms": FEBRUARY + 3 * DAY - 1, "step": "day"}
-    steps = ask_whole(cluster, "report.flow", period)["steps"]
-    check([step["clean"] for step in steps] == [130], f"each counts once: {steps}")
+
+    def is_whole() -> bool:
+        answer = cluster.call("report.flow", period)
+        check([step["clean"] for step in answer["steps"]] == [130], f"each counts once: {answer}")
+        return "missing" not in answer["freshness"]
+
+    wait_for("the document is back", is_whole, 120, poll_s=0.1)
 
 
 def check_copies(cluster: Cluster, archive: Archive) -> None:
@@ -100,6 +105,18 @@ def check_future_date(cluster: Cluster, archive: Archive, clock: Clock) -> None:
     check("searches will not find" in node.muster("retention", "confirm", "future", expect=2), "the question")
     node.muster("retention", "confirm", "future", "--yes")
     wait_for("only the archive has it", lambda: "archived" in node.muster("records", "show", "500"), 120, poll_s=0.1)
+
+    def ask_about_it() -> tuple[list[int], bool]:
+        page = ask_whole(cluster, "records.search", {"key": "mid", "value": "500", "since_ms": NOW + 399 * DAY})
+        return mids(page.get("records", [])), page["freshness"].get("deleted", {}).get("misdated", False)
+
+    check(ask_about_it() == ([], False), "its date is still to come")
+    clock.set((NOW + 402 * DAY) // 1000)
+    wait_for("from its date on there is a note", lambda: ask_about_it() == ([], True))
+    submit(cluster, [message(501, NOW + 400 * DAY + 1000)])
+    keep(cluster, 1)
+    node.muster("retention", "confirm", "--yes")
+    wait_for("the archive answers for its date", lambda: ask_about_it() == ([500], False), 120, poll_s=0.1)
 
 
 def test_overlapping(ports: list[int]) -> None:

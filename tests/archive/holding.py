@@ -1,0 +1,160 @@
+"""What the cluster holds is answered from the cluster, whatever its documents say.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import base64
+import csv
+import json
+import pathlib
+import subprocess
+from typing import Any
+
+from archived import Archive
+from checking import FEBRUARY, MARCH, NOW, Clock, keep, start, wait_stored
+from front import Request
+from overlapping import refuse_writes
+from reading import DAY, ask_whole, mids, search
+from writing import head, message, submit, tail
+from muster_cluster import Cluster, World
+from muster_wait import check, check_equal, wait_for
+
+# The archive alone has the first. The others are a late import, and lie between them.
+DELETED, SENT, UNSENT = range(1000, 4000, 100), range(11000, 14000), range(21000, 21600)
+ENDED = range(5000, 5520)
+PERIOD = {"from_ms": FEBRUARY, "until_ms": FEBRUARY + DAY - 1}
+
+
+def time_of(mid: int) -> int:
+    return FEBRUARY + mid % 10000 * 1000 + mid // 10000
+
+
+def submit_old(cluster: Cluster, numbers: range) -> None:
+    submit(cluster, [message(mid, time_of(mid), sender="eve@example.net") for mid in numbers])
+
+
+def feed_requests(cluster: Cluster) -> None:
+    """600 blocked ones, and 20 others between them."""
+    log = pathlib.Path(cluster.world.directory, "access")
+    rows = [("TCP_MISS/200", "DEFAULT_CASE_12") if i % 31 == 30 else ("TCP_DENIED/403", "BLOCK_WEBCAT_12")
+            for i in range(620)]
+    log.write_text("".join(
+        f"{MARCH // 1000 + i}.000 97 10.0.0.7 {result} 8187 GET http://site.example/{i} - DIRECT/site.example "
+        f"text/plain {decision}-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,\"-\",-,-,-,-> -\n"
+        for i, (result, decision) in enumerate(rows)))
+    subprocess.run([cluster.world.program("muster-feed"), "--socket", cluster.leader().socket, "--serial", "W", log],
+                   check=True, capture_output=True, timeout=120, env=cluster.world.environment())
+
+
+def replace(archive: Archive, hits: list[dict[str, Any]]) -> None:
+    """Each third gets another id. No count changes."""
+    lines = []
+    for i, hit in enumerate(hits):
+        place = {"_index": hit["_index"], "_id": hit["_id"]}
+        lines += [{"delete": place}, {"index": {**place, "_id": f"copy{i}"} if i % 3 == 0 else place}, hit["_source"]]
+    body = "".join(json.dumps(line) + "\n" for line in lines).encode()
+    answer = archive.front.forward(Request("POST", "/_bulk?refresh=true", body))
+    check(answer and not json.loads(answer[1])["errors"], "the documents are replaced")
+
+
+def change_mail(archive: Archive) -> None:
+    """Keys and stored revisions get another sender."""
+    hits = archive.search({"terms": {"muster.keys.mid": [str(mid) for mid in SENT]}})
+    hits = json.loads(json.dumps(hits).replace("eve@", "mal@"))
+    for hit in hits:
+        own = hit["_source"]["muster"]
+        stored = base64.urlsafe_b64decode(own["stored"] + "==").replace(b"eve@", b"mal@")
+        own.update({"class": "spam", "stored": base64.urlsafe_b64encode(stored).decode().rstrip("=")})
+    replace(archive, hits)
+
+
+def count(cluster: Cluster, text: str) -> int:
+    return ask_whole(cluster, "report.count", {"key": "query", "value": text})["count"]
+
+
+def check_mail(cluster: Cluster) -> None:
+    expected = sorted([*DELETED, *SENT, *UNSENT], key=time_of, reverse=True)
+    total, asked = len(expected), {"key": "sender", "value": "eve@example.net"}
+    check_equal("counts", [count(cluster, f"sender:{name}@example.net") for name in ("eve", "mal")], [total, 0])
+    rows = search(cluster, **asked)
+    check_equal("the list", mids(rows), expected)
+    check_equal("archived", mids([row for row in rows if row["fate"] == "archived"]), list(DELETED)[::-1])
+    check(not search(cluster, key="sender", value="mal@example.net"), "what only a document says is not found")
+    shown = ask_whole(cluster, "records.show", {"mid": SENT[0]})["records"]
+    check_equal("show", [row["record"]["sender"] for row in shown], ["eve@example.net"])
+    (step,) = ask_whole(cluster, "report.flow", {**PERIOD, "step": "day"})["steps"]
+    check_equal("the flow", (step["clean"], step.get("spam", 0)), (total, 0))
+    top = ask_whole(cluster, "report.top", {**PERIOD, "kind": "sender"})
+    check_equal("the top list", [(row["value"], row["messages"]) for row in top["values"]], [(asked["value"], total)])
+    wait_for("affected", lambda: ask_whole(cluster, "report.affected", {"search": asked})["messages"] == total, 120)
+    case = cluster.call("case.new", {"observables": [{"type": "email", "value": asked["value"]}]})["case"]["id"]
+    wait_for("the case", lambda: cluster.call("case.show", {"case": case})["observables"][0]["messages"] == total, 120)
+    text = cluster.leader().muster("records", "search", *asked.values(), "-o", "csv", "--limit", "all")
+    check_equal("the CSV file", [int(row["mid"]) for row in csv.DictReader(text.lower().splitlines())], expected)
+
+
+def check_requests(cluster: Cluster, archive: Archive) -> None:
+    """The documents of the blocked ones come to look like those that the cluster has deleted."""
+    check_equal("requests", count(cluster, "class:web"), 620)
+    allowed = archive.search({"term": {"event.action": "allowed"}})[0]["_source"]["muster"]["keys"]
+    hits = archive.search({"term": {"event.action": "blocked"}})
+    for hit in hits:
+        hit["_source"]["muster"]["keys"] = allowed
+    replace(archive, hits)
+    check_equal("changed requests", [count(cluster, "class:web"), count(cluster, "class:web result:dropped"),
+                                     len(search(cluster, key="class", value="web"))], [620, 600, 620])
+
+
+def check_parts(cluster: Cluster) -> None:
+    """The cluster has only the start of message 1, which was read again, and only the ends of ENDED."""
+    rows = search(cluster, key="query", value="mid:1 or mid:5000")
+    check_equal("whole messages", [(row["record"]["sender"], row["record"]["disposition"]) for row in rows],
+                [("ann@example.org", "delivered")] * 2)
+    check_equal("held", count(cluster, "result:quarantined"), 0)
+    steps = ask_whole(cluster, "report.flow", {"from_ms": MARCH, "until_ms": NOW, "step": "day"})["steps"]
+    check_equal("each counts once", sum(step.get("clean", 0) for step in steps), 1 + len(ENDED))
+
+
+def senders(first: int, side: str) -> list[dict[str, Any]]:
+    """Sixty have three messages on one side. The one with two on each side has most."""
+    names = [f"{side}{i}" for i in range(60)] * 3 + ["both"] * 2
+    return [message(first + i, FEBRUARY + 2 * DAY, sender=f"{name}@example.com") for i, name in enumerate(names)]
+
+
+def check_sum_of_lists(cluster: Cluster) -> None:
+    top = ask_whole(cluster, "report.top", {"from_ms": FEBRUARY + DAY, "until_ms": MARCH, "kind": "sender", "limit": 1})
+    rows = [(row["value"], row["messages"]) for row in top["values"]]
+    check_equal("the first row, and its proof", (rows, top.get("exact")), ([("both@example.com", 4)], True))
+
+
+def check_limit(cluster: Cluster) -> None:
+    more = range(30000, 46500)
+    submit_old(cluster, more)
+    answer = cluster.call("report.count", {"key": "sender", "value": "eve@example.net"})
+    check(answer["freshness"].get("missing"), f"too many to look up: {answer}")
+    check_equal("the cluster alone answers", answer["count"], len(SENT) + len(UNSENT) + len(more))
+
+
+def test(ports: list[int]) -> None:
+    with World("archive") as world:
+        Clock(world, NOW // 1000)
+        cluster, archive = start(world, ports)
+        archive.enable(cluster.leader())
+        submit_old(cluster, DELETED)
+        submit(cluster, [head(1, MARCH + DAY), tail(1, MARCH + DAY + 1000), *senders(100, "deleted"),
+                         *(head(mid, MARCH + 10 * DAY) for mid in ENDED)])
+        feed_requests(cluster)
+        cluster.leader().muster("retention", "set", "blocked", "forever")
+        keep(cluster, 7)
+        cluster.leader().muster("retention", "set", "web", "3", "--yes")
+        wait_stored(cluster, 600)
+        submit_old(cluster, SENT)
+        submit(cluster, [head(1, MARCH + DAY), *(tail(mid, NOW - DAY) for mid in ENDED), *senders(300, "held")])
+        archive.wait_complete()
+        refuse_writes(archive)
+        change_mail(archive)
+        submit_old(cluster, UNSENT)
+        check_mail(cluster)
+        check_requests(cluster, archive)
+        check_parts(cluster)
+        check_sum_of_lists(cluster)
+        check_limit(cluster)
