@@ -72,6 +72,9 @@ static struct status find_other_place(const struct message_finder *finder, size_
 {
     const struct search_plan *plan = finder->plan;
     struct status status = OK;
+    if (finder->each_revision) {
+        return OK;
+    }
     if (story->whole.start_ms < plan->period.from_ms) {
         struct record_query at_start = search_plan_query(plan, &plan->branches[branch]);
         at_start.since_ms = at_start.until_ms = story->whole.start_ms;
@@ -131,6 +134,7 @@ static struct status consider(struct message_finder *finder, const struct hit *h
     struct codec_list list;
     struct status status = message_stories(finder->store, &arena, &query, &list);
     const struct message_story *stories = list.items;
+    /* The record has just been deleted, and its document was not asked for. */
     if (list.count == 0 && hit->at.time_ms < finder->cut_ms) {
         finder->reach->has_moved = true;
     }
@@ -142,7 +146,7 @@ static struct status consider(struct message_finder *finder, const struct hit *h
             stories[i].place != hit->record->sequence ||
             !search_plan_answers(finder->plan, branch, &stories[i], hit->record->fits);
         finder->revision_count += stories[i].revision_count;
-        if (!is_elsewhere && !finder->each_revision) {
+        if (!is_elsewhere) {
             status = find_other_place(finder, hit->branch, &stories[i], &arena, &is_elsewhere);
         }
         if (!is_elsewhere && !failed(status)) {
