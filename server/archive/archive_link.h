@@ -31,6 +31,8 @@ struct archive_shared {
     atomic_uint_least64_t doubted_before_ms;
     /* Monotonic. A reader has waited in vain; until then others do not try. */
     atomic_uint_least64_t silent_until_ms;
+    /* Monotonic. A reader has met a deletion; until then others expect one (archive_reach.h). */
+    atomic_uint_least64_t deleting_until_ms;
 };
 
 struct archive_request {

@@ -15,6 +15,7 @@ void archive_overlap_release(struct archive_overlap *overlap)
     json_decref(overlap->excluded);
     buffer_release(&overlap->partial);
     buffer_release(&overlap->changes);
+    buffer_release(&overlap->own_changes);
     *overlap = (struct archive_overlap){0};
 }
 
@@ -55,17 +56,27 @@ json_t *archive_overlap_query(const struct archive_overlap *overlap)
     return archive_query_not(json_pack("{s:{s:o}}", "ids", "values", ids));
 }
 
-uint64_t archive_overlap_awaited(const struct archive_overlap *overlap, struct period period)
+static uint64_t find_last_change(const struct buffer *changes, struct period period,
+                                 uint64_t sequence)
 {
-    uint64_t sequence = overlap->unread_sequence;
     struct record_position change;
-    for (size_t at = 0; at < overlap->changes.size; at += sizeof change) {
-        memcpy(&change, overlap->changes.data + at, sizeof change);
+    for (size_t at = 0; at < changes->size; at += sizeof change) {
+        memcpy(&change, changes->data + at, sizeof change);
         if (period_has(period, change.time_ms) && change.sequence > sequence) {
             sequence = change.sequence;
         }
     }
     return sequence;
+}
+
+uint64_t archive_overlap_awaited(const struct archive_overlap *overlap, struct period period)
+{
+    return find_last_change(&overlap->changes, period, overlap->unread_sequence);
+}
+
+uint64_t archive_overlap_awaited_own(const struct archive_overlap *overlap, struct period period)
+{
+    return find_last_change(&overlap->own_changes, period, 0);
 }
 
 /* ---- One name ---- */
@@ -176,6 +187,9 @@ static bool add_message(struct archive_overlap *overlap, const struct merged *me
         const struct record_position change = {revision->observed_at_ms, awaited};
         is_done = is_partial ? buffer_append(&overlap->changes, &change, sizeof change)
                              : exclude(overlap, merged->archived, revision->observed_at_ms);
+        if (is_done && !is_partial && awaited > 0) {
+            is_done = buffer_append(&overlap->own_changes, &change, sizeof change);
+        }
         if (is_done && revision->fate != RECORD_ARCHIVED) {
             is_done = add_sequence(overlap, revision->sequence, is_partial);
         }

@@ -38,6 +38,8 @@ struct archive_overlap {
     struct buffer partial;
     /* Of struct record_position: a time of a partial message, and the mark at which its document is up to date. */
     struct buffer changes;
+    /* The same for the other messages, if their documents are not up to date. */
+    struct buffer own_changes;
     /* If too many records wait to tell what they change: the last of them. Otherwise 0. */
     uint64_t unread_sequence;
     bool has_waiting;
@@ -67,6 +69,9 @@ json_t *archive_overlap_query(const struct archive_overlap *overlap);
 /* The mark from which on the documents of a period's partial messages are up to date; 0 if they are, and
  * UINT64_MAX if one needs a repair. */
 uint64_t archive_overlap_awaited(const struct archive_overlap *overlap, struct period period);
+
+/* The same for the other messages that were added. */
+uint64_t archive_overlap_awaited_own(const struct archive_overlap *overlap, struct period period);
 
 /* Add to the cluster's revisions of a name those that only the archive has. Both are lists of struct
  * record_view. False when memory runs out. */

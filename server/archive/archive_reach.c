@@ -20,6 +20,9 @@
 
 #define REPEAT_COUNT_MAX 5U
 
+/* After a read has met a deletion, others expect one for so long. */
+#define DELETING_MS 60000U
+
 #define NOT_RECEIVED "it has not received all records yet"
 
 static uint64_t higher(uint64_t one, uint64_t other)
@@ -64,6 +67,10 @@ void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uin
     store_complete_from(daemon->store, clock_now_ms(), reach->class_from_ms);
     for (size_t i = 0; i < RETENTION_CLASS_COUNT; i++) {
         reach->class_from_ms[i] = higher(reach->class_from_ms[i], view.adopted_before_ms);
+        if (reach->class_from_ms[i] > 0 && reach->began_ms < reach->shared->deleting_until_ms) {
+            reach->delegated[i] = (struct period){
+                reach->class_from_ms[i], reach->class_from_ms[i] + ARCHIVE_START_SPREAD_MS};
+        }
     }
     reach->overlap = (struct archive_overlap){.store = reach->store,
                                               .shared = reach->shared,
@@ -140,7 +147,28 @@ void archive_reach_end(struct archive_reach *reach)
     arena_release(&reach->arena);
 }
 
-static bool meets_deletion(const struct archive_reach *reach)
+void archive_reach_delegate_old(struct archive_reach *reach, enum archive_scope scope)
+{
+    for (enum retention_class class = 0; class < RETENTION_CLASS_COUNT; class ++) {
+        struct period *period = &reach->delegated[class];
+        if (archive_scope_has(scope, class)) {
+            *period = (struct period){0, higher(period->until_ms, reach->class_from_ms[class])};
+        }
+    }
+}
+
+bool archive_reach_is_delegated(const struct archive_reach *reach, bool is_web, uint64_t start_ms)
+{
+    for (enum retention_class class = 0; class < RETENTION_CLASS_COUNT; class ++) {
+        if (is_web == (class != RETENTION_MAIL) && reach->delegated[class].until_ms != 0 &&
+            period_has(reach->delegated[class], start_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void note_deletions(struct archive_reach *reach)
 {
     uint64_t from_ms[RETENTION_CLASS_COUNT];
     store_complete_from(reach->store, clock_now_ms(), from_ms);
@@ -148,10 +176,11 @@ static bool meets_deletion(const struct archive_reach *reach)
         const uint64_t first_ms = higher(reach->class_from_ms[class], reach->since_ms);
         if (archive_scope_has(reach->scope, class) && first_ms < from_ms[class] &&
             first_ms <= reach->until_ms) {
-            return true;
+            reach->shared->deleting_until_ms = clock_monotonic_ms() + DELETING_MS;
+            reach->has_moved =
+                reach->has_moved || from_ms[class] > reach->delegated[class].until_ms;
         }
     }
-    return false;
 }
 
 bool archive_reach_repeat(struct archive_reach *reach, struct daemon *daemon)
@@ -162,16 +191,21 @@ bool archive_reach_repeat(struct archive_reach *reach, struct daemon *daemon)
         if (reach->store == NULL || reach->until_ms == 0 || failed(reach->status)) {
             return false;
         }
-        reach->has_moved = reach->has_moved || meets_deletion(reach);
+        note_deletions(reach);
         if (!reach->has_moved || repeat_count > REPEAT_COUNT_MAX ||
             daemon->phase != DAEMON_RUNNING ||
             now_ms + (now_ms - reach->began_ms) > reach->end_at_ms ||
             failed(store_flush(reach->store))) {
             return false;
         }
+        const bool has_overlap_moved = reach->has_overlap_moved;
         archive_reach_end(reach);
         archive_reach_begin(reach, daemon, reach->end_at_ms);
         reach->repeat_count = repeat_count;
+        reach->has_overlap_moved = has_overlap_moved;
+        if (has_overlap_moved && !reach->is_stalled) {
+            archive_reach_delegate_old(reach, ARCHIVE_ALL);
+        }
     }
     reach->is_needed = false;
     reach->may_wait = true;
@@ -288,29 +322,96 @@ void archive_reach_note_outdated(struct archive_reach *reach, struct period peri
                                      .reason = slice_of(reason)};
 }
 
-/* A waiting record need not fit the query to change its answer: the release of held mail does not. */
-void archive_reach_await(struct archive_reach *reach, struct period period)
+/* The last stored record that fits, if it is above the mark; otherwise a lower sequence, or 0. */
+static struct status find_unarchived(const struct archive_reach *reach, struct record_query query,
+                                     uint64_t *out)
 {
-    if (failed(reach->status) || period.from_ms >= reach->class_from_ms[RETENTION_MAIL]) {
+    struct arena arena = {0};
+    struct codec_list found = {0};
+    struct status status;
+    do {
+        status = store_find(reach->store, &arena, &query, 1, &found, &query.before_sequence);
+    } while (!failed(status) && found.count == 0 && query.before_sequence > reach->shared->mark);
+    *out = failed(status) || found.count == 0 ? 0 : ((struct record_view *)found.items)->sequence;
+    arena_release(&arena);
+    return status;
+}
+
+static struct status await_delegated(struct archive_reach *reach, enum retention_class class,
+                                     struct period period)
+{
+    period = period_both(period, reach->delegated[class]);
+    if (reach->delegated[class].until_ms == 0 || period_is_empty(period)) {
+        return OK;
+    }
+    const uint64_t awaited = archive_overlap_awaited_own(&reach->overlap, period);
+    if (awaited == UINT64_MAX) {
+        return fail(STATUS_BUSY, "it lacks records that the cluster has");
+    }
+    const struct record_query query = {.kind =
+                                           class == RETENTION_MAIL ? RECORD_MESSAGE : RECORD_WEB,
+                                       .since_ms = period.from_ms,
+                                       .until_ms = period_last_ms(period)};
+    uint64_t last = 0;
+    const struct status status = find_unarchived(reach, query, &last);
+    if (!failed(status) && !await_mark(reach, higher(last, awaited))) {
+        return fail(STATUS_BUSY, NOT_RECEIVED);
+    }
+    return status;
+}
+
+/* A waiting record need not fit the query to change its answer: the release of held mail does not. */
+static void await_partial(struct archive_reach *reach, struct period period)
+{
+    const uint64_t before_ms =
+        higher(reach->class_from_ms[RETENTION_MAIL], reach->delegated[RETENTION_MAIL].until_ms);
+    if (failed(reach->status) || period.from_ms >= before_ms) {
         return;
     }
-    period = period_before(period, reach->class_from_ms[RETENTION_MAIL]);
+    period = period_before(period, before_ms);
     if (archive_reach_note(reach, archive_overlap_add_waiting(&reach->overlap)) &&
         !await_mark(reach, archive_overlap_awaited(&reach->overlap, period))) {
         archive_reach_note_outdated(reach, period, NOT_RECEIVED);
     }
 }
 
+void archive_reach_await(struct archive_reach *reach, enum archive_scope scope,
+                         struct period period)
+{
+    if (scope != ARCHIVE_WEB) {
+        await_partial(reach, period);
+    }
+    for (enum retention_class class = 0; class < RETENTION_CLASS_COUNT; class ++) {
+        if (archive_scope_has(scope, class) && !failed(reach->status)) {
+            reach->status = await_delegated(reach, class, period);
+        }
+    }
+}
+
+static json_t *delegated_query(enum retention_class class, struct period period)
+{
+    json_t *mail = archive_query_class(RETENTION_MAIL);
+    return archive_query_all(
+        json_pack("[o,o]", class == RETENTION_MAIL ? mail : archive_query_not(mail),
+                  archive_query_period(period.from_ms, period_last_ms(period))));
+}
+
 json_t *archive_reach_query(const struct archive_reach *reach, json_t *query)
 {
     json_t *classes = json_array();
+    json_t *parts = json_array();
     for (enum retention_class class = 0; class < RETENTION_CLASS_COUNT; class ++) {
         json_t *before = archive_query_not(archive_query_period(reach->class_from_ms[class], 0));
         classes = archive_query_add(
             classes, archive_query_all(json_pack("[o,o]", archive_query_class(class), before)));
+        if (reach->delegated[class].until_ms != 0) {
+            parts = archive_query_add(parts, delegated_query(class, reach->delegated[class]));
+        }
     }
-    return archive_query_all(json_pack("[o,o,o]", query, archive_query_any(classes),
-                                       archive_overlap_query(&reach->overlap)));
+    json_t *deleted =
+        json_pack("[o,o]", archive_query_any(classes), archive_overlap_query(&reach->overlap));
+    parts = archive_query_add(parts, archive_query_all(deleted));
+    return archive_query_all(json_pack("[o,o]", query, archive_query_any(parts)));
 }
 
 struct archive_link *archive_reach_link(struct archive_reach *reach)

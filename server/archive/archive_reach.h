@@ -7,12 +7,17 @@
  *
  * A read begins on a thread that must not wait for the archive. If it finds that it needs the
  * archive, it ends, and is run again from its beginning on one that may (search/reads.h). If the
- * archive then fails, or the overlap is too large, the cluster alone answers, and
+ * archive then fails, the cluster alone answers, and
  * the answer names the period that is incomplete. So it does for months of which the archive has
  * lost documents (archive_ledger.h). It also names what was deleted for good.
  *
  * If the cluster deletes records of the period meanwhile, neither side may have counted them. The read
  * is then run again, too.
+ *
+ * Two periods can be *delegated*: the archive answers for all their mail, or all their requests, once it
+ * has received them, and the cluster for none.
+ *   - The oldest hour of each class, after a read has met a deletion. At a limit the next one is a second away.
+ *   - The time before that hour, if the overlap of a count is too large to look up, or has changed.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -46,6 +51,8 @@ struct archive_reach {
     bool may_wait;
     /* Records came or went, so that both sides may have counted them, or neither. */
     bool has_moved;
+    /* They were of a count's overlap. */
+    bool has_overlap_moved;
     unsigned repeat_count;
 
     struct store *store;
@@ -54,6 +61,8 @@ struct archive_reach {
     /* 0: the cluster has deleted nothing, or there is no archive. */
     uint64_t complete_from_ms[ARCHIVE_SCOPE_COUNT];
     uint64_t class_from_ms[RETENTION_CLASS_COUNT];
+    /* None while its `until_ms` is 0. That of a class of requests holds for all requests. */
+    struct period delegated[RETENTION_CLASS_COUNT];
     /* Without an archive, what the cluster has deleted; with one, what has expired there. */
     uint64_t deleted_before_ms[ARCHIVE_SCOPE_COUNT];
     struct misdated misdated;
@@ -115,6 +124,11 @@ void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, 
  * is set. */
 struct archive_link *archive_reach_link(struct archive_reach *reach);
 
+/* Delegate the time before each class of the scope is complete. */
+void archive_reach_delegate_old(struct archive_reach *reach, enum archive_scope scope);
+
+bool archive_reach_is_delegated(const struct archive_reach *reach, bool is_web, uint64_t start_ms);
+
 /* Narrow a query to the documents that the archive answers for, as far as the overlap is known. */
 json_t *archive_reach_query(const struct archive_reach *reach, json_t *query);
 
@@ -122,8 +136,10 @@ json_t *archive_reach_query(const struct archive_reach *reach, json_t *query);
 void archive_reach_note_outdated(struct archive_reach *reach, struct period period,
                                  const char *reason);
 
-/* With the link: wait until the documents of a period's partial messages are up to date, or note that they are not. */
-void archive_reach_await(struct archive_reach *reach, struct period period);
+/* With the link: wait until the documents of a period's partial messages are up to date, or note that they are not.
+ * If those of a delegated period are not, the reach fails. */
+void archive_reach_await(struct archive_reach *reach, enum archive_scope scope,
+                         struct period period);
 
 /* What the archive has lost in the months of a period, once archive_reach_link() has given the link. */
 struct archive_sum archive_reach_absent(const struct archive_reach *reach, enum archive_scope scope,

@@ -12,6 +12,9 @@
 /* From so many on, it may be less work to look up only those that fit the search. */
 #define FEW_MAX 1000U
 
+/* Looking up more takes seconds, so their period is delegated if the archive has received them. */
+#define QUICK_MAX 5000U
+
 /* Documents that are read to find the ends of old messages. */
 #define ENDS_MAX 5000U
 
@@ -20,6 +23,7 @@ struct held {
     uint64_t count;
     /* Of all sequences, to notice a change. */
     uint64_t sum;
+    uint64_t last_sequence;
     /* Of uint64_t: the first ARCHIVE_OVERLAP_MAX. */
     struct buffer sequences;
 };
@@ -32,6 +36,9 @@ static bool add_sequence(void *context, size_t word, uint64_t bit, uint64_t sequ
     (void)word;
     (void)bit;
     held->sum += sequence;
+    if (sequence > held->last_sequence) {
+        held->last_sequence = sequence;
+    }
     return ++held->count > ARCHIVE_OVERLAP_MAX ||
            buffer_append(&held->sequences, &sequence, sizeof sequence) ||
            archive_reach_note(held->reach, fail(STATUS_NO_MEMORY, "count messages"));
@@ -77,12 +84,18 @@ static void select_class(struct held *held, struct search_plan plan, enum retent
     (void)archive_reach_note(held->reach, report.status);
 }
 
+static bool is_old_delegated(const struct archive_reach *reach, enum retention_class class)
+{
+    return reach->delegated[class].from_ms == 0 && reach->delegated[class].until_ms != 0;
+}
+
 /* Unless the reach `is_narrow`, even those that do not fit the plan: their documents might. */
 static struct held select_old(struct archive_reach *reach, const struct search_plan *plan)
 {
     struct held held = {.reach = reach};
     for (enum retention_class class = 0; class < RETENTION_CLASS_COUNT; class ++) {
-        if (archive_scope_has(search_archive_scope(plan), class)) {
+        if (archive_scope_has(search_archive_scope(plan), class) &&
+            !is_old_delegated(reach, class)) {
             select_class(&held, reach->is_narrow ? *plan : search_plan_all(plan->period, ""), class,
                          reach->class_from_ms[class]);
         }
@@ -118,18 +131,21 @@ static struct status add_step(const struct held *held, size_t *at)
     return status;
 }
 
-static void add_held(const struct held *held)
+/* False if their period is delegated instead. The first step is then a sample, which the archive must match. */
+static bool add_held(const struct held *held, enum archive_scope scope)
 {
-    if (held->count > ARCHIVE_OVERLAP_MAX) {
-        (void)archive_reach_note(
-            held->reach,
-            fail(STATUS_BUSY,
-                 "the cluster has over %u messages of its time; choose a shorter period",
-                 ARCHIVE_OVERLAP_MAX));
+    struct archive_reach *reach = held->reach;
+    for (size_t at = 0; at < held->sequences.size && !failed(reach->status);) {
+        (void)archive_reach_note(reach, add_step(held, &at));
+        const uint64_t mark = reach->shared->mark;
+        if (held->count > ARCHIVE_OVERLAP_MAX ||
+            (held->count > QUICK_MAX && held->last_sequence <= mark &&
+             archive_overlap_awaited_own(&reach->overlap, (struct period){0}) <= mark)) {
+            archive_reach_delegate_old(reach, scope);
+            return false;
+        }
     }
-    for (size_t at = 0; at < held->sequences.size && !failed(held->reach->status);) {
-        (void)archive_reach_note(held->reach, add_step(held, &at));
-    }
+    return true;
 }
 
 /* ---- In the archive ---- */
@@ -176,16 +192,16 @@ static void add_old(struct archive_reach *reach, const struct search_plan *plan)
     if (held.count > FEW_MAX && !failed(reach->status)) {
         const uint64_t count =
             count_documents(reach, archive_reach_query(reach, search_archive_query(plan)));
-        reach->is_narrow = count < held.count && count <= ARCHIVE_OVERLAP_MAX / 2;
+        reach->is_narrow = count < held.count && count <= QUICK_MAX / 2;
     }
     if (reach->is_narrow) {
         buffer_release(&held.sequences);
         held = select_old(reach, plan);
     }
-    reach->held_sum = held.sum;
-    add_held(&held);
+    const bool is_added = add_held(&held, search_archive_scope(plan));
+    reach->held_sum = is_added ? held.sum : 0;
     buffer_release(&held.sequences);
-    if (reach->is_narrow) {
+    if (reach->is_narrow && is_added) {
         (void)add_documents(reach, search_archive_query(plan), SIZE_MAX);
     }
 }
@@ -209,7 +225,7 @@ static void add_kept_longer(struct archive_reach *reach, struct period period)
         json_t *clauses = json_pack("[o,o]", archive_query_class(class),
                                     archive_query_period(period.from_ms, period_last_ms(period)));
         if (count_documents(reach, archive_query_all(clauses)) < held.count) {
-            add_held(&held);
+            (void)add_held(&held, ARCHIVE_WEB);
         }
     }
     buffer_release(&held.sequences);
@@ -220,7 +236,8 @@ static void add_ends(struct archive_reach *reach, const struct search_plan *plan
 {
     const uint64_t from_ms = reach->class_from_ms[RETENTION_MAIL];
     if (plan->period.from_ms < from_ms && period_has(plan->period, from_ms)) {
-        json_t *clauses = json_pack("[o,o,{s:{s:{s:I,s:s}}}]", search_archive_query(plan),
+        json_t *clauses = json_pack("[o,o,o,{s:{s:{s:I,s:s}}}]", search_archive_query(plan),
+                                    archive_query_not(archive_query_period(from_ms, 0)),
                                     archive_query_class(RETENTION_MAIL), "range", "event.end",
                                     "gte", (json_int_t)from_ms, "format", "epoch_millis");
         if (!add_documents(reach, archive_query_all(clauses), ENDS_MAX)) {
@@ -234,20 +251,22 @@ static void add_ends(struct archive_reach *reach, const struct search_plan *plan
 void report_overlap_find(struct report *report, const struct search_plan *plan)
 {
     const enum archive_scope scope = search_archive_scope(plan);
-    add_old(report->reach, plan);
     if (scope != ARCHIVE_MAIL) {
         add_kept_longer(report->reach, plan->period);
     }
+    add_old(report->reach, plan);
     if (scope != ARCHIVE_WEB) {
         add_ends(report->reach, plan);
-        archive_reach_await(report->reach, plan->period);
     }
+    archive_reach_await(report->reach, scope, plan->period);
 }
 
 void report_overlap_check(struct report *report, const struct search_plan *plan)
 {
     struct archive_reach *reach = report->reach;
     struct held held = select_old(reach, plan);
-    reach->has_moved = reach->has_moved || held.sum != reach->held_sum;
+    if (held.sum != reach->held_sum) {
+        reach->has_moved = reach->has_overlap_moved = true;
+    }
     buffer_release(&held.sequences);
 }

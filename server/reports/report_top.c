@@ -8,6 +8,7 @@
 #include <regex.h>
 #include <stdlib.h>
 
+#include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/record_names.h"
 #include "protocol/record_result.h"
@@ -18,8 +19,8 @@
 /* With an archive: values beyond the limit that are counted, and that each side ranks at first. */
 #define SPARE_ROWS 40U
 
-/* Values that each side ranks if those prove nothing, and took no longer than this. */
-#define DEEP_COUNT 2000U
+/* Values that each side ranks if those prove nothing, and took the cluster no longer than this. */
+#define DEEP_COUNT 5000U
 #define SHALLOW_MS_MAX 1000U
 
 /* The sets that a row's numbers are counted in. */
@@ -374,8 +375,12 @@ static void count_rows(struct archive_ranking *ranking, struct rpc_top *out)
     const struct columns columns = select_columns(report, ranking->plan, ranking->asked, &set);
     const size_t depth = ranking->asked.limit + SPARE_ROWS;
     const uint64_t began_ms = clock_monotonic_ms();
-    if (rank_both(ranking, columns, depth, out) &&
-        clock_monotonic_ms() < began_ms + SHALLOW_MS_MAX) {
+    const uint64_t end_at_ms = report->end_at_ms;
+    const bool is_open = rank_both(ranking, columns, depth, out);
+    const uint64_t took_ms = clock_monotonic_ms() - began_ms;
+    /* The report's end has moved by the archive's share. */
+    if (is_open && took_ms < SHALLOW_MS_MAX + (report->end_at_ms - end_at_ms) &&
+        began_ms + 3 * took_ms < report->reach->end_at_ms) {
         (void)rank_both(ranking, columns, DEEP_COUNT, out);
     }
     report_selection_end(report, &set.selection);

@@ -9,6 +9,7 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "search/search_archive.h"
 
 struct selecting {
     struct report *report;
@@ -382,6 +383,47 @@ static void remove_partial(struct archive_reach *reach, struct search_set *set)
     }
 }
 
+static void keep_first_step(void *context, size_t word, uint64_t bits, uint64_t step)
+{
+    if (step == 0) {
+        ((uint64_t *)context)[word] |= bits;
+    }
+}
+
+/* The members outside the period are collected, since one that is deleted meanwhile has the time 0. */
+static void remove_period(struct selection *selection, uint64_t *set, bool is_web,
+                          struct period period)
+{
+    const uint64_t *requests = report_requests(selection, set);
+    uint64_t *outside = selection_new_set(selection);
+    if (period.from_ms > 1) {
+        selection_steps(selection, set, (struct selection_ruler){1, period.from_ms - 1}, outside,
+                        keep_first_step);
+    }
+    selection_steps(selection, set, (struct selection_ruler){period.until_ms, RECORD_TIME_MAX_MS},
+                    outside, keep_first_step);
+    for (size_t i = 0; !failed(selection->status) && i < selection->word_count; i++) {
+        set[i] &= outside[i] | (is_web ? ~requests[i] : requests[i]);
+    }
+}
+
+/* The archive counts them: see archive/archive_reach.h. */
+static void remove_delegated(const struct selecting *selecting, uint64_t *set)
+{
+    const struct archive_reach *reach = selecting->report->reach;
+    const enum archive_scope scope = search_archive_scope(selecting->plan);
+    if (set == NULL || archive_reach_cut_ms(reach, scope) == 0) {
+        return;
+    }
+    for (enum retention_class class = 0; class < RETENTION_CLASS_COUNT; class ++) {
+        if (archive_scope_has(scope, class) &&
+            selecting->plan->period.from_ms < reach->delegated[class].until_ms) {
+            remove_period(selecting->selection, set, class != RETENTION_MAIL,
+                          reach->delegated[class]);
+        }
+    }
+}
+
 void search_select_until(struct report *report, const struct search_plan *plan, uint64_t end_at_ms,
                          struct search_set *out)
 {
@@ -404,6 +446,8 @@ void search_select_until(struct report *report, const struct search_plan *plan, 
             apply_term(&selecting, &plan->terms.items[i]);
         }
     }
+    remove_delegated(&selecting, selecting.sure);
+    remove_delegated(&selecting, selecting.doubtful);
     out->messages = selecting.sure;
     out->is_exact = selecting.doubtful == NULL
                         ? !failed(out->selection.status)

@@ -89,9 +89,15 @@ static struct status find_other_place(const struct message_finder *finder, size_
     return status;
 }
 
-/* Whether only the archive still has some parts of the message, so that its document has its place. */
-static struct status find_partial(const struct message_finder *finder,
-                                  const struct message_story *story, bool *found)
+static bool is_delegated(const struct message_finder *finder, const struct message_story *story)
+{
+    return archive_reach_is_delegated(finder->reach, story->newest.kind == RECORD_WEB,
+                                      story->whole.start_ms);
+}
+
+/* Whether the message is partial or delegated, so that its document has its place. */
+static struct status find_archived(const struct message_finder *finder,
+                                   const struct message_story *story, bool *found)
 {
     struct archive_reach *reach = finder->reach;
     struct record_view record = story->newest;
@@ -104,7 +110,8 @@ static struct status find_partial(const struct message_finder *finder,
         (void)archive_reach_note(
             reach, archive_overlap_add(&reach->overlap, &(struct codec_list){&record, 1}));
     }
-    *found = archive_overlap_is_partial(&reach->overlap, record.sequence);
+    *found =
+        is_delegated(finder, story) || archive_overlap_is_partial(&reach->overlap, record.sequence);
     return archive_reach_check(reach);
 }
 
@@ -115,7 +122,9 @@ static struct status consider_document(struct message_finder *finder,
     struct message_story story;
     struct status status = archive_hit_story(document, &arena, &story);
     finder->revision_count += document->revisions.count;
-    if (!failed(status) && !archive_overlap_is_excluded(&finder->reach->overlap, document->id) &&
+    if (!failed(status) &&
+        (is_delegated(finder, &story) ||
+         !archive_overlap_is_excluded(&finder->reach->overlap, document->id)) &&
         search_terms_match(&finder->plan->terms, &story.whole)) {
         *visited = true;
         status = finder->visit(finder->context, &story);
@@ -135,7 +144,9 @@ static struct status consider(struct message_finder *finder, const struct hit *h
     struct status status = message_stories(finder->store, &arena, &query, &list);
     const struct message_story *stories = list.items;
     /* The record has just been deleted, and its document was not asked for. */
-    if (list.count == 0 && hit->at.time_ms < finder->cut_ms) {
+    if (list.count == 0 && hit->at.time_ms < finder->cut_ms &&
+        !archive_reach_is_delegated(finder->reach, hit->record->kind == RECORD_WEB,
+                                    hit->at.time_ms)) {
         finder->reach->has_moved = true;
     }
     if (!failed(status) && finder->each_revision) {
@@ -150,7 +161,7 @@ static struct status consider(struct message_finder *finder, const struct hit *h
             status = find_other_place(finder, hit->branch, &stories[i], &arena, &is_elsewhere);
         }
         if (!is_elsewhere && !failed(status)) {
-            status = find_partial(finder, &stories[i], &is_elsewhere);
+            status = find_archived(finder, &stories[i], &is_elsewhere);
         }
         if (!is_elsewhere && !failed(status)) {
             *visited = true;
@@ -355,8 +366,8 @@ static struct status find_in_both(struct message_finder *finder, size_t count_ma
     uint64_t below = 0;
     struct status status = archive_reach_check(reach);
     count_max = count_max > ARCHIVE_STEP_COUNT_MIN ? count_max : ARCHIVE_STEP_COUNT_MIN;
-    if (link != NULL && search_archive_scope(finder->plan) != ARCHIVE_WEB) {
-        archive_reach_await(reach, finder->plan->period);
+    if (link != NULL) {
+        archive_reach_await(reach, search_archive_scope(finder->plan), finder->plan->period);
     }
     if (!failed(status)) {
         status = store_find(finder->store, arena, &(struct record_query){0}, 1, &newest, &below);
@@ -374,9 +385,9 @@ static struct status find_in_both(struct message_finder *finder, size_t count_ma
     if (reach->overlap.last_sequence > (newest.count > 0 ? last->sequence : 0)) {
         reach->has_moved = true;
     }
-    /* A partial message among the hits may have shown that its document is behind. */
-    if (reach->overlap.changes.size > 0) {
-        archive_reach_await(reach, finder->plan->period);
+    /* A message among the hits may have shown that its document is behind. */
+    if (reach->overlap.changes.size > 0 || reach->overlap.own_changes.size > 0) {
+        archive_reach_await(reach, search_archive_scope(finder->plan), finder->plan->period);
     }
     return OK;
 }

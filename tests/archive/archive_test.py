@@ -20,7 +20,7 @@ import reading
 import writing
 
 PARTS = ("writing", "reading", "site", "daily", "losing", "adopting", "filling", "keeping", "replacing", "mishaps",
-         "overlapping", "displacing", "holding")
+         "overlapping", "displacing", "holding", "deleting")
 
 
 def run_together(tests: dict[str, Callable[[], None]]) -> None:
@@ -61,7 +61,7 @@ def main() -> None:
                  "mishaps": lambda: checking.test_mishaps(ports),
                  "overlapping": lambda: overlapping.test_overlapping(ports),
                  "displacing": lambda: overlapping.test_displacing(ports),
-                 "holding": lambda: holding.test(ports),
+                 "holding": lambda: holding.test(ports), "deleting": lambda: holding.test_deleting(ports),
                  "site": lambda: invented.test(ports, options.seed, options.mails, options.every)}
         run_together({name: tests[name] for name in ([options.only] if options.only else PARTS)})
 

@@ -4,18 +4,19 @@ SPDX-License-Identifier: Apache-2.0
 """
 import base64
 import csv
+import itertools
 import json
 import pathlib
 import subprocess
 from typing import Any
 
-from archived import Archive
-from checking import FEBRUARY, MARCH, NOW, Clock, keep, start, wait_stored
-from front import Request
+from archived import Archive, count_stored
+from checking import FEBRUARY, JANUARY, MARCH, NOW, Clock, keep, start, wait_stored
+from front import Answer, Request
 from overlapping import refuse_writes
 from reading import DAY, ask_whole, mids, search
 from writing import head, message, submit, tail
-from muster_cluster import Cluster, World
+from muster_cluster import STEADY, Cluster, World
 from muster_wait import check, check_equal, wait_for
 
 # The archive alone has the first. The others are a late import, and lie between them.
@@ -120,18 +121,39 @@ def senders(first: int, side: str) -> list[dict[str, Any]]:
     return [message(first + i, FEBRUARY + 2 * DAY, sender=f"{name}@example.com") for i, name in enumerate(names)]
 
 
+def circulars(first: int) -> list[dict[str, Any]]:
+    """2,100 recipients have one message each."""
+    return [message(6000 + first + i, JANUARY, recipient_count=30,
+                    recipients=[f"{first + i}-{number}@example.com" for number in range(30)]) for i in range(70)]
+
+
 def check_sum_of_lists(cluster: Cluster) -> None:
     top = ask_whole(cluster, "report.top", {"from_ms": FEBRUARY + DAY, "until_ms": MARCH, "kind": "sender", "limit": 1})
     rows = [(row["value"], row["messages"]) for row in top["values"]]
     check_equal("the first row, and its proof", (rows, top.get("exact")), ([("both@example.com", 4)], True))
 
 
-def check_limit(cluster: Cluster) -> None:
-    more = range(30000, 46500)
-    submit_old(cluster, more)
+def check_large_import(cluster: Cluster, archive: Archive) -> None:
+    """Also, 100 of the deleted senders() are read again."""
+    more = range(30000, 50100)
+    submit(cluster, [message(mid, FEBRUARY + 3 * DAY + mid, sender="eve@example.net") for mid in more] +
+           senders(100, "deleted")[:100])
     answer = cluster.call("report.count", {"key": "sender", "value": "eve@example.net"})
     check(answer["freshness"].get("missing"), f"too many to look up: {answer}")
     check_equal("the cluster alone answers", answer["count"], len(SENT) + len(UNSENT) + len(more))
+    archive.front.fault = archive.front.forward
+    archive.wait_complete()
+    period = {"from_ms": FEBRUARY + 2 * DAY, "until_ms": NOW}
+    days = [step.get("clean", 0) for step in ask_whole(cluster, "report.flow", {**period, "step": "day"})["steps"]]
+    check_equal("once it is sent", [*days[:2], sum(days[2:])], [2 * 182, len(more), 1 + len(ENDED)])
+    top = ask_whole(cluster, "report.top", {**period, "kind": "sender", "limit": 3})
+    check_equal("its top list", ([row["messages"] for row in top["values"]], top.get("exact")),
+                ([len(more), 1 + len(ENDED), 4], True))
+
+
+def check_flat_list(cluster: Cluster) -> None:
+    top = ask_whole(cluster, "report.top", {"from_ms": JANUARY, "until_ms": FEBRUARY - 1, "kind": "recipient", "limit": 1})
+    check_equal("equal counts", (top["values"][0]["value"], top.get("exact")), ("100-0@example.com", True))
 
 
 def test(ports: list[int]) -> None:
@@ -140,7 +162,7 @@ def test(ports: list[int]) -> None:
         cluster, archive = start(world, ports)
         archive.enable(cluster.leader())
         submit_old(cluster, DELETED)
-        submit(cluster, [head(1, MARCH + DAY), tail(1, MARCH + DAY + 1000), *senders(100, "deleted"),
+        submit(cluster, [head(1, MARCH + DAY), tail(1, MARCH + DAY + 1000), *senders(100, "deleted"), *circulars(100),
                          *(head(mid, MARCH + 10 * DAY) for mid in ENDED)])
         feed_requests(cluster)
         cluster.leader().muster("retention", "set", "blocked", "forever")
@@ -148,6 +170,7 @@ def test(ports: list[int]) -> None:
         cluster.leader().muster("retention", "set", "web", "3", "--yes")
         wait_stored(cluster, 600)
         submit_old(cluster, SENT)
+        submit(cluster, circulars(200))
         submit(cluster, [head(1, MARCH + DAY), *(tail(mid, NOW - DAY) for mid in ENDED), *senders(300, "held")])
         archive.wait_complete()
         refuse_writes(archive)
@@ -157,4 +180,34 @@ def test(ports: list[int]) -> None:
         check_requests(cluster, archive)
         check_parts(cluster)
         check_sum_of_lists(cluster)
-        check_limit(cluster)
+        check_flat_list(cluster)
+        check_large_import(cluster, archive)
+
+
+def test_deleting(ports: list[int]) -> None:
+    """At records_max, each try of a read meets a deletion. Message 999 starts in the oldest hour, and ends after it."""
+    with World("archive") as world:
+        Clock(world, NOW // 1000)
+        cluster = Cluster(world, 1, records_max=1000, **STEADY)
+        cluster.form()
+        archive = Archive(cluster, ports[:1])
+        archive.enable(cluster.leader())
+        submit(cluster, [*(message(mid, MARCH + mid * 10000) for mid in range(1, 999)),
+                         head(999, MARCH + 3000000), tail(999, MARCH + DAY)])
+        numbers = itertools.count(1000)
+
+        def displace() -> None:
+            submit(cluster, [message(next(numbers), NOW, sender="new@example.org")])
+            wait_for("one is deleted", lambda: count_stored(cluster) == 1000, 120, poll_s=0.1)
+
+        def answer(request: Request) -> Answer:
+            if "_search" in request.path and b"ann@" in request.body and b"event.end" not in request.body:
+                displace()
+            return archive.front.forward(request)
+
+        displace()
+        archive.front.fault = answer
+        asked = {"key": "sender", "value": "ann@example.org"}
+        wait_for("a whole count", lambda: "missing" not in cluster.call("report.count", asked)["freshness"], 60)
+        check_equal("the count", ask_whole(cluster, "report.count", asked)["count"], 999)
+        check_equal("the list", sorted(mids(search(cluster, **asked))), list(range(1, 1000)))

@@ -253,7 +253,7 @@ export const outcomes = {
   'the document {id} was not': `${FOREIGN}({id})`,
   'its documents have': FOREIGN,
   'it has not received': 'レコードの送信は完了していません。',
-  'the cluster has over': 'レコードが多すぎます。期間を短くしてください。',
+  'it lacks records': LACKS,
   'too many of its': 'メッセージが重複している可能性があります。',
   'it has lost {reason}': `${LACKS}{reason}`,
   'the archive has lost': LACKS,
