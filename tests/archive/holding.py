@@ -152,7 +152,8 @@ def check_large_import(cluster: Cluster, archive: Archive) -> None:
 
 
 def check_flat_list(cluster: Cluster) -> None:
-    top = ask_whole(cluster, "report.top", {"from_ms": JANUARY, "until_ms": FEBRUARY - 1, "kind": "recipient", "limit": 1})
+    period = {"from_ms": JANUARY, "until_ms": FEBRUARY - 1}
+    top = ask_whole(cluster, "report.top", {**period, "kind": "recipient", "limit": 1})
     check_equal("equal counts", (top["values"][0]["value"], top.get("exact")), ("100-0@example.com", True))
 
 
