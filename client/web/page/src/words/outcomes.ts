@@ -254,6 +254,7 @@ export const outcomes = {
   'its documents have': FOREIGN,
   'it has not received': 'レコードの送信は完了していません。',
   'it lacks records': LACKS,
+  'too many of its': 'メッセージが重複している可能性があります。',
   'it has lost {reason}': `${LACKS}{reason}`,
   'the archive has lost': LACKS,
   'records were moved': 'レコードがアーカイブに移動しました。もう一度お試しください。',
