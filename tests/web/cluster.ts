@@ -77,6 +77,7 @@ test('a message is found by its sender, and tells what happened', async () => {
   await page.getByRole('cell', { name: cluster.subject }).click();
   await page.getByRole('heading', { name: 'Timeline' }).waitFor();
   await answered();
+  assert.equal(await page.getByRole('heading', { name: 'Message 4711' }).innerText(), 'Message 4711 on a');
 });
 
 test('a report names who sent it, and its number opens the message', async () => {

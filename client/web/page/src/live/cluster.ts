@@ -19,7 +19,7 @@ export const appliances = signal<Appliance[]>([]);
  * numbers often differ only at their end. */
 export function applianceName(serial: string): string {
   const known = [...(cluster.value?.members ?? []), ...appliances.value].find(one => one.serial === serial);
-  return plain(appliances.value.find(one => one.serial === serial)?.entry ?? known?.name ?? serial, 64);
+  return plain(appliances.value.find(one => one.serial === serial)?.entry || known?.name || serial, 64);
 }
 
 /* The cloud's portal, if the configuration replaces that of the region. */

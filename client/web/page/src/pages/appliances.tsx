@@ -85,7 +85,7 @@ export function Appliances() {
     return () => clearInterval(timer);
   }, []);
   const appliances = (reply.value?.appliances ?? [])
-    .map(one => ({ ...one, name: one.entry ?? one.name }))
+    .map(one => ({ ...one, name: one.entry || one.name }))
     .sort(
       (a, b) =>
         Number(b.state === 'silent') - Number(a.state === 'silent') ||

@@ -316,7 +316,7 @@ export function Entries() {
                     </span>{' '}
                     {entry.management && <span class="tag">{t('entry_management')}</span>}
                     <div class="dim mono">
-                      <Foreign text={entry.ssh ?? entry.rest_url} />
+                      <Foreign text={entry.ssh || entry.rest_url} />
                     </div>
                   </td>
                   <td>
