@@ -582,11 +582,35 @@ static void add_token(struct token_list *list, struct token token)
     list->items[list->count++] = token;
 }
 
+/* In a list, a line that is just "Ann Lee <ann@example.com>" becomes the address. */
+static void list_mailbox(struct token_list *list, size_t line_start, struct arena *arena)
+{
+    const struct token *line = &list->items[line_start];
+    const size_t count = list->count - line_start;
+    if (count > 1 && (line_start == 0 || line[-1].is_listed) && line->key == NULL &&
+        !is_word(line, "or") && count_mailbox(line, count, arena) == count) {
+        struct token address = line[count - 1];
+        address.typed = address.value =
+            (struct slice){(const char *)address.typed.data + 1, address.typed.size - 2};
+        address.is_listed = true;
+        list->count = line_start;
+        list->is_changed = true;
+        add_token(list, address);
+    }
+}
+
+static bool ends_with_operator(const struct token_list *list)
+{
+    const struct token *last = list->count > 0 ? &list->items[list->count - 1] : NULL;
+    return last != NULL && (is_word(last, "not") || is_word(last, "or"));
+}
+
 static struct status read_tokens(struct slice text, struct arena *arena, struct search_terms *terms,
                                  struct token_list *list)
 {
     struct reader reader = {.end = (const char *)text.data + text.size, .arena = arena};
     bool begins_line = true;
+    size_t line_start = 0;
     reader.at = after_blanks(text.data, reader.end);
     while (reader.at < reader.end && !failed(reader.status)) {
         struct token token = read_token(&reader);
@@ -597,11 +621,13 @@ static struct status read_tokens(struct slice text, struct arena *arena, struct 
         if (token.key != since_key && token.key != until_key) {
             add_token(list, token);
         } else if (!failed(reader.status)) {
-            const struct token *before = list->count > 0 ? &list->items[list->count - 1] : NULL;
-            token.excludes = token.excludes ||
-                             (before != NULL && (is_word(before, "not") || is_word(before, "or")));
+            token.excludes = token.excludes || ends_with_operator(list);
             reader.status = take_time(&token, terms);
             list->is_changed = true;
+        }
+        if (ends_line && (line_start > 0 || next < reader.end)) {
+            list_mailbox(list, line_start, arena);
+            line_start = list->count;
         }
         begins_line = ends_line;
         reader.at = next;

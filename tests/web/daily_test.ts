@@ -170,6 +170,10 @@ test('a pasted list asks for any of its values', () => {
     anyOfLines('a[.]example\r\n\n 192.0.2.7\nhttps://b.example/\n'),
     'a[.]example or 192.0.2.7 or https://b.example/',
   );
+  assert.equal(
+    anyOfLines('Ann Lee <a@x.test>\n"new invoice"\nsince:7d\n-to:bob'),
+    'a@x.test or "new invoice" since:7d -to:bob',
+  );
   for (const text of ['a.example', 'your new\ninvoice', 'from:ann\nto:bob']) {
     assert.equal(anyOfLines(text), undefined);
   }

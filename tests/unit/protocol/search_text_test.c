@@ -91,6 +91,9 @@ static const char *const understood[][2] = {
     {"a.pdf\r\n x[.]test \n\n192.0.2.7\n", "file a.pdf|parent_domain x.test|ip 192.0.2.7;"},
     {"result:dropped\na.pdf\nb.pdf", "disposition dropped;file a.pdf|file b.pdf;"},
     {"a.pdf\nor\nb.pdf", "file a.pdf|file b.pdf;"},
+    {"Ann Lee <a@x.test>\n\"Ng, Bo\" <b@x.test>\na.pdf",
+     "sender a@x.test|recipient a@x.test|from a@x.test|"
+     "sender b@x.test|recipient b@x.test|from b@x.test|file a.pdf;"},
     {"sender:ann\nto:bob", "sender ann;recipient bob;"},
     {"your new\ninvoice", "word your new\ninvoice;"},
     /* The period is no term. */

@@ -106,9 +106,13 @@ export const criterion = (key: string, value: string) =>
 
 /* A field of one line would join the values of a list with blanks, which asks for all of them. */
 export function anyOfLines(text: string): string | undefined {
-  const lines = text.split(/[\r\n]+/).flatMap(line => line.trim() || []);
-  const isValue = (line: string) => !/\s|^-|^(or|not)$/i.test(line) && !hasKey(line);
-  return lines.length > 1 && lines.every(isValue) ? lines.join(' or ') : undefined;
+  const lines = text.split(/[\r\n]+/).flatMap(line => line.trim().replace(/^[^:：@<]+<(\S+@\S+)>$/, '$1') || []);
+  const isValue = (line: string) => /^"[^"]+"$/.test(line) || !/\s|^-|^(or|not)$/i.test(line);
+  const criteria = lines.filter(line => /^\S+[^\s:]$/.test(line) && hasKey(line.replace(/^-/, '')));
+  const values = lines.filter(line => !criteria.includes(line));
+  return values.length > 1 && values.every(line => isValue(line) && !hasKey(line))
+    ? [values.join(' or '), ...criteria].join(' ')
+    : undefined;
 }
 
 const HEADER =
