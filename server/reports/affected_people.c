@@ -141,6 +141,19 @@ static struct slice find_observable(const struct message_record *record, const c
 }
 
 /* The proxy's demand for a password is no click: the request comes again, with its user. */
+static bool has_url(const struct message_record *record)
+{
+    return find_observable(record, "url").size > 0;
+}
+
+/* Each page in it is logged as a request of its own, but not under an IP address that it names. */
+static bool is_decrypted_tunnel(const struct message_record *record)
+{
+    const struct slice decrypt = slice_of("DECRYPT");
+    return !has_url(record) && find_observable(record, "domain").size > 0 &&
+           slice_equal(slice_cut(record->request.action, decrypt.size), decrypt);
+}
+
 static struct status add_request(struct gathering *gathering, const struct message_story *story,
                                  enum affected_list list)
 {
@@ -153,6 +166,9 @@ static struct status add_request(struct gathering *gathering, const struct messa
     }
     const struct slice host = record_url_host(url);
     const bool is_allowed = disposition_of(record->disposition) == MESSAGE_DELIVERED;
+    if (is_allowed && is_decrypted_tunnel(record)) {
+        return OK;
+    }
     struct arena arena = {0};
     struct codec_list results;
     const bool done = record_results(record, &arena, &results);
@@ -172,11 +188,6 @@ static struct status add_request(struct gathering *gathering, const struct messa
     arena_release(&arena);
     gathering->finder.is_full = gathering->tally.is_full;
     return done ? gathering->report->status : fail(STATUS_NO_MEMORY, "list the affected people");
-}
-
-static bool has_url(const struct message_record *record)
-{
-    return find_observable(record, "url").size > 0;
 }
 
 static struct status visit_click(void *context, const struct message_story *story)
@@ -351,8 +362,10 @@ static void add_message(struct gathering *gathering, const struct message_story 
     const struct slice *recipients = record->recipients.items;
     /* A record of release 0.1.0 has one outcome for all. */
     const size_t count = outcomes != NULL ? record->outcomes.count : record->recipients.count;
-    struct meeting meeting = {
-        .sequence = story->newest.sequence, .at_ms = record->start_ms, .detail = record->subject};
+    struct meeting meeting = {.is_replaced = record_is_replaced(record),
+                              .sequence = story->newest.sequence,
+                              .at_ms = record->start_ms,
+                              .detail = record->subject};
     uint64_t unnamed =
         record->cut && record->recipient_count > count ? record->recipient_count - count : 0;
     for (size_t i = 0; i < count; i++) {

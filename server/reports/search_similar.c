@@ -95,10 +95,13 @@ static struct status visit(void *context, const struct message_story *story)
 {
     const struct message_record *record = &story->whole;
     const struct slice *recipients = record->recipients.items;
+    /* These include rejected recipients and all of a large mailing. Records of 0.1.0 have none. */
+    const struct message_outcome *outcomes = record->outcomes.items;
+    const bool has_outcomes = record->outcomes.count > 0;
     compare_address(context, record->sender);
     compare_address(context, record->from);
-    for (size_t i = 0; i < record->recipients.count; i++) {
-        compare_address(context, recipients[i]);
+    for (size_t i = 0; i < (has_outcomes ? record->outcomes : record->recipients).count; i++) {
+        compare_address(context, has_outcomes ? outcomes[i].recipient : recipients[i]);
     }
     return OK;
 }

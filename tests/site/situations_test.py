@@ -115,6 +115,10 @@ class Gateway:
     def is_proven(self, key: str, text: str = "") -> bool:
         return self.ranking(key, text).get("exact", False)
 
+    def affected(self, text: str) -> Row:
+        search = {"key": "query", "value": text, "serial": self.serial}
+        return self.site.node.call("report.affected", {"search": search})
+
     def offers(self, text: str, change: str) -> dict[str, int]:
         """Each offer's text finds as many as it says."""
         offers = [one for one in self.call("records.explain", text).get("offers", []) if one["change"] == change]
@@ -234,6 +238,7 @@ def rewritten_with_unknown_recipient(one: Gateway) -> None:
     one.same("the rows", [(row["record"]["disposition"], row["class"]) for row in one.rows()],
              [("split", "clean"), ("delivered", "clean")])
     one.finds("to:gone result:rejected", 1)
+    one.same("the messages of the affected", one.affected("from:mia")["messages"], 1)
     table = one.on_terminal("records", "search", "from:mia").splitlines()
     one.same("the table", (table[0].split(), [line.split()[-1] for line in table[1:]]),
              (["TIME", "SERIAL", "MID", "SENDER", "TO", "SUBJECT", "OUTCOME"], ["delivered"]))
@@ -514,6 +519,21 @@ def request(seconds: int, user: str, url: str) -> str:
             "DEFAULT_CASE_12-Staff-Office-NONE-NONE-NONE-DefaultGroup <IW_news,5.0> -")
 
 
+def decrypted_tunnel(one: Gateway) -> None:
+    """A proxy that decrypts logs the connection, and then each page."""
+    link = "https://login.tunnel.test/sso"
+    one.feed(at(0, *arrives(1, "Pay", ANN, BOB), f"MID 1 URL {link} has reputation -9.0 matched Condition: URL "
+                "Reputation Rule", *leaves(1, 2)))
+    tunnels = [request(60, user, "tunnel://login.tunnel.test:443/").replace("GET", "CONNECT")
+               .replace("DEFAULT_CASE_12", f"{decision}_WEBCAT_7")
+               for user, decision in (("ann", "DECRYPT"), ("dirk", "DECRYPT"), ("bob", "PASSTHRU"))]
+    one.feed([*tunnels, request(61, "ann", link), request(61, "dirk", "https://login.tunnel.test/help")])
+    for text in (link, "mid:1", "tunnel.test"):
+        rows = one.site.run("muster", "report", "affected", text, "--serial", one.serial, "-o", "csv").splitlines()
+        one.same(f"Bob alone opened an unknown page, by {text}",
+                 ["bob@AD" in row for row in rows if "same_host" in row], [True])
+
+
 # ---- Why did it not arrive? ----
 
 def a_name(one: Gateway) -> None:
@@ -535,7 +555,9 @@ def a_name(one: Gateway) -> None:
 
 def no_dead_end(one: Gateway) -> None:
     one.feed(at(0, connects(7, name="mx.pearlbay.test"), "ICID 7 TLS failed: (336109761, 'no shared cipher')",
-                "ICID 7 close", *arrives(1, "Bill", ANN, sender="billing@quillpark-legal.test"), *leaves(1)))
+                "ICID 7 close", *arrives(1, "Bill", ANN, sender="billing@quillpark-legal.test"),
+                "MID 1 ICID 101 To: <calra@corp.example> Rejected by LDAPACCEPT", *leaves(1)))
+    one.same("the sender's typo", one.offers(f"to:{CARLA}", "near_miss"), {"calra@corp.example": 1})
     one.same("the connections", one.offers("from:sales@pearlbay.test to:ann", "connections"), {"pearlbay.test": 1})
     for text, meant in (("from:quillpark to:ann", "quillpark-legal.test"), ("to:ann@corp", ANN),
                         ("to:anm@corp.example", ANN), ("from:quillpark-legla.test", "quillpark-legal.test")):
@@ -561,7 +583,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
     rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
-    capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients)
+    capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel)
 
 
 def wrapped_links_while_held(world: World, previous: str) -> None:
