@@ -16,7 +16,7 @@ test('help desk: the page is one box, and explains a bounce', async () => {
     const box = page.getByLabel('Sender, recipient or Message-ID');
     await box.fill('nobody@example.com');
     await box.press('Enter');
-    await page.getByText(/^No message was found/).waitFor();
+    await page.getByText(/^No message was found. Search by address/).waitFor();
     await box.fill('ann@example.com');
     await box.press('Enter');
     await page.getByText('the mailbox is full (5.2.2)').waitFor();

@@ -426,8 +426,8 @@ export const sentences = {
   ],
   desk_find: ['Search', '検索'],
   desk_none: [
-    'No message was found. A connection that was refused before it named a sender is not listed here.',
-    'メッセージは見つかりませんでした。送信者が示される前に拒否された接続は、ここには表示されません。',
+    'No message was found. Search by address, not by name. A connection that was refused before it named a sender is not listed here.',
+    'メッセージは見つかりませんでした。氏名ではなくアドレスで検索してください。送信者が示される前に拒否された接続は、ここには表示されません。',
   ],
   desk_older: ['Older messages', 'さらに古いメッセージ'],
   desk_incomplete: [
