@@ -1471,18 +1471,12 @@ export const sentences = {
     'Include {n} that only {n:looks|look} the same (a guess)',
     '内容が一致するだけの {n} 件も含める（推測）',
   ],
-  contain_unlike: [
-    'Include {n} with another subject (a guess)',
-    '件名が異なる {n} 件も含める（推測）',
-  ],
+  contain_unlike: ['Include {n} with another subject (a guess)', '件名が異なる {n} 件も含める（推測）'],
   contain_outgoing: [
     'It sent outgoing mail, so it may be your own.',
     '送信メールの送信元のため、自組織のものである可能性があります。',
   ],
-  contain_block_unlike: [
-    'Mail that may be unrelated has it.',
-    '無関係の可能性があるメールに含まれています。',
-  ],
+  contain_block_unlike: ['Mail that may be unrelated has it.', '無関係の可能性があるメールに含まれています。'],
   contain_left: ['{n} other held {n:copy is|copies are} left alone', 'ほかの {n} 件は操作しません'],
   contain_more: [
     'More copies are held than one step takes.',
