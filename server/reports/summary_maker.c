@@ -1,6 +1,6 @@
 /*
- * Turns on a worker thread, with a rest as long after each. A turn that is under way when the daemon closes ends
- * first: the loop waits for it, and the store is closed after the loop.
+ * Turns on a worker thread, one after another until nothing is left. A turn that is under way when the daemon
+ * closes ends first: the loop waits for it, and the store is closed after the loop.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -168,7 +168,7 @@ static void on_done(uv_work_t *work, int code)
     (void)code;
     maker->is_working = false;
     maker->turns = maker->status.code == STATUS_BUSY ? maker->turns + 1 : 0;
-    const uint64_t rest_ms = maker->turns % TURNS_MAX == 0 ? REPORT_HOUR_MS : TURN_MS;
+    const uint64_t rest_ms = maker->turns % TURNS_MAX == 0 ? REPORT_HOUR_MS : 0;
     maker->next_at_ms = clock_monotonic_ms() + (maker->turns == 0 ? REST_MS : rest_ms);
     if (maker->daemon->phase == DAEMON_RUNNING && maker->status.code == STATUS_CORRUPT) {
         daemon_fail(maker->daemon, wrap(maker->status, "prepare reports"));
