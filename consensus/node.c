@@ -462,8 +462,42 @@ static void abandon(struct consensus *node)
     finish_close(node);
 }
 
+static void *heap_calloc(void *data, size_t count, size_t size)
+{
+    (void)data;
+    return alloc_wiped_zeroed(count, size);
+}
+
+static void *heap_malloc(void *data, size_t size)
+{
+    return heap_calloc(data, 1, size);
+}
+
+static void *heap_realloc(void *data, void *memory, size_t size)
+{
+    (void)data;
+    return alloc_wiped_resize(memory, size);
+}
+
+static void heap_free(void *data, void *memory)
+{
+    (void)data;
+    free(memory);
+}
+
+/* libraft fills neither a barrier nor the padding of a configuration, and both go to disk and to peers.
+ * Only its own disk backend, which is not used, asks for aligned memory. */
+static void use_zeroed_heap(void)
+{
+    static struct raft_heap heap = {
+        .malloc = heap_malloc, .free = heap_free, .calloc = heap_calloc, .realloc = heap_realloc};
+    raft_heap_set(&heap);
+}
+
 struct status consensus_open(const struct consensus_options *options, struct consensus **out)
 {
+    static uv_once_t once = UV_ONCE_INIT;
+    uv_once(&once, use_zeroed_heap);
     struct status status = check_options(options);
     if (failed(status)) {
         return status;

@@ -13,6 +13,7 @@
 
 #include "base/clock.h"
 #include "base/fault.h"
+#include "guard/raft_view.h"
 #include "node.h"
 #include "peer_state.h"
 
@@ -51,6 +52,18 @@ static void test_alone(void **state)
     CHECK_U64(status.proposals, 1000);
     CHECK(status.entries > 0 && status.entries <= 1000);
     CHECK_SLICE(slice_of(status.library), slice_of("raft library 0.15.0, guarded"));
+}
+
+static void test_entries_hold_no_old_memory(void **state)
+{
+    (void)state;
+    static const char zeros[8];
+    cluster_make(&cluster, 1);
+    cluster_start(&cluster, 1);
+    const struct raft_entry *barrier = raft_view_entry(&cluster.nodes[0].consensus->raft, 2);
+    CHECK_U64(barrier->type, RAFT_BARRIER);
+    CHECK_U64(barrier->buf.len, sizeof zeros);
+    CHECK(memcmp(barrier->buf.base, zeros, sizeof zeros) == 0);
 }
 
 static void test_restart(void **state)
@@ -874,6 +887,7 @@ int main(void)
     (void)signal(SIGPIPE, SIG_IGN);
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_alone, remove_cluster),
+        cmocka_unit_test_teardown(test_entries_hold_no_old_memory, remove_cluster),
         cmocka_unit_test_teardown(test_restart, remove_cluster),
         cmocka_unit_test_teardown(test_three, remove_cluster),
         cmocka_unit_test_teardown(test_followers_apply_a_large_entry_without_a_heartbeat,
