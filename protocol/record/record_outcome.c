@@ -422,7 +422,8 @@ struct status message_outcomes_merge(const struct message_record *one,
         paired[i] = false;
     }
     out->overall = overall[message_outcome_yields(&overall[0], &overall[1])];
-    out->outcomes = (struct codec_list){.items = outcomes, .count = count};
+    /* Without outcomes there is no list, as in a decoded record: readers then take the recipients. */
+    out->outcomes = (struct codec_list){.items = count > 0 ? outcomes : NULL, .count = count};
     for (enum match match = MATCH_BOTH; match < MATCH_COUNT; match++) {
         pair_up(&out->outcomes, second, match, paired);
     }

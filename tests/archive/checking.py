@@ -434,6 +434,9 @@ def check_late_verdict(cluster: Cluster, archive: Archive, now: int) -> None:
     archive.front.fault = archive.front.forward
     wait_problem(cluster, f"malware:{DIGEST}", "(3 messages)")
     check(all(f"p{days}@" in problems(cluster)[f"malware:{DIGEST}"] for days in (1, 12, 16)), "all are named")
+    received = ask_whole(cluster, "report.affected", {"search": {"key": "sha256", "value": DIGEST}})["lists"][0]
+    check([row["person"] for row in received.get("rows", [])] == [f"p{days}@example.com" for days in (12, 16, 1)],
+          f"merged records without outcomes keep their recipients: {received}")
     archive.wait_complete()
     (hit,) = archive.search({"term": {"email.local_id": "516"}})
     event = hit["_source"]["event"]
