@@ -422,9 +422,25 @@ static bool take_attachment(struct mail_draft *draft, const struct mail_fact *fa
 static bool take_rejected(struct mail_draft *draft, const struct mail_fact *fact)
 {
     bool is_connection = fact->kind == MAIL_ICID_RECIPIENT;
-    mail_outcome_reject(draft, fact->text,
-                        is_connection ? draft->record.overall.response : fact->more, fact->at_ms);
+    if (!fact->is_inherited) {
+        mail_outcome_reject(draft, fact->text,
+                            is_connection ? draft->record.overall.response : fact->more,
+                            fact->at_ms);
+    }
     return true;
+}
+
+/* Only beside recipients of the copy's own: alone, they would say that the copy was rejected. */
+static void add_inherited_rejections(struct mail_draft *draft, const struct mail_facts *facts)
+{
+    struct slice rest = buffer_slice(&facts->bytes);
+    struct mail_fact fact;
+    while (facts->has_rejections && draft->record.outcomes.count > 0 &&
+           mail_facts_next(&rest, &fact)) {
+        if (fact.kind == MAIL_TO_REJECTED && fact.is_inherited) {
+            mail_outcome_reject(draft, fact.text, fact.more, fact.at_ms);
+        }
+    }
 }
 
 static bool take_bounced(struct mail_draft *draft, const struct mail_fact *fact)
@@ -740,6 +756,7 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
             draft->record.last_ms = fact.at_ms;
         }
     }
+    add_inherited_rejections(draft, facts);
     return finish(draft, facts);
 }
 

@@ -166,6 +166,7 @@ static bool append(struct mail_facts *facts, struct fact_header *header,
     if (!buffer_reserve(&facts->bytes, total)) {
         return false;
     }
+    facts->has_rejections = facts->has_rejections || header->kind == MAIL_TO_REJECTED;
     facts->extra_size += header->is_extra ? total : 0;
     bool packed = buffer_append(&facts->bytes, header, sizeof(*header));
     for (size_t i = 0; packed && i < TEXTS; i++) {
@@ -363,7 +364,13 @@ static bool is_of_content(enum mail_event_kind kind)
     return rows[kind];
 }
 
-bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin)
+static bool is_rejection(enum mail_event_kind kind)
+{
+    return kind == MAIL_TO_REJECTED;
+}
+
+static bool inherit(struct mail_facts *facts, const struct mail_facts *origin,
+                    bool (*is_wanted)(enum mail_event_kind kind))
 {
     struct slice rest = buffer_slice(&origin->bytes);
     struct mail_fact fact;
@@ -371,7 +378,7 @@ bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origi
     facts->cut = facts->cut || origin->cut;
     while (added && mail_facts_next(&rest, &fact)) {
         const struct slice texts[TEXTS] = {fact.text, fact.more, fact.third, fact.fourth};
-        if (!is_of_content(fact.kind)) {
+        if (!is_wanted(fact.kind)) {
             continue;
         }
         struct fact_header header = {
@@ -385,6 +392,16 @@ bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origi
         added = pack(facts, &header, texts);
     }
     return added;
+}
+
+bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin)
+{
+    return inherit(facts, origin, is_of_content);
+}
+
+bool mail_facts_inherit_rejections(struct mail_facts *facts, const struct mail_facts *origin)
+{
+    return inherit(facts, origin, is_rejection);
 }
 
 bool mail_facts_inherit_recipients(struct mail_facts *facts, const struct message_record *original,

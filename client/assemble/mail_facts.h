@@ -30,6 +30,7 @@ struct mail_facts {
     bool is_large;            /* A recipient has a number that no outcome may be listed for. */
     bool cut;                 /* A fact, or a part of one, did not fit. */
     bool lacks_remediations;  /* Then a fact says MESSAGE_REMEDIATIONS_CUT. */
+    bool has_rejections;
     bool has_scan;            /* A scanner said something. */
     bool has_other;           /* Something else did. */
 };
@@ -41,6 +42,9 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
 /* Add what a message made out of another one has in common with it: where it came from, and what is
  * in it. It gets every class of finding. Its own lines count more. False when memory runs out. */
 bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin);
+
+/* Add the recipients that were rejected when `origin` arrived. False when memory runs out. */
+bool mail_facts_inherit_rejections(struct mail_facts *facts, const struct mail_facts *origin);
 
 /* Add the recipients that `original`, which is expanded (protocol/roster.h), still had when it was rewritten. They count only if the new
  * message names none itself. False when memory runs out. */

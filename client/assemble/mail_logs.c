@@ -225,6 +225,7 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
     }
     status = fill_copy(memory, event, message, other);
     event->flag = true;
+    message->last_copy = event->other_mid;
     other->is_copy = true;
     other->released_from = is_spam_release(event) && !other->is_finished ? event->mid : 0;
     bool is_over = !failed(status) && other->is_finished && !memory->options.once;
@@ -279,7 +280,11 @@ static struct status follow_release(struct mail_memory *memory, struct message *
             memory, original, &(struct mail_event){.kind = MAIL_RELEASED_TO, .text = event->text});
     }
     copy->released_from = 0;
-    return memory->options.once ? OK : mail_memory_close(memory, original, NULL);
+    const struct status status = mail_memory_pass_rejections(memory, original);
+    if (failed(status) || memory->options.once) {
+        return status;
+    }
+    return mail_memory_close(memory, original, NULL);
 }
 
 /* That it was alive is no news of a message that was given out, or never seen. */
@@ -339,8 +344,13 @@ static struct status learn(struct mail_logs *logs, struct message *message,
 static struct status close_ended(struct mail_memory *memory, struct message *message,
                                  const struct mail_event *event)
 {
-    const struct status status = follow_release(memory, message, event);
-    if (failed(status) || memory->options.once || !is_last_line(memory, event)) {
+    struct status status = follow_release(memory, message, event);
+    const bool is_last = is_last_line(memory, event);
+    const bool makes_copy = event->kind == MAIL_SPLIT || event->kind == MAIL_REWRITTEN;
+    if (!failed(status) && (is_last || (makes_copy && !is_spam_release(event)))) {
+        status = mail_memory_pass_rejections(memory, message);
+    }
+    if (failed(status) || memory->options.once || !is_last) {
         return status;
     }
     return mail_memory_close(memory, message, NULL);

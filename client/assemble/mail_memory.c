@@ -387,6 +387,37 @@ struct status mail_memory_inherit_recipients(struct mail_memory *memory, struct 
     return added ? OK : fail(STATUS_NO_MEMORY, "keep the recipients of a message");
 }
 
+static struct status inherit_rejections(struct mail_memory *memory, struct message *copy,
+                                        const struct message *original)
+{
+    const size_t size = copy->facts.bytes.size;
+    mail_memory_reopen(memory, copy);
+    mail_memory_hold(memory, copy, original->position);
+    const bool added = mail_facts_inherit_rejections(&copy->facts, &original->facts);
+    copy->list->size += copy->facts.bytes.size - size;
+    copy->has_news = true;
+    return added ? OK : fail(STATUS_NO_MEMORY, "keep the recipients of a message");
+}
+
+struct status mail_memory_pass_rejections(struct mail_memory *memory, struct message *original)
+{
+    struct status status = OK;
+    /* The copy may have been replaced in turn. */
+    while (!failed(status) && original->last_copy != 0 && original->facts.has_rejections) {
+        struct message *copy = mail_memory_find(memory, original->last_copy);
+        if (!mail_draft_build(&memory->draft, &original->facts)) {
+            return fail(STATUS_NO_MEMORY, "keep the recipients of a message");
+        }
+        if (copy == NULL || !record_is_replaced(&memory->draft.record)) {
+            break;
+        }
+        original->last_copy = 0;
+        status = inherit_rejections(memory, copy, original);
+        original = copy;
+    }
+    return status;
+}
+
 struct status mail_memory_finish(struct mail_memory *memory)
 {
     struct status status = OK;

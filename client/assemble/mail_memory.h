@@ -103,6 +103,10 @@ MUST_USE struct status mail_memory_inherit_recipients(struct mail_memory *memory
                                                       struct message *message,
                                                       const struct message *original);
 
+/* If copies have replaced the message, give its rejected recipients to the last one: reports count only the copies. */
+MUST_USE struct status mail_memory_pass_rejections(struct mail_memory *memory,
+                                                   struct message *original);
+
 /* Keep what is known of the message that this one was made of. */
 MUST_USE struct status mail_memory_inherit(struct message *message, const struct mail_facts *facts);
 

@@ -106,6 +106,35 @@ static bool inherit_recipients(struct message_record expanded, struct arena *are
     return original->roster.size == 0 || roster_fold(out, (struct slice){0}, NULL, arena);
 }
 
+/* A copy that has all remaining recipients replaces the original, and so gets the rejected ones too. */
+static struct status inherit_rejections(struct message_record original, struct arena *arena,
+                                        struct message_record *copy)
+{
+    struct message_outcome *rejected =
+        roster_expand(&original, arena)
+            ? arena_alloc(arena, original.outcomes.count, sizeof *rejected)
+            : NULL;
+    if (rejected == NULL) {
+        return fail(STATUS_NO_MEMORY, "merge a message");
+    }
+    const struct message_outcome *outcomes = original.outcomes.items;
+    const struct message_record own = *copy;
+    struct message_record note = blank_of(copy);
+    size_t remaining = 0;
+    note.outcomes.items = rejected;
+    for (size_t i = 0; i < original.outcomes.count; i++) {
+        if (message_disposition_is(outcomes[i].disposition, MESSAGE_REJECTED)) {
+            rejected[note.outcomes.count++] = outcomes[i];
+        } else if (!message_disposition_is(outcomes[i].disposition, MESSAGE_SPLIT)) {
+            remaining++;
+        }
+    }
+    if (note.outcomes.count == 0 || remaining == 0 || own.recipient_count < remaining) {
+        return OK;
+    }
+    return message_merge(&note, &own, arena, copy);
+}
+
 struct status message_inherit(const struct message_record *copy,
                               const struct message_record *original, struct arena *arena,
                               struct message_record *out)
@@ -138,7 +167,8 @@ struct status message_inherit(const struct message_record *copy,
         !inherit_recipients(*original, arena, &content)) {
         return fail(STATUS_NO_MEMORY, "merge a message");
     }
-    return message_merge(&content, copy, arena, out);
+    const struct status status = message_merge(&content, copy, arena, out);
+    return failed(status) ? status : inherit_rejections(*original, arena, out);
 }
 
 struct status message_pass_on(const struct message_record *original,

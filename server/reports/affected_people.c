@@ -140,7 +140,6 @@ static struct slice find_observable(const struct message_record *record, const c
     return (struct slice){0};
 }
 
-/* The proxy's demand for a password is no click: the request comes again, with its user. */
 static bool has_url(const struct message_record *record)
 {
     return find_observable(record, "url").size > 0;
@@ -154,6 +153,7 @@ static bool is_decrypted_tunnel(const struct message_record *record)
            slice_equal(slice_cut(record->request.action, decrypt.size), decrypt);
 }
 
+/* The proxy's demand for a password is no click: the request comes again, with its user. */
 static struct status add_request(struct gathering *gathering, const struct message_story *story,
                                  enum affected_list list)
 {
@@ -355,17 +355,17 @@ static void add_recipient(struct gathering *gathering, struct meeting meeting,
     }
 }
 
-static void add_message(struct gathering *gathering, const struct message_story *story)
+static void add_message(struct gathering *gathering, const struct message_story *story,
+                        const struct message_story *counted)
 {
     const struct message_record *record = &story->whole;
     const struct message_outcome *outcomes = record->outcomes.items;
     const struct slice *recipients = record->recipients.items;
     /* A record of release 0.1.0 has one outcome for all. */
     const size_t count = outcomes != NULL ? record->outcomes.count : record->recipients.count;
-    struct meeting meeting = {.is_replaced = record_is_replaced(record),
-                              .sequence = story->newest.sequence,
-                              .at_ms = record->start_ms,
-                              .detail = record->subject};
+    struct meeting meeting = {.sequence = counted->newest.sequence,
+                              .at_ms = counted->whole.start_ms,
+                              .detail = counted->whole.subject};
     uint64_t unnamed =
         record->cut && record->recipient_count > count ? record->recipient_count - count : 0;
     for (size_t i = 0; i < count; i++) {
@@ -451,6 +451,19 @@ static struct status add_copies(struct gathering *gathering, const struct messag
     return status;
 }
 
+/* The member itself, or the last copy if copies have replaced it. Copies follow their originals. */
+static const struct message_story *counted_for(const struct family *family, size_t index)
+{
+    size_t other = family->count;
+    while (--other > index && record_is_replaced(&family->members[index]->whole)) {
+        if (message_original(&family->members[other]->whole) == family->members[index]->whole.mid) {
+            index = other;
+            other = family->count;
+        }
+    }
+    return family->members[index];
+}
+
 static struct status visit_found(void *context, const struct message_story *story)
 {
     struct gathering *gathering = context;
@@ -466,8 +479,10 @@ static struct status visit_found(void *context, const struct message_story *stor
         add_member(gathering, &story->whole);
     }
     for (size_t i = 0; i < family.count && !failed(status); i++) {
-        add_message(gathering, family.members[i]);
         status = add_copies(gathering, family.members[i], &family);
+    }
+    for (size_t i = 0; i < family.count && !failed(status); i++) {
+        add_message(gathering, family.members[i], counted_for(&family, i));
     }
     arena_release(&family.arena);
     gathering->finder.is_full = gathering->tally.is_full;

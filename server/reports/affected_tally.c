@@ -174,7 +174,6 @@ static int compare_sequences(const void *left, const void *right)
 
 static void count_totals(struct meeting *meetings, size_t count, struct rpc_affected *out)
 {
-    uint64_t replaced = 0;
     qsort(meetings, count, sizeof *meetings, compare_sequences);
     for (size_t i = 0; i < count; i++) {
         if (i == 0 || meetings[i].sequence != meetings[i - 1].sequence) {
@@ -182,10 +181,8 @@ static void count_totals(struct meeting *meetings, size_t count, struct rpc_affe
                 meetings[i].list >= AFFECTED_CLICKED && meetings[i].list < AFFECTED_FAMILIAR;
             out->messages += meetings[i].list < AFFECTED_CLICKED;
             out->unnamed += meetings[i].unnamed;
-            replaced += meetings[i].is_replaced;
         }
     }
-    out->messages -= replaced < out->messages ? replaced : 0;
 }
 
 /* ---- Rows ---- */

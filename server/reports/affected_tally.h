@@ -21,8 +21,6 @@ struct meeting {
     struct slice host;
     /* The request was for a wrapper, and `host` is that of its target. */
     bool is_wrapped;
-    /* The message's copies count instead of it, unless there is no other mail. */
-    bool is_replaced;
     /* Tells messages and requests apart. */
     uint64_t sequence;
     uint64_t at_ms;

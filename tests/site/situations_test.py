@@ -236,14 +236,46 @@ def rewritten_with_unknown_recipient(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN), "MID 1 ICID 101 To: <gone@corp.example> Rejected by LDAPACCEPT",
                 *rewritten(1, 2), *leaves(2)))
     one.same("the rows", [(row["record"]["disposition"], row["class"]) for row in one.rows()],
-             [("split", "clean"), ("delivered", "clean")])
-    one.finds("to:gone result:rejected", 1)
+             [("split", "clean"), ("partial", "clean")])
+    one.finds("to:gone result:rejected", 1, 2)
+    one.finds("result:partial", 2)
     one.same("the messages of the affected", one.affected("from:mia")["messages"], 1)
     table = one.on_terminal("records", "search", "from:mia").splitlines()
     one.same("the table", (table[0].split(), [line.split()[-1] for line in table[1:]]),
              (["TIME", "SERIAL", "MID", "SENDER", "TO", "SUBJECT", "OUTCOME"], ["delivered"]))
     piped = one.site.run("muster", "records", "search", "from:mia", "--serial", one.serial).splitlines()
     one.same("what scripts read", (piped[0].split()[0], len(piped)), ("SEQUENCE", 3))
+
+
+def rejected_recipient_counts_once(one: Gateway) -> None:
+    """Whichever message counts in the end has the rejected recipient."""
+    def comes(mid: int, *recipients: str) -> list[str]:
+        return [*arrives(mid, "Order", *recipients),
+                f"MID {mid} ICID {100 + mid} To: <gone{mid}@corp.example> Rejected by LDAPACCEPT"]
+
+    def split(mid: int, copy: int, to: str, why: str = "per-recipient policy P in the inbound table") -> list[str]:
+        return [f"MID {mid} was split creating MID {copy} due to a {why}", *envelope(copy, 0, "mia@partner.test", to)]
+
+    first = at(0, *comes(10, ANN), *rewritten(10, 11), *rewritten(11, 12), *leaves(12),
+               *comes(20, ANN, BOB), *split(20, 21, ANN), *split(20, 22, BOB), finishes(20), *leaves(21),
+               *rewritten(22, 23), *leaves(23),
+               *comes(30, ANN, BOB), *split(30, 31, BOB, f"SL/BL configuration for following recipients: {BOB}"),
+               *leaves(30), *leaves(31),
+               *comes(40, ANN), *held_as_spam(40), *comes(50, ANN, BOB), *held_as_spam(50), *comes(60, ANN))
+    second = at(9, *released_by(40, 41, ANN), *released_by(50, 51, ANN), *rewritten(60, 61), *leaves(61))
+    gone = {f"gone{mid}@corp.example": 1 for mid in range(10, 70, 10)}
+    one.feed(first)
+    for gateway, lines in ((one, second), (one, first + second), (Gateway(one.site, "at_once"), first + second)):
+        gateway.feed(lines)
+        gateway.finds("result:partial", 12, 23, 30, 41, 61)
+        gateway.same("the recipients", {to: n for to, n in gateway.top("recipient").items() if to in gone}, gone)
+        gateway.same("the reasons", gateway.top("reason"), {"recipient": 6})
+        affected = gateway.affected("from:mia")
+        (stopped,) = (rows["rows"] for rows in affected["lists"] if rows["list"] == "stopped")
+        gateway.same("the affected", (affected["messages"], {row["person"]: row["count"] for row in stopped}),
+                     (9, gone))
+    one.feed(at(20, *comes(70, ANN), *rewritten(70, 71), *leaves(71), *arrives(72, "Order", BOB), *leaves(72)))
+    one.same("an original without its copy", one.affected("mid:70 or mid:72 not mid:71")["messages"], 2)
 
 
 def one_wave(one: Gateway) -> None:
@@ -583,7 +615,8 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
     rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
-    capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel)
+    capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel,
+    rejected_recipient_counts_once)
 
 
 def wrapped_links_while_held(world: World, previous: str) -> None:
