@@ -587,8 +587,9 @@ static void list_mailbox(struct token_list *list, size_t line_start, struct aren
 {
     const struct token *line = &list->items[line_start];
     const size_t count = list->count - line_start;
-    if (count > 1 && (line_start == 0 || line[-1].is_listed) && line->key == NULL &&
-        !is_word(line, "or") && count_mailbox(line, count, arena) == count) {
+    const bool stands_alone = line_start == 0 || line[-1].is_listed || line[-1].key != NULL;
+    if (count > 1 && stands_alone && line->key == NULL && !is_word(line, "or") &&
+        count_mailbox(line, count, arena) == count) {
         struct token address = line[count - 1];
         address.typed = address.value =
             (struct slice){(const char *)address.typed.data + 1, address.typed.size - 2};

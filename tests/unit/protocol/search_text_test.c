@@ -94,6 +94,8 @@ static const char *const understood[][2] = {
     {"Ann Lee <a@x.test>\n\"Ng, Bo\" <b@x.test>\na.pdf",
      "sender a@x.test|recipient a@x.test|from a@x.test|"
      "sender b@x.test|recipient b@x.test|from b@x.test|file a.pdf;"},
+    {"sender:mia\nAnn <a@x.test>\na.pdf",
+     "sender mia;sender a@x.test|recipient a@x.test|from a@x.test|file a.pdf;"},
     {"sender:ann\nto:bob", "sender ann;recipient bob;"},
     {"your new\ninvoice", "word your new\ninvoice;"},
     /* The period is no term. */
