@@ -30,7 +30,7 @@ struct mail_facts {
     bool is_large;            /* A recipient has a number that no outcome may be listed for. */
     bool cut;                 /* A fact, or a part of one, did not fit. */
     bool lacks_remediations;  /* Then a fact says MESSAGE_REMEDIATIONS_CUT. */
-    bool has_rejections;
+    bool has_rejections;      /* Of single recipients. */
     bool has_scan;            /* A scanner said something. */
     bool has_other;           /* Something else did. */
 };

@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "base/slice.h"
+#include "protocol/record_outcome.h"
 
 enum mail_time_kind {
     MAIL_TIME_NONE,
@@ -169,7 +170,7 @@ struct mail_event {
 const char *mail_event_kind_name(enum mail_event_kind kind);
 
 /* The text of a MAIL_RELEASED or MAIL_REWRITTEN that the spam quarantine logged. */
-#define MAIL_SPAM_RELEASE "released from the spam quarantine"
+#define MAIL_SPAM_RELEASE MESSAGE_SPAM_RELEASE
 
 /* The text of a MAIL_REWRITTEN by which a management appliance gave a message back to the gateway. */
 #define MAIL_CENTRAL_RELEASE "released from the central quarantine"

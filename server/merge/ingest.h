@@ -39,6 +39,7 @@
  *   original's last revision before the copy was made (message_inherit.c). The original lists in
  *   `passed_on` which findings its copies have, so that reports count the copies in its place.
  *   A rewritten copy that names no recipients also inherits those that the original still had.
+ *   The copy that takes its last recipients also inherits the rejected ones.
  *
  * What else adds parts?
  *   A verdict on a file that comes after delivery: see file_verdicts.h.

@@ -19,6 +19,12 @@ static bool keeps_recipients(const struct message_relation *relation)
     return is_to_rewritten_original(relation) && !message_rewrite_redirects(relation->reason);
 }
 
+static bool replaces_original(const struct message_relation *relation)
+{
+    return is_to_rewritten_original(relation) &&
+           !slice_equal(relation->reason, slice_of(MESSAGE_SPAM_RELEASE));
+}
+
 static bool is_to_original(const struct message_relation *relation)
 {
     return slice_equal(relation->relation, slice_of("split_from")) ||
@@ -129,7 +135,10 @@ static struct status inherit_rejections(struct message_record original, struct a
             remaining++;
         }
     }
-    if (note.outcomes.count == 0 || remaining == 0 || own.recipient_count < remaining) {
+    const bool takes_all =
+        find_related(copy, replaces_original) == original.mid || own.recipient_count >= remaining;
+    /* Alone, they would say that the copy was rejected. */
+    if (note.outcomes.count == 0 || own.outcomes.count == 0 || remaining == 0 || !takes_all) {
         return OK;
     }
     return message_merge(&note, &own, arena, copy);

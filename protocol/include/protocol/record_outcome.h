@@ -25,6 +25,9 @@ bool message_outcome_is_followed(const struct message_outcome *known,
 bool message_outcome_is_schedule(const struct message_outcome *outcome,
                                  const struct message_outcome *reason);
 
+/* The reason of the one rewrite that may leave recipients with the original. */
+#define MESSAGE_SPAM_RELEASE "released from the spam quarantine"
+
 /* Whether the message was rewritten and not split. MESSAGE_SPLIT stands for both. */
 bool message_was_rewritten(const struct message_record *record);
 

@@ -327,7 +327,9 @@ static void test_rewritten_copy_inherits_recipients(void **state)
     CHECK_OK(message_inherit(harness_get(alone, 6), harness_get(original, 5), &arena, &copy));
     const struct message_outcome *outcomes = copy.outcomes.items;
     CHECK_U64(copy.recipient_count, 2);
-    CHECK_U64(copy.outcomes.count, 2);
+    CHECK_U64(copy.outcomes.count, 3);
+    CHECK_SLICE(outcomes[2].recipient, slice_of("gone@corp.test"));
+    CHECK_SLICE(outcomes[2].disposition, slice_of("rejected"));
     CHECK_SLICE(outcomes[0].recipient, slice_of("bob@corp.test"));
     CHECK_SLICE(outcomes[0].disposition, slice_of("delivered"));
     CHECK_SLICE(outcomes[1].recipient, slice_of("eve@corp.test"));
