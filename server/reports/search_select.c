@@ -11,11 +11,15 @@
 #include "base/clock.h"
 #include "search/search_archive.h"
 
+/* So many messages are read while the report has time: a stall of the machine must not empty a small answer. */
+#define READS_MIN 32U
+
 struct selecting {
     struct report *report;
     const struct search_plan *plan;
     struct selection *selection;
     uint64_t end_at_ms;
+    uint64_t reads;
     /* Of store_key_level(). */
     uint64_t key_level;
     /* Records of release 0.1.0 have no key for their appliance. */
@@ -324,7 +328,9 @@ static bool decide(void *context, size_t word, uint64_t bit, uint64_t sequence)
     if ((selecting->sure[word] & bit) != 0) {
         return true;
     }
-    if (clock_monotonic_ms() > selecting->end_at_ms) {
+    const uint64_t end_at_ms =
+        selecting->reads++ < READS_MIN ? selecting->report->end_at_ms : selecting->end_at_ms;
+    if (clock_monotonic_ms() > end_at_ms) {
         return false;
     }
     selecting->selection->status = read_message(selecting, sequence, &arena, &matches);

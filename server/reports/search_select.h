@@ -23,7 +23,7 @@ struct search_set {
     struct arena arena;
 };
 
-/* Messages are read until the monotonic `end_at_ms`. A failure becomes the report's with
+/* After the first few, messages are read until the monotonic `end_at_ms`. A failure becomes the report's with
  * report_selection_end(), which the caller must call. `*out` must not move until then. */
 void search_select_until(struct report *report, const struct search_plan *plan, uint64_t end_at_ms,
                          struct search_set *out);

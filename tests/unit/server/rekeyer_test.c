@@ -11,6 +11,7 @@
 
 #include "node/daemon.h"
 #include "reports/search_count.h"
+#include "reports/search_select.h"
 #include "search/message_finder.h"
 #include "store_fixture.h"
 #include "upkeep.h"
@@ -174,6 +175,21 @@ static void check_questions(bool is_done)
     }
 }
 
+/* Beside records of 0.1.0, the index proves no class, so each message has to be read. */
+static void check_reading_after_stall(void)
+{
+    const struct search_choice clean = {RECORD_KEY_CLASS, slice_of("clean")};
+    struct report report = {.store = fixture.store, .end_at_ms = UINT64_MAX};
+    struct search_plan plan = {0};
+    struct search_set set;
+    CHECK_OK(search_terms_add(&plan.terms, clean, &fixture.arena));
+    CHECK_OK(search_plan_branch(&plan, &fixture.arena));
+    search_select_until(&report, &plan, 0, &set);
+    CHECK(selection_count(&set.selection, set.messages) > 0 && !set.is_exact);
+    report_selection_end(&report, &set.selection);
+    CHECK_OK(report.status);
+}
+
 /* False if the leader had nothing to propose. */
 static bool step(void)
 {
@@ -246,6 +262,7 @@ static void test_upgrade(void **state)
     CHECK_U64(fixture_apply(&fixture, advance_command(0, MESSAGES / 2)), REFUSAL_NONE);
     CHECK_OK(store_export(fixture.store, &fixture.arena, &before));
     check_questions(false);
+    check_reading_after_stall();
     CHECK_U64(fixture_apply(&fixture, convert), REFUSAL_NONE);
     CHECK(!step());
 
