@@ -21,9 +21,9 @@ static const struct {
     unsigned weight;
     unsigned attention;
 } ranks[MESSAGE_DISPOSITION_COUNT] = {
-    [MESSAGE_PENDING] = {false, 1, 7},     [MESSAGE_FINISHED] = {false, 2, 3},
+    [MESSAGE_PENDING] = {false, 1, 7},     [MESSAGE_FINISHED] = {false, 2, 5},
     [MESSAGE_QUARANTINED] = {false, 3, 9}, [MESSAGE_SPLIT] = {true, 4, 0},
-    [MESSAGE_ABORTED] = {true, 5, 4},      [MESSAGE_REJECTED] = {true, 6, 5},
+    [MESSAGE_ABORTED] = {true, 5, 3},      [MESSAGE_REJECTED] = {true, 6, 4},
     [MESSAGE_DROPPED] = {true, 7, 6},      [MESSAGE_BOUNCED] = {true, 8, 8},
     [MESSAGE_PARTIAL] = {true, 9, 2},      [MESSAGE_DELIVERED] = {true, 10, 1},
 };

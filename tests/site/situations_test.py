@@ -245,6 +245,10 @@ def rewritten_with_unknown_recipient(one: Gateway) -> None:
              (["TIME", "SERIAL", "MID", "SENDER", "TO", "SUBJECT", "OUTCOME"], ["delivered"]))
     piped = one.site.run("muster", "records", "search", "from:mia", "--serial", one.serial).splitlines()
     one.same("what scripts read", (piped[0].split()[0], len(piped)), ("SEQUENCE", 3))
+    one.feed(at(9, *arrives(3, "Order", ANN), "MID 3 ICID 103 To: <gone@corp.example> Rejected by LDAPACCEPT",
+                *rewritten(3, 4), finishes(4)))
+    copy = one.rows()[-1]
+    one.same("a copy that may have arrived", (copy["record"]["disposition"], copy["class"]), ("finished", "clean"))
 
 
 def rejected_recipient_counts_once(one: Gateway) -> None:
