@@ -458,6 +458,7 @@ class Model:
         requests = [item for item in stored if item.kind != "mail" and item not in fed]
         is_only_cause = (self.first_log and fed == set(self.first_log.items) and not self.was_disturbed
                          and all(stored[item].is_new for item in fed)
+                         and len(stored) - len(fed) <= self.records_max  # Or a deletion was due before the log came.
                          and not any(stored[item].may_be_pinned for item in stored.keys() - fed))
         victims = set(requests) & set(displaced)
         if (is_only_cause and victims and
