@@ -166,12 +166,13 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
     count_shared(all, count, TRAIT_SENDER);
     count_shared(all, count, TRAIT_SUBJECT);
     const struct candidate *model = find_model(all, count, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
-    if (model != NULL && subject.size > 0 && asks_for_subject(search)) {
+    const bool is_by_content = subject.size > 0 && asks_for_subject(search);
+    if (is_by_content && model != NULL) {
         mark_by_content(report, reading, model->member, observables);
         return;
     }
     for (size_t i = 0; i < count; i++) {
         all[i].member->is_unlike =
-            !all[i].is_named && (model == NULL || !resembles(&all[i], model));
+            is_by_content || (!all[i].is_named && (model == NULL || !resembles(&all[i], model)));
     }
 }

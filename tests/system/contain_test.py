@@ -207,6 +207,8 @@ class Test:
             observables = [{"type": kind, "value": value} for kind, value in named.items()]
             check_equal(f"the sender's mail with the subject's words, in a case with {named}",
                         guessed(by_words, subject="Pay now", observables=observables), expected)
+            check_equal(f"the same, if no message has the reported subject ({named})",
+                        guessed(by_words, subject="Pay", observables=observables), [70, 72])
         contains(self.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE),
                  'from <news@bank.example> with the subject "Your statement":\n  leave   MID 73 ',
                  'from <a@bait.example> with the subject "Pay now":\n  delete  MID 70 ')
