@@ -104,6 +104,7 @@ class View:
     states: dict[Item, Stored] = dataclasses.field(default_factory=dict)  # For each of `rows`, without a doubt left.
     logged: dict[str, int] | None = None  # The messages in the deletion log, by kind.
     discarded: int | None = None  # By the export, if it is enabled.
+    record_count: int = 0  # A message may have several.
 
     @functools.cached_property
     def left(self) -> set[Item]:
@@ -443,6 +444,7 @@ class Checker:
         before = self.fingerprint(node)
         try:
             view = self.look(node)
+            view.record_count = sum(kind["records"] for kind in node.call("retention.status")["kinds"])
             require(self.model.judge(view.left))
             require(self.check_archive(view))
             require(self.model.overdue(view.left, self.topics(node)), NotYet)
@@ -459,7 +461,7 @@ class Checker:
         for item, one in view.states.items():
             (model.archived if item in view.archived else model.state.stored)[item] = one
         self.logged, self.discarded = view.logged, view.discarded
-        model.accept(view.left, view.own_remnants | view.remnants.keys())
+        model.accept(view.left, view.own_remnants | view.remnants.keys(), view.record_count)
 
     def check_step(self) -> None:
         site = self.site

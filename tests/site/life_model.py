@@ -117,6 +117,7 @@ class Model:
         self.fed: dict[Item, int] = {}  # When each item was first fed, by a right clock.
         self.counted_at: dict[Item, set[int]] = {}  # A misdated item counts as an arrival of the day of its storing.
         self.lowered: set[str] = set()  # Limits that were set far below what is stored, and not confirmed since.
+        self.exceeded_max = math.inf  # A records_max that the last check saw exceeded: its deletion is still to come.
         self.begin_step()
 
     def begin_step(self) -> None:
@@ -142,6 +143,11 @@ class Model:
     @property
     def archive(self) -> Outlet:
         return Outlet.OFF if not self.state.archive_prefix else Outlet.FAILING if self.is_archive_down else Outlet.ON
+
+    @property
+    def is_draining(self) -> bool:
+        """The export and the archive get everything, so at a check they keep nothing from being deleted."""
+        return self.are_clocks_right and Outlet.FAILING not in (self.export, self.archive)
 
     def days(self, kind: str) -> float:
         days_set = self.state.days_set
@@ -261,7 +267,7 @@ class Model:
         """Note what the present state allows to be deleted."""
         stored = self.state.stored
         self.allow_recall()
-        is_draining = self.are_clocks_right and Outlet.FAILING not in (self.export, self.archive)
+        is_draining = self.is_draining
         has_outlet = (self.export, self.archive) != (Outlet.OFF, Outlet.OFF)
         for one in stored.values():
             one.may_be_pinned |= has_outlet and (one.was_fed or not is_draining or
@@ -412,7 +418,7 @@ class Model:
                         if item in left and self.has_outlasted_retention(item, one) and not one.may_be_pinned
                         and (one.is_surely_called_misdated or f"deletion:future:{kind}" not in waiting)]:
                 yield f"{kind} that is dated in the future stays, confirmed or without a plan: {some(late)}"
-        free = sum(not self.state.stored[item].may_be_pinned for item in left)
+        free = sum(self.is_draining or not self.state.stored[item].may_be_pinned for item in left)
         if free > self.records_max and not any(topic.startswith("deletion:records_max:") for topic in waiting):
             yield f"{free} items stay beyond records_max = {self.records_max}, and no plan waits"
 
@@ -457,8 +463,7 @@ class Model:
         fed = {item for item, one in stored.items() if one.was_fed}
         requests = [item for item in stored if item.kind != "mail" and item not in fed]
         is_only_cause = (self.first_log and fed == set(self.first_log.items) and not self.was_disturbed
-                         and all(stored[item].is_new for item in fed)
-                         and len(stored) - len(fed) <= self.records_max  # Or a deletion was due before the log came.
+                         and all(stored[item].is_new for item in fed) and self.exceeded_max == math.inf
                          and not any(stored[item].may_be_pinned for item in stored.keys() - fed))
         victims = set(requests) & set(displaced)
         if (is_only_cause and victims and
@@ -467,7 +472,8 @@ class Model:
 
     def judge_amount(self, displaced: list[Item]) -> Iterator[str]:
         rest = self.state.stored.keys() - set(displaced)
-        is_needed = {"records_max": self.records_at_most(rest) >= (1 - LIMIT_SLACK) * self.records_max,
+        records_max = min(self.records_max, self.exceeded_max)
+        is_needed = {"records_max": self.records_at_most(rest) >= (1 - LIMIT_SLACK) * records_max,
                      "space": self.size_at_most(rest) >= FULL_SHARE * self.store_size_max}
         if not any(is_needed[limit] for limit in self.limits_met):
             yield f"a limit has deleted more than it needs, and left {len(rest)} items: {some(displaced)}"
@@ -491,7 +497,7 @@ class Model:
             yield from self.judge_import(displaced)
             yield from self.judge_amount(displaced)
 
-    def accept(self, left: set[Item], listed_remnants: set[Key]) -> None:
+    def accept(self, left: set[Item], listed_remnants: set[Key], record_count: int) -> None:
         """Go on from the outcome that judge() has allowed."""
         state = self.state
         for item in state.stored.keys() - left:
@@ -504,4 +510,6 @@ class Model:
         state.remnants = {key: item for key, item in state.remnants.items()
                           if item not in left and (key in listed_remnants or self.archive is not Outlet.OFF)}
         self.lowered &= self.far_limits(self.records_max, self.store_size_max)
+        is_due = record_count > self.records_max and "records_max" not in self.lowered
+        self.exceeded_max = self.records_max if is_due else math.inf
         self.begin_step()
