@@ -21,9 +21,9 @@ static const struct {
     unsigned weight;
     unsigned attention;
 } ranks[MESSAGE_DISPOSITION_COUNT] = {
-    [MESSAGE_PENDING] = {false, 1, 7},     [MESSAGE_FINISHED] = {false, 2, 3},
+    [MESSAGE_PENDING] = {false, 1, 7},     [MESSAGE_FINISHED] = {false, 2, 5},
     [MESSAGE_QUARANTINED] = {false, 3, 9}, [MESSAGE_SPLIT] = {true, 4, 0},
-    [MESSAGE_ABORTED] = {true, 5, 4},      [MESSAGE_REJECTED] = {true, 6, 5},
+    [MESSAGE_ABORTED] = {true, 5, 3},      [MESSAGE_REJECTED] = {true, 6, 4},
     [MESSAGE_DROPPED] = {true, 7, 6},      [MESSAGE_BOUNCED] = {true, 8, 8},
     [MESSAGE_PARTIAL] = {true, 9, 2},      [MESSAGE_DELIVERED] = {true, 10, 1},
 };
@@ -422,7 +422,8 @@ struct status message_outcomes_merge(const struct message_record *one,
         paired[i] = false;
     }
     out->overall = overall[message_outcome_yields(&overall[0], &overall[1])];
-    out->outcomes = (struct codec_list){.items = outcomes, .count = count};
+    /* Without outcomes there is no list, as in a decoded record: readers then take the recipients. */
+    out->outcomes = (struct codec_list){.items = count > 0 ? outcomes : NULL, .count = count};
     for (enum match match = MATCH_BOTH; match < MATCH_COUNT; match++) {
         pair_up(&out->outcomes, second, match, paired);
     }

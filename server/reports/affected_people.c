@@ -140,6 +140,19 @@ static struct slice find_observable(const struct message_record *record, const c
     return (struct slice){0};
 }
 
+static bool has_url(const struct message_record *record)
+{
+    return find_observable(record, "url").size > 0;
+}
+
+/* Each page in it is logged as a request of its own, but not under an IP address that it names. */
+static bool is_decrypted_tunnel(const struct message_record *record)
+{
+    const struct slice decrypt = slice_of("DECRYPT");
+    return !has_url(record) && find_observable(record, "domain").size > 0 &&
+           slice_equal(slice_cut(record->request.action, decrypt.size), decrypt);
+}
+
 /* The proxy's demand for a password is no click: the request comes again, with its user. */
 static struct status add_request(struct gathering *gathering, const struct message_story *story,
                                  enum affected_list list)
@@ -153,6 +166,9 @@ static struct status add_request(struct gathering *gathering, const struct messa
     }
     const struct slice host = record_url_host(url);
     const bool is_allowed = disposition_of(record->disposition) == MESSAGE_DELIVERED;
+    if (is_allowed && is_decrypted_tunnel(record)) {
+        return OK;
+    }
     struct arena arena = {0};
     struct codec_list results;
     const bool done = record_results(record, &arena, &results);
@@ -172,11 +188,6 @@ static struct status add_request(struct gathering *gathering, const struct messa
     arena_release(&arena);
     gathering->finder.is_full = gathering->tally.is_full;
     return done ? gathering->report->status : fail(STATUS_NO_MEMORY, "list the affected people");
-}
-
-static bool has_url(const struct message_record *record)
-{
-    return find_observable(record, "url").size > 0;
 }
 
 static struct status visit_click(void *context, const struct message_story *story)
@@ -344,15 +355,17 @@ static void add_recipient(struct gathering *gathering, struct meeting meeting,
     }
 }
 
-static void add_message(struct gathering *gathering, const struct message_story *story)
+static void add_message(struct gathering *gathering, const struct message_story *story,
+                        const struct message_story *counted)
 {
     const struct message_record *record = &story->whole;
     const struct message_outcome *outcomes = record->outcomes.items;
     const struct slice *recipients = record->recipients.items;
     /* A record of release 0.1.0 has one outcome for all. */
     const size_t count = outcomes != NULL ? record->outcomes.count : record->recipients.count;
-    struct meeting meeting = {
-        .sequence = story->newest.sequence, .at_ms = record->start_ms, .detail = record->subject};
+    struct meeting meeting = {.sequence = counted->newest.sequence,
+                              .at_ms = counted->whole.start_ms,
+                              .detail = counted->whole.subject};
     uint64_t unnamed =
         record->cut && record->recipient_count > count ? record->recipient_count - count : 0;
     for (size_t i = 0; i < count; i++) {
@@ -438,6 +451,19 @@ static struct status add_copies(struct gathering *gathering, const struct messag
     return status;
 }
 
+/* The member itself, or the last copy if copies have replaced it. Copies follow their originals. */
+static const struct message_story *counted_for(const struct family *family, size_t index)
+{
+    size_t other = family->count;
+    while (--other > index && record_is_replaced(&family->members[index]->whole)) {
+        if (message_original(&family->members[other]->whole) == family->members[index]->whole.mid) {
+            index = other;
+            other = family->count;
+        }
+    }
+    return family->members[index];
+}
+
 static struct status visit_found(void *context, const struct message_story *story)
 {
     struct gathering *gathering = context;
@@ -453,8 +479,10 @@ static struct status visit_found(void *context, const struct message_story *stor
         add_member(gathering, &story->whole);
     }
     for (size_t i = 0; i < family.count && !failed(status); i++) {
-        add_message(gathering, family.members[i]);
         status = add_copies(gathering, family.members[i], &family);
+    }
+    for (size_t i = 0; i < family.count && !failed(status); i++) {
+        add_message(gathering, family.members[i], counted_for(&family, i));
     }
     arena_release(&family.arena);
     gathering->finder.is_full = gathering->tally.is_full;

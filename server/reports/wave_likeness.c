@@ -7,6 +7,8 @@
 
 #include <stdlib.h>
 
+#include "wave_blocks.h"
+
 enum trait { TRAIT_SENDER, TRAIT_SUBJECT, TRAIT_COUNT };
 
 struct candidate {
@@ -97,7 +99,55 @@ static const struct candidate *find_model(const struct candidate *all, size_t co
     return like_count > count / 2 ? best : NULL;
 }
 
-void wave_likeness_mark(struct report *report, struct wave_reading *reading, struct slice subject,
+static bool asks_for_subject(const struct search_terms *search)
+{
+    bool found = false;
+    for (size_t i = 0; i < search->count; i++) {
+        const struct search_term *term = &search->items[i];
+        for (size_t choice = 0; !term->excludes && choice < term->count; choice++) {
+            found |= term->choices[choice].kind == RECORD_KEY_WORD;
+        }
+    }
+    return found;
+}
+
+static bool has_named_link(struct codec_list observables, const struct wave_member *member)
+{
+    const struct slice *links = member->links.items;
+    for (size_t i = 0; i < member->links.count; i++) {
+        if (wave_link_is_named(observables, links[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Observables also name other members' links that were clicked, so only those of the model count. */
+static void mark_by_content(struct report *report, struct wave_reading *reading,
+                            const struct wave_member *model, struct codec_list observables)
+{
+    struct observable *all = observables.items;
+    struct observable *baits = arena_alloc(&report->arena, observables.count, sizeof *baits);
+    size_t count = 0;
+    if (baits == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "read a wave");
+        return;
+    }
+    for (size_t i = 0; i < observables.count; i++) {
+        if (has_named_link((struct codec_list){&all[i], 1}, model)) {
+            baits[count++] = all[i];
+        }
+    }
+    for (size_t i = 0; i < reading->member_count; i++) {
+        struct wave_member *member = &reading->members[i];
+        member->is_unlike = !shares(member->message.subject, model->message.subject) &&
+                            !(shares(member->message.sender, model->message.sender) &&
+                              has_named_link((struct codec_list){baits, count}, member));
+    }
+}
+
+void wave_likeness_mark(struct report *report, struct wave_reading *reading,
+                        const struct search_terms *search, struct slice subject,
                         struct codec_list observables)
 {
     const size_t count = reading->member_count;
@@ -116,8 +166,13 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading, str
     count_shared(all, count, TRAIT_SENDER);
     count_shared(all, count, TRAIT_SUBJECT);
     const struct candidate *model = find_model(all, count, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
+    const bool is_by_content = subject.size > 0 && asks_for_subject(search);
+    if (is_by_content && model != NULL) {
+        mark_by_content(report, reading, model->member, observables);
+        return;
+    }
     for (size_t i = 0; i < count; i++) {
         all[i].member->is_unlike =
-            !all[i].is_named && (model == NULL || !resembles(&all[i], model));
+            is_by_content || (!all[i].is_named && (model == NULL || !resembles(&all[i], model)));
     }
 }

@@ -115,6 +115,10 @@ class Gateway:
     def is_proven(self, key: str, text: str = "") -> bool:
         return self.ranking(key, text).get("exact", False)
 
+    def affected(self, text: str) -> Row:
+        search = {"key": "query", "value": text, "serial": self.serial}
+        return self.site.node.call("report.affected", {"search": search})
+
     def offers(self, text: str, change: str) -> dict[str, int]:
         """Each offer's text finds as many as it says."""
         offers = [one for one in self.call("records.explain", text).get("offers", []) if one["change"] == change]
@@ -232,13 +236,50 @@ def rewritten_with_unknown_recipient(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN), "MID 1 ICID 101 To: <gone@corp.example> Rejected by LDAPACCEPT",
                 *rewritten(1, 2), *leaves(2)))
     one.same("the rows", [(row["record"]["disposition"], row["class"]) for row in one.rows()],
-             [("split", "clean"), ("delivered", "clean")])
-    one.finds("to:gone result:rejected", 1)
+             [("split", "clean"), ("partial", "clean")])
+    one.finds("to:gone result:rejected", 1, 2)
+    one.finds("result:partial", 2)
+    one.same("the messages of the affected", one.affected("from:mia")["messages"], 1)
     table = one.on_terminal("records", "search", "from:mia").splitlines()
     one.same("the table", (table[0].split(), [line.split()[-1] for line in table[1:]]),
              (["TIME", "SERIAL", "MID", "SENDER", "TO", "SUBJECT", "OUTCOME"], ["delivered"]))
     piped = one.site.run("muster", "records", "search", "from:mia", "--serial", one.serial).splitlines()
     one.same("what scripts read", (piped[0].split()[0], len(piped)), ("SEQUENCE", 3))
+    one.feed(at(9, *arrives(3, "Order", ANN), "MID 3 ICID 103 To: <gone@corp.example> Rejected by LDAPACCEPT",
+                *rewritten(3, 4), finishes(4)))
+    copy = one.rows()[-1]
+    one.same("a copy that may have arrived", (copy["record"]["disposition"], copy["class"]), ("finished", "clean"))
+
+
+def rejected_recipient_counts_once(one: Gateway) -> None:
+    """Whichever message counts in the end has the rejected recipient."""
+    def comes(mid: int, *recipients: str) -> list[str]:
+        return [*arrives(mid, "Order", *recipients),
+                f"MID {mid} ICID {100 + mid} To: <gone{mid}@corp.example> Rejected by LDAPACCEPT"]
+
+    def split(mid: int, copy: int, to: str, why: str = "per-recipient policy P in the inbound table") -> list[str]:
+        return [f"MID {mid} was split creating MID {copy} due to a {why}", *envelope(copy, 0, "mia@partner.test", to)]
+
+    first = at(0, *comes(10, ANN), *rewritten(10, 11), *rewritten(11, 12), *leaves(12),
+               *comes(20, ANN, BOB), *split(20, 21, ANN), *split(20, 22, BOB), finishes(20), *leaves(21),
+               *rewritten(22, 23), *leaves(23),
+               *comes(30, ANN, BOB), *split(30, 31, BOB, f"SL/BL configuration for following recipients: {BOB}"),
+               *leaves(30), *leaves(31),
+               *comes(40, ANN), *held_as_spam(40), *comes(50, ANN, BOB), *held_as_spam(50), *comes(60, ANN))
+    second = at(9, *released_by(40, 41, ANN), *released_by(50, 51, ANN), *rewritten(60, 61), *leaves(61))
+    gone = {f"gone{mid}@corp.example": 1 for mid in range(10, 70, 10)}
+    one.feed(first)
+    for gateway, lines in ((one, second), (one, first + second), (Gateway(one.site, "at_once"), first + second)):
+        gateway.feed(lines)
+        gateway.finds("result:partial", 12, 23, 30, 41, 61)
+        gateway.same("the recipients", {to: n for to, n in gateway.top("recipient").items() if to in gone}, gone)
+        gateway.same("the reasons", gateway.top("reason"), {"recipient": 6})
+        affected = gateway.affected("from:mia")
+        (stopped,) = (rows["rows"] for rows in affected["lists"] if rows["list"] == "stopped")
+        gateway.same("the affected", (affected["messages"], {row["person"]: row["count"] for row in stopped}),
+                     (9, gone))
+    one.feed(at(20, *comes(70, ANN), *rewritten(70, 71), *leaves(71), *arrives(72, "Order", BOB), *leaves(72)))
+    one.same("an original without its copy", one.affected("mid:70 or mid:72 not mid:71")["messages"], 2)
 
 
 def one_wave(one: Gateway) -> None:
@@ -514,6 +555,21 @@ def request(seconds: int, user: str, url: str) -> str:
             "DEFAULT_CASE_12-Staff-Office-NONE-NONE-NONE-DefaultGroup <IW_news,5.0> -")
 
 
+def decrypted_tunnel(one: Gateway) -> None:
+    """A proxy that decrypts logs the connection, and then each page."""
+    link = "https://login.tunnel.test/sso"
+    one.feed(at(0, *arrives(1, "Pay", ANN, BOB), f"MID 1 URL {link} has reputation -9.0 matched Condition: URL "
+                "Reputation Rule", *leaves(1, 2)))
+    tunnels = [request(60, user, "tunnel://login.tunnel.test:443/").replace("GET", "CONNECT")
+               .replace("DEFAULT_CASE_12", f"{decision}_WEBCAT_7")
+               for user, decision in (("ann", "DECRYPT"), ("dirk", "DECRYPT"), ("bob", "PASSTHRU"))]
+    one.feed([*tunnels, request(61, "ann", link), request(61, "dirk", "https://login.tunnel.test/help")])
+    for text in (link, "mid:1", "tunnel.test"):
+        rows = one.site.run("muster", "report", "affected", text, "--serial", one.serial, "-o", "csv").splitlines()
+        one.same(f"Bob alone opened an unknown page, by {text}",
+                 ["bob@AD" in row for row in rows if "same_host" in row], [True])
+
+
 # ---- Why did it not arrive? ----
 
 def a_name(one: Gateway) -> None:
@@ -535,7 +591,9 @@ def a_name(one: Gateway) -> None:
 
 def no_dead_end(one: Gateway) -> None:
     one.feed(at(0, connects(7, name="mx.pearlbay.test"), "ICID 7 TLS failed: (336109761, 'no shared cipher')",
-                "ICID 7 close", *arrives(1, "Bill", ANN, sender="billing@quillpark-legal.test"), *leaves(1)))
+                "ICID 7 close", *arrives(1, "Bill", ANN, sender="billing@quillpark-legal.test"),
+                "MID 1 ICID 101 To: <calra@corp.example> Rejected by LDAPACCEPT", *leaves(1)))
+    one.same("the sender's typo", one.offers(f"to:{CARLA}", "near_miss"), {"calra@corp.example": 1})
     one.same("the connections", one.offers("from:sales@pearlbay.test to:ann", "connections"), {"pearlbay.test": 1})
     for text, meant in (("from:quillpark to:ann", "quillpark-legal.test"), ("to:ann@corp", ANN),
                         ("to:anm@corp.example", ANN), ("from:quillpark-legla.test", "quillpark-legal.test")):
@@ -561,7 +619,8 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
     rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
-    capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients)
+    capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel,
+    rejected_recipient_counts_once)
 
 
 def wrapped_links_while_held(world: World, previous: str) -> None:

@@ -13,6 +13,7 @@
 
 #include "base/clock.h"
 #include "base/fault.h"
+#include "guard/raft_view.h"
 #include "node.h"
 #include "peer_state.h"
 
@@ -53,6 +54,18 @@ static void test_alone(void **state)
     CHECK_SLICE(slice_of(status.library), slice_of("raft library 0.15.0, guarded"));
 }
 
+static void test_entries_hold_no_old_memory(void **state)
+{
+    (void)state;
+    static const char zeros[8];
+    cluster_make(&cluster, 1);
+    cluster_start(&cluster, 1);
+    const struct raft_entry *barrier = raft_view_entry(&cluster.nodes[0].consensus->raft, 2);
+    CHECK_U64(barrier->type, RAFT_BARRIER);
+    CHECK_U64(barrier->buf.len, sizeof zeros);
+    CHECK(memcmp(barrier->buf.base, zeros, sizeof zeros) == 0);
+}
+
 static void test_restart(void **state)
 {
     (void)state;
@@ -90,18 +103,19 @@ static void test_three(void **state)
     }
 }
 
+/* Two voters, so the follower is in the quorum. One that is still writing the entry waits for the next message. */
 static void test_followers_apply_a_large_entry_without_a_heartbeat(void **state)
 {
     (void)state;
-    make_patient(3);
-    cluster_start(&cluster, 3);
+    make_patient(2);
+    cluster_start(&cluster, 2);
     cluster_wait_agreed(&cluster);
     raft_set_heartbeat_timeout(&cluster.nodes[0].consensus->raft, 10 * PATIENCE_MS);
     const uint64_t term = cluster.nodes[0].event.term;
     CHECK_U64(cluster_propose(&cluster, 0, 1, 40000, NULL), 1);
     cluster_wait_agreed(&cluster);
-    CHECK_U64(cluster.nodes[2].state.count, 1);
-    CHECK_U64(cluster.nodes[2].event.term, term);
+    CHECK_U64(cluster.nodes[1].state.count, 1);
+    CHECK_U64(cluster.nodes[1].event.term, term);
 }
 
 /* Who was held up itself has no reason to think that its leader is gone, or its followers. */
@@ -873,6 +887,7 @@ int main(void)
     (void)signal(SIGPIPE, SIG_IGN);
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_alone, remove_cluster),
+        cmocka_unit_test_teardown(test_entries_hold_no_old_memory, remove_cluster),
         cmocka_unit_test_teardown(test_restart, remove_cluster),
         cmocka_unit_test_teardown(test_three, remove_cluster),
         cmocka_unit_test_teardown(test_followers_apply_a_large_entry_without_a_heartbeat,

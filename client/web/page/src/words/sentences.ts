@@ -426,8 +426,8 @@ export const sentences = {
   ],
   desk_find: ['Search', '検索'],
   desk_none: [
-    'No message was found. A connection that was refused before it named a sender is not listed here.',
-    'メッセージは見つかりませんでした。送信者が示される前に拒否された接続は、ここには表示されません。',
+    'No message was found. Search by address, not by name. A connection that was refused before it named a sender is not listed here.',
+    'メッセージは見つかりませんでした。氏名ではなくアドレスで検索してください。送信者が示される前に拒否された接続は、ここには表示されません。',
   ],
   desk_older: ['Older messages', 'さらに古いメッセージ'],
   desk_incomplete: [
@@ -1340,8 +1340,8 @@ export const sentences = {
     '既知の送信者の件名だけを根拠にまとめています。',
   ],
   guess_same_sender: [
-    'The log lacks this mail’s link or file, so {n} other {n:message|messages} of its sender may have it too. Tick the sender to include {n:it|them}.',
-    'このメールのリンクやファイルがログにないため、同じ送信者のほかの {n} 通にも含まれている可能性があります。対象にするには送信者を選択してください。',
+    '{n} other {n:message|messages} of its sender or domain may belong to the wave. Tick the sender, or its subject, to include {n:it|them}.',
+    '同じ送信者またはドメインのほかの {n} 通も同じ攻撃のメールである可能性があります。対象にするには送信者か、その件名を選択してください。',
   ],
   guess_set_aside: [
     'New links or files that seem harmless are not used: {n}.',
@@ -1471,18 +1471,12 @@ export const sentences = {
     'Include {n} that only {n:looks|look} the same (a guess)',
     '内容が一致するだけの {n} 件も含める（推測）',
   ],
-  contain_unlike: [
-    'Include {n} with another sender and another subject (a guess)',
-    '送信者も件名も異なる {n} 件も含める（推測）',
-  ],
+  contain_unlike: ['Include {n} with another subject (a guess)', '件名が異なる {n} 件も含める（推測）'],
   contain_outgoing: [
     'It sent outgoing mail, so it may be your own.',
     '送信メールの送信元のため、自組織のものである可能性があります。',
   ],
-  contain_block_unlike: [
-    'Mail with another sender and another subject has it.',
-    '送信者も件名も異なるメールに含まれています。',
-  ],
+  contain_block_unlike: ['Mail that may be unrelated has it.', '無関係の可能性があるメールに含まれています。'],
   contain_left: ['{n} other held {n:copy is|copies are} left alone', 'ほかの {n} 件は操作しません'],
   contain_more: [
     'More copies are held than one step takes.',
