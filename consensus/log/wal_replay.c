@@ -12,6 +12,7 @@
 #include "base/alloc.h"
 
 #define BATCH_SIZE (1U << 20U) /* Bytes of entries that share one allocation. */
+#define BLANK_SIZE 4096U       /* Unwritten bytes that are skipped at once. */
 
 static struct status corrupt(uint64_t number, size_t offset, const char *what)
 {
@@ -148,6 +149,14 @@ static struct status segment_load(struct wal *wal, const struct segment *segment
     return OK;
 }
 
+/* Whether no record can begin in the BLANK_SIZE bytes from `at`, because its type would be 0. */
+static bool is_blank(struct slice bytes, size_t at)
+{
+    static const uint8_t zeros[BLANK_SIZE + WAL_RECORD_SIZE];
+    return bytes.size - at >= sizeof zeros &&
+           memcmp((const uint8_t *)bytes.data + at, zeros, sizeof zeros) == 0;
+}
+
 /* Look at what follows the end of the newest segment. STATUS_CORRUPT if a record there vouches for
  * the bytes at the end; `*dirty` if there is any record. */
 static struct status tail_check(const struct segment *segment, struct slice bytes, size_t end,
@@ -155,6 +164,9 @@ static struct status tail_check(const struct segment *segment, struct slice byte
 {
     *dirty = false;
     for (size_t at = end; at < bytes.size; at += 8) {
+        while (at % BLANK_SIZE == 0 && is_blank(bytes, at)) {
+            at += BLANK_SIZE;
+        }
         struct wal_record record;
         if (!wal_record_decode(&segment->header, bytes, at, &record)) {
             continue;

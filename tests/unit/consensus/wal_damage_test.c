@@ -299,6 +299,30 @@ static void test_flipped_last_write(void **state)
     sim_disk_release(&closed);
 }
 
+/* Lost blocks read as zeros. The mark behind them is found, on either side of a block's edge. */
+static void test_zeroed_blocks(void **state)
+{
+    (void)state;
+    static struct sim_disk sim;
+    const size_t edge = (size_t)3 * 4096;
+    for (size_t mark_at = edge - 48; mark_at <= edge + 48; mark_at += 8) {
+        struct wal *wal = NULL;
+        sim_disk_init(&sim, 1);
+        CHECK_OK(harness_open(NULL, &sim.disk, &wal));
+        CHECK_OK(harness_append_now(wal, 1, 1, 1, 24));
+        size_t lost_at = segment_end(segment_of(&sim)->live, HARNESS_SEGMENT_SIZE);
+        CHECK_OK(harness_append_now(wal, 2, 1, 1, 3000));
+        size_t last_at = segment_end(segment_of(&sim)->live, HARNESS_SEGMENT_SIZE);
+        CHECK_OK(harness_append_now(wal, 3, 1, 1, mark_at - last_at - WAL_RECORD_SIZE));
+        harness_close(wal);
+        uint8_t *bytes = segment_of(&sim)->live;
+        CHECK_U64(segment_end(bytes, HARNESS_SEGMENT_SIZE), mark_at + WAL_RECORD_SIZE);
+        memset(bytes + lost_at, 0, mark_at - lost_at);
+        CHECK_CODE(harness_open(NULL, &sim.disk, &wal), STATUS_CORRUPT);
+        sim_disk_release(&sim);
+    }
+}
+
 /* A disk that refuses the mark takes nothing else away, and it is said. */
 static void test_close_fails(void **state)
 {
@@ -634,6 +658,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_other_version, make_directory, remove_directory),
         cmocka_unit_test_setup_teardown(test_flipped_bits, make_directory, remove_directory),
         cmocka_unit_test_setup_teardown(test_flipped_last_write, make_directory, remove_directory),
+        cmocka_unit_test_setup_teardown(test_zeroed_blocks, make_directory, remove_directory),
         cmocka_unit_test_setup_teardown(test_close_fails, make_directory, remove_directory),
         cmocka_unit_test_setup_teardown(test_truncated_files, make_directory, remove_directory),
         cmocka_unit_test_setup_teardown(test_damaged_snapshot, make_directory, remove_directory),
