@@ -46,6 +46,7 @@ class Certificates:
                 file.write(sign(name, key, *issuer, x509.SubjectAlternativeName([x509.IPAddress(address)])))
                 file.write(key.private_bytes(PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()))
             self.contexts[name] = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            self.contexts[name].set_ecdh_curve("prime256v1")  # Some systems prefer P-384, which is far slower.
             self.contexts[name].load_cert_chain(file.name)
             os.remove(file.name)
             public = key.public_key().public_bytes(serialization.Encoding.DER,

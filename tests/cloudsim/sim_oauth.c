@@ -8,6 +8,7 @@
 
 #include <inttypes.h>
 #include <openssl/core_names.h>
+#include <openssl/param_build.h>
 #include <openssl/rsa.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,11 +20,61 @@
 #define RSA_BITS 2048
 #define KEY_ID "cloudsim-1"
 
+/* The RSA key of the two largest primes below 2^1024. Generating one would take half a second at
+ * each start. It need not be secret: a token is valid only if it is in the table of issued ones. */
+static OSSL_PARAM *token_key_parts(void)
+{
+    enum { N, E, D, P, Q, D_P, D_Q, Q_INVERSE, PARTS, P_1 = PARTS, Q_1, PHI, COUNT };
+    static const char *const names[PARTS] = {
+        [N] = OSSL_PKEY_PARAM_RSA_N,           [E] = OSSL_PKEY_PARAM_RSA_E,
+        [D] = OSSL_PKEY_PARAM_RSA_D,           [P] = OSSL_PKEY_PARAM_RSA_FACTOR1,
+        [Q] = OSSL_PKEY_PARAM_RSA_FACTOR2,     [D_P] = OSSL_PKEY_PARAM_RSA_EXPONENT1,
+        [D_Q] = OSSL_PKEY_PARAM_RSA_EXPONENT2, [Q_INVERSE] = OSSL_PKEY_PARAM_RSA_COEFFICIENT1,
+    };
+    BN_CTX *pool = BN_CTX_new();
+    OSSL_PARAM_BLD *builder = OSSL_PARAM_BLD_new();
+    sim_need(pool != NULL && builder != NULL);
+    BIGNUM *n[COUNT];
+    BN_CTX_start(pool);
+    for (size_t i = 0; i < COUNT; i++) {
+        n[i] = BN_CTX_get(pool);
+        sim_need(n[i] != NULL);
+    }
+    sim_need(BN_set_bit(n[P], RSA_BITS / 2) && BN_sub_word(n[P], 105));
+    sim_need(BN_set_bit(n[Q], RSA_BITS / 2) && BN_sub_word(n[Q], 179));
+    sim_need(BN_mul(n[N], n[P], n[Q], pool) && BN_set_word(n[E], RSA_F4));
+    sim_need(BN_sub(n[P_1], n[P], BN_value_one()) && BN_sub(n[Q_1], n[Q], BN_value_one()));
+    sim_need(BN_mul(n[PHI], n[P_1], n[Q_1], pool) && BN_mod_inverse(n[D], n[E], n[PHI], pool));
+    sim_need(BN_mod(n[D_P], n[D], n[P_1], pool) && BN_mod(n[D_Q], n[D], n[Q_1], pool));
+    sim_need(BN_mod_inverse(n[Q_INVERSE], n[Q], n[P], pool) != NULL);
+    for (size_t i = 0; i < PARTS; i++) {
+        sim_need(OSSL_PARAM_BLD_push_BN(builder, names[i], n[i]) == 1);
+    }
+    OSSL_PARAM *parts = OSSL_PARAM_BLD_to_param(builder);
+    OSSL_PARAM_BLD_free(builder);
+    BN_CTX_end(pool);
+    BN_CTX_free(pool);
+    return parts;
+}
+
+static EVP_PKEY *token_key(void)
+{
+    EVP_PKEY *key = NULL;
+    OSSL_PARAM *parts = token_key_parts();
+    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_from_name(NULL, "RSA", NULL);
+    if (parts != NULL && context != NULL && EVP_PKEY_fromdata_init(context) == 1) {
+        (void)EVP_PKEY_fromdata(context, &key, EVP_PKEY_KEYPAIR, parts);
+    }
+    EVP_PKEY_CTX_free(context);
+    OSSL_PARAM_free(parts);
+    return key;
+}
+
 struct status sim_oauth_init(struct sim_oauth *oauth)
 {
     *oauth = (struct sim_oauth){.lifetime_s = SIM_TOKEN_LIFETIME_S};
     oauth->clients = sim_alloc(SIM_CLIENTS_MAX * sizeof oauth->clients[0]);
-    oauth->key = EVP_RSA_gen(RSA_BITS);
+    oauth->key = token_key();
     return oauth->key == NULL ? fail(STATUS_IO, "make the token key: OpenSSL refused") : OK;
 }
 
