@@ -14,6 +14,7 @@
 #include <argp.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -286,8 +287,14 @@ static enum verdict run_seed(const struct soak *soak, uint64_t seed, struct resu
     if (!soak->sim.real_store) {
         return run_process(soak, seed, result);
     }
-    scratch_make(scratch);
-    own.sim.scratch = scratch;
+    /* Stores sync often. sim_power.c decides what a power cut leaves, and needs the real path. */
+    char real[PATH_MAX];
+    scratch_make_in_memory(scratch);
+    own.sim.scratch = realpath(scratch, real);
+    if (own.sim.scratch == NULL) {
+        perror(scratch);
+        exit(2);
+    }
     enum verdict verdict = run_process(&own, seed, result);
     scratch_remove(scratch);
     return verdict;
