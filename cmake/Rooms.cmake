@@ -90,6 +90,14 @@ if(SANITIZE)
     # As clang does by default. Programs start sooner, and reach their threads' variables faster.
     target_link_options(room_flags INTERFACE
         $<$<C_COMPILER_ID:GNU>:-static-libasan$<SEMICOLON>-static-libubsan$<SEMICOLON>-static-libtsan>)
+    if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND SANITIZE MATCHES "address")
+        # The sanitizers' tables have up to 250,000 pointers, which each start would relocate.
+        target_link_options(room_flags INTERFACE -no-pie)
+        # gold takes half the time. lld is no choice: its --wrap also changes calls within a file.
+        include(CheckLinkerFlag)
+        check_linker_flag(C -fuse-ld=gold HAS_GOLD)
+        target_link_options(room_flags INTERFACE $<$<BOOL:${HAS_GOLD}>:-fuse-ld=gold>)
+    endif()
 else()
     target_compile_options(room_flags INTERFACE
         $<$<NOT:$<CONFIG:Debug>>:-U_FORTIFY_SOURCE$<SEMICOLON>-D_FORTIFY_SOURCE=2>)
