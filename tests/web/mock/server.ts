@@ -157,6 +157,9 @@ export class Mock {
     }
     response.setHeader('content-security-policy', policy);
     response.setHeader('content-type', types[extname(name)] ?? 'application/octet-stream');
+    if (path.startsWith('/assets/')) {
+      response.setHeader('cache-control', 'public, max-age=31536000, immutable');
+    }
     response.end(readFileSync(name));
   }
 
