@@ -12,6 +12,7 @@ set_tests_properties(site.compare site.compare_can_fail site.daily site.agreemen
     TIMEOUT 1200 LABELS "long;released"
     ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")
 set_tests_properties(site.compare PROPERTIES COST 45)
+set_tests_properties(site.daily site.agreement PROPERTIES COST 20)
 
 add_test(NAME site.situations COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/situations_test.py)
 set_tests_properties(site.situations PROPERTIES
@@ -47,5 +48,6 @@ add_life(registration ${life} --seed 2 --also register,deregister,forget,by-hand
 add_life(lost_machines ${life} --seed 4 --also register,hand-over,outage,remove,recover,rejoin)
 add_life(withheld ${life} --seed 6 --steps 8 --also omit,snapshot,register)
 add_life(registration_days ${CMAKE_CURRENT_SOURCE_DIR}/registration_days_test.py)
+set_tests_properties(site.life_registration_days PROPERTIES COST 90)
 add_life(restored ${CMAKE_CURRENT_SOURCE_DIR}/life_restored_test.py)
 add_life(can_fail ${CMAKE_CURRENT_SOURCE_DIR}/life_test.py)

@@ -31,8 +31,8 @@ static void start_connector(struct world *world)
     (void)unlink(path);
     connector = fork();
     if (connector == 0) {
-        (void)execlp("python3", "python3", CONNECTOR_PATH, "--directory", world->directory,
-                     "--port", port, (char *)NULL);
+        (void)execl(PYTHON_PATH, PYTHON_PATH, CONNECTOR_PATH, "--directory", world->directory,
+                    "--port", port, (char *)NULL);
         _exit(127);
     }
     for (unsigned i = 0; i < PATIENCE_MS / 10 && size == 0; i++) {

@@ -35,7 +35,8 @@ def inputs_of(compilation: Compilation) -> list[str]:
     del words[output:output + 2]
     rule = subprocess.run([*words, "-O0", "-M", "-w"], cwd=compilation["directory"], capture_output=True, text=True,
                           check=True).stdout
-    paths = shlex.split(rule.replace("\\\n", " "))[1:]
+    rule = rule.replace("\\\n", " ")
+    paths = (shlex.split(rule) if "\\" in rule else rule.split())[1:]  # shlex is slow.
     return [*words, *(f"{path} {digest_of(pathlib.Path(compilation['directory'], path))}" for path in paths)]
 
 
