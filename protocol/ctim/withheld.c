@@ -240,11 +240,24 @@ static size_t any_address_at(struct slice text, size_t at)
     return at_size > 0 || looks_like_domain(domain) ? sign + size + domain.size - at : 0;
 }
 
-/* A web request names nobody, a later part of a message may not, and a long list is cut. */
+static bool has_original(const struct message_record *record)
+{
+    const struct message_relation *relations = record->relations.items;
+    bool found = false;
+    for (size_t i = 0; i < record->relations.count; i++) {
+        found = found || slice_equal(relations[i].relation, slice_of("split_from")) ||
+                slice_equal(relations[i].relation, slice_of("rewritten_from")) ||
+                slice_equal(relations[i].relation, slice_of("generated_from"));
+    }
+    return found;
+}
+
+/* A web request names nobody, a later part of a message may not, and a long list is cut. A copy has
+ * the content of its original, but perhaps not all of its recipients. */
 static bool lists_all_recipients(const struct message_record *record)
 {
     return record != NULL && record->recipients.count > 0 &&
-           record->recipients.count >= record->recipient_count;
+           record->recipients.count >= record->recipient_count && !has_original(record);
 }
 
 static size_t listed_recipient_at(const struct message_record *record, struct slice text, size_t at)
