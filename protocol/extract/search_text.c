@@ -319,9 +319,17 @@ static bool has_or(const struct token *tokens, size_t count)
     return count > 2 && is_word(&tokens[1], "or");
 }
 
-static bool is_not(const struct token *tokens, size_t count)
+static bool is_bare_address(const struct token *token, struct arena *arena)
 {
-    return count > 1 && is_word(&tokens[0], "not") && tokens[1].key != NULL && !tokens[1].excludes;
+    return (token->key == NULL || is_person_key(token->key)) &&
+           strcmp(guess_key(token->value, arena), SEARCH_KEY_ADDRESS) == 0;
+}
+
+/* Whether the first token is a "not" that excludes even after plain words. */
+static bool is_not(const struct token *tokens, size_t count, struct arena *arena)
+{
+    return count > 1 && is_word(&tokens[0], "not") && !tokens[1].excludes &&
+           (tokens[1].key != NULL || is_bare_address(&tokens[1], arena));
 }
 
 /* How many plain words the tokens begin with. A number among words is a word. */
@@ -333,7 +341,7 @@ static size_t count_words(const struct token *tokens, size_t count, struct arena
         const char *keys[SEARCH_READINGS_MAX];
         (void)search_readings(search_value_refang(token->value, arena), keys);
         if (token->key != NULL || token->is_quoted || token->excludes ||
-            has_or(token, count - words) || is_not(token, count - words) ||
+            has_or(token, count - words) || is_not(token, count - words, arena) ||
             (strcmp(keys[0], "subject") != 0 && strcmp(keys[0], "mid") != 0)) {
             break;
         }
@@ -440,10 +448,15 @@ static size_t count_mailbox(const struct token *tokens, size_t count, struct are
                : 0;
 }
 
-static bool is_bare_address(const struct token *token, struct arena *arena)
+/* Whether a term begins with a "not" that is no part of a subject, or of a name like "Not Boring". */
+static bool begins_with_not(const struct token *tokens, size_t count, struct arena *arena)
 {
-    return (token->key == NULL || is_person_key(token->key)) &&
-           strcmp(guess_key(token->value, arena), SEARCH_KEY_ADDRESS) == 0;
+    if (count < 2 || !is_word(tokens, "not") || tokens[1].excludes) {
+        return false;
+    }
+    return count_words(&tokens[1], 1, arena) == 0 ||
+           (!slice_equal(tokens[0].value, slice_of("Not")) &&
+            count_mailbox(&tokens[1], count - 1, arena) > 0);
 }
 
 /* People with "or" between them, as tokens for add_values(). One too many fits, which that refuses. */
@@ -481,19 +494,20 @@ static struct status read_term(const struct token *tokens, size_t count, struct 
                                struct search_term *term, size_t *used)
 {
     struct people people;
-    *used = list_people(tokens, count, arena, &people);
-    if (*used > 0) {
-        people.addresses[0].key = tokens[0].key != NULL ? tokens[0].key : SEARCH_KEY_ADDRESS;
-        *term = (struct search_term){.excludes = tokens[0].excludes,
+    const size_t first = begins_with_not(tokens, count, arena);
+    *used = first + list_people(&tokens[first], count - first, arena, &people);
+    if (*used > first) {
+        people.addresses[0].key =
+            tokens[first].key != NULL ? tokens[first].key : SEARCH_KEY_ADDRESS;
+        *term = (struct search_term){.excludes = first > 0 || tokens[0].excludes,
                                      .typed = span_of(tokens, &tokens[*used - 1]),
-                                     .is_guess = people.count == 1};
+                                     .is_guess = first == 0 && people.count == 1};
         return add_values(term, people.addresses, people.count, arena);
     }
     *used = count_words(tokens, count, arena);
     if (*used > 1) {
         return read_subject(tokens, *used, arena, term);
     }
-    const size_t first = is_not(tokens, count);
     size_t last = first;
     while (has_or(&tokens[last], count - last)) {
         last += 2;
@@ -585,15 +599,18 @@ static void add_token(struct token_list *list, struct token token)
 /* In a list, a line that is just "Ann Lee <ann@example.com>" becomes the address. */
 static void list_mailbox(struct token_list *list, size_t line_start, struct arena *arena)
 {
+    const bool has_not = begins_with_not(&list->items[line_start], list->count - line_start, arena);
+    line_start += has_not;
     const struct token *line = &list->items[line_start];
     const size_t count = list->count - line_start;
-    const bool stands_alone = line_start == 0 || line[-1].is_listed || line[-1].key != NULL;
+    const bool stands_alone =
+        line_start == 0 || line[-1].is_listed || line[-1].key != NULL || is_word(&line[-1], "not");
     if (count > 1 && stands_alone && line->key == NULL && !is_word(line, "or") &&
         count_mailbox(line, count, arena) == count) {
         struct token address = line[count - 1];
         address.typed = address.value =
             (struct slice){(const char *)address.typed.data + 1, address.typed.size - 2};
-        address.is_listed = true;
+        address.is_listed = !has_not;
         list->count = line_start;
         list->is_changed = true;
         add_token(list, address);

@@ -106,7 +106,9 @@ export const criterion = (key: string, value: string) =>
 
 /* A field of one line would join the values of a list with blanks, which asks for all of them. */
 export function anyOfLines(text: string): string | undefined {
-  const lines = text.split(/[\r\n]+/).flatMap(line => line.trim().replace(/^[^:：@<]+<(\S+@\S+)>$/, '$1') || []);
+  const lines = text
+    .split(/[\r\n]+/)
+    .flatMap(line => line.trim().replace(/^(?!-|not |NOT )[^:：@<]+<(\S+@\S+)>$/, '$1') || []);
   const isValue = (line: string) => /^"[^"]+"$/.test(line) || !/\s|^-|^(or|not)$/i.test(line);
   const criteria = lines.filter(line => /^\S+[^\s:]$/.test(line) && hasKey(line.replace(/^-/, '')));
   const values = lines.filter(line => !criteria.includes(line));
