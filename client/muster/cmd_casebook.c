@@ -159,6 +159,19 @@ static int show_observables(struct cli *cli, const struct rpc_case *casebook)
     return 0;
 }
 
+static void tell_address_counts(const struct rpc_case *casebook)
+{
+    const struct rpc_case_observable *items = casebook->observables.items;
+    for (size_t i = 0; i < casebook->observables.count; i++) {
+        if (slice_equal(items[i].type, slice_of("email"))) {
+            (void)fputs("MESSAGES counts the mail from an address. For the mail to it, run "
+                        "`muster records search to:ADDRESS`.\n",
+                        stderr);
+            return;
+        }
+    }
+}
+
 static void tell_withheld(const struct rpc_case *casebook)
 {
     const struct rpc_case_observable *items = casebook->observables.items;
@@ -236,6 +249,7 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
     show_actions(cli, casebook->id);
     show_list(cli, "Related cases", "related", casebook, related, sizeof related / sizeof *related);
     cli_note_gaps(cli, &(struct answer_gaps){.freshness = casebook->freshness});
+    tell_address_counts(casebook);
     tell_withheld(casebook);
     return exit_code;
 }

@@ -89,11 +89,11 @@ static void clear_counts(struct rpc_case_observable *observable)
 }
 
 /* The archive has counted its part, if the cut is not 0. */
-static void count_in_cluster(struct trend *trend, struct search_choice choice, uint64_t cut_ms,
+static void count_in_cluster(struct trend *trend, struct search_term term, uint64_t cut_ms,
                              struct rpc_case_observable *observable)
 {
     struct arena arena = {0};
-    struct search_plan plan = {.terms = {.items = {{.choices = &choice, .count = 1}}, .count = 1}};
+    struct search_plan plan = {.terms = {.items = {term}, .count = 1}};
     /* Until something is counted, the number says "unknown". */
     if (cut_ms == 0) {
         observable->messages = 0;
@@ -130,7 +130,7 @@ bool case_choice_of(struct slice type, struct slice value, struct search_choice 
     return is_known && search_choice_is_key(out);
 }
 
-/* `term` has the choice of each observable. */
+/* `observables` is as for report_archive_totals(). */
 static void count_all(struct trend *trend, const struct search_term *term,
                       struct rpc_case_observable *const *observables)
 {
@@ -148,8 +148,13 @@ static void count_all(struct trend *trend, const struct search_term *term,
     }
     trend->has_counts = true;
     report->end_at_ms = clock_monotonic_ms() + TREND_MS_MAX;
-    for (size_t i = 0; i < term->count; i++) {
-        count_in_cluster(trend, term->choices[i], cut_ms, observables[i]);
+    for (size_t i = 0; i < term->count;) {
+        struct rpc_case_observable *observable = observables[i];
+        struct search_term own = {.choices = &term->choices[i]};
+        for (; i < term->count && observables[i] == observable; i++) {
+            own.count++;
+        }
+        count_in_cluster(trend, own, cut_ms, observable);
     }
     if (cut_ms != 0) {
         report_overlap_check(report, &plan);
@@ -160,13 +165,18 @@ static void run(struct read_job *job)
 {
     struct trend *trend = (struct trend *)job;
     struct rpc_case_observable *all = trend->casebook->observables.items;
-    struct rpc_case_observable *observables[RPC_CASE_OBSERVABLES_MAX];
-    struct search_choice choices[RPC_CASE_OBSERVABLES_MAX];
+    struct rpc_case_observable *observables[2 * RPC_CASE_OBSERVABLES_MAX];
+    struct search_choice choices[2 * RPC_CASE_OBSERVABLES_MAX];
     struct search_term term = {.choices = choices};
     for (size_t i = 0; i < trend->casebook->observables.count && i < RPC_CASE_OBSERVABLES_MAX;
          i++) {
-        if (case_choice_of(all[i].type, all[i].value, &choices[term.count])) {
-            clear_counts(&all[i]);
+        if (!case_choice_of(all[i].type, all[i].value, &choices[term.count])) {
+            continue;
+        }
+        clear_counts(&all[i]);
+        observables[term.count++] = &all[i];
+        if (choices[term.count - 1].kind == RECORD_KEY_SENDER) {
+            choices[term.count] = (struct search_choice){RECORD_KEY_FROM, all[i].value};
             observables[term.count++] = &all[i];
         }
     }

@@ -549,8 +549,9 @@ static bool add_to_totals(void *context, const struct archive_hit *hit,
     return done;
 }
 
-/* An array with a query for each choice of the plan's one term. NULL unless all are exact. */
-static json_t *select_each(struct report *report, const struct search_plan *plan)
+/* An array with a query for each observable. NULL unless all are exact. */
+static json_t *select_each(struct report *report, const struct search_plan *plan,
+                           struct rpc_case_observable *const *observables)
 {
     struct totals totals = {.term = plan->terms.items, .ids = json_array()};
     for (size_t i = 0; i < totals.term->count; i++) {
@@ -559,11 +560,16 @@ static json_t *select_each(struct report *report, const struct search_plan *plan
     const struct doubts doubts = {plan, clock_monotonic_ms() + TOTALS_READING_MS, add_to_totals,
                                   &totals};
     json_t *queries = read_doubtful(report, doubts) ? json_array() : NULL;
-    for (size_t i = 0; queries != NULL && i < totals.term->count; i++) {
-        json_t *ids = json_array_get(totals.ids, i);
-        json_t *keys = search_archive_keys(&totals.term->choices[i]);
-        queries = archive_query_add(
-            queries, json_array_size(ids) == 0 ? keys : or_ids(keys, json_incref(ids)));
+    for (size_t i = 0; queries != NULL && i < totals.term->count;) {
+        const struct rpc_case_observable *observable = observables[i];
+        json_t *choices = json_array();
+        for (; i < totals.term->count && observables[i] == observable; i++) {
+            json_t *ids = json_array_get(totals.ids, i);
+            json_t *keys = search_archive_keys(&totals.term->choices[i]);
+            choices = archive_query_add(
+                choices, json_array_size(ids) == 0 ? keys : or_ids(keys, json_incref(ids)));
+        }
+        queries = archive_query_add(queries, archive_query_any(choices));
     }
     json_decref(totals.ids);
     return queries;
@@ -579,7 +585,7 @@ uint64_t report_archive_totals(struct report *report, const struct search_plan *
         return 0;
     }
     const struct search_plan plan = plan_before(whole, cut_ms);
-    json_t *queries = select_each(report, &plan);
+    json_t *queries = select_each(report, &plan, observables);
     if (queries == NULL) {
         return 0;
     }
@@ -591,9 +597,11 @@ uint64_t report_archive_totals(struct report *report, const struct search_plan *
     json_t *answer = aggregate(
         report, search_archive_query(&plan),
         json_pack("{s:{s:{s:o},s:o}}", "totals", "filters", "filters", queries, "aggs", columns));
-    for (size_t i = 0; answer != NULL && i < term->count; i++) {
-        read_total(json_array_get(buckets_in(results_of(answer), "totals"), i), days_from_ms,
-                   observables[i]);
+    for (size_t i = 0, bucket = 0; answer != NULL && i < term->count; i++) {
+        if (i == 0 || observables[i] != observables[i - 1]) {
+            read_total(json_array_get(buckets_in(results_of(answer), "totals"), bucket++),
+                       days_from_ms, observables[i]);
+        }
     }
     json_decref(answer);
     return end(report, cut_ms);

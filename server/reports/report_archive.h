@@ -58,7 +58,7 @@ void report_archive_rank_release(struct archive_ranking *ranking);
 
 /* Count the messages of each choice of a plan's one term, whose choices are keys, for the observable with the same
  * index: those of all times, and RPC_CASE_DAYS steps from `days_from_ms` on. Without a whole answer,
- * the observables stay as they are. */
+ * the observables stay as they are. Consecutive choices of one observable are alternatives. */
 uint64_t report_archive_totals(struct report *report, const struct search_plan *whole,
                                uint64_t days_from_ms,
                                struct rpc_case_observable *const *observables);

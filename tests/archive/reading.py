@@ -56,7 +56,7 @@ def fill(cluster: Cluster, archive: Archive) -> None:
     news = {"sender": "news@wave.test", "recipient_count": 300}
     submit(cluster, [message(401, OLD, **news, recipients=[f"s{i}@corp.test" for i in range(100)], cut=True,
                              observables=[{"type": "domain", "value": "linked.test"}]),
-                     message(403, OLD, sender="bill@mx.shop.test"),
+                     message(403, OLD, sender="bill@mx.shop.test", **{"from": "Boss <boss@header.test>"}),
                      message(402, OLD, **news, disposition="split",
                              relations=[{"relation": "rewritten_as", "mid": 401}])])
     cluster.leader().muster("retention", "set", "mail", "7", "--yes")
@@ -96,6 +96,10 @@ def check_large_case(cluster: Cluster, _archive: Archive) -> None:
         cluster.call("case.add", {"case": case["id"], "observables": observables})
     asked = {"case_id": case["id"], "search": {"until_ms": OLD}}
     wait_for("its two oldest messages are found", lambda: ask_whole(cluster, "report.affected", asked)["messages"] == 2)
+    observables = [{"type": "email", "value": one} for one in ("boss@header.test", "list@example.org")]
+    small = {"case": cluster.call("case.new", {"observables": observables})["case"]["id"]}
+    wait_for("a From header counts", lambda: [
+        one["messages"] for one in cluster.call("case.show", small)["observables"]] == [1, 130])
 
 
 def check_mailings(cluster: Cluster, archive: Archive) -> None:

@@ -35,6 +35,7 @@ import { ActionLog } from './cases';
 import { Trend } from './charts';
 import { Failed } from './freshness';
 import { useHasWeb } from './messages';
+import { criterion } from './search_key';
 
 const TITLE_MAX = 1024;
 const TEXT_MAX = 5000;
@@ -136,12 +137,10 @@ function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
   );
 }
 
-/* A case counts an address as the sender. */
-const countedKeys: Record<string, string> = { email: 'sender' };
-
 /* Mail and web requests are never added up. */
 function Matches({ of: { type, value, messages, requests = 0, uncounted } }: { of: CaseObservable }) {
-  const link = (direction: string) => address('messages', '', { [countedKeys[type] ?? keyOf(type)]: value, direction });
+  const search = type === 'email' ? { q: criterion('from', value) } : { [keyOf(type)]: value };
+  const link = (direction: string) => address('messages', '', { ...search, direction });
   if (typeof messages !== 'number') {
     return <>–</>;
   }
@@ -150,6 +149,7 @@ function Matches({ of: { type, value, messages, requests = 0, uncounted } }: { o
       <a href={link(uncounted === messages - requests ? '' : 'mail')}>
         {number(messagesIn(messages, requests, uncounted))}
       </a>
+      {type === 'email' && <div class="dim">{t('key_sender')}</div>}
       {requests > 0 && (
         <div class="nowrap">
           <a href={link('web')}>
