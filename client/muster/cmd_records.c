@@ -120,6 +120,19 @@ static const struct column terminal_columns[] = {
     {"OUTCOME", "disposition", COLUMN_TEXT},
 };
 
+/* Such a recipient is in neither `recipients` nor `recipient_count`. */
+static bool is_rejected_on_arrival(const struct message_record *record,
+                                   const struct message_outcome *outcome)
+{
+    const struct slice *accepted = record->recipients.items;
+    bool is_rejected = outcome->recipient.size > 0 &&
+                       message_disposition_is(outcome->disposition, MESSAGE_REJECTED);
+    for (size_t i = 0; is_rejected && i < record->recipients.count; i++) {
+        is_rejected = !slice_equal(accepted[i], outcome->recipient);
+    }
+    return is_rejected;
+}
+
 /* The first recipient, or who was rejected, and how many there are beside. */
 static struct slice recipients_of(struct cli *cli, const struct message_record *record)
 {
@@ -129,6 +142,9 @@ static struct slice recipients_of(struct cli *cli, const struct message_record *
                          : record->outcomes.count > 0 ? outcomes[0].recipient
                                                       : (struct slice){0};
     uint64_t count = record->recipient_count;
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        count += is_rejected_on_arrival(record, &outcomes[i]);
+    }
     return count < 2
                ? first
                : record_text(cli, "%.*s +%llu", SLICE_ARG(first), (unsigned long long)count - 1);

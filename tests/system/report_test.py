@@ -239,12 +239,32 @@ def copies(node: Node) -> None:
     steps = node.call("report.flow", {"step": "day", **window})["steps"]
     for kind in KINDS:
         check_equal(kind, sum(step[kind] for step in steps), sum(row[2].count(kind) for row in rows.values()))
+    table = node.muster("records", "search", "sender:rejected@copy.example class:mail")
+    check("u0@example.com +1 " in table and "partly delivered" in table, f"the rejected recipient counts: {table}")
     # The MID that a returning message once had, on another gateway, is that of a stranger here.
     stranger = [*returns, "MID {1} ICID 9 From: <bob@copy.example>", "MID {1} Message-ID '<b>'", *delivery("{1}")]
     feed(node, 4, [*arrival(5900, "ann@copy.example"), *(line.format(5900) for line in central)])
     feed(node, 5, [line.format(5900, 5901) for line in stranger])
     check_equal("a stranger's verdicts", [row["class"] for row in node.call(
         "records.search", {"key": "sender", "value": "bob@copy.example"})["records"]], ["clean"])
+
+
+def case_addresses(node: Node) -> None:
+    """A case counts an address as `from:` does, each message once, and says that recipients do not count."""
+    boss, other, at_ms = "boss@case.example", "bulk@case.example", FROM_MS + 90 * 24 * HOUR_MS
+    node.call("records.submit", {"records": [
+        {"serial": "CASE", "mid": mid, "revision": 1, "start_ms": at_ms, "last_ms": at_ms, "disposition": "delivered",
+         "sender": sender, "from": f"Boss <{boss}>"} for mid, sender in ((1, boss), (2, other))]})
+    case = node.call("case.new", {"observables": [{"type": "email", "value": one} for one in (boss, other)]})["case"]
+
+    def counts() -> list[str] | None:
+        rows = csv.DictReader(node.muster("case", "export", case["id"], "--csv").splitlines())
+        found = [row["messages"] for row in rows]
+        return found if all(found) else None
+    check_equal("messages of each address", wait_for("the case is counted", counts), ["2", "1"])
+    shown = subprocess.run([node.world.program("muster"), "--socket", node.socket, "case", "show", case["id"]],
+                           capture_output=True, text=True, check=True, env=node.world.environment())
+    check("to:ADDRESS" in shown.stderr, shown.stderr)
 
 
 def quarantines(node: Node) -> None:
@@ -336,6 +356,7 @@ def main():
         flow(node, mail, serials)
         count(node, *top(node, mail))
         refuses(node)
+        case_addresses(node)
         copies(node)
         blind_copies(node)
         quarantines(node)

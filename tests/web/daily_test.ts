@@ -174,7 +174,7 @@ test('a pasted list asks for any of its values', () => {
     anyOfLines('Ann Lee <a@x.test>\n"new invoice"\nsince:7d\n-to:bob'),
     'a@x.test or "new invoice" since:7d -to:bob',
   );
-  for (const text of ['a.example', 'your new\ninvoice', 'from:ann\nto:bob']) {
+  for (const text of ['a.example', 'your new\ninvoice', 'from:ann\nto:bob', 'a.pdf\nnot Ann <a@x.test>']) {
     assert.equal(anyOfLines(text), undefined);
   }
 });
@@ -239,7 +239,10 @@ test('the first sentence says that a message was removed later, or expired', asy
     const recipients = ['ann@example.com'];
     removed.results = [{ disposition: 'delivered', cause: 'removed', recipients }];
     expired.results = [{ disposition: 'dropped', cause: 'expired', quarantine: 'Policy', recipients }];
+    const outcomes = [{ recipient: 'gone@example.com', disposition: 'rejected' }];
+    Object.assign(removed.record, { recipients, recipient_count: 1, outcomes });
     await page.reload();
+    await page.getByRole('row', { name: 'removed later' }).getByText('+1', { exact: true }).waitFor();
     await page.getByRole('row', { name: 'removed later' }).getByRole('link').click();
     await page.getByText('Delivered to ann@example.com, then removed from the mailbox.').waitFor();
     await page.locator('a.row-link').nth(1).click();

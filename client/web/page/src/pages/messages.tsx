@@ -101,8 +101,15 @@ const stepOf = (of: MessageRecord, disposition: string, response?: string) =>
 
 /* A web request is from a user or an address, and to a host. */
 const senderOf = (record: MessageRecord) => (isWeb(record) ? record.from : record.sender) || record.sender_ip;
+/* Those who were rejected on arrival are in neither `recipients` nor `recipient_count`. */
+const rejectedOf = ({ outcomes = [], recipients }: MessageRecord) =>
+  outcomes.flatMap(({ disposition, recipient }) =>
+    disposition === 'rejected' && recipient && !recipients?.includes(recipient) ? recipient : [],
+  );
 const recipientsOf = (record: MessageRecord) =>
-  isWeb(record) ? record.observables?.filter(one => one.type === 'domain').map(one => one.value) : record.recipients;
+  isWeb(record)
+    ? record.observables?.filter(one => one.type === 'domain').map(one => one.value)
+    : [...(record.recipients ?? []), ...rejectedOf(record)];
 
 /* A threat that was delivered is the only outcome in colour. */
 function Outcome({ of }: { of: StoredRecord }) {
@@ -120,8 +127,8 @@ function Outcome({ of }: { of: StoredRecord }) {
   );
 }
 
-const to = ({ recipients = [], recipient_count = 0 }: MessageRecord) =>
-  Math.max(recipients.length, recipient_count) - 1;
+const to = (record: MessageRecord) =>
+  Math.max(record.recipients?.length ?? 0, record.recipient_count ?? 0) + rejectedOf(record).length - 1;
 
 function Happened({ of }: { of: StoredRecord }) {
   const record = of.record;
