@@ -169,8 +169,9 @@ static void save_segment(struct selection *selection, struct txn *txn, size_t in
     for (size_t kind = 0; kind < SAVED_KIND_END; kind++) {
         is_done = draft_group(saving, &saving->groups[kind], index) && is_done;
     }
-    summary_draft_shrink(&saving->draft, saving->lists.thousand_size_max *
-                                             count_stored(txn, summary->first) / 1000);
+    summary_draft_shrink(&saving->draft, summary->first,
+                         saving->lists.thousand_size_max * count_stored(txn, summary->first) /
+                             1000);
     selection->status = is_done ? summary_file_write(selection->store->directory, txn,
                                                      summary->first, &saving->draft)
                                 : fail(STATUS_NO_MEMORY, "summarise records");

@@ -35,6 +35,9 @@
 #define FOLDER_MODE 0700
 #define FILE_MODE 0600
 
+/* So many consecutive files share their room. */
+#define SHARING_FILES 16U
+
 /* A file is written under this number, which no segment has, and then renamed. */
 #define DRAFT_NUMBER 0U
 
@@ -202,11 +205,17 @@ static uint32_t find_largest_column(const struct summary_file_head *head)
     return largest;
 }
 
-void summary_draft_shrink(struct summary_draft *draft, size_t size_max)
+void summary_draft_shrink(struct summary_draft *draft, uint64_t first, size_t size_max)
 {
+    const size_t place = first / SEGMENT_SIZE % SHARING_FILES;
     while (size_of(&draft->head) + draft->contents.size > size_max) {
         const uint32_t largest = find_largest_column(&draft->head);
         if (largest == draft->head.entry_count) {
+            return;
+        }
+        /* If the files before this one are alike, they have made room by leaving the column out. */
+        const size_t room = draft->head.entries[largest].size * place / SHARING_FILES;
+        if (size_of(&draft->head) + draft->contents.size <= size_max + room) {
             return;
         }
         remove_columns(draft, draft->head.entries[largest].kinds);

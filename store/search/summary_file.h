@@ -61,8 +61,9 @@ bool summary_draft_add(struct summary_draft *draft, const struct summary *summar
 bool summary_draft_add_section(struct summary_draft *draft, uint64_t kinds,
                                const struct summary *section, struct slice abridged);
 
-/* Take out the largest columns, until the file has at most so many bytes or none is left. */
-void summary_draft_shrink(struct summary_draft *draft, size_t size_max);
+/* Take out the largest columns, until files like this one have at most so many bytes on average, or none is left.
+ * If three quarters of a column fit, three quarters of the segments keep it; `first` decides which. */
+void summary_draft_shrink(struct summary_draft *draft, uint64_t first, size_t size_max);
 
 /* `directory` is the store's. Nothing is written for a segment that is not settled. Fails as fail_errno() says. */
 MUST_USE struct status summary_file_write(const char *directory, struct txn *txn, uint64_t first,

@@ -750,6 +750,26 @@ static bool check_column(uint64_t first, enum kind kind)
     return is_saved;
 }
 
+/* A run of files, each with a column of 16,000 bytes that is `excess` too large. */
+static void check_shared_room(size_t excess, size_t kept_count)
+{
+    const size_t column_size = 16000;
+    const size_t size_max = offsetof(struct summary_file_head, covers) + column_size - excess;
+    size_t kept = 0;
+    for (uint64_t segment = 0; segment < 16; segment++) {
+        struct summary_draft draft = {.head.entry_count = 1};
+        draft.head.entries[0] = (struct summary_file_entry){
+            .kinds = 2, .form = SUMMARY_KIND_COLUMN, .size = (uint32_t)column_size};
+        CHECK(buffer_reserve(&draft.contents, column_size));
+        draft.contents.size = column_size;
+        summary_draft_shrink(&draft, segment * SEGMENT_SIZE + 1, size_max);
+        kept += draft.head.entry_count;
+        CHECK(kept * column_size <= (segment + 1) * (column_size - excess));
+        summary_draft_release(&draft);
+    }
+    CHECK_U64(kept, kept_count);
+}
+
 static void test_saved_summaries(void **state)
 {
     const struct question flat = {.kind = KIND_FLAT, .threats_only = true, .limit = 20};
@@ -777,6 +797,12 @@ static void test_saved_summaries(void **state)
         check_column(first, KIND_SKEWED);
         check_column(first, KIND_CLASS);
     }
+
+    check_row("a column that nearly fits stays in most files");
+    check_shared_room(0, 16);
+    check_shared_room(400, 15);
+    check_shared_room(8001, 7);
+    check_shared_room(16000, 0);
 
     check_row("with room for no column");
     CHECK(unlink(file_of(first)) == 0);
