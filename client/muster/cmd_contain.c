@@ -153,8 +153,9 @@ static struct item choose_block(struct cli *cli, const struct rpc_wave_block *bl
 static const char *explain_guess(const struct rpc_held_copy *copy, bool is_chosen)
 {
     if (copy->unlike) {
-        return is_chosen ? "a guess: it has another subject, and may be unrelated"
-                         : "it has another subject, and may be unrelated; --guessed includes it";
+        return is_chosen ? "a guess: it has another sender or subject, and may be unrelated"
+                         : "it has another sender or subject, and may be unrelated; --guessed "
+                           "includes it";
     }
     return is_chosen ? "a guess: it only looks the same"
                      : "one there looks the same; --guessed includes it";
@@ -602,14 +603,15 @@ static int read_options(struct cli *cli, struct containment *containment, unsign
                : cli_usage(cli, "--reason has at most %d bytes", RPC_TEXT_SIZE_MAX);
 }
 
-int cmd_contain(struct cli *cli, const struct rpc_search *search, struct slice subject,
-                struct codec_list observables)
+int cmd_contain(struct cli *cli, const struct rpc_search *search, struct slice sender,
+                struct slice subject, struct codec_list observables)
 {
     struct containment containment = {0};
     struct rpc_wave_query query = {
         .search = *search,
         .title = cli_value(cli, CLI_TITLE),
         .subject = subject,
+        .sender = sender,
         .observables = observables,
     };
     struct rpc_case_change change = {0};
@@ -655,9 +657,9 @@ int cmd_contain(struct cli *cli, const struct rpc_search *search, struct slice s
 static int run_case_contain(struct cli *cli)
 {
     struct rpc_search search;
-    return record_search_read(cli, &search)
-               ? cmd_contain(cli, &search, (struct slice){0}, (struct codec_list){0})
-               : CLI_EXIT_USAGE;
+    return record_search_read(cli, &search) ? cmd_contain(cli, &search, (struct slice){0},
+                                                          (struct slice){0}, (struct codec_list){0})
+                                            : CLI_EXIT_USAGE;
 }
 
 static int run_case_report(struct cli *cli)

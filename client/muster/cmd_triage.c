@@ -291,7 +291,8 @@ static int contain(struct cli *cli, const struct rpc_triage *triage)
                       "Use fewer features, or give its search to `muster case contain`."));
     }
     (void)fputs(cli->json ? "" : "\n", stdout);
-    return cmd_contain(cli, &triage->search, triage->message.subject, triage->observables);
+    return cmd_contain(cli, &triage->search, triage->message.sender, triage->message.subject,
+                       triage->observables);
 }
 
 /* ---- The command ---- */

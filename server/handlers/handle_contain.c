@@ -469,8 +469,8 @@ static void run_job(struct read_job *read)
     job->report.status = OK;
     const struct containing *containing = job->containing;
     /* A search may name a familiar domain, whose visitors have not clicked. */
-    const bool is_told =
-        containing->query.observables.count > 0 || containing->query.subject.size > 0;
+    const bool is_told = containing->query.observables.count > 0 ||
+                         containing->query.subject.size > 0 || containing->query.sender.size > 0;
     wave_read(&job->report, &containing->search, is_told ? &containing->observables : NULL,
               &job->reading);
     job->deleted = read->reach.deleted;
@@ -482,7 +482,7 @@ static void run_job(struct read_job *read)
         /* A triage without observables has a familiar sender in its search. */
         const bool is_none_telling = is_told && containing->query.observables.count == 0;
         wave_likeness_mark(&job->report, &job->reading, &containing->search.terms,
-                           containing->query.subject,
+                           containing->query.sender, containing->query.subject,
                            is_none_telling ? (struct codec_list){0} : containing->observables);
         job->offer = wave_blocks(&job->report, &job->reading, containing->observables);
     }

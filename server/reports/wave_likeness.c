@@ -15,6 +15,8 @@ struct candidate {
     struct wave_member *member;
     struct slice traits[TRAIT_COUNT];
     bool is_named;
+    /* Only in a wave that rests on a subject. A gateway need not log the link of each copy. */
+    bool has_bait;
     /* The messages with its sender, plus those with its subject. */
     size_t shared_count;
 };
@@ -75,22 +77,26 @@ static void count_shared(struct candidate *all, size_t count, enum trait trait)
 
 static bool is_better(const struct candidate *one, const struct candidate *best)
 {
-    return one->is_named != best->is_named ? one->is_named : one->shared_count > best->shared_count;
+    if (one->is_named != best->is_named) {
+        return one->is_named;
+    }
+    return one->has_bait != best->has_bait ? one->has_bait : one->shared_count > best->shared_count;
 }
 
 /* NULL if there is none. */
 static const struct candidate *find_model(const struct candidate *all, size_t count,
-                                          struct slice subject)
+                                          struct slice sender, struct slice subject)
 {
     const struct candidate *best = NULL;
     size_t like_count = 0;
     for (size_t i = 0; i < count; i++) {
         if ((subject.size == 0 || slice_equal(all[i].traits[TRAIT_SUBJECT], subject)) &&
+            (sender.size == 0 || slice_equal(all[i].traits[TRAIT_SENDER], sender)) &&
             (best == NULL || is_better(&all[i], best))) {
             best = &all[i];
         }
     }
-    if (best == NULL || subject.size > 0 || best->is_named) {
+    if (best == NULL || sender.size > 0 || subject.size > 0 || best->is_named) {
         return best;
     }
     for (size_t i = 0; i < count; i++) {
@@ -140,17 +146,19 @@ static void mark_by_content(struct report *report, struct wave_reading *reading,
     }
     for (size_t i = 0; i < reading->member_count; i++) {
         struct wave_member *member = &reading->members[i];
-        member->is_unlike = !shares(member->message.subject, model->message.subject) &&
-                            !(shares(member->message.sender, model->message.sender) &&
-                              has_named_link((struct codec_list){baits, count}, member));
+        const int agreements = slice_equal(member->message.sender, model->message.sender) +
+                               shares(member->message.subject, model->message.subject) +
+                               has_named_link((struct codec_list){baits, count}, member);
+        member->is_unlike = agreements < 2;
     }
 }
 
 void wave_likeness_mark(struct report *report, struct wave_reading *reading,
-                        const struct search_terms *search, struct slice subject,
-                        struct codec_list observables)
+                        const struct search_terms *search, struct slice sender,
+                        struct slice subject, struct codec_list observables)
 {
     const size_t count = reading->member_count;
+    const bool is_by_content = subject.size > 0 && asks_for_subject(search);
     struct candidate *all = arena_alloc(&report->arena, count, sizeof *all);
     if (all == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "read a wave");
@@ -158,15 +166,17 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
     }
     for (size_t i = 0; i < count; i++) {
         struct wave_member *member = &reading->members[i];
-        all[i] = (struct candidate){.member = member,
-                                    .traits = {member->message.sender, member->message.subject},
-                                    .is_named = is_named(observables, member->message.sender) ||
-                                                is_named(observables, member->from)};
+        all[i] =
+            (struct candidate){.member = member,
+                               .traits = {member->message.sender, member->message.subject},
+                               .is_named = is_named(observables, member->message.sender) ||
+                                           is_named(observables, member->from),
+                               .has_bait = is_by_content && has_named_link(observables, member)};
     }
     count_shared(all, count, TRAIT_SENDER);
     count_shared(all, count, TRAIT_SUBJECT);
-    const struct candidate *model = find_model(all, count, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
-    const bool is_by_content = subject.size > 0 && asks_for_subject(search);
+    const struct candidate *model = find_model(all, count, slice_cut(sender, WAVE_TEXT_SIZE_MAX),
+                                               slice_cut(subject, WAVE_TEXT_SIZE_MAX));
     if (is_by_content && model != NULL) {
         mark_by_content(report, reading, model->member, observables);
         return;

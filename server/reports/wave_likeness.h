@@ -2,12 +2,13 @@
  * Which messages of a wave are unlike the rest. A harmless link or image can draw a stranger's mail into a
  * wave, and deleting is final, so containment takes such a message only if a person chooses it.
  *
- * The model is the reported mail, known by its subject. Without one, it is the message that shares its
- * envelope sender or subject with most others, if these are more than half of the wave. A message is unlike
+ * The model is the reported mail, known by its envelope sender and subject. Without one, it is the message
+ * that shares either with most others, if these are more than half of the wave. A message is unlike
  * if it shares neither with the model, and no observable names its sender or From address.
  *
- * A search for the words of the reported subject also finds the sender's honest mail with a longer subject.
- * In such a wave a message needs the model's subject, or its sender and one of its named links.
+ * A search for the words of the reported subject also finds the sender's honest mail with a longer subject,
+ * and that of other people at a mail provider. In such a wave a message needs two of the model's sender,
+ * its subject, and one of its named links.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -16,10 +17,10 @@
 
 #include "wave_reading.h"
 
-/* Set `is_unlike` of each member. `subject` is that of the reported mail, or empty. `observables` is a list
- * of struct observable in their one form. A failure is the report's. */
+/* Set `is_unlike` of each member. `sender` and `subject` are the reported mail's, or empty. `observables`
+ * is a list of struct observable in their one form. A failure is the report's. */
 void wave_likeness_mark(struct report *report, struct wave_reading *reading,
-                        const struct search_terms *search, struct slice subject,
-                        struct codec_list observables);
+                        const struct search_terms *search, struct slice sender,
+                        struct slice subject, struct codec_list observables);
 
 #endif

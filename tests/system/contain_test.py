@@ -226,6 +226,37 @@ class Test:
                                                 "observables": [told]}, 60)["wave"]
             check_equal(f"clicks on {told}", [one["people"] for one in wave["lists"] if one["list"] == "clicked"], [1])
 
+    def reported_sender(self) -> None:
+        """A subject does not tell whose mail was reported: there may be none, or strangers may have it, too."""
+        logo, icon, bait, scan, known = map("https://{}.example/".format, ("logo", "icon", "lure", "scan", "good"))
+        abused, customer = "bob@partner.example", "customer@provider.example"
+        # Each has the reported mail, a copy of it, and then honest mail.
+        waves = {
+            7100: [(abused, logo, "")] * 2 + [("news@shop.example", logo, "Offers")] * 3,
+            7200: [(abused, icon, "Reminder"), (abused, icon, "Last call"), ("desk@inn.example", icon, "Reminder"),
+                   *[("desk@inn.example", icon, "Receipt")] * 2],
+            7300: [("crook@provider.example", bait, "Question"), ("mate@provider.example", bait, "Question"),
+                   *[(customer, known, "Question")] * 2],
+            # Here all are copies, but the first and last lack the link.
+            7400: [(abused, known, "Scan"), ("x@far.example", scan, "Scan"), (abused, scan, "Scan"),
+                   (abused, known, "Scan")]}
+        self.feed("MX2", lines(7001, "old", DELIVERED, abused, known, "Hello")
+                  + lines(7002, "old", DELIVERED, customer, known, "Hello"), START_S - 2 * 86400)
+        states = []
+        for first, wave in waves.items():
+            ends = [f"MID {first} Message-ID '<{first}@mail.example>'\n{DELIVERED}", HELD, DELIVERED, HELD, HELD]
+            self.feed("MX2", "".join(lines(first + n, "ned", ends[n], *mail) for n, mail in enumerate(wave)))
+            self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                        for mid, (sender, _, subject) in enumerate(wave, first)])
+            (sender, _, subject), (_, link, _) = wave[:2]
+            file = pathlib.Path(self.world.directory, "reported.eml")
+            file.write_text(f"Message-ID: <{first}@mail.example>\nFrom: {sender}\nTo: ned@corp.example\n"
+                            f"Subject: {subject}\n\n{link}\n")
+            _, out, _ = self.world.muster(self.node, "-o", "json", "triage", str(file), "--contain", "--check")
+            states += [(one["mid"], one["state"]) for one in json.loads(out)["plan"]["copies"]]
+        check_equal("the copies", dict(states), dict.fromkeys((7101, 7201, 7301, 7401, 7403), "found")
+                    | dict.fromkeys((7103, 7104, 7203, 7204, 7303), "guessed"))
+
     def click_before_the_mail(self) -> None:
         """The proxy's clock is behind, and it has logged nothing since."""
         self.feed("MX1", lines(80, "pam", DELIVERED, "a@soon.example", "https://soon.example/"), START_S + 320)
@@ -510,7 +541,7 @@ def main() -> None:
     with World("contain") as world:
         test = Test(world)
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
-                     test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers,
+                     test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers, test.reported_sender,
                      test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
                      test.spam_in_another_zone, test.outgoing_sender, test.one_name,
                      test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,

@@ -103,6 +103,8 @@ struct rpc_wave_query {
     struct slice title;
     /* Of the reported mail, if there is one. The other messages are compared with that mail. */
     struct slice subject;
+    /* Its envelope sender. */
+    struct slice sender;
     /* Of struct record_observable: what tells the wave from other mail. No other link counts as a click.
      * None: those of the search. */
     struct codec_list observables;

@@ -26,6 +26,8 @@ interface ContainProps {
   until?: string | null | undefined;
   /* The subject of the reported mail, with which the others are compared. */
   title: string;
+  /* Its envelope sender. */
+  sender?: string;
   /* What tells the wave from other mail: of the types email, domain, url, sha256 and ip. */
   observables: Observable[];
 }
@@ -254,7 +256,8 @@ function Plan(props: ChoiceProps) {
 /* The node's default title, in the page's language. */
 const titleOf = (plan: WavePlan) => plan.title.replace('Wave of mail, ', t('contain_title'));
 
-function Containing({ search, since, until, title, observables, onClose }: ContainProps & { onClose: () => void }) {
+function Containing(props: ContainProps & { onClose: () => void }) {
+  const { search, since, until, title, sender = '', observables, onClose } = props;
   const [plan, setPlan] = useState<WavePlan>();
   const [problem, setProblem] = useState<Notice | null>(null);
   const [choices, setChoices] = useState<Choices>({ held: 'delete', guessed: false, unlike: false, blocks: [] });
@@ -266,6 +269,7 @@ function Containing({ search, since, until, title, observables, onClose }: Conta
   const [queryUntil] = useState(() => (end: string | null | undefined) => ({
     search: { key: 'query', value: search, ...(since ? { since } : {}), ...(end ? { until: end } : {}) },
     subject: title,
+    sender,
     observables: observables.slice(0, 100).map(({ type, value }) => ({ type, value })),
   }));
   useEffect(() => {

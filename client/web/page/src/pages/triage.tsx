@@ -239,6 +239,7 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
             search={triage.search.value}
             since={triage.search.since}
             title={triage.message?.subject ?? ''}
+            sender={triage.message?.sender ?? ''}
             observables={triage.observables ?? []}
           />
         )}

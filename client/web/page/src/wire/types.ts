@@ -946,6 +946,7 @@ export interface WaveQuery {
   search: Search;
   title?: string;
   subject?: string;
+  sender?: string;
   observables?: Observable[];
 }
 

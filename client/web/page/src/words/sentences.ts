@@ -1471,7 +1471,10 @@ export const sentences = {
     'Include {n} that only {n:looks|look} the same (a guess)',
     '内容が一致するだけの {n} 件も含める（推測）',
   ],
-  contain_unlike: ['Include {n} with another subject (a guess)', '件名が異なる {n} 件も含める（推測）'],
+  contain_unlike: [
+    'Include {n} with another sender or subject (a guess)',
+    '送信者か件名が異なる {n} 件も含める（推測）',
+  ],
   contain_outgoing: [
     'It sent outgoing mail, so it may be your own.',
     '送信メールの送信元のため、自組織のものである可能性があります。',
