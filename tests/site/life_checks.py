@@ -29,7 +29,7 @@ from events import Message
 from expected import CLASSES, Expected, Row, condition
 from fates import DAY, HOUR
 from installation import PASSING, Failure, check, wait_for
-from life_model import KINDS, STEP_S, Outlet, Stored, has_expired_in_quarantine, some
+from life_model import KINDS, STEP_S, Outlet, Stored, has_expired_in_quarantine, logged_from, some
 from life_pages import Known, pages
 from life_site import Site
 from life_traffic import BULK, GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Key
@@ -308,9 +308,12 @@ class Checker:
                                    sorted(rows, key=lambda row: -row["at_ms"]))
 
     def ask_case(self, view: View, _chance: random.Random) -> Iterator[str]:
-        criteria = {SUPPLIER: FROM_SUPPLIER, SUPPLIER_LINK: TO_SUPPLIER}
+        criteria = {SUPPLIER: (FROM_SUPPLIER, Criterion("from", SUPPLIER, SUPPLIER)), SUPPLIER_LINK: (TO_SUPPLIER,)}
         for told in view.node.call("case.show", {"case": self.site.case})["observables"]:
-            true = self.truth.expected.count(Search((criteria[told["value"]],)))
+            any_of = " OR ".join(map(condition, criteria[told["value"]]))
+            true = self.truth.expected.rows(f"SELECT count(*) AS count FROM records WHERE {any_of}")
+            true[0]["count"] += sum(logged_from(key, self.model.state.remnants[key]) == told["value"]
+                                    for key in view.remnants)
             yield from differences(f"the case's count of {told['value']}", true, [{"count": told.get("messages", 0)}])
 
     def ask_affected(self, view: View, _chance: random.Random) -> Iterator[str]:

@@ -104,6 +104,11 @@ def has_expired_in_quarantine(key: Key, item: Item) -> bool:
     return key != item.key and bool(message_of(item).did(Action.EXPIRE))
 
 
+def logged_from(key: Key, item: Item) -> str:
+    """The From address of a remnant. A gateway logs it with the delivery."""
+    return message_of(item).mail.from_address if key != item.key and message_of(item).did(Action.DELIVER) else ""
+
+
 class Model:
     def __init__(self, now: int, store_size_max: int) -> None:
         self.state = Replicated()
