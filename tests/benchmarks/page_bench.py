@@ -129,6 +129,8 @@ def main() -> None:
         wait_idle(node.process.pid)
         command = [TESTS / "web/run", "--timing", f"https://{begin(world, node).address}"]
         subprocess.run(command + ([arguments.pictures.resolve()] if arguments.pictures else []), check=True)
+        status = pathlib.Path(f"/proc/{node.process.pid}/status").read_text()
+        print(f"private memory of the node: {int(status.split('RssAnon:')[1].split()[0]) >> 10} MiB")
 
 
 if __name__ == "__main__":
