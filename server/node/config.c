@@ -116,7 +116,7 @@ const struct config_row config_rows[] = {
     NUMBER(heartbeat_ms, "100", 10, 10000, "ms", "Interval between the leader's heartbeats."),
     NUMBER(join_timeout_s, "120", 5, 3600, "s",
            "Time in which an admitted node must fetch the data. After that it is removed."),
-    NUMBER(flush_delay_ms, "50", 0, 1000, "ms",
+    NUMBER(flush_delay_ms, "250", 0, 1000, "ms",
            "Longest time before applied entries are committed to LMDB. They are durable in the log "
            "before."),
     NUMBER(outbox_max, "0", 1000, 100000000, "records",

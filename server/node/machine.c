@@ -33,7 +33,7 @@ static const struct codec manifest_codec = CODEC(struct manifest, "manifest", ma
 
 /* Requests wait while the loop commits. For a while after a search, commits are more frequent, and so shorter. */
 #define SEARCHING_MS 1000U
-#define SEARCHING_FLUSHES 3U
+#define SEARCHING_DELAY_MS_MAX 16U
 
 static void on_flush_timer(uv_timer_t *timer)
 {
@@ -49,8 +49,9 @@ static void on_flush_timer(uv_timer_t *timer)
 static void flush_soon(struct daemon *daemon)
 {
     uint64_t delay_ms = daemon->config.flush_delay_ms;
-    if (uv_now(daemon->loop) < daemon->searched_at_ms + SEARCHING_MS) {
-        delay_ms /= SEARCHING_FLUSHES;
+    if (delay_ms > SEARCHING_DELAY_MS_MAX &&
+        uv_now(daemon->loop) < daemon->searched_at_ms + SEARCHING_MS) {
+        delay_ms = SEARCHING_DELAY_MS_MAX;
     }
     if (!uv_is_active((uv_handle_t *)&daemon->flush_timer)) {
         (void)uv_timer_start(&daemon->flush_timer, on_flush_timer, delay_ms, 0);

@@ -10,7 +10,7 @@
 /* A block that loses a record to anything but records_delete is stored plain again. */
 #define REWIND_MS 600000
 
-/* Half of the default flush_delay_ms: most records then reach LMDB's file compressed. */
+/* Well below the default flush_delay_ms: most records then reach LMDB's file compressed. */
 #define GATHER_MS 25
 
 struct status compressor_next(struct compressor *compressor, struct store *store,
