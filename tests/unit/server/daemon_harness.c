@@ -15,6 +15,7 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <uv.h>
 
 #include "base/clock.h"
 #include "base/fault.h"
@@ -80,6 +81,7 @@ static void run(const struct config *config, const char *folder)
     do {
         code = life_run(config, &next);
     } while (next.restart);
+    uv_library_shutdown(); /* As in musterd: its threads must end before OpenSSL does. */
     curl_global_cleanup();
     exit(code); /* Sanitizers look for leaks now. */
 }
