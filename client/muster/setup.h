@@ -43,6 +43,8 @@ struct setup {
     char token_address[128];
     /* By the node's own word; all zero if it does not answer. */
     struct rpc_cluster_status node;
+    /* It calls itself a member of the token's cluster, which has removed it or was restored without it. */
+    bool is_left_behind;
     /* The plan cannot see the cluster: this host has not joined it yet, or its node has data and does not answer. */
     bool is_blind;
     struct setup_cluster cluster;

@@ -42,8 +42,20 @@ bool setup_has_data(void)
 bool setup_is_joining(const struct setup *setup)
 {
     return setup->token.size > 0 &&
-           !(stands(setup, "member") &&
-             slice_equal(setup->node.cluster_id, slice_of(setup->token_cluster)));
+           (setup->is_left_behind || !stands(setup, "member") ||
+            !slice_equal(setup->node.cluster_id, slice_of(setup->token_cluster)));
+}
+
+/* The node asks the members that the token names. The check of a reset passes only if they deny its membership. */
+static void check_membership(struct setup *setup)
+{
+    const struct rpc_reset reset = {.check = true, .token = secret_slice(&setup->token)};
+    struct rpc_discarded discarded = {0};
+    struct connection_error error;
+    if (setup->token.size > 0 && !setup_is_joining(setup)) {
+        setup->is_left_behind =
+            !failed(cli_try(setup->cli, RPC_CLUSTER_RESET, &reset, &discarded, &error));
+    }
 }
 
 static struct status look_at_node(struct setup *setup)
@@ -91,6 +103,7 @@ int setup_look_at_host(struct setup *setup)
         setup->host = setup_address_find(setup, setup->token_address);
     }
     (void)!failed(look_at_node(setup)); /* It need not run yet. */
+    check_membership(setup);
     return 0;
 }
 
@@ -202,7 +215,11 @@ int setup_node(struct setup *setup)
     if (exit_code != 0 || setup->is_plan) {
         return exit_code;
     }
+    const bool is_join_planned = setup_is_joining(setup);
     status = await_node(setup);
+    if (!failed(status) && is_join_planned) {
+        check_membership(setup);
+    }
     return setup_result(setup, failed(status) ? status : check_serial(setup));
 }
 
