@@ -20,6 +20,7 @@
     "([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])"
 #define LIST(item) item "(," item ")*"
 #define HOST "[A-Za-z0-9][A-Za-z0-9._:-]*"
+#define ZONE "[A-Za-z0-9+-][A-Za-z0-9/_:+-]*"
 #define DAYS "forever|[1-9][0-9]{0,4}"
 
 static bool is_days(const char *text)
@@ -53,7 +54,7 @@ static const struct answer {
      "Gateways that send syslog, as HOST=SERIAL,HOST=SERIAL"},
     {CLI_SETUP_SYSLOG, SETUP_OFF "|" LIST("(tcp|udp):" PORT), NULL,
      "tcp:PORT or udp:PORT, several with commas, or off", "Ports for their syslog"},
-    {CLI_TIMEZONE, LIST("(" HOST "=)?[A-Za-z0-9+-][A-Za-z0-9/_:+-]*"), NULL,
+    {CLI_TIMEZONE, LIST("(" ZONE "|" HOST "=(" ZONE ")?)"), NULL,
      "a zone, such as Europe/Berlin or esa1=+09:00",
      "Their time zone, such as Europe/Berlin, if it is not this host's"},
     {CLI_SETUP_PAGE, SETUP_OFF "|" PORT, is_page_port, "a port above 1023, or off",
@@ -211,24 +212,30 @@ int setup_ask(struct setup *setup)
 
 /* ---- What is alike on all hosts ---- */
 
-/* The list with "HOST=SERIAL" in the place of that host, or at its end; "HOST=" takes the host out. */
-static struct slice put_gateway(struct setup *setup, struct slice list, struct slice gateway)
+/* The size of its "HOST="; 0 for the zone of all other hosts. */
+static size_t host_size_of(struct slice item)
 {
-    const char *text = gateway.data;
-    const size_t host_size = strcspn(text, "=") + 1;
+    const char *sign = memchr(item.data, '=', item.size);
+    return sign == NULL ? 0 : (size_t)(sign - (const char *)item.data) + 1;
+}
+
+/* The list with "HOST=VALUE" in the place of that host, or at its end; "HOST=" takes the host out. */
+static struct slice put_item(struct setup *setup, struct slice list, struct slice given)
+{
+    const size_t host_size = host_size_of(given);
     const char *result = "";
-    bool is_due = gateway.size > host_size;
+    bool is_due = given.size > host_size;
     struct slice item;
     while (setup_next_item(&list, &item)) {
-        if (item.size < host_size || strncasecmp(item.data, text, host_size) != 0) {
+        if (host_size_of(item) != host_size || strncasecmp(item.data, given.data, host_size) != 0) {
             result = setup_text(setup, "%s,%.*s", result, SLICE_ARG(item));
         } else if (is_due) {
-            result = setup_text(setup, "%s,%.*s", result, SLICE_ARG(gateway));
+            result = setup_text(setup, "%s,%.*s", result, SLICE_ARG(given));
             is_due = false;
         }
     }
     if (is_due) {
-        result = setup_text(setup, "%s,%.*s", result, SLICE_ARG(gateway));
+        result = setup_text(setup, "%s,%.*s", result, SLICE_ARG(given));
     }
     return slice_of(result + (result[0] == ','));
 }
@@ -238,9 +245,9 @@ static bool settle(struct setup *setup, const struct answer *answer, struct slic
 {
     struct slice given = cli_value(setup->cli, answer->option);
     struct slice item;
-    if (answer->option == CLI_SETUP_GATEWAY) {
+    if (answer->option == CLI_SETUP_GATEWAY || answer->option == CLI_TIMEZONE) {
         while (setup_next_item(&given, &item)) {
-            *value = put_gateway(setup, *value, item);
+            *value = put_item(setup, *value, item);
         }
     } else if (given.size > 0) {
         *value = given;

@@ -197,7 +197,7 @@ struct status setup_certificate_provide(struct setup *setup, const char *unit, b
                              : !is_foreign && needs_new_pair(setup, &present);
     if (differs && is_foreign) {
         setup_file_leave(setup, &present.certificate, "(the certificate of --page-certificate)",
-                         true);
+                         (struct slice){0}, true);
     }
     if (!differs || is_foreign) {
         return check_pair(&present);

@@ -68,7 +68,7 @@ static int check_zones(const struct setup *setup, struct slice gateways)
     struct slice item;
     struct slice name;
     while (setup_next_item(&zones, &item)) {
-        if (scan_until(&item, "=", &name) && !is_gateway(gateways, name)) {
+        if (scan_until(&item, "=", &name) && item.size > 0 && !is_gateway(gateways, name)) {
             return cli_usage(setup->cli,
                              "--timezone names %.*s, which is not a known gateway: correct it, or "
                              "add --gateway %.*s=SERIAL",
@@ -177,6 +177,12 @@ int setup_recovery_key(struct setup *setup)
     const char *first = named != NULL ? named : KEY_PATH_DEFAULT;
     if (slice_equal(setup->cluster.status.backup.key, slice_of("lasting")) ||
         is_being_upgraded(setup) || (named == NULL && setup->token.size > 0)) {
+        if (named != NULL && (setup->is_plan || setup->is_blind)) {
+            (void)fprintf(stderr,
+                          "note: setup writes only a cluster's first lasting key, so none to %s.\n"
+                          "For another, run `muster cluster recovery-key FILE`.\n",
+                          named);
+        }
         return 0;
     }
     /* A file that is there may be another cluster's key, or one that an interruption left invalid. */
@@ -205,15 +211,21 @@ bool setup_has_admin(const struct setup *setup)
     return false;
 }
 
-static bool needs_admin(const struct setup *setup)
+/* The user that --admin names; NULL if there is none. */
+static const struct rpc_operator *find_user(const struct setup *setup)
 {
     const struct rpc_operator *users = setup->cluster.users.items;
     for (size_t i = 0; i < setup->cluster.users.count; i++) {
         if (slice_equal(users[i].name, cli_value(setup->cli, CLI_SETUP_ADMIN))) {
-            return false;
+            return &users[i];
         }
     }
-    return cli_has(setup->cli, CLI_SETUP_ADMIN);
+    return NULL;
+}
+
+static bool needs_admin(const struct setup *setup)
+{
+    return cli_has(setup->cli, CLI_SETUP_ADMIN) && find_user(setup) == NULL;
 }
 
 /* The exit code; the password stays empty if the two differ. */
@@ -266,6 +278,14 @@ int setup_read_password(struct setup *setup)
 int setup_admin(struct setup *setup)
 {
     struct cli *cli = setup->cli;
+    const struct rpc_operator *user = find_user(setup);
+    if (user != NULL && !slice_equal(user->role, slice_of("admin"))) {
+        return setup_result(
+            setup,
+            fail(STATUS_REFUSED,
+                 "the user %s exists, and is not an administrator\nGive --admin another name.",
+                 cli->values[CLI_SETUP_ADMIN]));
+    }
     if (!needs_admin(setup) ||
         !setup_will(setup, "add the administrator %s", cli->values[CLI_SETUP_ADMIN])) {
         return 0;

@@ -122,12 +122,12 @@ const char *setup_file_value(struct setup *setup, const char *text, const char *
     return value;
 }
 
-/* Outside of comments. */
+/* Outside of comments. It may be a pair, such as HOST=SERIAL. */
 static bool has_word(const char *text, struct slice word)
 {
     for (const char *at = text; *at != '\0';) {
         const struct slice found = {at, strcspn(at, WORD_ENDS)};
-        if (slice_equal(found, word)) {
+        if (strncmp(at, word.data, word.size) == 0 && strcspn(at + word.size, WORD_ENDS) == 0) {
             return true;
         }
         at = *at == '#' ? next_line(at) : at + found.size + (found.size == 0);
@@ -147,6 +147,17 @@ static bool has_words(const char *text, const char *words)
     return true;
 }
 
+static bool has_outdated_item(const char *present, const char *wanted, struct slice former)
+{
+    struct slice item;
+    while (setup_next_item(&former, &item)) {
+        if (item.size > 0 && has_word(present, item) && !has_word(wanted, item)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void print_indented(FILE *out, const char *text)
 {
     for (const char *line = text; *line != '\0'; line = next_line(line)) {
@@ -155,9 +166,9 @@ static void print_indented(FILE *out, const char *text)
 }
 
 void setup_file_leave(struct setup *setup, const struct setup_file *file, const char *text,
-                      bool is_asked)
+                      struct slice former, bool is_asked)
 {
-    if (has_words(file->text, text)) {
+    if (has_words(file->text, text) && !has_outdated_item(file->text, text, former)) {
         return;
     }
     setup->has_ignored |= is_asked;
@@ -165,7 +176,7 @@ void setup_file_leave(struct setup *setup, const struct setup_file *file, const 
         (void)fflush(stdout);
         (void)fprintf(stderr, "%s: somebody wrote %s, so it stays. Setup would have written:\n",
                       is_asked ? "warning" : "note", file->path);
-        print_indented(stderr, text);
+        print_indented(stderr, text[0] != '\0' ? text : "(nothing)");
     }
 }
 

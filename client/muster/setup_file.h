@@ -34,9 +34,10 @@ MUST_USE struct status setup_file_write(struct setup *setup, const char *path, c
 /* The last value of `name` in a text of the form name = "value"; NULL if there is none. */
 const char *setup_file_value(struct setup *setup, const char *text, const char *name);
 
-/* Say that a foreign file stays, if it lacks words of `text`. `is_asked`: an option was to go there. */
+/* Say that a foreign file stays, if it lacks words of `text`, or has an item of the list `former` that `text`
+ * lacks. `is_asked`: an option was to go there. */
 void setup_file_leave(struct setup *setup, const struct setup_file *file, const char *text,
-                      bool is_asked);
+                      struct slice former, bool is_asked);
 
 /* In the plan, or if the plan could not tell: show a text that is written. */
 void setup_file_show(const struct setup *setup, const char *text);

@@ -59,10 +59,13 @@ static int check_with_feed(struct setup *setup, const char *options)
 int setup_syslog(struct setup *setup)
 {
     const struct cli *cli = setup->cli;
+    const struct rpc_setup *stored = &setup->cluster.stored;
     struct rpc_setup wanted;
     struct setup_unit unit = {
         .name = "muster-syslog@mail",
         .path = SETUP_FOLDER "/syslog-mail.conf",
+        .former = slice_of(setup_text(setup, "%.*s,%.*s,%.*s", SLICE_ARG(stored->syslog),
+                                      SLICE_ARG(stored->gateways), SLICE_ARG(stored->timezone))),
         .is_asked = cli_has(cli, CLI_SETUP_SYSLOG) || cli_has(cli, CLI_SETUP_GATEWAY) ||
                     cli_has(cli, CLI_TIMEZONE),
     };
@@ -161,6 +164,7 @@ int setup_notices(struct setup *setup)
     struct rpc_setup wanted;
     struct setup_unit unit = {.name = "muster-notify",
                               .path = SETUP_FOLDER "/notify.conf",
+                              .former = setup->cluster.stored.notify,
                               .is_asked = cli_has(setup->cli, CLI_SETUP_NOTIFY)};
     const int exit_code = setup_shared(setup, &wanted);
     if (exit_code == 0 && wanted.notify.size > 0 && !is_off(wanted.notify)) {

@@ -129,7 +129,7 @@ int setup_unit_provide(struct setup *setup, const struct setup_unit *unit)
         return setup_result(setup, status);
     }
     if (file.origin == SETUP_FOREIGN) {
-        setup_file_leave(setup, &file, text, unit->is_asked);
+        setup_file_leave(setup, &file, text, unit->former, unit->is_asked);
     } else if (strcmp(file.text, text) != 0) {
         status = renew_file(setup, unit, &file, is_running);
         is_running = false;
@@ -146,7 +146,7 @@ int setup_unit_withdraw(struct setup *setup, const struct setup_unit *unit)
     struct status status = setup_file_read(setup, unit->path, &file);
     if (!failed(status) && file.origin == SETUP_FOREIGN && unit->is_asked) {
         setup_file_leave(setup, &file, setup_text(setup, "(nothing, and disabled %s)", unit->name),
-                         true);
+                         unit->former, true);
     }
     if (failed(status) || file.origin != SETUP_OURS) {
         return setup_result(setup, status);

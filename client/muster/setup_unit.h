@@ -17,6 +17,8 @@ struct setup_unit {
     const char *path;
     /* NULL: it is to have no such file. */
     const char *text;
+    /* The answers for the file that the cluster kept before this run, with commas. */
+    struct slice former;
     /* An option of this run belongs into the file. */
     bool is_asked;
     /* The plan has stopped it for another file. */

@@ -149,6 +149,33 @@ def changes(first: Host, second: Host) -> None:
     check_ready(first)
 
 
+def left_behind(first: Host, host: Host) -> None:
+    """It was removed while it was down, and still calls itself a member."""
+    host.run("systemctl stop musterd")
+    first.run(f"muster cluster remove {host.name} --force --yes --timeout 60")
+    contains(host.run("muster setup --join - --yes", token_of(first)), "This node is a member of hq")
+
+
+def zones(host: Host) -> None:
+    """A change for one gateway leaves the zones of the others."""
+    for options, wanted in (("Europe/Berlin", "Europe/Berlin"), ("esa2=+09:00", "Europe/Berlin --timezone esa2=+09:00"),
+                            ("UTC", "UTC --timezone esa2=+09:00"), ("esa2=", "UTC")):
+        host.run(f"muster setup --timezone {options} --yes")
+        contains(lines_of(host, "syslog-mail.conf")[0], f"tcp:514 --timezone {wanted} --serial")
+
+
+def without_effect(host: Host) -> None:
+    """Setup says when it does not do what an option asks."""
+    host.run("for name in syslog-mail notify; do echo '# mine' >>/etc/muster/$name.conf; done")
+    host.run("muster user add bob viewer --directory /root")
+    for options, code, words in (("--gateway esa1=SERIAL-3,esa3=SERIAL-1 --check", 0, "warning: somebody wrote"),
+                                 ("--gateway esa3=", WARNED, "syslog-mail.conf, so it stays"),
+                                 ("--notify off", WARNED, "notify.conf, so it stays"),
+                                 ("--recovery-key /root/second", 0, "none to /root/second"),
+                                 ("--admin bob", REFUSED, "not an administrator")):
+        contains(host.run(f"muster setup {options} --yes", expect=code), words)
+
+
 def own_certificate(host: Host) -> None:
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
                     "-days", "50", "-subj", "/CN=page.example", "-addext", "subjectAltName=DNS:page.example",
@@ -201,6 +228,7 @@ def main() -> None:
             "abcde", ("mx1", "mx2", "mx3", "mx3", "lab1")))
         refusals(first)
         interrupted(first)
+        zones(first)
         joins(first, second, "muster setup --join - --yes")
         contains(third.run("muster setup --join - --yes --host 127.0.0.1", token_of(first), expect=REFUSED),
                  "at 127.0.0.1, add --host")
@@ -215,6 +243,8 @@ def main() -> None:
         check_equal("found", find_on_page(f"{spare.address}:8443", "ann", PASSWORD, "first@example.org"),
                     [("SERIAL-1", 1)])
         own_certificate(spare)
+        left_behind(first, spare)
+        without_effect(first)
         at_a_terminal(single)
         moves(single)
         print("setup_test: passed")
