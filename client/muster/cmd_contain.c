@@ -153,9 +153,9 @@ static struct item choose_block(struct cli *cli, const struct rpc_wave_block *bl
 static const char *explain_guess(const struct rpc_held_copy *copy, bool is_chosen)
 {
     if (copy->unlike) {
-        return is_chosen ? "a guess: it has another sender or subject, and may be unrelated"
-                         : "it has another sender or subject, and may be unrelated; --guessed "
-                           "includes it";
+        return is_chosen ? "a guess: its sender, subject or content differs, so it may be unrelated"
+                         : "its sender, subject or content differs, so it may be unrelated; "
+                           "--guessed includes it";
     }
     return is_chosen ? "a guess: it only looks the same"
                      : "one there looks the same; --guessed includes it";

@@ -15,7 +15,7 @@ struct candidate {
     struct wave_member *member;
     struct slice traits[TRAIT_COUNT];
     bool is_named;
-    /* Only in a wave that rests on a subject. A gateway need not log the link of each copy. */
+    /* A named link or file. Only in a wave that rests on a subject. */
     bool has_bait;
     /* The messages with its sender, plus those with its subject. */
     size_t shared_count;
@@ -128,6 +128,19 @@ static bool has_named_link(struct codec_list observables, const struct wave_memb
     return false;
 }
 
+static bool has_bait(struct codec_list observables, const struct wave_member *member)
+{
+    const struct observable *all = observables.items;
+    const struct slice *files = member->files.items;
+    bool found = has_named_link(observables, member);
+    for (size_t file = 0; !found && file < member->files.count; file++) {
+        for (size_t i = 0; i < observables.count; i++) {
+            found |= slice_equal(all[i].value, files[file]);
+        }
+    }
+    return found;
+}
+
 /* Observables also name other members' links that were clicked, so only those of the model count. */
 static void mark_by_content(struct report *report, struct wave_reading *reading,
                             const struct wave_member *model, struct codec_list observables)
@@ -166,12 +179,11 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
     }
     for (size_t i = 0; i < count; i++) {
         struct wave_member *member = &reading->members[i];
-        all[i] =
-            (struct candidate){.member = member,
-                               .traits = {member->message.sender, member->message.subject},
-                               .is_named = is_named(observables, member->message.sender) ||
-                                           is_named(observables, member->from),
-                               .has_bait = is_by_content && has_named_link(observables, member)};
+        all[i] = (struct candidate){.member = member,
+                                    .traits = {member->message.sender, member->message.subject},
+                                    .is_named = is_named(observables, member->message.sender) ||
+                                                is_named(observables, member->from),
+                                    .has_bait = is_by_content && has_bait(observables, member)};
     }
     count_shared(all, count, TRAIT_SENDER);
     count_shared(all, count, TRAIT_SUBJECT);
@@ -179,6 +191,9 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
                                                slice_cut(subject, WAVE_TEXT_SIZE_MAX));
     if (is_by_content && model != NULL) {
         mark_by_content(report, reading, model->member, observables);
+        for (size_t i = 0; model->has_bait && i < count; i++) {
+            all[i].member->is_unlike |= !all[i].has_bait && !all[i].is_named;
+        }
         return;
     }
     for (size_t i = 0; i < count; i++) {

@@ -8,7 +8,8 @@
  *
  * A search for the words of the reported subject also finds the sender's honest mail with a longer subject,
  * and that of other people at a mail provider. In such a wave a message needs two of the model's sender,
- * its subject, and one of its named links.
+ * its subject, and one of its named links. The honest mail of a hijacked thread has both sender and
+ * subject. So if the model has a named link or file, a message needs one, too, unless its sender is named.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -100,17 +100,18 @@ static void ignore_other_hosts(struct walk *walk, const struct message_record *r
 
 /* ---- Messages ---- */
 
-static struct codec_list links_of(struct walk *walk, const struct message_record *record)
+static struct codec_list values_of(struct walk *walk, const struct message_record *record,
+                                   const char *type)
 {
     const struct record_observable *all = record->observables.items;
-    struct slice *links = allocate(walk, record->observables.count, sizeof *links);
+    struct slice *values = allocate(walk, record->observables.count, sizeof *values);
     size_t count = 0;
-    for (size_t i = 0; links != NULL && i < record->observables.count; i++) {
-        if (slice_equal(all[i].type, slice_of("url"))) {
-            links[count++] = keep(walk, all[i].value, RECORD_KEY_SIZE_MAX);
+    for (size_t i = 0; values != NULL && i < record->observables.count; i++) {
+        if (slice_equal(all[i].type, slice_of(type))) {
+            values[count++] = keep(walk, all[i].value, RECORD_KEY_SIZE_MAX);
         }
     }
-    return (struct codec_list){links, count};
+    return (struct codec_list){values, count};
 }
 
 /* A result that has a cause leaves the response out. */
@@ -176,7 +177,8 @@ static void add_member(struct walk *walk, const struct message_story *story)
                     .disposition = keep(walk, record->disposition, RECORD_WORD_SIZE_MAX)},
         .last_ms = record->last_ms,
         .from = keep(walk, affected_address_in(record->from), WAVE_TEXT_SIZE_MAX),
-        .links = links_of(walk, record),
+        .links = values_of(walk, record, "url"),
+        .files = values_of(walk, record, "sha256"),
         .holds = holds_of(walk, record),
         .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
     };

@@ -21,6 +21,8 @@ struct wave_member {
     struct slice from;
     /* Texts. */
     struct codec_list links;
+    /* Texts: the SHA-256 of its files. */
+    struct codec_list files;
     /* Of struct record_result: those that are quarantined, with the response as it was logged. */
     struct codec_list holds;
     bool is_outgoing;

@@ -237,14 +237,19 @@ class Test:
                    *[("desk@inn.example", icon, "Receipt")] * 2],
             7300: [("crook@provider.example", bait, "Question"), ("mate@provider.example", bait, "Question"),
                    *[(customer, known, "Question")] * 2],
-            # Here all are copies, but the first and last lack the link.
+            # Here all are copies, but the first and last lack the link, so the last looks like 7503.
             7400: [(abused, known, "Scan"), ("x@far.example", scan, "Scan"), (abused, scan, "Scan"),
-                   (abused, known, "Scan")]}
+                   (abused, known, "Scan")],
+            # The bait, a link or a file, comes in a real thread.
+            7500: [(abused, "https://thread.example/", "RE: Order")] * 2 + [(abused, known, "RE: Order")] * 2,
+            7600: [(abused, known, "RE: Quote")] * 4}
         self.feed("MX2", lines(7001, "old", DELIVERED, abused, known, "Hello")
                   + lines(7002, "old", DELIVERED, customer, known, "Hello"), START_S - 2 * 86400)
         states = []
         for first, wave in waves.items():
             ends = [f"MID {first} Message-ID '<{first}@mail.example>'\n{DELIVERED}", HELD, DELIVERED, HELD, HELD]
+            if first == 7600:
+                ends[:2] = [f"MID {{mid}} SHA {'Ab' * 32} filename a.js queued for analysis\n{end}" for end in ends[:2]]
             self.feed("MX2", "".join(lines(first + n, "ned", ends[n], *mail) for n, mail in enumerate(wave)))
             self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
                                         for mid, (sender, _, subject) in enumerate(wave, first)])
@@ -254,8 +259,8 @@ class Test:
                             f"Subject: {subject}\n\n{link}\n")
             _, out, _ = self.world.muster(self.node, "-o", "json", "triage", str(file), "--contain", "--check")
             states += [(one["mid"], one["state"]) for one in json.loads(out)["plan"]["copies"]]
-        check_equal("the copies", dict(states), dict.fromkeys((7101, 7201, 7301, 7401, 7403), "found")
-                    | dict.fromkeys((7103, 7104, 7203, 7204, 7303), "guessed"))
+        check_equal("the copies", dict(states), dict.fromkeys((7101, 7201, 7301, 7401, 7501, 7601), "found")
+                    | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603), "guessed"))
 
     def click_before_the_mail(self) -> None:
         """The proxy's clock is behind, and it has logged nothing since."""

@@ -1472,8 +1472,8 @@ export const sentences = {
     '内容が一致するだけの {n} 件も含める（推測）',
   ],
   contain_unlike: [
-    'Include {n} with another sender or subject (a guess)',
-    '送信者か件名が異なる {n} 件も含める（推測）',
+    'Include {n} whose sender, subject or content differs (a guess)',
+    '送信者、件名、内容のいずれかが異なる {n} 件も含める（推測）',
   ],
   contain_outgoing: [
     'It sent outgoing mail, so it may be your own.',
