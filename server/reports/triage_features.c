@@ -362,11 +362,20 @@ static bool is_of_outgoing_domain(const struct triage_features *features, struct
            triage_is_own(address, &(struct codec_list){.items = &sender, .count = 1});
 }
 
+static bool is_tagged(struct slice address)
+{
+    return triage_strip_tag(address).size < address.size;
+}
+
 static void add_sender(struct triage_features *features, struct slice address)
 {
     struct candidate sender = candidate_of(features->report, FEATURE_SENDER, address);
     struct candidate domain =
         candidate_of(features->report, FEATURE_SENDER_DOMAIN, after(address, '@'));
+    /* No search finds an address under its earlier tags. */
+    if (is_tagged(address)) {
+        sender.earlier = domain.earlier;
+    }
     if (!judge_new(features, &sender)) {
         return;
     }
@@ -522,7 +531,7 @@ static void add_sender_subject(struct triage_features *features, struct slice se
     struct report *report = features->report;
     struct slice by_sender = criterion(report, "sender", sender);
     const struct rpc_triage_feature *known = find_feature(features, by_sender);
-    if (known != NULL && known->used) {
+    if (known != NULL && (known->used || is_tagged(sender))) {
         sender = after(sender, '@');
         by_sender = criterion(report, kinds[FEATURE_SENDER_DOMAIN].key, sender);
         known = find_feature(features, by_sender);
@@ -556,7 +565,7 @@ void triage_features_find(struct triage_features *features)
     const struct slice from = address_of(report, record->from, mail->from);
     report->end_at_ms -= PEOPLE_MS;
     add_sender(features, sender);
-    if (!slice_equal(from, sender)) {
+    if (!slice_equal(triage_strip_tag(from), triage_strip_tag(sender))) {
         add_header(features, FEATURE_FROM, from);
     }
     add_header(features, FEATURE_REPLY_TO, address_of(report, record->reply_to, mail->reply_to));

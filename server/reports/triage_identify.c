@@ -52,6 +52,25 @@ uint64_t triage_time_of(const struct rpc_reported_mail *mail)
     return mail->received_at_ms != 0 ? mail->received_at_ms : mail->sent_at_ms;
 }
 
+struct slice triage_strip_tag(struct slice address)
+{
+    /* What stands before and after the tag: in draft-levine-smtp-batv, and in two vendors' forms. */
+    static const char *const marks[][2] = {{"prvs=", "="}, {"msprvs1=", "="}, {"btv1==", "=="}};
+    const char *text = address.data;
+    for (size_t i = 0; i < COUNT(marks); i++) {
+        const size_t at = strlen(marks[i][0]);
+        if (address.size <= at || memcmp(text, marks[i][0], at) != 0) {
+            continue;
+        }
+        const char *end = memmem(text + at, address.size - at, marks[i][1], strlen(marks[i][1]));
+        if (end != NULL) {
+            end += strlen(marks[i][1]);
+            return (struct slice){end, address.size - (size_t)(end - text)};
+        }
+    }
+    return address;
+}
+
 static uint64_t distance(uint64_t one_ms, uint64_t other_ms)
 {
     return one_ms > other_ms ? one_ms - other_ms : other_ms - one_ms;

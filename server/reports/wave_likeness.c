@@ -7,6 +7,8 @@
 
 #include <stdlib.h>
 
+#include "affected_links.h"
+#include "triage_identify.h"
 #include "wave_blocks.h"
 
 enum trait { TRAIT_SENDER, TRAIT_SUBJECT, TRAIT_COUNT };
@@ -15,13 +17,29 @@ struct candidate {
     struct wave_member *member;
     struct slice traits[TRAIT_COUNT];
     bool is_named;
-    /* A named link or file. Only in a wave that rests on a subject. */
-    bool has_bait;
     /* The messages with its sender, plus those with its subject. */
     size_t shared_count;
 };
 
-static bool is_named(struct codec_list observables, struct slice address)
+static bool asks_for_address(const struct search_terms *search, struct slice address)
+{
+    bool found = false;
+    for (size_t i = 0; i < search->count; i++) {
+        const struct search_term *term = &search->items[i];
+        for (size_t choice = 0; !term->excludes && choice < term->count; choice++) {
+            char buffer[RECORD_KEY_SIZE_MAX + 1];
+            struct slice text = term->choices[choice].text;
+            found |= record_key_normalise(RECORD_KEY_SENDER, text, buffer, &text) &&
+                     slice_equal(text, address);
+        }
+    }
+    return found;
+}
+
+/* A triage's search can have a familiar sender, and its observables a familiar Reply-To. So both must
+ * name the address. */
+static bool is_named(const struct search_terms *search, struct codec_list observables,
+                     struct slice address)
 {
     const struct observable *all = observables.items;
     char buffer[RECORD_KEY_SIZE_MAX + 1];
@@ -30,10 +48,26 @@ static bool is_named(struct codec_list observables, struct slice address)
     }
     for (size_t i = 0; i < observables.count; i++) {
         if (slice_equal(all[i].type, slice_of("email")) && slice_equal(all[i].value, address)) {
-            return true;
+            return asks_for_address(search, address);
         }
     }
     return false;
+}
+
+/* The form in which senders are compared. */
+static struct slice normalise_sender(struct report *report, struct slice sender)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice key;
+    if (!record_key_normalise(RECORD_KEY_SENDER, sender, buffer, &key)) {
+        return sender;
+    }
+    key = arena_copy(&report->arena, key);
+    if (key.data == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "read a wave");
+        return sender;
+    }
+    return triage_strip_tag(key);
 }
 
 /* Two messages without a subject do not share one. */
@@ -80,7 +114,7 @@ static bool is_better(const struct candidate *one, const struct candidate *best)
     if (one->is_named != best->is_named) {
         return one->is_named;
     }
-    return one->has_bait != best->has_bait ? one->has_bait : one->shared_count > best->shared_count;
+    return one->shared_count > best->shared_count;
 }
 
 /* NULL if there is none. */
@@ -117,52 +151,65 @@ static bool asks_for_subject(const struct search_terms *search)
     return found;
 }
 
-static bool has_named_link(struct codec_list observables, const struct wave_member *member)
+/* Whether the criterion names one of the member's links or files. */
+static bool has_content(const struct wave_member *member, struct search_choice choice)
 {
-    const struct slice *links = member->links.items;
-    for (size_t i = 0; i < member->links.count; i++) {
-        if (wave_link_is_named(observables, links[i])) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool has_bait(struct codec_list observables, const struct wave_member *member)
-{
-    const struct observable *all = observables.items;
     const struct slice *files = member->files.items;
-    bool found = has_named_link(observables, member);
-    for (size_t file = 0; !found && file < member->files.count; file++) {
-        for (size_t i = 0; i < observables.count; i++) {
-            found |= slice_equal(all[i].value, files[file]);
-        }
+    const struct slice *links = member->links.items;
+    char buffers[2][RECORD_KEY_SIZE_MAX + 1];
+    struct observable named = {.type = slice_of(choice.kind == RECORD_KEY_URL ? "url" : "domain")};
+    const bool is_link = choice.kind == RECORD_KEY_URL || choice.kind == RECORD_KEY_DOMAIN ||
+                         choice.kind == RECORD_KEY_PARENT_DOMAIN || choice.kind == RECORD_KEY_IP;
+    bool found = false;
+    if (!record_key_normalise(choice.kind, choice.text, buffers[0], &named.value)) {
+        return false;
+    }
+    for (size_t i = 0; !found && i < member->files.count; i++) {
+        found = slice_equal(files[i], named.value);
+    }
+    for (size_t i = 0; is_link && !found && i < member->links.count; i++) {
+        const struct slice link = affected_link_target(links[i], buffers[1]);
+        found = slice_equal(record_url_host(link), named.value) ||
+                wave_link_is_named((struct codec_list){&named, 1}, link);
     }
     return found;
 }
 
-/* Observables also name other members' links that were clicked, so only those of the model count. */
-static void mark_by_content(struct report *report, struct wave_reading *reading,
-                            const struct wave_member *model, struct codec_list observables)
+/* Whether it may be the reported mail itself. */
+static bool equals(const struct candidate *one, const struct candidate *model)
 {
-    struct observable *all = observables.items;
-    struct observable *baits = arena_alloc(&report->arena, observables.count, sizeof *baits);
-    size_t count = 0;
-    if (baits == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "read a wave");
-        return;
+    return slice_equal(one->traits[TRAIT_SENDER], model->traits[TRAIT_SENDER]) &&
+           slice_equal(one->traits[TRAIT_SUBJECT], model->traits[TRAIT_SUBJECT]);
+}
+
+/* If the reported mail has this link or file, mark the messages without it and return true. */
+static bool require_content(const struct candidate *all, size_t count,
+                            const struct candidate *model, struct search_choice choice)
+{
+    bool is_required = false;
+    for (size_t i = 0; i < count && !is_required; i++) {
+        is_required = equals(&all[i], model) && has_content(all[i].member, choice);
     }
-    for (size_t i = 0; i < observables.count; i++) {
-        if (has_named_link((struct codec_list){&all[i], 1}, model)) {
-            baits[count++] = all[i];
+    for (size_t i = 0; i < count && is_required; i++) {
+        struct wave_member *member = all[i].member;
+        member->is_unlike = member->is_unlike || !has_content(member, choice);
+    }
+    return is_required;
+}
+
+/* The search decides what tells, because observables also name other members' clicked links. */
+static void mark_by_content(const struct candidate *all, size_t count,
+                            const struct candidate *model, const struct search_terms *search)
+{
+    bool has_bait = false;
+    for (size_t i = 0; i < search->count; i++) {
+        const struct search_term *term = &search->items[i];
+        for (size_t choice = 0; !term->excludes && choice < term->count; choice++) {
+            has_bait |= require_content(all, count, model, term->choices[choice]);
         }
     }
-    for (size_t i = 0; i < reading->member_count; i++) {
-        struct wave_member *member = &reading->members[i];
-        const int agreements = slice_equal(member->message.sender, model->message.sender) +
-                               shares(member->message.subject, model->message.subject) +
-                               has_named_link((struct codec_list){baits, count}, member);
-        member->is_unlike = agreements < 2;
+    for (size_t i = 0; i < count && !has_bait; i++) {
+        all[i].member->is_unlike |= !equals(&all[i], model);
     }
 }
 
@@ -171,7 +218,7 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
                         struct slice subject, struct codec_list observables)
 {
     const size_t count = reading->member_count;
-    const bool is_by_content = subject.size > 0 && asks_for_subject(search);
+    const bool is_by_subject = subject.size > 0 && asks_for_subject(search);
     struct candidate *all = arena_alloc(&report->arena, count, sizeof *all);
     if (all == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "read a wave");
@@ -179,25 +226,24 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
     }
     for (size_t i = 0; i < count; i++) {
         struct wave_member *member = &reading->members[i];
-        all[i] = (struct candidate){.member = member,
-                                    .traits = {member->message.sender, member->message.subject},
-                                    .is_named = is_named(observables, member->message.sender) ||
-                                                is_named(observables, member->from),
-                                    .has_bait = is_by_content && has_bait(observables, member)};
+        all[i] = (struct candidate){
+            .member = member,
+            .traits = {normalise_sender(report, member->message.sender), member->message.subject},
+            .is_named = is_named(search, observables, member->message.sender) ||
+                        is_named(search, observables, member->from)};
     }
     count_shared(all, count, TRAIT_SENDER);
     count_shared(all, count, TRAIT_SUBJECT);
-    const struct candidate *model = find_model(all, count, slice_cut(sender, WAVE_TEXT_SIZE_MAX),
-                                               slice_cut(subject, WAVE_TEXT_SIZE_MAX));
-    if (is_by_content && model != NULL) {
-        mark_by_content(report, reading, model->member, observables);
-        for (size_t i = 0; model->has_bait && i < count; i++) {
-            all[i].member->is_unlike |= !all[i].has_bait && !all[i].is_named;
-        }
-        return;
-    }
+    sender = normalise_sender(report, slice_cut(sender, WAVE_TEXT_SIZE_MAX));
+    const struct candidate *model =
+        find_model(all, count, sender, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
     for (size_t i = 0; i < count; i++) {
-        all[i].member->is_unlike =
-            is_by_content || (!all[i].is_named && (model == NULL || !resembles(&all[i], model)));
+        all[i].member->is_unlike = model == NULL || !resembles(&all[i], model);
+    }
+    if (model != NULL && (sender.size > 0 || subject.size > 0)) {
+        mark_by_content(all, count, model, search);
+    }
+    for (size_t i = 0; i < count && !is_by_subject; i++) {
+        all[i].member->is_unlike &= !all[i].is_named;
     }
 }

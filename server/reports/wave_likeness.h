@@ -4,12 +4,12 @@
  *
  * The model is the reported mail, known by its envelope sender and subject. Without one, it is the message
  * that shares either with most others, if these are more than half of the wave. A message is unlike
- * if it shares neither with the model, and no observable names its sender or From address.
+ * if it shares neither with the model.
  *
- * A search for the words of the reported subject also finds the sender's honest mail with a longer subject,
- * and that of other people at a mail provider. In such a wave a message needs two of the model's sender,
- * its subject, and one of its named links. The honest mail of a hijacked thread has both sender and
- * subject. So if the model has a named link or file, a message needs one, too, unless its sender is named.
+ * Any of the reported mail's telling links and files may be the bait, and the others a signature that honest
+ * mail has, too. So a message needs them all. If the logs show none, it needs both sender and subject.
+ *
+ * Mail of a named sender or From address is never unlike, unless the search asks for a subject's words.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -32,11 +32,13 @@ def contains(text: str, *parts: str) -> None:
 
 
 def lines(mid: int, name: str, end: str, sender: str = SENDER, link: str = LINK, subject: str = SUBJECT) -> str:
+    urls = "\n".join(f"MID {mid} URL {one} has reputation 0.0 matched Condition: URL Reputation Rule"
+                     for one in link.split(" "))
     return f"""Start MID {mid} ICID {mid}
 MID {mid} ICID {mid} From: <{sender}>
 MID {mid} ICID {mid} RID 0 To: <{name}@corp.example>
 MID {mid} Subject '{subject}'
-MID {mid} URL {link} has reputation 0.0 matched Condition: URL Reputation Rule
+{urls}
 {end.format(mid=mid)}
 Message finished MID {mid} done
 """
@@ -203,12 +205,13 @@ class Test:
         check_equal("senders that are named", guessed("sender:b@bait.example or sender:news@bank.example"), [])
         by_words = "sender:a@bait.example subject:pay"
         for named, expected in (({}, [72]), ({"url": own}, [72]), ({"email": "a@bait.example"}, [72]),
-                                ({"url": bait}, [])):
+                                ({"url": bait}, [72])):
             observables = [{"type": kind, "value": value} for kind, value in named.items()]
             check_equal(f"the sender's mail with the subject's words, in a case with {named}",
                         guessed(by_words, subject="Pay now", observables=observables), expected)
             check_equal(f"the same, if no message has the reported subject ({named})",
                         guessed(by_words, subject="Pay", observables=observables), [70, 72])
+        check_equal("the same, with the link in the search", guessed(f"{by_words} url:{bait}", subject="Pay now"), [])
         contains(self.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE),
                  'from <news@bank.example> with the subject "Your statement":\n  leave   MID 73 ',
                  'from <a@bait.example> with the subject "Pay now":\n  delete  MID 70 ')
@@ -229,6 +232,7 @@ class Test:
     def reported_sender(self) -> None:
         """A subject does not tell whose mail was reported: there may be none, or strangers may have it, too."""
         logo, icon, bait, scan, known = map("https://{}.example/".format, ("logo", "icon", "lure", "scan", "good"))
+        sign, foot, own = map("https://{}.example/".format, ("sign", "foot", "own"))
         abused, customer = "bob@partner.example", "customer@provider.example"
         # Each has the reported mail, a copy of it, and then honest mail.
         waves = {
@@ -242,7 +246,17 @@ class Test:
                    (abused, known, "Scan")],
             # The bait, a link or a file, comes in a real thread.
             7500: [(abused, "https://thread.example/", "RE: Order")] * 2 + [(abused, known, "RE: Order")] * 2,
-            7600: [(abused, known, "RE: Quote")] * 4}
+            7600: [(abused, known, "RE: Quote")] * 4,
+            # Tags and capitals make no other sender, so 7703 is not even in the wave.
+            7700: [(f"prvs=0123abcdef={abused}", known, "Debt"), (f"prvs=0124fedcba={abused}", known, "Debt"),
+                   *[(f"prvs=0123abcdef={abused}", known, "Contract")] * 2],
+            7800: [(abused.title(), known, "Loan"), (abused, known, "Loan")],
+            # Honest mail has the new signature or footer without the bait, or a clicked link of its own.
+            7900: [(abused, f"http://192.0.2.79/a {sign}", "Fax")] * 2 + [(abused, sign, "Terms")] * 2,
+            8000: [("x@fake.example", f"https://fake.example/ {foot}", "Bill")] * 2
+            + [("news@foot.example", foot, "Bill")] * 2,
+            8100: [(abused, "https://hook.example/", "RE: Plan")] * 2 + [(abused, own, "RE: Plan")] * 2}
+        self.feed("WEB", request(own, "ned"))
         self.feed("MX2", lines(7001, "old", DELIVERED, abused, known, "Hello")
                   + lines(7002, "old", DELIVERED, customer, known, "Hello"), START_S - 2 * 86400)
         states = []
@@ -259,8 +273,9 @@ class Test:
                             f"Subject: {subject}\n\n{link}\n")
             _, out, _ = self.world.muster(self.node, "-o", "json", "triage", str(file), "--contain", "--check")
             states += [(one["mid"], one["state"]) for one in json.loads(out)["plan"]["copies"]]
-        check_equal("the copies", dict(states), dict.fromkeys((7101, 7201, 7301, 7401, 7501, 7601), "found")
-                    | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603), "guessed"))
+        check_equal("the copies", dict(states),
+                    dict.fromkeys((7101, 7201, 7301, 7401, 7501, 7601, 7701, 7801, 7901, 8001, 8101), "found")
+                    | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 8003, 8103), "guessed"))
 
     def click_before_the_mail(self) -> None:
         """The proxy's clock is behind, and it has logged nothing since."""
