@@ -14,7 +14,8 @@
 #include "base/hex.h"
 
 #define UTF8_SIZE_MAX 4
-#define ENCODED_SIZE_MIN 8 /* "a@b.cd" in base64. */
+#define ENCODED_SIZE_MIN 8     /* "a@b.cd" in base64. */
+#define LOCAL_PART_SIZE_MAX 64 /* RFC 5321. */
 #define MASK "..."
 /* A shorter subject, such as "spam", stands in texts by chance, and masking it there would reveal it. */
 #define QUOTED_SUBJECT_SIZE_MIN 8
@@ -227,6 +228,32 @@ static bool begins_value(struct slice text, size_t at)
     return found;
 }
 
+static bool is_local_part_byte(char byte)
+{
+    return is_name_byte(byte) || byte == '+' || byte == '=';
+}
+
+/* A return address that has another address before its "@" (VERP): "b-ann=example.org-7@list.example". */
+static size_t return_address_at(struct slice text, size_t at)
+{
+    const size_t sign = at + run_at(text, at, is_name_byte).size;
+    const size_t size = sign > at ? byte_at(text, sign, '=') + byte_at(text, sign, '@') : 0;
+    if (size == 0) {
+        return 0;
+    }
+    const struct slice domain = word_at(text, sign + size, is_name_byte);
+    if (memchr(domain.data, '.', domain.size) == NULL) {
+        return 0;
+    }
+    const size_t tag = sign + size + domain.size;
+    const struct slice rest = {(const char *)text.data + tag, text.size - tag};
+    const size_t end =
+        tag + word_at(slice_cut(rest, LOCAL_PART_SIZE_MAX), 0, is_local_part_byte).size;
+    return has_at(text, end, slice_of("@"))
+               ? end + 1 + word_at(text, end + 1, is_name_byte).size - at
+               : 0;
+}
+
 /* "=" stands in every query, so it counts only in a value: "?u=ann=example.org". */
 static size_t any_address_at(struct slice text, size_t at)
 {
@@ -377,7 +404,10 @@ static size_t some_recipient_at(const struct message_record *record, bool takes_
         return 0;
     }
     size_t size = record != NULL ? listed_recipient_at(record, text, at) : 0;
-    size = size == 0 && takes_any ? any_address_at(text, at) : size;
+    if (size == 0 && takes_any) {
+        size = return_address_at(text, at);
+        size = size > 0 ? size : any_address_at(text, at);
+    }
     return size > 0 ? size : encoded_recipient_at(record, takes_any, text, at);
 }
 
@@ -386,10 +416,24 @@ static size_t recipient_at(const struct withheld *withheld, struct slice text, s
     return some_recipient_at(withheld->record, !lists_all_recipients(withheld->record), text, at);
 }
 
-static bool has_listed_recipient(const struct message_record *record, struct slice value)
+/* BATV signs the sender's own address: "prvs=TAG=ann.lee@example.org". */
+static size_t batv_prefix_size(struct slice address)
 {
-    for (size_t at = 0; at < value.size && record != NULL; at++) {
-        if (some_recipient_at(record, false, value, at) > 0) {
+    const struct slice mark = slice_of("prvs=");
+    return has_at(address, 0, mark) ? mark.size + word_at(address, mark.size, is_name_byte).size
+                                    : 0;
+}
+
+/* Whether an address or a Message-ID is that of a listed recipient, or may embed any recipient. */
+static bool names_recipient(const struct message_record *record, struct slice value)
+{
+    const size_t any_from = lists_all_recipients(record) ? value.size : batv_prefix_size(value);
+    for (size_t at = 0; at < value.size; at++) {
+        if (record != NULL && some_recipient_at(record, false, value, at) > 0) {
+            return true;
+        }
+        if (at >= any_from &&
+            (return_address_at(value, at) > 0 || encoded_recipient_at(NULL, true, value, at) > 0)) {
             return true;
         }
     }
@@ -485,7 +529,7 @@ uint64_t withheld_by(const struct withheld *withheld, struct slice type, struct 
     if ((is_type(type, "email") || is_type(type, "email_messageid")) &&
         (within.omitted & SIGHTING_OMIT_RECIPIENTS) != 0) {
         within.omitted &= ~(uint64_t)SIGHTING_OMIT_RECIPIENTS;
-        found |= has_listed_recipient(withheld->record, value) ? SIGHTING_OMIT_RECIPIENTS : 0;
+        found |= names_recipient(withheld->record, value) ? SIGHTING_OMIT_RECIPIENTS : 0;
     }
     for (size_t at = 0; at < value.size && (within.omitted & ~found) != 0; at++) {
         (void)withheld_at(&within, value, at, &found);

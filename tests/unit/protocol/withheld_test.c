@@ -88,6 +88,32 @@ static void test_values(void **state)
     }
 }
 
+static void check_return_addresses(const struct withheld *withheld)
+{
+    static const struct {
+        const char *value;
+        uint64_t omissions;
+    } rows[] = {
+        {"bounce-joe=corp.test@list.example", RECIPIENTS},
+        {"b+7-joe=corp.test-42@list.example", RECIPIENTS},
+        {"joe%40corp.test@list.example", RECIPIENTS},
+        {"r-am9lQGNvcnAudGVzdA@list.example", RECIPIENTS},
+        {"prvs=0123abcdef=b-joe=corp.test@list.example", RECIPIENTS},
+        {"prvs=0123abcdef=ann.lee@example.org", 0},
+        {"CA+x=Yz@mail.example.org", 0},
+    };
+    struct buffer out = {0};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        const struct slice value = slice_of(rows[i].value);
+        check_row(rows[i].value);
+        CHECK_U64(withheld_by(withheld, slice_of("email"), value), rows[i].omissions);
+        CHECK_U64(withheld_by(withheld, slice_of("email_messageid"), value), rows[i].omissions);
+    }
+    CHECK(withheld_append(withheld, slice_of("SPF: b-joe=corp.test@list.example Pass"), &out));
+    CHECK_SLICE(buffer_slice(&out), slice_of("SPF: ... Pass"));
+    buffer_release(&out);
+}
+
 static void test_unlisted_recipients(void **state)
 {
     struct message_record records[] = {mail(), mail(), mail(), mail()};
@@ -104,6 +130,7 @@ static void test_unlisted_recipients(void **state)
         CHECK_U64(withheld_by(&withheld, slice_of("url"), link), RECIPIENTS);
         CHECK_U64(withheld_by(&withheld, slice_of("email"), slice_of("ann@example.org")), 0);
         CHECK_U64(withheld_by(&withheld, slice_of("email_messageid"), slice_of("<1@a.test>")), 0);
+        check_return_addresses(&withheld);
     }
 }
 
