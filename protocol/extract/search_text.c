@@ -434,10 +434,12 @@ static bool has_at(const struct token *token)
 static size_t count_mailbox(const struct token *tokens, size_t count, struct arena *arena)
 {
     const bool has_key = tokens[0].key != NULL;
-    if (has_key ? !is_person_key(tokens[0].key) || has_at(tokens) : tokens[0].excludes) {
+    if (has_key && (!is_person_key(tokens[0].key) || has_at(tokens))) {
         return 0;
     }
-    const size_t first = has_key || tokens[0].is_quoted;
+    const bool excludes_name =
+        tokens[0].excludes && strcmp(guess_key(tokens[0].value, arena), "subject") == 0;
+    const size_t first = has_key || excludes_name || (tokens[0].is_quoted && !tokens[0].excludes);
     const size_t at = first + count_words(&tokens[first], count - first, arena);
     if (at == 0 || at == count || tokens[at].key != NULL) {
         return 0;
@@ -605,7 +607,7 @@ static void list_mailbox(struct token_list *list, size_t line_start, struct aren
     const size_t count = list->count - line_start;
     const bool stands_alone =
         line_start == 0 || line[-1].is_listed || line[-1].key != NULL || is_word(&line[-1], "not");
-    if (count > 1 && stands_alone && line->key == NULL && !is_word(line, "or") &&
+    if (count > 1 && stands_alone && line->key == NULL && !line->excludes && !is_word(line, "or") &&
         count_mailbox(line, count, arena) == count) {
         struct token address = line[count - 1];
         address.typed = address.value =
