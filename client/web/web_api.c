@@ -316,7 +316,10 @@ static void sign_in(const struct web_api *api, const struct web_request *request
     }
     if (failed(status)) {
         say_failure(answer, status, &error);
-        answer->status = answer->status == HTTP_FORBIDDEN ? HTTP_SIGN_IN : answer->status;
+        /* The node or its socket may also refuse muster-web itself. */
+        if (strcmp(error.name, "sign_in_wrong") == 0) {
+            answer->status = HTTP_SIGN_IN;
+        }
     } else {
         say_session(answer, &session);
     }

@@ -225,6 +225,12 @@ static void refuse_role(struct call *call)
     bool is_user = strncmp(actor, prefix, sizeof prefix - 1) == 0;
     if (call->caller.reason[0] != '\0') {
         call_fail(call, fail(STATUS_UNAUTHORIZED, "%s", call->caller.reason));
+    } else if (call->row->role == RPC_ROLE_GATEWAY && strncmp(actor, "uid ", 4) == 0) {
+        call_fail(call, fail(STATUS_UNAUTHORIZED,
+                             "%s needs the role gateway, and %s is not the node's web_user\n"
+                             "In musterd.conf, set web_user to the user that runs muster-web. "
+                             "Then restart musterd.",
+                             call->row->name, actor));
     } else {
         call_fail(call,
                   fail_as("role_needed", STATUS_UNAUTHORIZED,

@@ -3,6 +3,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import os
 import socket
 
 from muster_cluster import Cluster, Node, World
@@ -52,6 +53,16 @@ def through_page(admin: Browser) -> None:
     check_equal("a wrong password", named(admin.sign_in("adam", "x" * 20)), ("sign_in_wrong", []))
 
 
+def wrong_web_user(node: Node, browser: Browser) -> None:
+    """Not 401, which the page takes for a wrong password."""
+    node.stop()
+    node.settings["web_user"] = "daemon"
+    node.start()
+    wait_for("muster-web has the node again", lambda: browser.sign_in("adam")[0] != 503, 30)
+    status, answer = browser.sign_in("adam")
+    check_equal("a wrong web_user", (status, "web_user" in answer["message"]), (403, True))
+
+
 def main() -> None:
     with World("named-errors") as world:
         cluster = Cluster(world, 2, web_user="nobody")
@@ -61,11 +72,14 @@ def main() -> None:
         for name in ("adam", "vera"):
             wait_for(f"the follower has {name}", lambda name=name: follower.call("session.invite", {"name": name}), 30,
                      (RpcError,))
-        through_page(begin(world, follower))
+        browser = begin(world, follower)
+        through_page(browser)
         for node in cluster.nodes:
             check_equal("as released", result_beside_error(node, APJC), None)
             check_equal("when asked", result_beside_error(node, {**APJC, "named_errors": True}),
                         ["region_unsupported", "APJC"])
+        if os.geteuid() == 0:
+            wrong_web_user(follower, browser)
     print("named_errors_test: passed")
 
 
