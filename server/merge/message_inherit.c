@@ -59,6 +59,19 @@ uint64_t message_first_copy(const struct message_record *record)
     return find_related(record, message_relation_is_to_copy);
 }
 
+const struct message_relation *message_find_last_copy(const struct message_record *record)
+{
+    const struct message_relation *relations = record->relations.items;
+    const struct message_relation *last = NULL;
+    for (size_t i = 0; i < record->relations.count; i++) {
+        if (message_relation_is_to_copy(&relations[i]) &&
+            (last == NULL || relations[i].mid > last->mid)) {
+            last = &relations[i];
+        }
+    }
+    return last;
+}
+
 /* A record that adds nothing to this one. */
 static struct message_record blank_of(const struct message_record *record)
 {
@@ -112,9 +125,8 @@ static bool inherit_recipients(struct message_record expanded, struct arena *are
     return original->roster.size == 0 || roster_fold(out, (struct slice){0}, NULL, arena);
 }
 
-/* A copy that has all remaining recipients replaces the original, and so gets the rejected ones too. */
-static struct status inherit_rejections(struct message_record original, struct arena *arena,
-                                        struct message_record *copy)
+struct status message_inherit_rejections(struct message_record original, bool is_last_copy,
+                                         struct arena *arena, struct message_record *copy)
 {
     struct message_outcome *rejected =
         roster_expand(&original, arena)
@@ -136,9 +148,10 @@ static struct status inherit_rejections(struct message_record original, struct a
         }
     }
     const bool takes_all =
-        find_related(copy, replaces_original) == original.mid || own.recipient_count >= remaining;
+        remaining > 0 &&
+        (find_related(copy, replaces_original) == original.mid || own.recipient_count >= remaining);
     /* Alone, they would say that the copy was rejected. */
-    if (note.outcomes.count == 0 || own.outcomes.count == 0 || remaining == 0 || !takes_all) {
+    if (note.outcomes.count == 0 || own.outcomes.count == 0 || !(is_last_copy || takes_all)) {
         return OK;
     }
     return message_merge(&note, &own, arena, copy);
@@ -177,7 +190,7 @@ struct status message_inherit(const struct message_record *copy,
         return fail(STATUS_NO_MEMORY, "merge a message");
     }
     const struct status status = message_merge(&content, copy, arena, out);
-    return failed(status) ? status : inherit_rejections(*original, arena, out);
+    return failed(status) ? status : message_inherit_rejections(*original, false, arena, out);
 }
 
 struct status message_pass_on(const struct message_record *original,

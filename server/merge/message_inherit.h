@@ -14,6 +14,9 @@ uint64_t message_original(const struct message_record *record);
 /* The first MID that a message was split or rewritten into, or 0. */
 uint64_t message_first_copy(const struct message_record *record);
 
+/* The relation to the last such MID, or NULL. */
+const struct message_relation *message_find_last_copy(const struct message_record *record);
+
 /* Whether the other message of the relation is a split or rewritten copy of this one. */
 bool message_relation_is_to_copy(const struct message_relation *relation);
 
@@ -22,6 +25,11 @@ bool message_relation_is_to_copy(const struct message_relation *relation);
 MUST_USE struct status message_inherit(const struct message_record *copy,
                                        const struct message_record *original, struct arena *arena,
                                        struct message_record *out);
+
+/* Add the original's rejected recipients to a copy that takes all its other ones, or is the last of
+ * the copies that replace it. Borrows and fails as message_merge() does. */
+MUST_USE struct status message_inherit_rejections(struct message_record original, bool is_last_copy,
+                                                  struct arena *arena, struct message_record *copy);
 
 /* The original, with the findings of an `earlier` record of it listed in `passed_on`. Borrows and
  * fails as message_merge() does. */

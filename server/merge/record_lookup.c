@@ -237,20 +237,28 @@ static bool may_precede(const struct message_record *original, const struct mess
            original->last_ms + MESSAGE_SILENCE_MAX_MS >= record->start_ms;
 }
 
-/* The MID that the message `mid` is itself a copy of; 0 if that is not known. */
-static uint64_t original_of(struct record_lookup *lookup, struct slice serial, uint64_t mid)
+/* The newest record of the message `mid`. It may borrow from a batch in flight. */
+static bool find_newest(struct record_lookup *lookup, struct slice serial, uint64_t mid,
+                        struct message_record *out)
 {
     const struct message_record named = {.serial = serial, .mid = mid};
     const struct lookup_entry *entry = *bucket_of(lookup, &named);
     for (; entry != NULL; entry = entry->older) {
         if (have_same_id(entry->record, &named)) {
-            return message_original(entry->merged != NULL ? entry->merged : entry->record);
+            *out = entry->merged != NULL ? *entry->merged : *entry->record;
+            return true;
         }
     }
     struct revision_walk walk;
-    struct message_record stored;
     revision_walk_init(&walk, &lookup->reader, &named, 1);
-    return failed(revision_walk_next(&walk, &stored)) ? 0 : message_original(&stored);
+    return !failed(revision_walk_next(&walk, out));
+}
+
+/* The MID that the message `mid` is itself a copy of; 0 if that is not known. */
+static uint64_t original_of(struct record_lookup *lookup, struct slice serial, uint64_t mid)
+{
+    struct message_record newest;
+    return find_newest(lookup, serial, mid, &newest) ? message_original(&newest) : 0;
 }
 
 /* The last revision of the original `mid` from before `copy_mid` was made; later verdicts are the
@@ -312,6 +320,43 @@ static struct status merge_relatives(struct record_lookup *lookup, size_t index)
     return OK;
 }
 
+/* No copy of a split shows that it is the last, and so has to list the rejected recipients. The
+ * original's newest record does. */
+static struct status merge_rejections(struct record_lookup *lookup, struct lookup_result *found)
+{
+    struct message_record merged = *found->merged;
+    struct message_record original = merged;
+    bool was_split = false;
+    for (size_t i = 0; i < GENERATIONS_MAX; i++) {
+        const uint64_t copy_mid = original.mid;
+        const uint64_t mid = message_original(&original);
+        if (mid == 0 || !find_newest(lookup, merged.serial, mid, &original)) {
+            break;
+        }
+        const struct message_relation *last = message_find_last_copy(&original);
+        if (last == NULL || last->mid != copy_mid || !record_is_replaced(&original) ||
+            !may_precede(&original, &merged)) {
+            break;
+        }
+        was_split = was_split || slice_equal(last->relation, slice_of("split_into"));
+        const struct status status =
+            was_split ? message_inherit_rejections(original, true, lookup->reader.arena, &merged)
+                      : OK;
+        if (failed(status)) {
+            return status;
+        }
+    }
+    if (merged.outcomes.items == found->merged->outcomes.items) {
+        return OK;
+    }
+    struct lookup_result kept = {.merged = &merged};
+    const struct status status = copy_merged(lookup, &kept);
+    if (!failed(status)) {
+        found->merged = kept.merged;
+    }
+    return status;
+}
+
 struct status record_lookup(struct record_lookup *lookup, size_t index)
 {
     const struct message_record *record = &lookup->batch->records[index];
@@ -326,6 +371,9 @@ struct status record_lookup(struct record_lookup *lookup, size_t index)
     }
     if (!failed(status)) {
         status = merge_relatives(lookup, index);
+    }
+    if (!failed(status) && record->sender_ip.size == 0) {
+        status = merge_rejections(lookup, &lookup->batch->found[index]);
     }
     return status.code == STATUS_NOT_FOUND ? OK : status;
 }

@@ -280,6 +280,24 @@ def rejected_recipient_counts_once(one: Gateway) -> None:
                      (9, gone))
     one.feed(at(20, *comes(70, ANN), *rewritten(70, 71), *leaves(71), *arrives(72, "Order", BOB), *leaves(72)))
     one.same("an original without its copy", one.affected("mid:70 or mid:72 not mid:71")["messages"], 2)
+    one.feed(at(30, *comes(80, ANN), "MID 80 antivirus positive 'Eicar'", *leaves(80)))
+    check("not necessarily" in one.on_terminal("report", "top", "recipient", "--since", "2025-06-01"),
+          "a list of recipients says whose deliveries it counts")
+
+    listed = "SL/BL configuration for following recipients: "
+    steps = [[*comes(10, ANN, BOB), *comes(20, ANN, BOB), *comes(30, ANN, BOB), *comes(40, ANN, BOB)],
+             [*split(10, 11, ANN), *split(20, 21, ANN), *split(30, 31, BOB, listed + BOB),
+              *split(40, 41, ANN, listed + ANN)],
+             [*split(10, 12, BOB), *split(20, 22, BOB), *split(40, 42, BOB, listed + BOB)],
+             [finishes(10), finishes(20), finishes(40), *rewritten(22, 23),
+              *(line for mid in (12, 11, 21, 23, 30, 31, 41, 42) for line in leaves(mid))]]
+    for cut in range(1, len(steps)):
+        gateway = Gateway(one.site, f"split_cut_{cut}")
+        for seconds, part in enumerate((steps[:cut], steps[cut:])):
+            gateway.feed(at(seconds, *(line for step in part for line in step)))
+        gateway.same("who lists them", {row["record"]["mid"] for row in gateway.rows("result:partial")},
+                     {12, 23, 30, 42})
+        gateway.same("the reasons", gateway.top("reason"), {"recipient": 4})
 
 
 def one_wave(one: Gateway) -> None:
