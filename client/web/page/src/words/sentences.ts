@@ -994,6 +994,10 @@ export const sentences = {
   ],
   none_stands_out: ['No top entries in this period.', 'この期間に目立つものはありません。'],
   top_cut: ['The first {n} entries are shown.', '上位 {n} 件を表示しています。'],
+  top_delivered: [
+    '“Delivered” counts threats that reached any recipient, not necessarily this one.',
+    '配信の件数は、いずれかの受信者に届いた脅威の数です。この受信者に届いたとは限りません。',
+  ],
   top_unproven: [
     'This ranking is not proven, and may lack entries. Reload the page, or choose a shorter period. After an upgrade, wait until older records have been indexed.',
     'この順位は未確定で、項目が欠けている可能性があります。ページを再読み込みするか、期間を短くしてください。アップグレード後は、古いレコードの索引作成が終わるまでお待ちください。',
