@@ -188,6 +188,9 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
         )}
       </header>
       <Failed reply={reply} />
+      {/^(recipient|parent_domain)/.test(kind) && !web && values.some(one => one.delivered > 0) && (
+        <p class="help foot">{t('top_delivered')}</p>
+      )}
       {values.length > 0 ? (
         <table class="fixed slim">
           <thead>
