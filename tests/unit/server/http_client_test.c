@@ -6,10 +6,11 @@
  */
 #include "http_client.h"
 
-#include <dirent.h>
 #include <netdb.h>
 #include <poll.h>
 #include <pthread.h>
+#include <signal.h>
+#include <unistd.h>
 #include <uv.h>
 
 #include "base/clock.h"
@@ -19,6 +20,7 @@
 
 /* While it is held, DNS says nothing. */
 static pthread_mutex_t silence = PTHREAD_MUTEX_INITIALIZER;
+static _Atomic pid_t resolver_thread;
 
 /* In place of the C library's: libcurl's threads come here.
  * NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name) */
@@ -29,21 +31,16 @@ int getaddrinfo(const char *name, const char *service, const struct addrinfo *hi
     (void)service;
     (void)hints;
     (void)out;
+    resolver_thread = gettid();
     (void)pthread_mutex_lock(&silence);
     (void)pthread_mutex_unlock(&silence);
     return EAI_AGAIN;
 }
 
-static size_t count_threads(void)
+/* Not by counting threads: the thread sanitizer starts one of its own. */
+static bool is_resolving(void)
 {
-    size_t count = 0;
-    DIR *tasks = opendir("/proc/self/task");
-    CHECK(tasks != NULL);
-    while (readdir(tasks) != NULL) {
-        count++;
-    }
-    (void)closedir(tasks);
-    return count;
+    return resolver_thread == 0 || tgkill(getpid(), resolver_thread, 0) == 0;
 }
 
 static void on_done(struct http_call *call, const struct http_response *response)
@@ -72,7 +69,6 @@ static void test_silent_dns(void **state)
     CHECK_OK(http_client_open(&loop, "test", NULL, &client));
     struct http_call call = {
         .method = "HEAD", .url = "https://a.example", .timeout_ms = CALL_MS, .context = &done};
-    size_t threads = count_threads();
     CHECK(pthread_mutex_lock(&silence) == 0);
     CHECK_OK(http_start(client, &call, on_done));
     while (!done) {
@@ -82,10 +78,10 @@ static void test_silent_dns(void **state)
     (void)uv_run(&loop, UV_RUN_DEFAULT);
     CHECK(closed);
     CHECK(uv_loop_close(&loop) == 0);
-    CHECK(count_threads() > threads); /* All this did not wait for it. */
+    CHECK(is_resolving()); /* All this did not wait for it. */
     CHECK(pthread_mutex_unlock(&silence) == 0);
     uint64_t deadline_ms = clock_monotonic_ms() + PATIENCE_MS;
-    while (count_threads() > threads) { /* It must not outlive the process. */
+    while (is_resolving()) { /* It must not outlive the process. */
         CHECK(clock_monotonic_ms() < deadline_ms);
         (void)poll(NULL, 0, 1);
     }
