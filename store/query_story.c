@@ -92,5 +92,9 @@ struct status store_earlier(struct store *store, struct arena *arena,
     if (!failed(txn.status) && is_name(query)) {
         read_story(&txn, store, *query, 1, &list);
     }
-    return reader_end(&txn, store, list.count > 0, "revision");
+    /* The answer for each new message, so it is not formatted each time. */
+    static const struct status none = {.code = STATUS_NOT_FOUND,
+                                       .message = "there is no such revision"};
+    const struct status status = reader_end(&txn, store, true, "revision");
+    return failed(status) || list.count > 0 ? status : none;
 }

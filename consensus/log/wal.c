@@ -64,6 +64,12 @@ static void enqueue(struct wal *wal, struct wal_request *request)
     *wal->queue_end = request;
     wal->queue_end = &request->next;
     wal->stats.queue_size += request->size;
+}
+
+/* Not under the mutex: the writer often runs at once, and would only block on it. */
+static void unlock_and_wake(struct wal *wal)
+{
+    (void)pthread_mutex_unlock(&wal->mutex);
     (void)pthread_cond_signal(&wal->work);
 }
 
@@ -81,7 +87,7 @@ static struct status accept_small(struct wal *wal, struct wal_request *request)
         request->size = WAL_RECORD_SIZE;
         enqueue(wal, request);
     }
-    (void)pthread_mutex_unlock(&wal->mutex);
+    unlock_and_wake(wal);
     return status;
 }
 
@@ -156,7 +162,7 @@ static struct status accept_entries(struct wal *wal, struct wal_request *request
         wal->next_index += request->entry_count;
         enqueue(wal, request);
     }
-    (void)pthread_mutex_unlock(&wal->mutex);
+    unlock_and_wake(wal);
     return failed(status) ? wrap(status, "append %u entries", request->entry_count) : OK;
 }
 

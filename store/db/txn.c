@@ -175,7 +175,16 @@ static int put(struct txn *txn, enum table table, struct slice key, struct slice
     MDB_val mdb_key = val_of(key);
     MDB_val mdb_value = val_of(buffer_slice(&txn->sealed));
     invalidate_scan(txn, table);
-    return mdb_put(txn->mdb, txn->tables[table], &mdb_key, &mdb_value, flags);
+    MDB_cursor *cursor = kept_cursor(txn, table);
+    return cursor != NULL ? mdb_cursor_put(cursor, &mdb_key, &mdb_value, flags)
+                          : mdb_put(txn->mdb, txn->tables[table], &mdb_key, &mdb_value, flags);
+}
+
+/* Such a record has not been on the disk, and is read up to four times before the commit. */
+static bool is_new_record(struct txn *txn, enum table table, struct slice key)
+{
+    return table == TABLE_RECORD && txn->hints != NULL && txn->hints->first_appended != 0 &&
+           u64_of_key(txn, key) >= txn->hints->first_appended;
 }
 
 static bool get(struct txn *txn, enum table table, struct slice key, bool confirms_absence,
@@ -192,6 +201,10 @@ static bool get(struct txn *txn, enum table table, struct slice key, bool confir
                  : mdb_get(txn->mdb, txn->tables[table], &mdb_key, &mdb_value);
     if (rv == MDB_SUCCESS) {
         *out = slice_of_val(mdb_value);
+        if (is_new_record(txn, table, key) && out->size >= TXN_CHECKSUM_SIZE) {
+            out->size -= TXN_CHECKSUM_SIZE;
+            return true;
+        }
         return txn_unseal(txn, table, key, out);
     }
     if (rv != MDB_NOTFOUND) {
@@ -246,6 +259,8 @@ void txn_append(struct txn *txn, enum table table, struct slice key, struct slic
             fail(STATUS_CORRUPT, "append: a higher key exists in table %u", (unsigned)table);
     } else if (rv != MDB_SUCCESS) {
         fail_write(txn, rv, "append");
+    } else if (table == TABLE_RECORD && txn->hints != NULL && txn->hints->first_appended == 0) {
+        txn->hints->first_appended = u64_of_key(txn, key);
     }
 }
 

@@ -315,8 +315,8 @@ static void sift_down(struct merge *merge, size_t at)
 {
     struct source *moved = merge->heap[at];
     for (size_t child = 2 * at + 1; child < merge->count; child = 2 * at + 1) {
-        if (child + 1 < merge->count && merge->heap[child + 1]->entry < merge->heap[child]->entry) {
-            child++;
+        if (child + 1 < merge->count) { /* No branch on hashes: half would be mispredicted. */
+            child += merge->heap[child + 1]->entry < merge->heap[child]->entry;
         }
         if (moved->entry <= merge->heap[child]->entry) {
             break;
