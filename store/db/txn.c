@@ -160,6 +160,14 @@ static void invalidate_scan(struct txn *txn, enum table table)
     }
 }
 
+/* NULL if none is kept for such a row. */
+static uint64_t *kept_checksum(struct txn *txn, enum table table, struct slice key)
+{
+    return table == TABLE_RECORD && txn->hints != NULL && key.size == sizeof(uint64_t)
+               ? &txn->hints->checksums[u64_of_key(txn, key) % TXN_CHECKSUMS_COUNT]
+               : NULL;
+}
+
 static int put(struct txn *txn, enum table table, struct slice key, struct slice value,
                unsigned flags)
 {
@@ -167,6 +175,10 @@ static int put(struct txn *txn, enum table table, struct slice key, struct slice
         return MDB_MAP_FULL;
     }
     uint64_t checksum = checksum_of(table, key, value);
+    uint64_t *kept = kept_checksum(txn, table, key);
+    if (kept != NULL) {
+        *kept = checksum;
+    }
     buffer_clear(&txn->sealed);
     if (!buffer_append(&txn->sealed, value.data, value.size) ||
         !buffer_append(&txn->sealed, &checksum, sizeof checksum)) {
@@ -180,11 +192,13 @@ static int put(struct txn *txn, enum table table, struct slice key, struct slice
                           : mdb_put(txn->mdb, txn->tables[table], &mdb_key, &mdb_value, flags);
 }
 
-/* Such a record has not been on the disk, and is read up to four times before the commit. */
-static bool is_new_record(struct txn *txn, enum table table, struct slice key)
+/* Such a record has not been on the disk, and is read up to four times before the commit. Its key does
+ * not prove that: damage can give it to an older row. */
+static bool is_new_record(struct txn *txn, enum table table, struct slice key, struct slice sealed)
 {
-    return table == TABLE_RECORD && txn->hints != NULL && txn->hints->first_appended != 0 &&
-           u64_of_key(txn, key) >= txn->hints->first_appended;
+    const uint64_t *kept = kept_checksum(txn, table, key);
+    return kept != NULL && *kept != 0 && sealed.size >= sizeof *kept &&
+           memcmp((const char *)sealed.data + sealed.size - sizeof *kept, kept, sizeof *kept) == 0;
 }
 
 static bool get(struct txn *txn, enum table table, struct slice key, bool confirms_absence,
@@ -201,7 +215,7 @@ static bool get(struct txn *txn, enum table table, struct slice key, bool confir
                  : mdb_get(txn->mdb, txn->tables[table], &mdb_key, &mdb_value);
     if (rv == MDB_SUCCESS) {
         *out = slice_of_val(mdb_value);
-        if (is_new_record(txn, table, key) && out->size >= TXN_CHECKSUM_SIZE) {
+        if (is_new_record(txn, table, key, *out)) {
             out->size -= TXN_CHECKSUM_SIZE;
             return true;
         }
@@ -259,8 +273,6 @@ void txn_append(struct txn *txn, enum table table, struct slice key, struct slic
             fail(STATUS_CORRUPT, "append: a higher key exists in table %u", (unsigned)table);
     } else if (rv != MDB_SUCCESS) {
         fail_write(txn, rv, "append");
-    } else if (table == TABLE_RECORD && txn->hints != NULL && txn->hints->first_appended == 0) {
-        txn->hints->first_appended = u64_of_key(txn, key);
     }
 }
 

@@ -9,7 +9,7 @@
  *
  * Every row carries a checksum over its table, key and value behind its value; it is verified by every
  * read, so that what a disk changed is STATUS_CORRUPT, naming table and key, and never taken for true.
- * So is a row that damaged pages hide (txn_scan.c). Only records that the transaction itself appended are trusted.
+ * So is a row that damaged pages hide (txn_scan.c). Only records that the transaction itself put are trusted.
  *
  * Slices from reads borrow from the map: valid until the next write in this transaction or its end.
  *
@@ -84,13 +84,16 @@ struct identity_scan {
     size_t key_size;
 };
 
-/* What spares a write transaction searches from the root. It begins as zero with each. */
+/* More records than usually wait to be compressed. */
+#define TXN_CHECKSUMS_COUNT 2048U
+
+/* What spares a write transaction searches from the root, and checks. It begins as zero with each. */
 struct txn_hints {
     /* Each stays at the row that was used last. LMDB closes them with the transaction. */
     MDB_cursor *records;
     MDB_cursor *identities;
-    /* The first sequence that the transaction appended to TABLE_RECORD, or 0. */
-    uint64_t first_appended;
+    /* The checksums of the records that it put last, by sequence; 0 where there is none. */
+    uint64_t checksums[TXN_CHECKSUMS_COUNT];
     struct identity_scan identity_scan;
     struct group_end ends[TXN_GROUP_ENDS_MAX];
     size_t end_count;

@@ -661,6 +661,27 @@ static void test_damage(void **state)
     CHECK_OK(read_everything(store));
 }
 
+/* The write transaction trusts the records that it appended, but not the one just before them. */
+static void test_damage_before_new_records(void **state)
+{
+    struct store *store = world.store.store;
+    struct record_row row;
+    struct txn txn;
+    (void)state;
+    submit_new(3);
+    CHECK_OK(store_sync(store));
+    reader_begin(&txn, store, NULL);
+    CHECK(record_row_get_plain(&txn, 3, &row));
+    CHECK_OK(reader_end(&txn, store, true, "record"));
+    CHECK(flip_row(store, 0, &row.stored));
+    submit_new(1);
+    reader_begin(&txn, store, NULL);
+    CHECK(txn.mdb == store->writer.mdb);
+    CHECK(record_row_get_plain(&txn, 4, &row));
+    CHECK(!record_row_get_plain(&txn, 3, &row));
+    CHECK_CODE(reader_end(&txn, store, true, "record"), STATUS_CORRUPT);
+}
+
 /* The entries from `first` on fail at each visit of the point in turn, every `stride`th. */
 static void torture(size_t first, enum fault_point point, enum status_code code, int stride)
 {
@@ -725,6 +746,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_format, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_stored_bytes, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_damage, open_world, close_world),
+        cmocka_unit_test_setup_teardown(test_damage_before_new_records, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_faults, open_world, close_world),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
