@@ -46,13 +46,15 @@ bool setup_is_joining(const struct setup *setup)
             !slice_equal(setup->node.cluster_id, slice_of(setup->token_cluster)));
 }
 
-/* The node asks the members that the token names. The check of a reset passes only if they deny its membership. */
+/* The node asks the members that the token names. The check of a reset passes only if they deny its membership.
+ * A denial also stops the node, and may come from a restored copy. So a working cluster does not ask, nor does --check. */
 static void check_membership(struct setup *setup)
 {
     const struct rpc_reset reset = {.check = true, .token = secret_slice(&setup->token)};
     struct rpc_discarded discarded = {0};
     struct connection_error error;
-    if (setup->token.size > 0 && !setup_is_joining(setup)) {
+    if (setup->token.size > 0 && !setup_is_joining(setup) && setup->node.leader.size == 0 &&
+        !cli_has(setup->cli, CLI_CHECK)) {
         setup->is_left_behind =
             !failed(cli_try(setup->cli, RPC_CLUSTER_RESET, &reset, &discarded, &error));
     }
