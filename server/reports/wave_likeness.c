@@ -183,14 +183,14 @@ static bool equals(const struct candidate *one, const struct candidate *model)
 }
 
 /* If the reported mail has this link or file, mark the messages without it and return true. */
-static bool require_content(const struct candidate *all, size_t count,
+static bool require_content(struct report *report, const struct candidate *all, size_t count,
                             const struct candidate *model, struct search_choice choice)
 {
     bool is_required = false;
-    for (size_t i = 0; i < count && !is_required; i++) {
+    for (size_t i = 0; i < count && !is_required && report_goes_on(report); i++) {
         is_required = equals(&all[i], model) && has_content(all[i].member, choice);
     }
-    for (size_t i = 0; i < count && is_required; i++) {
+    for (size_t i = 0; i < count && is_required && report_goes_on(report); i++) {
         struct wave_member *member = all[i].member;
         member->is_unlike = member->is_unlike || !has_content(member, choice);
     }
@@ -198,14 +198,14 @@ static bool require_content(const struct candidate *all, size_t count,
 }
 
 /* The search decides what tells, because observables also name other members' clicked links. */
-static void mark_by_content(const struct candidate *all, size_t count,
+static void mark_by_content(struct report *report, const struct candidate *all, size_t count,
                             const struct candidate *model, const struct search_terms *search)
 {
     bool has_bait = false;
     for (size_t i = 0; i < search->count; i++) {
         const struct search_term *term = &search->items[i];
         for (size_t choice = 0; !term->excludes && choice < term->count; choice++) {
-            has_bait |= require_content(all, count, model, term->choices[choice]);
+            has_bait |= require_content(report, all, count, model, term->choices[choice]);
         }
     }
     for (size_t i = 0; i < count && !has_bait; i++) {
@@ -241,7 +241,7 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         all[i].member->is_unlike = model == NULL || !resembles(&all[i], model);
     }
     if (model != NULL && (sender.size > 0 || subject.size > 0)) {
-        mark_by_content(all, count, model, search);
+        mark_by_content(report, all, count, model, search);
     }
     for (size_t i = 0; i < count && !is_by_subject; i++) {
         all[i].member->is_unlike &= !all[i].is_named;
