@@ -54,19 +54,23 @@ uint64_t triage_time_of(const struct rpc_reported_mail *mail)
 
 struct slice triage_strip_tag(struct slice address)
 {
-    /* What stands before and after the tag: in draft-levine-smtp-batv, and in two vendors' forms. */
-    static const char *const marks[][2] = {{"prvs=", "="}, {"msprvs1=", "="}, {"btv1==", "=="}};
+    /* How a tag begins, and how many "=" it has: BATV, two vendors' forms of it, and SRS. */
+    static const struct {
+        const char *prefix;
+        size_t sign_count;
+    } tags[] = {{"prvs=", 2}, {"msprvs1=", 2}, {"btv1==", 4}, {"srs0=", 3}};
     const char *text = address.data;
-    for (size_t i = 0; i < COUNT(marks); i++) {
-        const size_t at = strlen(marks[i][0]);
-        if (address.size <= at || memcmp(text, marks[i][0], at) != 0) {
+    for (size_t i = 0; i < COUNT(tags); i++) {
+        const size_t size = strlen(tags[i].prefix);
+        if (address.size <= size || memcmp(text, tags[i].prefix, size) != 0) {
             continue;
         }
-        const char *end = memmem(text + at, address.size - at, marks[i][1], strlen(marks[i][1]));
-        if (end != NULL) {
-            end += strlen(marks[i][1]);
-            return (struct slice){end, address.size - (size_t)(end - text)};
+        size_t left = tags[i].sign_count;
+        size_t at = 0;
+        while (left > 0 && at < address.size) {
+            left -= text[at++] == '=';
         }
+        return left == 0 ? (struct slice){text + at, address.size - at} : address;
     }
     return address;
 }

@@ -250,6 +250,8 @@ class Test:
             # Tags and capitals make no other sender, so 7703 is not even in the wave.
             7700: [(f"prvs=0123abcdef={abused}", known, "Debt"), (f"prvs=0124fedcba={abused}", known, "Debt"),
                    *[(f"prvs=0123abcdef={abused}", known, "Contract")] * 2],
+            7750: [(f"SRS0={tag}=far.example=bob@provider.example", known, subject) for tag, subject in
+                   (("aB3x=Q7", "Dues"), ("k9Lm=Q8", "Dues"), ("aB3x=Q7", "Lunch"), ("aB3x=Q7", "Lunch"))],
             7800: [(abused.title(), known, "Loan"), (abused, known, "Loan")],
             # Honest mail has the new signature or footer without the bait, or a clicked link of its own.
             7900: [(abused, f"http://192.0.2.79/a {sign}", "Fax")] * 2 + [(abused, sign, "Terms")] * 2,
@@ -274,7 +276,7 @@ class Test:
             _, out, _ = self.world.muster(self.node, "-o", "json", "triage", str(file), "--contain", "--check")
             states += [(one["mid"], one["state"]) for one in json.loads(out)["plan"]["copies"]]
         check_equal("the copies", dict(states),
-                    dict.fromkeys((7101, 7201, 7301, 7401, 7501, 7601, 7701, 7801, 7901, 8001, 8101), "found")
+                    dict.fromkeys((7101, 7201, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
                     | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 8003, 8103), "guessed"))
 
     def click_before_the_mail(self) -> None:
