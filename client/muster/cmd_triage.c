@@ -211,6 +211,8 @@ static void print_guesses(const struct codec_list *guesses)
         {"same_subject", "the wave rests on the subject of a familiar sender"},
         {"same_sender", "other mail of its sender or domain may belong to the wave; "
                         "--use sender or sender_subject takes that in"},
+        {"subject_outside",
+         "other mail with this subject may belong to the wave; --use subject takes that in"},
         {"unlogged", "the log lacks this mail's link or file, so copies from other senders may be "
                      "missing; try --use subject"},
         {"set_aside", "a new link or file seems harmless and is not used; --use takes it in"},

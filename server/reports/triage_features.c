@@ -362,18 +362,13 @@ static bool is_of_outgoing_domain(const struct triage_features *features, struct
            triage_is_own(address, &(struct codec_list){.items = &sender, .count = 1});
 }
 
-static bool is_tagged(struct slice address)
-{
-    return triage_strip_tag(address).size < address.size;
-}
-
 static void add_sender(struct triage_features *features, struct slice address)
 {
     struct candidate sender = candidate_of(features->report, FEATURE_SENDER, address);
     struct candidate domain =
         candidate_of(features->report, FEATURE_SENDER_DOMAIN, after(address, '@'));
     /* No search finds an address under its earlier tags. */
-    if (is_tagged(address)) {
+    if (triage_is_tagged(address)) {
         sender.earlier = domain.earlier;
     }
     if (!judge_new(features, &sender)) {
@@ -531,7 +526,7 @@ static void add_sender_subject(struct triage_features *features, struct slice se
     struct report *report = features->report;
     struct slice by_sender = criterion(report, "sender", sender);
     const struct rpc_triage_feature *known = find_feature(features, by_sender);
-    if (known != NULL && (known->used || is_tagged(sender))) {
+    if (known != NULL && (known->used || triage_is_tagged(sender))) {
         sender = after(sender, '@');
         by_sender = criterion(report, kinds[FEATURE_SENDER_DOMAIN].key, sender);
         known = find_feature(features, by_sender);
@@ -549,7 +544,7 @@ static void add_sender_subject(struct triage_features *features, struct slice se
     }
     if (pair.view.used && triage_features_match(features, features->record)) {
         const struct triage_others others = triage_others_compare(features, &plan);
-        if (others.is_complete && !others.has_unmatched_copy) {
+        if (others.is_complete && others.unmatched_copy_count == 0) {
             set_aside(&pair.view, "weak");
         }
     }
@@ -893,6 +888,20 @@ uint64_t triage_features_count_doubtful(const struct triage_features *features)
         return 0;
     }
     return triage_others_compare(features, &plan).unmatched_count;
+}
+
+uint64_t triage_features_count_same_subject(const struct triage_features *features)
+{
+    for (size_t i = 0; i < features->count; i++) {
+        const struct rpc_triage_feature *feature = &features->items[i];
+        struct search_plan plan;
+        if (is_kind(feature, FEATURE_SUBJECT) && !feature->used && feature->earlier_messages == 0 &&
+            plan_mail(features, feature->query, (struct period){.from_ms = features->since_ms},
+                      &plan)) {
+            return triage_others_compare(features, &plan).unmatched_copy_count;
+        }
+    }
+    return 0;
 }
 
 bool triage_features_relate(const struct triage_features *features,

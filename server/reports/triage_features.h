@@ -94,6 +94,10 @@ bool triage_features_are_unlogged(const struct triage_features *features);
  * then tells them from honest mail: count the sender's messages outside the wave. */
 uint64_t triage_features_count_doubtful(const struct triage_features *features);
 
+/* Copies may differ in sender, link and file: count the messages outside the wave that have its
+ * subject, if that is new. */
+uint64_t triage_features_count_same_subject(const struct triage_features *features);
+
 /* Whether it shares more than links and files: the sender, the subject, or an address that is used. */
 bool triage_features_relate(const struct triage_features *features,
                             const struct message_record *message);

@@ -52,6 +52,11 @@ uint64_t triage_time_of(const struct rpc_reported_mail *mail)
     return mail->received_at_ms != 0 ? mail->received_at_ms : mail->sent_at_ms;
 }
 
+bool triage_is_tagged(struct slice address)
+{
+    return address.size > 0 && memchr(address.data, '=', address.size) != NULL;
+}
+
 struct slice triage_strip_tag(struct slice address)
 {
     /* How a tag begins, and how many "=" it has: BATV, two vendors' forms of it, and SRS. */

@@ -40,7 +40,7 @@ static struct status visit_compared(void *context, const struct message_story *s
                               !triage_features_is_reported(comparing->features, message);
     found->has_other_subject |= !is_copy;
     found->unmatched_count += is_unmatched;
-    found->has_unmatched_copy |= is_unmatched && is_copy;
+    found->unmatched_copy_count += is_unmatched && is_copy;
     return OK;
 }
 

@@ -18,8 +18,8 @@ struct triage_others {
     bool has_other_subject;
     /* So many have none of the features that are used, and are not the reported one. */
     uint64_t unmatched_count;
-    /* One of those has the reported mail's subject. */
-    bool has_unmatched_copy;
+    /* So many of those have the reported mail's subject. */
+    uint64_t unmatched_copy_count;
     /* If false, not all were read. */
     bool is_complete;
 };

@@ -305,6 +305,7 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     const uint64_t replied = lists[AFFECTED_REPLIED].people;
     const uint64_t aside = triage_features_count_aside(features);
     const uint64_t doubtful = triage_features_count_doubtful(features);
+    const uint64_t outside = triage_features_count_same_subject(features);
     const struct period period = {.from_ms = features->since_ms};
     guess_if(triage, identity->key == TRIAGE_BY_SUBJECT, "by_subject", 0);
     guess_if(triage, identity->index > 0 && slice_equal(mail->form, slice_of(TRIAGE_FORM_INLINE)),
@@ -313,6 +314,7 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     guess_if(triage, identity->index + 1 < out->mails.count, "holds_another", 0);
     guess_if(triage, triage_features_use(features, "sender_subject"), "same_subject", 0);
     guess_if(triage, doubtful > 0, "same_sender", doubtful);
+    guess_if(triage, outside > 0, "subject_outside", outside);
     guess_if(triage, triage_features_are_unlogged(features), "unlogged", 0);
     guess_if(triage, aside > 0, "set_aside", aside);
     guess_if(triage, features->left_out_count > 0, "left_out", features->left_out_count);

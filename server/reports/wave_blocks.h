@@ -8,7 +8,7 @@
  *
  * Listing a familiar sender stops good mail. So one is suggested only if an observable names it, and no
  * stored mail from before the wave has it. A link's host must be new, too. Nothing is suggested that an
- * unlike message (wave_likeness.h) has.
+ * unlike message (wave_likeness.h) has, nor a tagged sender, whose next mail has another address.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

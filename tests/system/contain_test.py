@@ -252,6 +252,14 @@ class Test:
                    *[(f"prvs=0123abcdef={abused}", known, "Contract")] * 2],
             7750: [(f"SRS0={tag}=far.example=bob@provider.example", known, subject) for tag, subject in
                    (("aB3x=Q7", "Dues"), ("k9Lm=Q8", "Dues"), ("aB3x=Q7", "Lunch"), ("aB3x=Q7", "Lunch"))],
+            **{first: [(f"{local}@provider.example", known, subject) for subject in [f"Fee {first}"] * 2 + ["Tea"] * 2]
+               for first, local in ((7760, "al+SRS=bb=Q2=far.example=bob"),
+                                    (7770, "SRS1=b=one.example==bb=Q2=far.example=bob"))},
+            # A new sender's tag is not worth blocking.
+            7780: [("prvs=0123abcdef=x@tag.example", known, "Toll")] * 2,
+            # The last two may be copies, but share only the subject. That of 7795 is familiar.
+            **{first: [(f"x@{first}-{n // 2}.example", f"{known}{first}/{n}", subject) for n in range(4)]
+               for first, subject in ((7790, "Wages"), (7795, "Hello"))},
             7800: [(abused.title(), known, "Loan"), (abused, known, "Loan")],
             # Honest mail has the new signature or footer without the bait, or a clicked link of its own.
             7900: [(abused, f"http://192.0.2.79/a {sign}", "Fax")] * 2 + [(abused, sign, "Terms")] * 2,
@@ -261,7 +269,7 @@ class Test:
         self.feed("WEB", request(own, "ned"))
         self.feed("MX2", lines(7001, "old", DELIVERED, abused, known, "Hello")
                   + lines(7002, "old", DELIVERED, customer, known, "Hello"), START_S - 2 * 86400)
-        states = []
+        states, warned, suggested = [], [], {}
         for first, wave in waves.items():
             ends = [f"MID {first} Message-ID '<{first}@mail.example>'\n{DELIVERED}", HELD, DELIVERED, HELD, HELD]
             if first == 7600:
@@ -273,10 +281,16 @@ class Test:
             file = pathlib.Path(self.world.directory, "reported.eml")
             file.write_text(f"Message-ID: <{first}@mail.example>\nFrom: {sender}\nTo: ned@corp.example\n"
                             f"Subject: {subject}\n\n{link}\n")
-            _, out, _ = self.world.muster(self.node, "-o", "json", "triage", str(file), "--contain", "--check")
+            _, out, err = self.world.muster(self.node, "-o", "json", "triage", str(file), "--contain", "--check")
             states += [(one["mid"], one["state"]) for one in json.loads(out)["plan"]["copies"]]
+            suggested[first] = [one["value"] for one in json.loads(out)["plan"]["blocks"] if one["suggested"]]
+            if "other mail with this subject" in err:
+                warned.append(first)
+        check_equal("waves whose subject other mail has", warned, [7790])
+        check_equal("blocks with and without a tag", (suggested[7780], suggested[7790]), ([], ["x@7790-0.example"]))
         check_equal("the copies", dict(states),
                     dict.fromkeys((7101, 7201, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
+                    | dict.fromkeys((7761, 7771, 7781, 7791, 7796), "found")
                     | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 8003, 8103), "guessed"))
 
     def click_before_the_mail(self) -> None:

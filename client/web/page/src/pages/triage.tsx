@@ -76,7 +76,16 @@ function questionOf(first: Triage, { switched, days }: Choices): TriageQuery {
 const messageAddress = ({ mid, serial }: TriageMember) => address('messages', '', { mid: String(mid), serial });
 
 /* These say what is missing; the others, what was assumed. */
-const gaps = ['holds_another', 'began_earlier', 'same_sender', 'unlogged', 'no_links', 'no_web', 'cut'];
+const gaps = [
+  'holds_another',
+  'began_earlier',
+  'same_sender',
+  'subject_outside',
+  'unlogged',
+  'no_links',
+  'no_web',
+  'cut',
+];
 
 function Guesses({ of: { guesses = [] } }: { of: Triage }) {
   return (

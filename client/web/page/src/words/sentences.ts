@@ -1347,6 +1347,10 @@ export const sentences = {
     '{n} other {n:message|messages} of its sender or domain may belong to the wave. Tick the sender, or its subject, to include {n:it|them}.',
     '同じ送信者またはドメインのほかの {n} 通も同じ攻撃のメールである可能性があります。対象にするには送信者か、その件名を選択してください。',
   ],
+  guess_subject_outside: [
+    '{n} other {n:message|messages} with this subject may belong to the wave. Tick the subject to include {n:it|them}.',
+    '同じ件名のほかの {n} 通も同じ攻撃のメールである可能性があります。対象にするには件名を選択してください。',
+  ],
   guess_set_aside: [
     'New links or files that seem harmless are not used: {n}.',
     '無害と思われる新規のリンクやファイル {n} 件は使用していません。',
