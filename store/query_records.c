@@ -62,6 +62,7 @@ void record_view_fill(struct txn *txn, uint64_t sequence, const struct record_ro
         .stored_at_ms = row->stored_at_ms,
         .body = copy(txn, row->body),
         .fate = fate_of(txn, sequence, row),
+        .is_out_of_order = (row->flags & RECORD_FLAG_REPLACED) != 0,
     };
 }
 

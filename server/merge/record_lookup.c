@@ -198,7 +198,7 @@ static struct status merge_stored(struct record_lookup *lookup, size_t index)
             return status;
         }
         bool was_late = walk.sequence > lowest_sequence;
-        if (!was_late) {
+        if (!was_late && !walk.is_out_of_order) {
             lowest_sequence = walk.sequence;
             bool includes_earlier = found->merged != before && !part.supplement && !walk.fits;
             walk.query.after_sequence = includes_earlier ? walk.sequence : 0;

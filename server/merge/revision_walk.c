@@ -31,6 +31,7 @@ struct status revision_walk_next(struct revision_walk *walk, struct message_reco
     walk->query.below = view.revision;
     walk->sequence = view.sequence;
     walk->fits = view.fits;
+    walk->is_out_of_order = view.is_out_of_order;
     reader->read_size += view.body.size;
     return codec_decode(&message_record_codec, CODEC_SHORT, view.body, reader->arena, out);
 }

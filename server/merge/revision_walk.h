@@ -30,6 +30,7 @@ struct revision_walk {
     /* Of the revision that was read last. */
     uint64_t sequence;
     bool fits;
+    bool is_out_of_order;
 };
 
 static inline bool revision_reader_is_spent(const struct revision_reader *reader)

@@ -338,12 +338,18 @@ static void release_block(struct txn *txn, uint64_t sequence)
 }
 
 /* What the record bears at its new place. */
-static unsigned moved_flags(struct apply *apply, uint64_t sequence, unsigned flags)
+static unsigned moved_flags(struct apply *apply, uint64_t sequence, const struct record_row *row)
 {
+    struct cluster_view cluster;
+    unsigned flags = row->flags;
+    if (cluster_row_get(apply->txn, &cluster) && cluster.level >= RECORD_REPLACED_LEVEL &&
+        record_would_become_current(apply->txn, sequence, row)) {
+        flags |= RECORD_FLAG_REPLACED;
+    }
     if (!search_index_has(apply->txn, sequence)) {
         return flags;
     }
-    return (flags & RECORD_FLAGS_KEY_LEVEL) |
+    return (flags & ~(unsigned)(RECORD_FLAG_DISCARDED | RECORD_FLAG_MOVED)) |
            (sequence > apply->txn->head->export.trimmed ? RECORD_FLAG_MOVED : 0);
 }
 
@@ -367,11 +373,12 @@ enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_lett
     if (outbox_space(apply) == 0) {
         return REFUSAL_OUTBOX_FULL;
     }
+    const unsigned flags = moved_flags(apply, retry->sequence, &row);
     uint64_t sequence = ++export->last_sequence;
     uint64_t key;
     forget_letter(txn, retry->sequence);
     update_inventory(txn, retry->sequence, true);
-    record_move(txn, retry->sequence, sequence, moved_flags(apply, retry->sequence, row.flags));
+    record_move(txn, retry->sequence, sequence, flags);
     txn_delete(txn, TABLE_DEAD_LETTER, u64_key(retry->sequence, &key));
     export->dead_lettered--;
     release_block(txn, retry->sequence);

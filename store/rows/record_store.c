@@ -565,16 +565,21 @@ size_t record_revisions(struct txn *txn, const struct record_row *row, uint64_t 
 
 uint64_t record_current_of(struct txn *txn, const uint64_t *sequences, size_t count)
 {
-    uint64_t current = count == 0 ? 0 : sequences[count - 1];
-    for (size_t i = 0; i < count; i++) {
+    if (count <= 1) {
+        return count == 0 ? 0 : sequences[0];
+    }
+    const uint64_t highest = sequences[count - 1];
+    uint64_t current = 0;
+    for (size_t i = count; i-- > 0;) {
         struct record_row other;
         uint64_t block;
         if (sequences[i] > current && read_row(txn, sequences[i], true, &block, &other) &&
-            record_row_has(&other, &STORE_KEY_LATE)) {
+            (other.flags & RECORD_FLAG_REPLACED) == 0 &&
+            (sequences[i] == highest || record_row_has(&other, &STORE_KEY_LATE))) {
             current = sequences[i];
         }
     }
-    return current;
+    return current != 0 ? current : highest;
 }
 
 uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below)
@@ -582,6 +587,14 @@ uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t 
     uint64_t sequences[RECORD_REVISIONS_MAX];
     size_t count = record_revisions(txn, row, below, sequences);
     return record_current_of(txn, sequences, count);
+}
+
+bool record_would_become_current(struct txn *txn, uint64_t sequence, const struct record_row *row)
+{
+    uint64_t sequences[RECORD_REVISIONS_MAX];
+    const size_t count = record_revisions(txn, row, UINT64_MAX, sequences);
+    return count > 1 && record_current_of(txn, sequences, count) != sequence &&
+           (sequences[count - 1] == sequence || record_row_has(row, &STORE_KEY_LATE));
 }
 
 struct serials {

@@ -432,6 +432,8 @@ struct record_view {
     struct slice body;
     enum record_fate fate;
     bool fits; /* store_story(): it fits. store_find(): it has every key, even the loose ones. */
+    /* A retry has moved it behind the record that replaced it. */
+    bool is_out_of_order;
 };
 
 /* Pending records above `sequence`, oldest first, until `count_max` records or `size_max` bytes of
@@ -502,7 +504,8 @@ MUST_USE struct status store_filter_step(struct store *store, bool *more);
 #define STORE_KEY_KIND_BARE_MAX 8
 
 /* The current record of a message is its highest revision, unless lower ones arrived later with this key: then
- * it is the last of those. The key says that the record has the keys of all that arrived before it. */
+ * it is the last of those. The key says that the record has the keys of all that arrived before it.
+ * Retrying a dead letter does not change which record is current. */
 #define STORE_KEY_LATE ((struct index_key){.kind = STORE_KEY_KIND_MAX, .value = {"late", 4}})
 
 /* Which records: those that fit all of it. Zero is every record. */

@@ -569,6 +569,38 @@ static void test_too_large_to_merge(void **state)
     close_store();
 }
 
+static void reject_and_retry(uint64_t sequence)
+{
+    struct export_reject reject = {.sequence = sequence, .reason = slice_of("bad")};
+    struct command advance = advance_command(0, sequence);
+    advance.body.export_advance.rejects = (struct codec_list){.items = &reject, .count = 1};
+    const struct command retry = {.type = COMMAND_DEAD_LETTER_RETRY,
+                                  .body.dead_letter_retry.sequence = sequence};
+    CHECK_U64(fixture_apply(&fixture, advance), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, retry), REFUSAL_NONE);
+}
+
+/* The records are the end, the late delivery, the raised one, and the only one with the sender. */
+static void test_retry_keeps_current_record(void **state)
+{
+    (void)state;
+    for (uint64_t retried = 1; retried <= 4; retried++) {
+        open_at_level(STORE_LEVEL);
+        struct message_record parts[] = {bounce_and_end(9000), delivery(5000), part(2000, NULL, 0),
+                                         delivery(20000)};
+        parts[2].supplement = true;
+        parts[2].sender = slice_of("ann@example.com");
+        submit(&parts[0], 1, "PD", 1);
+        submit(&parts[1], 1, "PPD", 1);
+        submit(&parts[2], 1, "PD", 1);
+        reject_and_retry(retried);
+        CHECK_U64(count_current("ann@example.com"), 1);
+        submit(&parts[3], 1, "PD", 1);
+        CHECK_U64(count_current("ann@example.com"), 1);
+        close_store();
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -589,6 +621,7 @@ int main(void)
         cmocka_unit_test(test_raised_part_is_late),
         cmocka_unit_test(test_too_large_to_merge),
         cmocka_unit_test(test_split),
+        cmocka_unit_test(test_retry_keeps_current_record),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
