@@ -17,6 +17,7 @@ add_room(protocol
         record/record_result.c
         record/record_verdict.c
         record/roster.c
+        record/sender_tag.c
         record/unicode_fold.c
         record/unicode_repertoire.c
         record/web_category.c
@@ -119,6 +120,7 @@ add_room(protocol
         rpc_level.h
         search_answers.h
         search_terms.h
+        sender_tag.h
         sighting.h
         snapshot.h
         triage.h

@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "base/hex.h"
+#include "protocol/sender_tag.h"
 
 #define UTF8_SIZE_MAX 4
 #define ENCODED_SIZE_MIN 8     /* "a@b.cd" in base64. */
@@ -416,18 +417,11 @@ static size_t recipient_at(const struct withheld *withheld, struct slice text, s
     return some_recipient_at(withheld->record, !lists_all_recipients(withheld->record), text, at);
 }
 
-/* BATV signs the sender's own address: "prvs=TAG=ann.lee@example.org". */
-static size_t batv_prefix_size(struct slice address)
-{
-    const struct slice mark = slice_of("prvs=");
-    return has_at(address, 0, mark) ? mark.size + word_at(address, mark.size, is_name_byte).size
-                                    : 0;
-}
-
 /* Whether an address or a Message-ID is that of a listed recipient, or may embed any recipient. */
 static bool names_recipient(const struct message_record *record, struct slice value)
 {
-    const size_t any_from = lists_all_recipients(record) ? value.size : batv_prefix_size(value);
+    const size_t any_from =
+        lists_all_recipients(record) ? value.size : value.size - sender_strip_batv(value).size;
     for (size_t at = 0; at < value.size; at++) {
         if (record != NULL && some_recipient_at(record, false, value, at) > 0) {
             return true;

@@ -8,6 +8,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "protocol/sender_tag.h"
 #include "search_count.h"
 #include "triage_identify.h"
 #include "triage_others.h"
@@ -368,7 +369,7 @@ static void add_sender(struct triage_features *features, struct slice address)
     struct candidate domain =
         candidate_of(features->report, FEATURE_SENDER_DOMAIN, after(address, '@'));
     /* No search finds an address under its earlier tags. */
-    if (triage_is_tagged(address)) {
+    if (sender_is_tagged(address)) {
         sender.earlier = domain.earlier;
     }
     if (!judge_new(features, &sender)) {
@@ -526,7 +527,7 @@ static void add_sender_subject(struct triage_features *features, struct slice se
     struct report *report = features->report;
     struct slice by_sender = criterion(report, "sender", sender);
     const struct rpc_triage_feature *known = find_feature(features, by_sender);
-    if (known != NULL && (known->used || triage_is_tagged(sender))) {
+    if (known != NULL && (known->used || sender_is_tagged(sender))) {
         sender = after(sender, '@');
         by_sender = criterion(report, kinds[FEATURE_SENDER_DOMAIN].key, sender);
         known = find_feature(features, by_sender);
@@ -560,7 +561,7 @@ void triage_features_find(struct triage_features *features)
     const struct slice from = address_of(report, record->from, mail->from);
     report->end_at_ms -= PEOPLE_MS;
     add_sender(features, sender);
-    if (!slice_equal(triage_strip_tag(from), triage_strip_tag(sender))) {
+    if (!slice_equal(sender_strip_tag(from), sender_strip_tag(sender))) {
         add_header(features, FEATURE_FROM, from);
     }
     add_header(features, FEATURE_REPLY_TO, address_of(report, record->reply_to, mail->reply_to));

@@ -52,34 +52,6 @@ uint64_t triage_time_of(const struct rpc_reported_mail *mail)
     return mail->received_at_ms != 0 ? mail->received_at_ms : mail->sent_at_ms;
 }
 
-bool triage_is_tagged(struct slice address)
-{
-    return address.size > 0 && memchr(address.data, '=', address.size) != NULL;
-}
-
-struct slice triage_strip_tag(struct slice address)
-{
-    /* How a tag begins, and how many "=" it has: BATV, two vendors' forms of it, and SRS. */
-    static const struct {
-        const char *prefix;
-        size_t sign_count;
-    } tags[] = {{"prvs=", 2}, {"msprvs1=", 2}, {"btv1==", 4}, {"srs0=", 3}};
-    const char *text = address.data;
-    for (size_t i = 0; i < COUNT(tags); i++) {
-        const size_t size = strlen(tags[i].prefix);
-        if (address.size <= size || memcmp(text, tags[i].prefix, size) != 0) {
-            continue;
-        }
-        size_t left = tags[i].sign_count;
-        size_t at = 0;
-        while (left > 0 && at < address.size) {
-            left -= text[at++] == '=';
-        }
-        return left == 0 ? (struct slice){text + at, address.size - at} : address;
-    }
-    return address;
-}
-
 static uint64_t distance(uint64_t one_ms, uint64_t other_ms)
 {
     return one_ms > other_ms ? one_ms - other_ms : other_ms - one_ms;

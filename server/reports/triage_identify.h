@@ -39,10 +39,4 @@ uint64_t triage_time_of(const struct rpc_reported_mail *mail);
 /* Whether the address is at the domain of one of the recipients, which are texts. */
 bool triage_is_own(struct slice address, const struct codec_list *recipients);
 
-/* Whether an envelope sender changes daily or with each message: BATV, SRS and VERP all write "=". */
-bool triage_is_tagged(struct slice address);
-
-/* An address in lower case without its tag, if the tag's form is known. It borrows. */
-struct slice triage_strip_tag(struct slice address);
-
 #endif

@@ -7,8 +7,8 @@
 
 #include "affected_links.h"
 #include "base/clock.h"
+#include "protocol/sender_tag.h"
 #include "search_count.h"
-#include "triage_identify.h"
 
 /* So that a wave with many senders leaves room for its links. */
 #define OF_KIND_MAX 25
@@ -127,7 +127,7 @@ static void add_member(struct choosing *choosing, const struct wave_member *memb
     const bool is_from_named = is_named(choosing->observables, BLOCK_SENDER, member->from);
     if (domain.size > 0) {
         count_message(choosing, member, BLOCK_SENDER, sender,
-                      (is_sender_named || is_from_named) && !triage_is_tagged(sender));
+                      (is_sender_named || is_from_named) && !sender_is_tagged(sender));
         count_message(choosing, member, BLOCK_DOMAIN, domain,
                       is_named(choosing->observables, BLOCK_DOMAIN, domain));
     }

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "affected_links.h"
-#include "triage_identify.h"
+#include "protocol/sender_tag.h"
 #include "wave_blocks.h"
 
 enum trait { TRAIT_SENDER, TRAIT_SUBJECT, TRAIT_COUNT };
@@ -67,7 +67,7 @@ static struct slice normalise_sender(struct report *report, struct slice sender)
         report->status = fail(STATUS_NO_MEMORY, "read a wave");
         return sender;
     }
-    return triage_strip_tag(key);
+    return sender_strip_tag(key);
 }
 
 /* Two messages without a subject do not share one. */

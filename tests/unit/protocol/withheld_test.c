@@ -100,6 +100,10 @@ static void check_return_addresses(const struct withheld *withheld)
         {"r-am9lQGNvcnAudGVzdA@list.example", RECIPIENTS},
         {"prvs=0123abcdef=b-joe=corp.test@list.example", RECIPIENTS},
         {"prvs=0123abcdef=ann.lee@example.org", 0},
+        {"MSPRVS1=0123abc=ann.lee@example.org", 0},
+        {"btv1==0123abc==b-joe=corp.test@list.example", RECIPIENTS},
+        {"prvs=b+joe=corp.test@list.example", RECIPIENTS},
+        {"SRS0=aB3x=Q7=corp.test=joe@list.example", RECIPIENTS},
         {"CA+x=Yz@mail.example.org", 0},
     };
     struct buffer out = {0};

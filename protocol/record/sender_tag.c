@@ -1,0 +1,62 @@
+/*
+ * Reading the tags of envelope senders.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/sender_tag.h"
+
+#include <ctype.h>
+#include <string.h>
+
+static size_t end_of_run(struct slice address, size_t at, const char *marks)
+{
+    const unsigned char *text = address.data;
+    while (at < address.size && text[at] != '\0' &&
+           (isalnum(text[at]) || strchr(marks, text[at]) != NULL)) {
+        at++;
+    }
+    return at;
+}
+
+/* The size of the tag at the start of the address, or 0. In `form`, "*" stands for a run of
+ * letters, digits and `marks`. */
+static size_t tag_size(struct slice address, const char *form, const char *marks)
+{
+    const unsigned char *text = address.data;
+    size_t at = 0;
+    for (; *form != '\0'; form++) {
+        if (*form == '*') {
+            at = end_of_run(address, at, marks);
+        } else if (at < address.size && tolower(text[at]) == *form) {
+            at++;
+        } else {
+            return 0;
+        }
+    }
+    return at;
+}
+
+static struct slice skip(struct slice text, size_t size)
+{
+    return size == 0 ? text : (struct slice){(const char *)text.data + size, text.size - size};
+}
+
+bool sender_is_tagged(struct slice address)
+{
+    return address.size > 0 && memchr(address.data, '=', address.size) != NULL;
+}
+
+struct slice sender_strip_batv(struct slice address)
+{
+    static const char *const forms[] = {"prvs=*=", "msprvs1=*=", "btv1==*=="};
+    size_t size = 0;
+    for (size_t i = 0; i < sizeof forms / sizeof forms[0] && size == 0; i++) {
+        size = tag_size(address, forms[i], "-_.");
+    }
+    return skip(address, size);
+}
+
+struct slice sender_strip_tag(struct slice address)
+{
+    return sender_strip_batv(skip(address, tag_size(address, "srs0=*=*=", "-_+/")));
+}
