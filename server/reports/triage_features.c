@@ -675,7 +675,7 @@ static struct pair pair_of(const struct triage_features *features)
                          criterion(report, "serial", record->serial)};
 }
 
-/* Whether a feature finds a message that none of the joined ones before it finds. */
+/* Whether a feature finds a message that none of the joined ones finds. */
 static bool finds_more(const struct triage_features *features, size_t index, const bool *is_joined)
 {
     struct search_choice choices[SEARCH_VALUES_MAX];
@@ -687,13 +687,47 @@ static bool finds_more(const struct triage_features *features, size_t index, con
     }
     struct search_term *joined = &plan.terms.items[plan.terms.count++];
     *joined = (struct search_term){.excludes = true, .choices = choices};
-    for (size_t i = 0; i < index; i++) {
+    for (size_t i = 0; i < features->count; i++) {
         if (is_joined[i]) {
             choices[joined->count++] = features->terms[i].items[0].choices[0];
         }
     }
     const struct search_count found = search_count(report, &plan, READING_MS);
     return found.count > 0 || !found.is_exact;
+}
+
+static bool is_joinable(const struct rpc_triage_feature *feature)
+{
+    return feature->used && !is_kind(feature, FEATURE_SENDER_SUBJECT) &&
+           (feature->messages > 0 || feature->at_least);
+}
+
+/* How many features before it are of its kind and find as many messages, as a signature's links do. */
+static size_t count_similar(const struct triage_features *features, size_t index)
+{
+    const struct rpc_triage_feature *feature = &features->items[index];
+    size_t count = 0;
+    for (size_t i = 0; i < index; i++) {
+        const struct rpc_triage_feature *other = &features->items[i];
+        count += is_joinable(other) && other->messages == feature->messages &&
+                 slice_equal(other->kind, feature->kind);
+    }
+    return count;
+}
+
+/* Those that can be joined, and their count. Each round takes one of those that are similar, so
+ * that a long signature does not crowd out the bait. */
+static size_t list_in_rounds(const struct triage_features *features,
+                             size_t order[TRIAGE_FEATURES_MAX])
+{
+    size_t count = 0;
+    for (size_t round = 0; round < features->count; round++) {
+        for (size_t i = 0; i < features->count && count < features->count; i++) {
+            order[count] = i;
+            count += is_joinable(&features->items[i]) && count_similar(features, i) == round;
+        }
+    }
+    return count;
 }
 
 /* The used features that find mail, each with an "or" after it, as many as a search takes. */
@@ -703,12 +737,11 @@ static struct slice join(struct triage_features *features, size_t size_max)
     bool is_joined[TRIAGE_FEATURES_MAX] = {0};
     struct slice text = slice_of("");
     size_t count = 0;
-    for (size_t i = 0; i < features->count; i++) {
+    size_t order[TRIAGE_FEATURES_MAX] = {0};
+    const size_t listed = list_in_rounds(features, order);
+    for (size_t place = 0; place < listed; place++) {
+        const size_t i = order[place];
         const struct rpc_triage_feature *feature = &features->items[i];
-        if (!feature->used || is_kind(feature, FEATURE_SENDER_SUBJECT) ||
-            (feature->messages == 0 && !feature->at_least)) {
-            continue;
-        }
         is_joined[i] = count + 1 < SEARCH_VALUES_MAX &&
                        text.size + feature->query.size + strlen(word) <= size_max;
         if (is_joined[i]) {

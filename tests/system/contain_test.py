@@ -234,6 +234,7 @@ class Test:
         logo, icon, bait, scan, known = map("https://{}.example/".format, ("logo", "icon", "lure", "scan", "good"))
         sign, foot, own = map("https://{}.example/".format, ("sign", "foot", "own"))
         abused, customer = "bob@partner.example", "customer@provider.example"
+        many = " ".join(f"https://brand{n}.example/" for n in range(18))
         # Each has the reported mail, a copy of it, and then honest mail.
         waves = {
             7100: [(abused, logo, "")] * 2 + [("news@shop.example", logo, "Offers")] * 3,
@@ -263,6 +264,7 @@ class Test:
             7800: [(abused.title(), known, "Loan"), (abused, known, "Loan")],
             # Honest mail has the new signature or footer without the bait, or a clicked link of its own.
             7900: [(abused, f"http://192.0.2.79/a {sign}", "Fax")] * 2 + [(abused, sign, "Terms")] * 2,
+            7950: [(abused, f"{many} https://last.example/", "Memo")] * 2 + [(abused, many, "Minutes")] * 2,
             8000: [("x@fake.example", f"https://fake.example/ {foot}", "Bill")] * 2
             + [("news@foot.example", foot, "Bill")] * 2,
             8100: [(abused, "https://hook.example/", "RE: Plan")] * 2 + [(abused, own, "RE: Plan")] * 2}
@@ -290,8 +292,9 @@ class Test:
         check_equal("blocks with and without a tag", (suggested[7780], suggested[7790]), ([], ["x@7790-0.example"]))
         check_equal("the copies", dict(states),
                     dict.fromkeys((7101, 7201, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
-                    | dict.fromkeys((7761, 7771, 7781, 7791, 7796), "found")
-                    | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 8003, 8103), "guessed"))
+                    | dict.fromkeys((7761, 7771, 7781, 7791, 7796, 7951), "found")
+                    | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 7953, 8003, 8103),
+                                    "guessed"))
 
     def click_before_the_mail(self) -> None:
         """The proxy's clock is behind, and it has logged nothing since."""
