@@ -164,6 +164,7 @@ test('triage: a guess, a mail that is not found and a refusal never show the wav
   await stage.visit({ who: 'analyst' }, async page => {
     await dropFile(page, mail().replace(/Message-ID.*\n/, ''));
     await page.getByText('Guess The mail was identified without its Message-ID').waitFor();
+    await page.getByText('2 other messages with this subject may belong to the wave.').waitFor();
     await dropFile(page, 'From: a@b.example\nSubject: <img src=x>\u202e\nMessage-ID: <unknown@b.example>\n');
     await page.getByRole('alert').getByText('Ask for the original as an attachment').waitFor();
     await page.getByText('<img src=x>202E').waitFor();

@@ -1,6 +1,6 @@
 /*
  * Whose long read is next: so many at a time, nobody has all places while others wait, and what nobody waits for is
- * not read.
+ * not read. A read also ends when its time is up.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,6 +10,7 @@
 
 #include "node/call.h"
 #include "node/daemon.h"
+#include "reports/wave_likeness.h"
 #include "store_fixture.h"
 
 #define JOBS 8
@@ -102,6 +103,29 @@ static void test_order(void **state)
     }
 }
 
+/* Without the failure, a plan would offer to delete mail that was never compared. */
+static void test_likeness_fails_when_time_is_up(void **state)
+{
+    (void)state;
+    const struct slice sender = slice_of("bob@partner.example");
+    struct slice bait = slice_of("https://bait.example/");
+    struct search_choice choice = {RECORD_KEY_DOMAIN, slice_of("bait.example")};
+    const struct search_terms search = {.items = {{.choices = &choice, .count = 1}}, .count = 1};
+    struct wave_member members[] = {{.message.sender = sender, .links = {&bait, 1}},
+                                    {.message.sender = sender}};
+    struct wave_reading wave = {.members = members, .member_count = 2};
+    struct report report = {.end_at_ms = UINT64_MAX};
+
+    wave_likeness_mark(&report, &wave, &search, sender, slice_of(""), (struct codec_list){0});
+    CHECK_OK(report.status);
+    CHECK(!members[0].is_unlike && members[1].is_unlike);
+
+    report.end_at_ms = 0;
+    wave_likeness_mark(&report, &wave, &search, sender, slice_of(""), (struct codec_list){0});
+    CHECK_CODE(report.status, STATUS_BUSY);
+    arena_release(&report.arena);
+}
+
 static int set_up(void **state)
 {
     (void)state;
@@ -120,6 +144,7 @@ static int tear_down(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_order)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_order),
+                                       cmocka_unit_test(test_likeness_fails_when_time_is_up)};
     return cmocka_run_group_tests(tests, set_up, tear_down);
 }

@@ -112,7 +112,10 @@ export function triage(world: World, { mails, use = [], ignore = [], since, afte
     message: member(own),
     search: { key: 'query', value: used.map(one => one.query).join(' or '), since: from, until: null },
     members: members.slice(-100).reverse().map(member),
-    guesses: [...(mail.message_id ? [] : [{ code: 'by_subject' }]), { code: 'short_history', count: 5 }],
+    guesses: [
+      ...(mail.message_id ? [] : [{ code: 'by_subject' }, { code: 'subject_outside', count: 2 }]),
+      { code: 'short_history', count: 5 },
+    ],
     lists: [...(affected(members).lists ?? []).slice(0, 2), clicks(), replies(after)],
     links: [{ link: wave.domain, requests: 2 }],
     observables: used.map(({ kind, value }) => ({ type: kind === 'sender' ? 'email' : 'domain', value })),
