@@ -8,6 +8,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "protocol/sender_tag.h"
 #include "search_count.h"
 #include "triage_identify.h"
 #include "triage_others.h"
@@ -368,7 +369,7 @@ static void add_sender(struct triage_features *features, struct slice address)
     struct candidate domain =
         candidate_of(features->report, FEATURE_SENDER_DOMAIN, after(address, '@'));
     /* No search finds an address under its earlier tags. */
-    if (triage_is_tagged(address)) {
+    if (sender_is_tagged(address)) {
         sender.earlier = domain.earlier;
     }
     if (!judge_new(features, &sender)) {
@@ -526,7 +527,7 @@ static void add_sender_subject(struct triage_features *features, struct slice se
     struct report *report = features->report;
     struct slice by_sender = criterion(report, "sender", sender);
     const struct rpc_triage_feature *known = find_feature(features, by_sender);
-    if (known != NULL && (known->used || triage_is_tagged(sender))) {
+    if (known != NULL && (known->used || sender_is_tagged(sender))) {
         sender = after(sender, '@');
         by_sender = criterion(report, kinds[FEATURE_SENDER_DOMAIN].key, sender);
         known = find_feature(features, by_sender);
@@ -560,7 +561,7 @@ void triage_features_find(struct triage_features *features)
     const struct slice from = address_of(report, record->from, mail->from);
     report->end_at_ms -= PEOPLE_MS;
     add_sender(features, sender);
-    if (!slice_equal(triage_strip_tag(from), triage_strip_tag(sender))) {
+    if (!slice_equal(sender_strip_tag(from), sender_strip_tag(sender))) {
         add_header(features, FEATURE_FROM, from);
     }
     add_header(features, FEATURE_REPLY_TO, address_of(report, record->reply_to, mail->reply_to));
@@ -674,7 +675,7 @@ static struct pair pair_of(const struct triage_features *features)
                          criterion(report, "serial", record->serial)};
 }
 
-/* Whether a feature finds a message that none of the joined ones before it finds. */
+/* Whether a feature finds a message that none of the joined ones finds. */
 static bool finds_more(const struct triage_features *features, size_t index, const bool *is_joined)
 {
     struct search_choice choices[SEARCH_VALUES_MAX];
@@ -686,13 +687,47 @@ static bool finds_more(const struct triage_features *features, size_t index, con
     }
     struct search_term *joined = &plan.terms.items[plan.terms.count++];
     *joined = (struct search_term){.excludes = true, .choices = choices};
-    for (size_t i = 0; i < index; i++) {
+    for (size_t i = 0; i < features->count; i++) {
         if (is_joined[i]) {
             choices[joined->count++] = features->terms[i].items[0].choices[0];
         }
     }
     const struct search_count found = search_count(report, &plan, READING_MS);
     return found.count > 0 || !found.is_exact;
+}
+
+static bool is_joinable(const struct rpc_triage_feature *feature)
+{
+    return feature->used && !is_kind(feature, FEATURE_SENDER_SUBJECT) &&
+           (feature->messages > 0 || feature->at_least);
+}
+
+/* How many features before it are of its kind and find as many messages, as a signature's links do. */
+static size_t count_similar(const struct triage_features *features, size_t index)
+{
+    const struct rpc_triage_feature *feature = &features->items[index];
+    size_t count = 0;
+    for (size_t i = 0; i < index; i++) {
+        const struct rpc_triage_feature *other = &features->items[i];
+        count += is_joinable(other) && other->messages == feature->messages &&
+                 slice_equal(other->kind, feature->kind);
+    }
+    return count;
+}
+
+/* Those that can be joined, and their count. Each round takes one of those that are similar, so
+ * that a long signature does not crowd out the bait. */
+static size_t list_in_rounds(const struct triage_features *features,
+                             size_t order[TRIAGE_FEATURES_MAX])
+{
+    size_t count = 0;
+    for (size_t round = 0; round < features->count; round++) {
+        for (size_t i = 0; i < features->count && count < features->count; i++) {
+            order[count] = i;
+            count += is_joinable(&features->items[i]) && count_similar(features, i) == round;
+        }
+    }
+    return count;
 }
 
 /* The used features that find mail, each with an "or" after it, as many as a search takes. */
@@ -702,12 +737,11 @@ static struct slice join(struct triage_features *features, size_t size_max)
     bool is_joined[TRIAGE_FEATURES_MAX] = {0};
     struct slice text = slice_of("");
     size_t count = 0;
-    for (size_t i = 0; i < features->count; i++) {
+    size_t order[TRIAGE_FEATURES_MAX] = {0};
+    const size_t listed = list_in_rounds(features, order);
+    for (size_t place = 0; place < listed; place++) {
+        const size_t i = order[place];
         const struct rpc_triage_feature *feature = &features->items[i];
-        if (!feature->used || is_kind(feature, FEATURE_SENDER_SUBJECT) ||
-            (feature->messages == 0 && !feature->at_least)) {
-            continue;
-        }
         is_joined[i] = count + 1 < SEARCH_VALUES_MAX &&
                        text.size + feature->query.size + strlen(word) <= size_max;
         if (is_joined[i]) {
