@@ -3,11 +3,15 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import contextlib
+import copy
 import os
 import socket
+import socketserver
+import threading
 
 from muster_cluster import Cluster, Node, World
-from muster_rpc import RpcError, Unpacker, pack
+from muster_rpc import UNAUTHORIZED, RpcError, Unpacker, pack
 from muster_wait import check_equal, wait_for
 from web_test import Browser, begin, make_people, password_of
 
@@ -53,6 +57,33 @@ def through_page(admin: Browser) -> None:
     check_equal("a wrong password", named(admin.sign_in("adam", "x" * 20)), ("sign_in_wrong", []))
 
 
+def beside_older_node(world: World, node: Node) -> None:
+    """A node of 0.3.0 sends the same errors, but no names."""
+    class Nameless(socketserver.StreamRequestHandler):
+        def handle(self) -> None:
+            with contextlib.suppress(OSError, EOFError), socket.socket(socket.AF_UNIX) as link, \
+                    link.makefile("rb") as stream:
+                link.connect(node.socket)
+                while self.rfile.peek(1):
+                    request = Unpacker(self.rfile.read).value()
+                    if request[2] == "session.open":
+                        answer = [1, request[1], [UNAUTHORIZED, "the name or the password is wrong"], None]
+                    else:
+                        link.sendall(pack(request))
+                        answer = Unpacker(stream.read).value()
+                    self.wfile.write(pack(answer))
+
+    older = copy.copy(node)
+    older.socket = os.path.join(world.directory, "older.sock")
+    with socketserver.ThreadingUnixStreamServer(older.socket, Nameless) as server:
+        os.chmod(older.socket, 0o660)
+        server.daemon_threads = True
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        status, _ = begin(world, older).sign_in("adam", "x" * 20)
+        server.shutdown()
+    check_equal("a wrong password beside 0.3.0", status, 401)
+
+
 def wrong_web_user(node: Node, browser: Browser) -> None:
     """Not 401, which the page takes for a wrong password."""
     node.stop()
@@ -80,6 +111,7 @@ def main() -> None:
                         ["region_unsupported", "APJC"])
         if os.geteuid() == 0:
             wrong_web_user(follower, browser)
+        beside_older_node(world, follower)
     print("named_errors_test: passed")
 
 
