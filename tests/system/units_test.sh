@@ -46,6 +46,13 @@ for unit in muster-notify.service muster-failed@.service muster-snapshot.service
 done
 hardened "$folder/muster-snapshot.service" # The others may run sendmail.
 
+# store/verify.c ignores a refusal, and would then check the store at full priority.
+if ! SYSTEMD_LOG_LEVEL=debug systemd-analyze verify --man=no --recursive-errors=no "$folder/musterd.service" 2>/dev/null |
+    grep -qE 'SystemCallFilter: [^~]*\<setpriority\>'; then
+    echo 'units_test.sh: the system call filter of musterd.service forbids setpriority' >&2
+    exit 1
+fi
+
 if grep -q '^User=muster$' "$folder/muster-feed@mail.service"; then
     echo 'units_test.sh: a feed, which reads what strangers wrote, runs as the daemon, an administrator' >&2
     exit 1
