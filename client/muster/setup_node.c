@@ -47,7 +47,7 @@ bool setup_is_joining(const struct setup *setup)
 }
 
 /* The node asks the members that the token names. The check of a reset passes only if they deny its membership.
- * A denial also stops the node, and may come from a restored copy. So a working cluster does not ask, nor does --check. */
+ * A denial may come from a restored copy, and stops a leaderless node. So a working cluster does not ask, nor does --check. */
 static void check_membership(struct setup *setup)
 {
     const struct rpc_reset reset = {.check = true, .token = secret_slice(&setup->token)};

@@ -50,6 +50,9 @@ struct doubt {
     uint64_t called_at_ms;
     /* When a member last said whether a node is one (monotonic); 0: never. */
     uint64_t settled_at_ms;
+    /* Of the last doubt_hurry_by_token(). */
+    bool is_check;
+    char denial[RPC_TEXT_SIZE_MAX + 1];
 };
 
 struct status doubt_create(struct daemon *daemon, struct doubt **out)
@@ -193,7 +196,11 @@ static void on_standing(void *context, struct status status, uint64_t error, str
         doubt->settled_at_ms = clock_monotonic_ms();
         note_peer(daemon, doubt->about_id, found == STANDING_PRESENT);
     } else if (about != DOUBT_PEER && found == STANDING_GONE && is_superseded(daemon, &answer)) {
-        daemon_supersede(daemon, answer.reason);
+        if (about == DOUBT_TOKEN && doubt->is_check && daemon->event.leader_id != 0) {
+            (void)slice_to_text(answer.reason, doubt->denial, sizeof doubt->denial);
+        } else {
+            daemon_supersede(daemon, answer.reason);
+        }
     } else if ((about == DOUBT_SELF || about == DOUBT_TOKEN) && found == STANDING_GONE &&
                daemon->event.leader_id == 0) {
         on_forgotten(doubt, &answer);
@@ -314,7 +321,7 @@ void doubt_hurry(struct doubt *doubt)
     doubt->next_ask_ms = 0;
 }
 
-struct status doubt_hurry_by_token(struct doubt *doubt, struct slice text)
+struct status doubt_hurry_by_token(struct doubt *doubt, struct slice text, bool is_check)
 {
     struct join_token token;
     char cluster_id[2 * sizeof token.cluster_id + 1];
@@ -322,14 +329,21 @@ struct status doubt_hurry_by_token(struct doubt *doubt, struct slice text)
     if (failed(status)) {
         return status;
     }
+    doubt->denial[0] = '\0';
     hex_encode((struct slice){.data = token.cluster_id, .size = sizeof token.cluster_id},
                cluster_id);
     if (strcmp(cluster_id, doubt->daemon->identity.cluster_id) == 0) {
         doubt->token = token;
+        doubt->is_check = is_check;
         doubt->next_ask_ms = 0;
     }
     secret_wipe(&token, sizeof token);
     return OK;
+}
+
+struct slice doubt_denial(const struct doubt *doubt)
+{
+    return slice_of(doubt->denial);
 }
 
 bool doubt_is_hurried(const struct doubt *doubt)

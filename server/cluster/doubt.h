@@ -35,8 +35,11 @@ void doubt_destroy(struct doubt *doubt);
 /* An operator wants to know: a node without a leader asks about itself at the next tick. */
 void doubt_hurry(struct doubt *doubt);
 /* The same, asking those whom this join token names, even if there is a leader. One of another cluster says
- * nothing of this node, and changes nothing. STATUS_INVALID: it is no token. */
-MUST_USE struct status doubt_hurry_by_token(struct doubt *doubt, struct slice token);
+ * nothing of this node, and changes nothing. STATUS_INVALID: it is no token.
+ * With `is_check`, a node that has a leader keeps working: the token may come from a trial restore. */
+MUST_USE struct status doubt_hurry_by_token(struct doubt *doubt, struct slice token, bool is_check);
+/* Why the last token would have stopped this node, had it not been a check; or empty. */
+struct slice doubt_denial(const struct doubt *doubt);
 bool doubt_is_hurried(const struct doubt *doubt); /* It has not been answered yet. */
 
 /* A node that keeps calling while this one has long had no leader, and no member to ask about it; or 0. */

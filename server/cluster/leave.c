@@ -74,6 +74,7 @@ struct leaver {
     bool stopped;
     uint64_t not_before_ms; /* Monotonic. */
     bool check;             /* Of a reset: only tell. */
+    bool has_token;
     struct membership_change change;
 };
 
@@ -389,11 +390,13 @@ void leaver_reset(struct leaver *leaver, struct call *call)
         return;
     }
     leaver->check = params.check;
+    leaver->has_token = params.token.size > 0;
     leaver->not_before_ms = clock_monotonic_ms() + RESET_PATIENCE_MS;
     become(leaver, LEAVER_DOUBTING);
     doubt_hurry(leaver->daemon->doubt);
     struct status status =
-        params.token.size > 0 ? doubt_hurry_by_token(leaver->daemon->doubt, params.token) : OK;
+        leaver->has_token ? doubt_hurry_by_token(leaver->daemon->doubt, params.token, params.check)
+                          : OK;
     if (failed(status)) {
         give_up_status(leaver, status);
     } else {
@@ -431,7 +434,8 @@ static void refuse_reset(struct leaver *leaver)
 static void doubt_further(struct leaver *leaver)
 {
     const struct daemon *daemon = leaver->daemon;
-    if (daemon->removed) {
+    if (daemon->removed ||
+        (leaver->check && leaver->has_token && doubt_denial(daemon->doubt).size > 0)) {
         reset(leaver);
     } else if (!doubt_is_hurried(daemon->doubt) || clock_monotonic_ms() > leaver->not_before_ms) {
         refuse_reset(leaver);

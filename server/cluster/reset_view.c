@@ -6,6 +6,7 @@
  */
 #include "reset_view.h"
 
+#include "doubt.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
 
@@ -82,15 +83,16 @@ struct status reset_view(struct daemon *daemon, struct arena *arena, bool check,
     if (failed(status)) {
         return status;
     }
-    if (daemon->superseded) {
+    const struct slice reason =
+        daemon->removed ? slice_of(daemon->removed_reason) : doubt_denial(daemon->doubt);
+    if (daemon->superseded || !daemon->removed) {
         add(&list, slice_of("anything that only this side accepted since it was cut off; to keep "
                             "it, first run `muster snapshot save FILE`"));
     }
     add(&list, view_text(arena, "the folder %s", daemon->identity.path));
     *out = (struct rpc_discarded){
         .cluster = cluster.name,
-        .reason = daemon->removed_reason[0] == '\0' ? slice_of("the cluster has removed this node")
-                                                    : slice_of(daemon->removed_reason),
+        .reason = reason.size == 0 ? slice_of("the cluster has removed this node") : reason,
         .items = {.items = list.items, .count = list.count},
         .message = slice_of(check ? "nothing was changed"
                                   : "reset; this node is restarting as a standalone node"),

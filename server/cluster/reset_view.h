@@ -10,7 +10,7 @@
 
 struct daemon;
 
-/* Of a node that was removed or left behind; texts in the arena. `check`: nothing is done yet. */
+/* Of a node that was removed or left behind, or has a doubt_denial(); texts in the arena. `check`: nothing is done yet. */
 MUST_USE struct status reset_view(struct daemon *daemon, struct arena *arena, bool check,
                                   struct rpc_discarded *out);
 

@@ -6,6 +6,7 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import os
 import pty
+import shutil
 import socket
 import ssl
 import subprocess
@@ -14,7 +15,7 @@ import time
 from hints_test import answer_questions
 from muster_cluster import World
 from muster_hosts import ENVIRONMENT, Host, find_on_page, send_message
-from muster_wait import PATIENCE, check, check_equal, wait_for
+from muster_wait import PATIENCE, Failure, check, check_equal, wait_for
 from partition_test import Network
 
 USAGE, REFUSED, UNREACHABLE, WARNED, KILLED = 2, 3, 4, 7, (-9, 137)
@@ -176,6 +177,41 @@ def without_effect(host: Host) -> None:
         contains(host.run(f"muster setup {options} --yes", expect=code), words)
 
 
+def restored_copy(host: Host, second: Host, third: Host, copy: Host) -> None:
+    """Its token takes a member out of a working cluster only by a confirmed `cluster join`."""
+    host.run("muster snapshot save /root/snapshot --timeout 60")
+    for name in ("/root/snapshot", "/root/muster-recovery.key"):
+        shutil.copy(host.file(name), copy.file(name))
+    copy.file("/etc/muster/musterd.conf").write_text(
+        f'name = "copy"\nrpc_listen = "{copy.address}:7670"\npeer_listen = "{copy.address}:7671"\n')
+    copy.run("systemctl start musterd")
+    wait_for("it answers", lambda: copy.attempt("muster status").returncode == 0)
+    copy.run("muster snapshot restore /root/snapshot --recovery-key-file /root/muster-recovery.key --yes")
+    token = wait_for("a token of the copy", lambda: token_of(copy), 60, Failure)
+
+    def leader() -> str | None:
+        return json.loads(host.attempt("muster status --stale -o json").stdout).get("leader")
+
+    def stays(command: str, code: int = 0) -> str:
+        text = host.run(f"muster {command}", token, code)
+        check_equal(f"after {command}", ask(host, "node status")["standing"], "member")
+        return text
+    contains(stays("setup --join - --yes"), "nothing to change")
+    contains(stays("cluster join --token-file - --check"), "only this side", "Nothing was changed")
+    contains(stays("cluster join --token-file -", USAGE), "Confirmation is required")
+    stays("cluster reset --check", REFUSED)
+    for other in (second, third):
+        other.run("systemctl stop musterd")
+    wait_for("no leader", lambda: not leader())
+    host.attempt("muster setup --join - --check --timeout 1", token)
+    check_equal("after a check without a leader", ask(host, "node status")["standing"], "member")
+    second.run("systemctl start musterd")
+    wait_for("a leader", leader)
+    host.run("muster cluster join --token-file - --yes", token)
+    check_equal("members", sorted(one["name"] for one in ask(copy, "cluster members")["members"]
+                                  if one["standing"] == "member"), ["copy", "mx1"])
+
+
 def own_certificate(host: Host) -> None:
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
                     "-days", "50", "-subj", "/CN=page.example", "-addext", "subjectAltName=DNS:page.example",
@@ -223,7 +259,7 @@ def moves(host: Host) -> None:
 
 def main() -> None:
     with World("setup") as world:
-        network = Network(world, list("abcde"))
+        network = Network(world, list("abcdef"))
         first, second, third, spare, single = (Host(world, network, place, name) for place, name in zip(
             "abcde", ("mx1", "mx2", "mx3", "mx3", "lab1")))
         refusals(first)
@@ -245,6 +281,7 @@ def main() -> None:
         own_certificate(spare)
         left_behind(first, spare)
         without_effect(first)
+        restored_copy(first, second, spare, Host(world, network, "f", "copy"))
         at_a_terminal(single)
         moves(single)
         print("setup_test: passed")
