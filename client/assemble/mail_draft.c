@@ -540,6 +540,7 @@ static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_QUARANTINED] = mail_outcome_quarantine,
     [MAIL_RELEASED] = mail_outcome_quarantine,
     [MAIL_RELEASED_TO] = mail_outcome_release_to,
+    [MAIL_SPLIT_TO] = mail_outcome_split_to,
     [MAIL_DELETED] = mail_outcome_quarantine,
     [MAIL_FINISHED] = take_end,
 };

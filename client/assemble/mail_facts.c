@@ -134,7 +134,8 @@ static size_t text_size_max(enum mail_event_kind kind)
     if (kind == MAIL_MESSAGE_ID) {
         return MESSAGE_ID_SIZE_MAX;
     }
-    if (kind == MAIL_FROM || kind == MAIL_TO || kind == MAIL_READY || kind == MAIL_RELEASED_TO) {
+    if (kind == MAIL_FROM || kind == MAIL_TO || kind == MAIL_READY || kind == MAIL_RELEASED_TO ||
+        kind == MAIL_SPLIT_TO) {
         return MESSAGE_ADDRESS_SIZE_MAX;
     }
     return kind == MAIL_URL || kind == MAIL_ALIAS ? RECORD_KEY_SIZE_MAX : MESSAGE_TEXT_SIZE_MAX;

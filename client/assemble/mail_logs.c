@@ -227,6 +227,7 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
     event->flag = true;
     message->last_copy = event->other_mid;
     other->is_copy = true;
+    other->split_from = event->kind == MAIL_SPLIT ? event->mid : 0;
     other->released_from = is_spam_release(event) && !other->is_finished ? event->mid : 0;
     bool is_over = !failed(status) && other->is_finished && !memory->options.once;
     return is_over ? mail_memory_close(memory, other, NULL) : status;
@@ -287,6 +288,28 @@ static struct status follow_release(struct mail_memory *memory, struct message *
     return mail_memory_close(memory, original, NULL);
 }
 
+/* Beyond this size, notes of a split could take the room of the original's own facts. */
+#define SPLIT_FACTS_SIZE_MAX ((size_t)16 << 10)
+
+/* The envelopes of the copies show which one is the last, and so inherits the rejected recipients.
+ * The original's end shows that too, but may come after the copy's, or be read by another feed. */
+static struct status follow_split(struct mail_memory *memory, const struct message *copy,
+                                  const struct mail_event *event)
+{
+    if (event->kind != MAIL_TO || copy->split_from == 0) {
+        return OK;
+    }
+    struct message *original = mail_memory_find(memory, copy->split_from);
+    if (original == NULL || !message_is_open(original) || original->is_finished ||
+        !original->facts.has_rejections || original->facts.is_large ||
+        original->facts.bytes.size > SPLIT_FACTS_SIZE_MAX) {
+        return OK;
+    }
+    const struct status status = mail_memory_learn(
+        memory, original, &(struct mail_event){.kind = MAIL_SPLIT_TO, .text = event->text});
+    return failed(status) ? status : mail_memory_pass_rejections(memory, original);
+}
+
 /* That it was alive is no news of a message that was given out, or never seen. */
 static bool says_nothing(struct mail_logs *logs, const struct mail_event *event)
 {
@@ -345,6 +368,9 @@ static struct status close_ended(struct mail_memory *memory, struct message *mes
                                  const struct mail_event *event)
 {
     struct status status = follow_release(memory, message, event);
+    if (!failed(status)) {
+        status = follow_split(memory, message, event);
+    }
     const bool is_last = is_last_line(memory, event);
     const bool makes_copy = event->kind == MAIL_SPLIT || event->kind == MAIL_REWRITTEN;
     if (!failed(status) && (is_last || (makes_copy && !is_spam_release(event)))) {
@@ -353,7 +379,8 @@ static struct status close_ended(struct mail_memory *memory, struct message *mes
     if (failed(status) || memory->options.once || !is_last) {
         return status;
     }
-    return mail_memory_close(memory, message, NULL);
+    status = mail_memory_close(memory, message, NULL);
+    return failed(status) ? status : mail_memory_repeat_last_copy(memory, message);
 }
 
 static struct status on_message_event(struct mail_logs *logs, struct mail_event *event)

@@ -35,9 +35,18 @@ static void pack_facts(struct message *message)
     }
 }
 
+/* Whether the end of its original may still give a split copy rejected recipients. */
+static bool awaits_original(const struct message *copy)
+{
+    const struct message *original =
+        copy->split_from == 0 ? NULL : number_map_find(&copy->owner->messages, copy->split_from);
+    return original != NULL && !original->is_finished && original->last_copy == copy->mid &&
+           (original->started_ms == 0 || original->facts.has_rejections);
+}
+
 static void put_to_rest(struct message *message)
 {
-    bool is_settled = message->is_finished && !message->is_held;
+    bool is_settled = message->is_finished && !message->is_held && !awaits_original(message);
     if (!is_settled) {
         pack_facts(message);
     }
@@ -416,6 +425,38 @@ struct status mail_memory_pass_rejections(struct mail_memory *memory, struct mes
         original = copy;
     }
     return status;
+}
+
+/* A copy has a higher MID than its original, so a walk from copy to copy ends. */
+static struct message *find_last_copy(struct mail_memory *memory, const struct message *original)
+{
+    return original->last_copy > original->mid ? mail_memory_find(memory, original->last_copy)
+                                               : NULL;
+}
+
+struct status mail_memory_repeat_last_copy(struct mail_memory *memory,
+                                           const struct message *original)
+{
+    struct message *copy = find_last_copy(memory, original);
+    if (copy == NULL || copy->split_from != original->mid || original->started_ms != 0) {
+        return OK;
+    }
+    for (struct message *next = copy; next != NULL; next = find_last_copy(memory, next)) {
+        copy = next;
+    }
+    if (message_is_open(copy)) {
+        return OK;
+    }
+    if (!mail_draft_build(&memory->draft, &original->facts)) {
+        return fail(STATUS_NO_MEMORY, "work out the record of a message");
+    }
+    if (memory->draft.record.sender_ip.size > 0) {
+        return OK;
+    }
+    mail_memory_reopen(memory, copy);
+    mail_memory_hold(memory, copy, original->position);
+    copy->has_news = true;
+    return mail_memory_close(memory, copy, NULL);
 }
 
 struct status mail_memory_finish(struct mail_memory *memory)

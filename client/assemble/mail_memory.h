@@ -107,6 +107,12 @@ MUST_USE struct status mail_memory_inherit_recipients(struct mail_memory *memory
 MUST_USE struct status mail_memory_pass_rejections(struct mail_memory *memory,
                                                    struct message *original);
 
+/* Only the leader knows the rejected recipients of a split message whose arrival this feed missed.
+ * It adds them to a record of the last copy that follows the original's end. So call this after
+ * closing the original: if that copy was given out already, it is given out again. */
+MUST_USE struct status mail_memory_repeat_last_copy(struct mail_memory *memory,
+                                                    const struct message *original);
+
 /* Keep what is known of the message that this one was made of. */
 MUST_USE struct status mail_memory_inherit(struct message *message, const struct mail_facts *facts);
 

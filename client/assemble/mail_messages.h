@@ -35,6 +35,8 @@ struct message {
     uint64_t time_min_ms;
     /* Of a release from the spam quarantine, until its envelope has ended: the original's MID. */
     uint64_t released_from;
+    /* Of a split copy: the original's MID. */
+    uint64_t split_from;
     /* The MID of its latest copy, until that has inherited its rejected recipients. */
     uint64_t last_copy;
     bool has_news;    /* That no record has told yet. */

@@ -142,6 +142,12 @@ void mail_outcome_split(struct mail_draft *draft, const struct mail_fact *fact)
     }
 }
 
+bool mail_outcome_split_to(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    leave(draft, fact->text, fact->at_ms);
+    return true;
+}
+
 /* Whether a line only repeats the last event, as "released from all quarantines" usually does. */
 static bool repeats(const struct quarantine_event *last, const struct quarantine_event *next)
 {

@@ -62,6 +62,7 @@ static const char *const kind_names[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_QUARANTINED] = "quarantined",
     [MAIL_RELEASED] = "released",
     [MAIL_RELEASED_TO] = "released_to",
+    [MAIL_SPLIT_TO] = "split_to",
     [MAIL_DELETED] = "deleted",
     [MAIL_DROPPED] = "dropped",
     [MAIL_ABORTED] = "aborted",

@@ -139,6 +139,7 @@ enum mail_event_kind {
     MAIL_QUARANTINED,    /* text: which quarantine; flag: one of several that it may be in. */
     MAIL_RELEASED,       /* text: from which; flag: from that one, others may hold it. */
     MAIL_RELEASED_TO,    /* text: the recipient who released spam. Made by mail_logs.c. */
+    MAIL_SPLIT_TO,       /* text: a recipient that a split copy took. Made by mail_logs.c. */
     MAIL_DELETED,        /* text: from which; flag: as MAIL_RELEASED. */
     MAIL_ABORTED,        /* text: why. */
     MAIL_REFUSED,        /* text: why the gateway did not accept it. */

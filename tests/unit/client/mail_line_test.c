@@ -454,7 +454,7 @@ static void test_events(void **state)
     for (unsigned kind = 0; kind < MAIL_EVENT_KIND_COUNT; kind++) {
         check_row(mail_event_kind_name((enum mail_event_kind)kind));
         CHECK(seen[kind] || kind == MAIL_SPLIT_FROM || kind == MAIL_REWRITTEN_FROM ||
-              kind == MAIL_HEADER_FROM || kind == MAIL_RELEASED_TO);
+              kind == MAIL_HEADER_FROM || kind == MAIL_RELEASED_TO || kind == MAIL_SPLIT_TO);
     }
 }
 
