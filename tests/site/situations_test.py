@@ -299,6 +299,39 @@ def rejected_recipient_counts_once(one: Gateway) -> None:
                      {12, 23, 30, 42})
         gateway.same("the reasons", gateway.top("reason"), {"recipient": 4})
 
+    def ends_last(mid: int) -> list[list[str]]:
+        return [comes(mid, ANN, BOB), split(mid, mid + 1, ANN), split(mid, mid + 2, BOB), leaves(mid + 1),
+                rewritten(mid + 2, mid + 3), leaves(mid + 3), [finishes(mid)]]
+
+    gateway, cuts = Gateway(one.site, "original_ends_last"), range(1, 8)
+    head = at(0, *(line for cut in cuts for step in ends_last(10 * cut)[:cut] for line in step))
+    tail = at(1, *(line for cut in cuts for step in ends_last(10 * cut)[cut:] for line in step))
+    gateway.feed(head)
+    for lines in (tail, head + tail):
+        gateway.feed(lines)
+        gateway.same("who lists them", {row["record"]["mid"] for row in gateway.rows("result:partial")},
+                     {10 * cut + 3 for cut in cuts})
+        gateway.same("the reasons", gateway.top("reason"), {"recipient": len(cuts)})
+    *arrival, rejection = comes(90, ANN, BOB)
+    gateway.feed(at(2, *arrival))
+    gateway.feed(at(3, rejection, *split(90, 91, ANN), *split(90, 92, BOB), *leaves(91), *leaves(92)) +
+                 at(20, connects(1)) + at(30, connects(2)) + at(40, finishes(90)))
+    gateway.finds("to:gone90 result:partial", 92)
+
+
+def result_of_another_recipient(one: Gateway) -> None:
+    """Criteria match a message, not one of its recipients, and the terminal says so."""
+    one.feed(at(0, *arrives(1, "Order", ANN, BOB),
+                "Bounced: DCID 1 MID 1 to RID 1 - 5.1.0 - Unknown address error ('550', ['no such user'])", *leaves(1)))
+    one.has("to:bob result:delivered", (1, "Order", {ANN: "delivered", BOB: "bounced"}))
+    for command, has_note in (("records search to:bob result:delivered", True),
+                              (f"records search {BOB} not result:delivered", True),
+                              ("report flow to:bob result:delivered", True),
+                              ("report top recipient result:bounced", True), ("report top reason to:ann", True),
+                              ("records search to:bob", False), ("report top sender result:bounced", False)):
+        one.same(command, "another recipient" in one.on_terminal(*command.split(), "--since", "2025-06-01",
+                                                                 "--until", "2025-06-05"), has_note)
+
 
 def one_wave(one: Gateway) -> None:
     """Four messages reach somebody; two originals do not."""
@@ -638,7 +671,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
     capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel,
-    rejected_recipient_counts_once)
+    result_of_another_recipient, rejected_recipient_counts_once)
 
 
 def wrapped_links_while_held(world: World, previous: str) -> None:

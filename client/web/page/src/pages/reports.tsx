@@ -29,7 +29,7 @@ import { number, t, word } from '../words/words';
 import { classes, FlowChart, sumOf } from './charts';
 import { dayRuns, joinDays } from './flow_days';
 import { Failed, Freshness, feedCommand } from './freshness';
-import { Chip, GroupMenu, useHasWeb } from './messages';
+import { AnyRecipient, Chip, GroupMenu, useHasWeb } from './messages';
 import { SearchForm } from './search_box';
 import { addressKey, criteriaOf, groupKeys, type Key, narrowed, searchOf } from './search_key';
 import { TimeMenu } from './time_menu';
@@ -188,6 +188,7 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
         )}
       </header>
       <Failed reply={reply} />
+      {!web && <AnyRecipient keys={params} />}
       {/^(recipient|parent_domain)/.test(kind) && !web && values.some(one => one.delivered > 0) && (
         <p class="help foot">{t('top_delivered')}</p>
       )}

@@ -998,6 +998,10 @@ export const sentences = {
     '“Delivered” counts threats that reached any recipient, not necessarily this one.',
     '配信の件数は、いずれかの受信者に届いた脅威の数です。この受信者に届いたとは限りません。',
   ],
+  any_recipient: [
+    'An outcome may be that of another recipient of the same message.',
+    '結果は、同じメッセージの別の受信者のものである場合があります。',
+  ],
   top_unproven: [
     'This ranking is not proven, and may lack entries. Reload the page, or choose a shorter period. After an upgrade, wait until older records have been indexed.',
     'この順位は未確定で、項目が欠けている可能性があります。ページを再読み込みするか、期間を短くしてください。アップグレード後は、古いレコードの索引作成が終わるまでお待ちください。',
