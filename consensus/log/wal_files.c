@@ -222,8 +222,10 @@ struct status wal_roll(struct wal *wal)
     }
     wal->file = file;
     wal->header = header;
-    *spare = (struct wal_file){
-        .number = sequence, .size = wal->segment_size, .first_index = wal->written_next};
+    *spare = (struct wal_file){.number = sequence,
+                               .size = wal->segment_size,
+                               .first_index = wal->written_next,
+                               .filled = spare->filled};
     if (wal->current == NULL) {
         wal->oldest = spare;
     } else {

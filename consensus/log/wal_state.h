@@ -42,6 +42,8 @@ struct wal_file {
     uint64_t size;
     raft_index first_index; /* Of a segment: the next entry when it was begun. */
     raft_index last_index;  /* Highest index of an entry in it; 0: none. */
+    /* Offset up to which this run has written the file, in this use or an earlier one. */
+    size_t filled;
 };
 
 struct wal_plan {

@@ -10,11 +10,32 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "base/fault.h"
 #include "wal_state.h"
 
 #define LOW_BATCHES 256U /* Batches between two tries to fill up the reserve. */
+
+/* The share of a segment that is filled at once, and its limit in bytes. */
+#define FILL_STEPS 32U
+#define FILL_SIZE_MAX ((size_t)512 << 10U)
+
+/* The first write to allocated space also changes the file's extents, which doubles the time of its
+ * sync. So write zeros beyond the batch: one sync then does that for many. */
+static struct status fill_ahead(struct wal *wal)
+{
+    /* Not const, which would put it into the program's file. */
+    static uint8_t zeros[FILL_SIZE_MAX];
+    if (wal->staged <= wal->current->filled) {
+        return OK;
+    }
+    const size_t step = MIN(wal->segment_size / FILL_STEPS, sizeof zeros);
+    struct iovec part = {.iov_base = zeros, .iov_len = MIN(step, wal->segment_size - wal->staged)};
+    wal->current->filled = wal->staged + part.iov_len;
+    return part.iov_len > 0 ? wal->disk->write(wal->disk->context, wal->file, &part, 1, wal->staged)
+                            : OK;
+}
 
 struct status wal_flush(struct wal *wal)
 {
@@ -22,8 +43,11 @@ struct status wal_flush(struct wal *wal)
     if (batch->part_count == 0) {
         return OK;
     }
-    struct status status = wal->disk->write(wal->disk->context, wal->file, batch->parts,
-                                            batch->part_count, wal->written);
+    struct status status = fill_ahead(wal);
+    if (!failed(status)) {
+        status = wal->disk->write(wal->disk->context, wal->file, batch->parts, batch->part_count,
+                                  wal->written);
+    }
     if (failed(status)) {
         return wrap(status, "write %016llx.wal", (unsigned long long)wal->header.sequence);
     }
