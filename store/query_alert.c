@@ -88,6 +88,7 @@ struct status store_records_after(struct store *store, struct arena *arena, uint
     struct txn txn;
     struct head head;
     flushed_begin(&txn, store, arena, &head);
+    txn.bypasses_cache = true;
     const uint64_t last = head.export.last_sequence;
     const bool has_space = page_begin(&txn, count_max, sizeof(struct record_view), out);
     for (size_t i = 0; has_space && i < count_max && *sequence < last; i++) {

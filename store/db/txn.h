@@ -119,6 +119,8 @@ struct txn {
 
     /* Of block_table.c: the decompressed blocks that rows may borrow from, and how many were read. */
     struct block_cache *block_cache;
+    /* It reads each record once, so its blocks must not displace those of searches. */
+    bool bypasses_cache;
     struct record_block *blocks[TXN_BLOCKS_HELD];
     struct record_block *brief_block;
     uint64_t blocks_read;

@@ -84,6 +84,12 @@ void block_cache_add(struct block_cache *cache, struct record_block *block, uint
     (void)pthread_mutex_unlock(&cache->lock);
 }
 
+void block_cache_bypass(struct record_block *block, uint64_t checksum)
+{
+    block->checksum = checksum;
+    block->holders = 1;
+}
+
 void block_cache_release(struct block_cache *cache, struct record_block *block)
 {
     if (block != NULL) {

@@ -35,6 +35,9 @@ struct record_block *block_cache_find(struct block_cache *cache, uint64_t first,
 /* The cache takes a decoded block over, and the caller holds it. */
 void block_cache_add(struct block_cache *cache, struct record_block *block, uint64_t checksum);
 
+/* The caller holds a decoded block that is not cached. */
+void block_cache_bypass(struct record_block *block, uint64_t checksum);
+
 /* The caller holds the block no more. Takes NULL. */
 void block_cache_release(struct block_cache *cache, struct record_block *block);
 

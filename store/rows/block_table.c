@@ -244,7 +244,9 @@ static struct record_block *fetch(struct txn *txn, uint64_t first)
     txn->blocks_read++;
     if (block == NULL) {
         block = decode(txn, first, piece);
-        if (block != NULL) {
+        if (block != NULL && txn->bypasses_cache) {
+            block_cache_bypass(block, checksum);
+        } else if (block != NULL) {
             block_cache_add(txn->block_cache, block, checksum);
         }
     }
