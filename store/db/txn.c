@@ -150,7 +150,13 @@ static MDB_cursor *kept_cursor(struct txn *txn, enum table table)
 /* Only a row that is found is believed: for all else, the caller searches from the root. */
 static bool find_near(MDB_cursor *cursor, MDB_val key, MDB_val *value)
 {
-    return cursor != NULL && mdb_cursor_get(cursor, &key, value, MDB_SET) == MDB_SUCCESS;
+    MDB_val next;
+    if (cursor == NULL) {
+        return false;
+    }
+    return (mdb_cursor_get(cursor, &next, value, MDB_NEXT) == MDB_SUCCESS &&
+            slice_equal(slice_of_val(next), slice_of_val(key))) ||
+           mdb_cursor_get(cursor, &key, value, MDB_SET) == MDB_SUCCESS;
 }
 
 static void invalidate_scan(struct txn *txn, enum table table)
