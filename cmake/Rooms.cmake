@@ -101,6 +101,8 @@ if(SANITIZE)
 else()
     target_compile_options(room_flags INTERFACE
         $<$<NOT:$<CONFIG:Debug>>:-U_FORTIFY_SOURCE$<SEMICOLON>-D_FORTIFY_SOURCE=2>)
+    # Symbols are bound at the start (-z now), so calls need no stub.
+    target_compile_options(room_flags INTERFACE -fno-plt)
     # gcc clears and copies each struct status with `rep`, which is slow to start. The C library is faster.
     if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
         target_compile_options(room_flags INTERFACE -mstringop-strategy=libcall)
