@@ -50,16 +50,16 @@ enum refusal apply_records_compress(struct apply *apply, const struct records_co
 {
     const struct compressed_block *sent = compress->blocks.items;
     const uint64_t last = search_final_last(apply->txn);
-    struct record_block *blocks[STORE_COMPRESS_BLOCKS_MAX];
-    size_t count = 0;
+    struct buffer identities = {0};
+    /* One block at a time: all together would not fit the processor's cache. */
     for (size_t i = 0; i < compress->blocks.count && !failed(apply->txn->status); i++) {
-        blocks[count] = take_block(apply->txn, sent[i].frame, last);
-        count += blocks[count] != NULL;
+        struct record_block *block = take_block(apply->txn, sent[i].frame, last);
+        if (block != NULL) {
+            identity_pages_list(apply->txn, block, &identities);
+            apply->value += (uint32_t)block->records.count;
+            free(block);
+        }
     }
-    identity_pages_add(apply->txn, blocks, count);
-    for (size_t i = 0; i < count; i++) {
-        apply->value += (uint32_t)blocks[i]->records.count;
-        free(blocks[i]);
-    }
+    identity_pages_add(apply->txn, &identities);
     return REFUSAL_NONE;
 }

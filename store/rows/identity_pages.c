@@ -426,8 +426,19 @@ static int compare_changes(const void *left, const void *right)
     return order != 0 ? order : compare_entries(l->entry, r->entry);
 }
 
-static void list_changes(struct txn *txn, const struct record_block *block, struct buffer *out)
+/* Make the text borrow from the arena. `*kept` is the last such copy, which mostly fits. */
+static bool keep_text(struct txn *txn, struct slice *text, struct slice *kept)
 {
+    if (kept->data == NULL || !slice_equal(*text, *kept)) {
+        *kept = arena_copy(txn->arena, *text);
+    }
+    *text = *kept;
+    return kept->data != NULL;
+}
+
+void identity_pages_list(struct txn *txn, const struct record_block *block, struct buffer *list)
+{
+    struct group kept = {0};
     for (size_t i = 0; i < block->records.count; i++) {
         struct record_row row;
         (void)record_row_parse(block->records.stored[i], &row);
@@ -436,11 +447,13 @@ static void list_changes(struct txn *txn, const struct record_block *block, stru
                               .by_time = identity_is_hashed(row.kind, row.id) &&
                                          row.revision == row.observed_at_ms};
         const uint64_t number = split_id(row.id, &group.prefix);
+        const bool is_kept = keep_text(txn, &group.serial, &kept.serial) &&
+                             keep_text(txn, &group.prefix, &kept.prefix);
         const struct change change = {
             group,
             {{group.by_time ? row.revision : number, group.by_time ? number : row.revision,
               block->records.sequences[i]}}};
-        if (!buffer_append(out, &change, sizeof change)) {
+        if (!is_kept || !buffer_append(list, &change, sizeof change)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "list identities"));
         }
     }
@@ -507,7 +520,11 @@ static void change_pages(struct txn *txn, struct buffer *list, bool adds)
 {
     struct change *changes = (struct change *)(void *)list->data;
     const size_t count = list->size / sizeof *changes;
-    if (count > 0) {
+    size_t sorted = 1;
+    while (sorted < count && compare_changes(&changes[sorted - 1], &changes[sorted]) < 0) {
+        sorted++;
+    }
+    if (sorted < count) {
         qsort(changes, count, sizeof *changes, compare_changes);
     }
     for (size_t done = 0; done < count && !failed(txn->status);) {
@@ -519,18 +536,14 @@ static void change_pages(struct txn *txn, struct buffer *list, bool adds)
     buffer_release(list);
 }
 
-void identity_pages_add(struct txn *txn, struct record_block *const *blocks, size_t count)
+void identity_pages_add(struct txn *txn, struct buffer *list)
 {
-    struct buffer list = {0};
-    for (size_t i = 0; i < count; i++) {
-        list_changes(txn, blocks[i], &list);
-    }
-    change_pages(txn, &list, true);
+    change_pages(txn, list, true);
 }
 
 void identity_pages_remove(struct txn *txn, const struct record_block *block)
 {
     struct buffer list = {0};
-    list_changes(txn, block, &list);
+    identity_pages_list(txn, block, &list);
     change_pages(txn, &list, false);
 }

@@ -40,8 +40,13 @@ typedef bool (*identity_visit)(void *context, struct revision found);
 void identity_pages_walk(struct txn *txn, const struct story_query *query, void *context,
                          identity_visit visit);
 
-/* Enter the records of these blocks, or take those of one out. */
-void identity_pages_add(struct txn *txn, struct record_block *const *blocks, size_t count);
+/* Append the block's identities to a list, which does not borrow from the block. */
+void identity_pages_list(struct txn *txn, const struct record_block *block, struct buffer *list);
+
+/* Enter the listed identities, and release the list. */
+void identity_pages_add(struct txn *txn, struct buffer *list);
+
+/* Take the block's identities out. */
 void identity_pages_remove(struct txn *txn, const struct record_block *block);
 
 #endif

@@ -393,7 +393,9 @@ void record_store_shrink(struct txn *txn, struct slice frame)
         identity_pages_remove(txn, block);
         block_table_remove(txn, block);
         block_table_add(txn, frame, &smaller->records, flags);
-        identity_pages_add(txn, &smaller, 1);
+        struct buffer identities = {0};
+        identity_pages_list(txn, smaller, &identities);
+        identity_pages_add(txn, &identities);
         txn->thinned.size -= sizeof *thinned;
         memmove(thinned, txn->thinned.data + txn->thinned.size, sizeof *thinned);
     }

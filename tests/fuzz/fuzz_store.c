@@ -86,7 +86,9 @@ static void compress_some(struct txn *txn)
         fuzz_ok(record_block_encode(&records, txn->arena, &frame));
         fuzz_ok(record_block_decode(frame, &block));
         fuzz_must(record_replace_by_block(txn, frame, &block->records), "the block is taken");
-        identity_pages_add(txn, &block, 1);
+        struct buffer identities = {0};
+        identity_pages_list(txn, block, &identities);
+        identity_pages_add(txn, &identities);
         free(block);
     }
 }
