@@ -17,24 +17,33 @@
 
 #define LOW_BATCHES 256U /* Batches between two tries to fill up the reserve. */
 
-/* The share of a segment that is filled at once, and its limit in bytes. */
+/* The share of a segment that is filled at once, and the bytes of one write of zeros. */
 #define FILL_STEPS 32U
-#define FILL_SIZE_MAX ((size_t)512 << 10U)
+#define FILL_PIECE_MIN ((size_t)4 << 10U)
+#define FILL_PIECE_MAX ((size_t)64 << 10U)
 
 /* The first write to allocated space also changes the file's extents, which doubles the time of its
- * sync. So write zeros beyond the batch: one sync then does that for many. */
+ * sync. So write zeros beyond the batch: one sync then does that for many. The pieces are as large
+ * as the batch, because Linux may cache a piece as one unit, which each later write dirties whole. */
 static struct status fill_ahead(struct wal *wal)
 {
     /* Not const, which would put it into the program's file. */
-    static uint8_t zeros[FILL_SIZE_MAX];
+    static uint8_t zeros[FILL_PIECE_MAX];
     if (wal->staged <= wal->current->filled) {
         return OK;
     }
-    const size_t step = MIN(wal->segment_size / FILL_STEPS, sizeof zeros);
-    struct iovec part = {.iov_base = zeros, .iov_len = MIN(step, wal->segment_size - wal->staged)};
-    wal->current->filled = wal->staged + part.iov_len;
-    return part.iov_len > 0 ? wal->disk->write(wal->disk->context, wal->file, &part, 1, wal->staged)
-                            : OK;
+    const size_t end = MIN(wal->staged + wal->segment_size / FILL_STEPS, wal->segment_size);
+    size_t piece = FILL_PIECE_MIN;
+    while (piece < FILL_PIECE_MAX && piece < wal->staged - wal->written) {
+        piece *= 2;
+    }
+    struct status status = OK;
+    wal->current->filled = end;
+    for (size_t at = wal->staged; at < end && !failed(status); at += piece - at % piece) {
+        struct iovec part = {.iov_base = zeros, .iov_len = MIN(piece - at % piece, end - at)};
+        status = wal->disk->write(wal->disk->context, wal->file, &part, 1, at);
+    }
+    return status;
 }
 
 struct status wal_flush(struct wal *wal)
