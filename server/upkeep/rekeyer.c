@@ -27,6 +27,8 @@ struct key_set {
     struct index_key *items;
     size_t count;
     size_t count_max;
+    /* The stored bodies tell each recipient's result. */
+    bool knows_results;
 };
 
 static bool has_key(const struct key_set *set, uint64_t kind, struct slice value)
@@ -81,12 +83,14 @@ static void add_new_keys(struct key_set *set, const struct outdated_record *reco
 }
 
 /* An old key can be of a field that a cluster of level 1 did not store, or of a record that was
- * trimmed. It is kept in its new form. Classes and verdicts are judged anew instead. */
+ * trimmed. It is kept in its new form. Classes and verdicts are judged anew instead, and so are
+ * known results: below level 4, a retry could make a record with an earlier result current. */
 static bool carry_over(struct key_set *set, const struct index_key *old, struct arena *arena)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice value;
     if (old->kind == RECORD_KEY_CLASS || old->kind == RECORD_KEY_VERDICT ||
+        (old->kind == RECORD_KEY_DISPOSITION && set->knows_results) ||
         set->count == set->count_max || has_key(set, old->kind, old->value) ||
         slice_equal(old->value, slice_of(RECORD_KEY_OVERFLOW)) ||
         !record_key_normalise((enum record_key_kind)old->kind, old->value, buffer, &value) ||
@@ -169,7 +173,7 @@ static struct status read_message(struct reader *reader, const struct record_vie
 
 /* A body that does not decode gives no keys; the record then keeps its old ones. */
 static struct status read_keys(struct reader *reader, const struct outdated_record *record,
-                               struct record_key_list *out)
+                               struct record_key_list *out, bool *knows_results)
 {
     struct message_record whole;
     struct status status =
@@ -181,6 +185,7 @@ static struct status read_keys(struct reader *reader, const struct outdated_reco
     if (!failed(status)) {
         status = record_keys_at_level(&whole, reader->level, reader->arena, out);
     }
+    *knows_results = !failed(status) && whole.outcomes.count > 0;
     return status.code == STATUS_INVALID ? OK : status;
 }
 
@@ -201,7 +206,8 @@ static struct status pack_keys(struct reader *reader, const struct outdated_reco
     const struct record_put put = {
         .serial = record->view.serial, .id = record->view.id, .body = record->view.body};
     struct record_key_list keys;
-    struct status status = read_keys(reader, record, &keys);
+    bool knows_results = false;
+    struct status status = read_keys(reader, record, &keys, &knows_results);
     if (failed(status)) {
         return wrap(status, "record %llu", (unsigned long long)record->view.sequence);
     }
@@ -210,7 +216,8 @@ static struct status pack_keys(struct reader *reader, const struct outdated_reco
         reader->level > STORE_LEVEL_REKEY ? STORE_RECORD_KEYS_MAX : STORE_SPELLED_KEYS_MAX;
     const size_t count = keys.count + record->keys.count;
     struct key_set set = {.items = arena_alloc(reader->arena, count, sizeof *set.items),
-                          .count_max = count < count_max ? count : count_max};
+                          .count_max = count < count_max ? count : count_max,
+                          .knows_results = knows_results};
     bool done = set.items != NULL && choose_keys(&set, record, &keys, reader->arena);
     if (reader->level > STORE_LEVEL_REKEY && is_unchanged(&set, record)) {
         set.count = 0;

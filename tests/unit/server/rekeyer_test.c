@@ -21,6 +21,8 @@
 /* These are of release 0.1.0. */
 #define BARE_MESSAGES 600U
 #define WRAPPED_MID 1001U
+/* Its current record has the key of an earlier result. */
+#define STALE_MID 2000U
 #define START_MS UINT64_C(1700000000000)
 
 static struct fixture fixture;
@@ -90,12 +92,15 @@ static void fill_store(void)
         links[WRAPPED_MID % 3],
         {slice_of("url"), slice_of("https://google.com/url?q=http://b.example/"), false}};
     struct message_attachment file = {.name = slice_of("A.pdf")};
+    struct message_outcome delivery = {.disposition = slice_of("delivered"),
+                                       .at_ms = START_MS + STALE_MID};
     for (uint64_t mid = 1; mid <= MESSAGES; mid++) {
         struct message_record record = message_of(mid);
         record.started = true;
         record.tls = slice_of(mid % 4 == 0 ? "TLSv1.2 AES128-SHA" : "");
         record.from = slice_of(mid % 2 == 0 ? "Ann <ann@shop.example>" : "");
         record.observables = (struct codec_list){&links[mid % 3], 1};
+        record.outcomes = (struct codec_list){&delivery, mid == STALE_MID};
         if (mid == WRAPPED_MID) {
             record.observables = (struct codec_list){wrapped, 2};
         }
@@ -106,6 +111,7 @@ static void fill_store(void)
         scan.revision++;
         scan.supplement = true;
         scan.attachments = (struct codec_list){&file, 1};
+        scan.disposition = slice_of(mid == STALE_MID ? "pending" : "delivered");
         put(&scan);
     }
 }
@@ -243,6 +249,7 @@ static void upgrade_again(void)
     CHECK_U64(compress(), 0);
     check_questions(true);
     CHECK_U64(count_by_key(&target), 1);
+    CHECK_U64(count_by_key(&(struct index_key){RECORD_KEY_DISPOSITION, slice_of("pending")}), 0);
 }
 
 static void test_upgrade(void **state)
