@@ -52,10 +52,10 @@ struct status wal_flush(struct wal *wal)
     if (batch->part_count == 0) {
         return OK;
     }
-    struct status status = fill_ahead(wal);
+    struct status status = wal->disk->write(wal->disk->context, wal->file, batch->parts,
+                                            batch->part_count, wal->written);
     if (!failed(status)) {
-        status = wal->disk->write(wal->disk->context, wal->file, batch->parts, batch->part_count,
-                                  wal->written);
+        status = fill_ahead(wal);
     }
     if (failed(status)) {
         return wrap(status, "write %016llx.wal", (unsigned long long)wal->header.sequence);

@@ -472,6 +472,13 @@ static void test_checker_fails_without_sync(void **state)
     CHECK(bad > 50);
 }
 
+static struct status fail_sync(void *context, int file)
+{
+    struct sim_disk *sim = context;
+    sim->error_after = 0;
+    return sim->disk.sync(context, file);
+}
+
 /* A sync fails, the log is opened again, and only then power fails: what was read, and vouched for
  * by that, must be there. */
 static void test_failed_sync(void **state)
@@ -481,9 +488,10 @@ static void test_failed_sync(void **state)
         struct sim_disk sim;
         struct wal *wal = NULL;
         sim_disk_init(&sim, seed);
-        CHECK_OK(harness_open(NULL, &sim.disk, &wal));
+        struct disk disk = sim.disk;
+        CHECK_OK(harness_open(NULL, &disk, &wal));
         CHECK_OK(harness_append_now(wal, 1, 1, 4, 900));
-        sim.error_after = 1; /* The write before it is done. */
+        disk.sync = fail_sync;
         CHECK_CODE(harness_append_now(wal, 5, 1, 8, 900), STATUS_IO);
         CHECK_CODE(wal_failure(wal), STATUS_IO);
         harness_close(wal);
@@ -497,12 +505,53 @@ static void test_failed_sync(void **state)
     }
 }
 
+static struct {
+    struct sim_disk sim;
+    /* By file: the end of the last write of zeros. */
+    uint64_t ends[SIM_DISK_FILES_MAX];
+    uint64_t size;
+} filled;
+
+static struct status write_noting_zeros(void *context, int file, struct iovec *parts, int count,
+                                        uint64_t offset)
+{
+    static const uint8_t zeros[HARNESS_SEGMENT_SIZE];
+    if (count == 1 && memcmp(parts->iov_base, zeros, parts->iov_len) == 0) {
+        CHECK(offset >= filled.ends[file]);
+        filled.ends[file] = offset + parts->iov_len;
+        filled.size += parts->iov_len;
+        CHECK(filled.ends[file] <= HARNESS_SEGMENT_SIZE);
+    }
+    return filled.sim.disk.write(context, file, parts, count, offset);
+}
+
+/* Some ten segments are written, into files that are reused. */
+static void test_file_is_filled_once(void **state)
+{
+    (void)state;
+    struct wal *wal = NULL;
+    sim_disk_init(&filled.sim, 1);
+    struct disk disk = filled.sim.disk;
+    disk.write = write_noting_zeros;
+    CHECK_OK(harness_open(NULL, &disk, &wal));
+    for (uint64_t index = 1; index <= 1200; index++) {
+        CHECK_OK(harness_append_now(wal, index, 1, 1, 200));
+        if (index % 50 == 0) {
+            CHECK_OK(harness_snapshot(wal, index, 1, 1));
+        }
+    }
+    CHECK(filled.size > HARNESS_SEGMENT_SIZE);
+    harness_close(wal);
+    sim_disk_release(&filled.sim);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_crashes),
         cmocka_unit_test(test_checker_fails_without_sync),
         cmocka_unit_test(test_failed_sync),
+        cmocka_unit_test(test_file_is_filled_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
