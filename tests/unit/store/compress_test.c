@@ -12,6 +12,7 @@
 #include "base/fault.h"
 #include "block_table.h"
 #include "record_store.h"
+#include "store/alerts.h"
 #include "store/retention_class.h"
 #include "store_fixture.h"
 #include "store_script.h"
@@ -736,6 +737,23 @@ static void test_faults(void **state)
     torture(first, FAULT_STORE_PUT, STATUS_FULL, 7);
 }
 
+static void test_alert_scan_is_not_cached(void **state)
+{
+    struct store *store = world.store.store;
+    struct codec_list list;
+    uint64_t sequence = 0;
+    (void)state;
+    submit_new(256);
+    compress_all();
+    CHECK_OK(store_flush(store));
+    block_cache_forget(&store->blocks);
+    CHECK_OK(store_records_after(store, &world.arena, &sequence, 256, &list));
+    CHECK_U64(list.count, 256);
+    CHECK_U64(store->blocks.size, 0);
+    CHECK_OK(read_everything(store));
+    CHECK(store->blocks.size > 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -748,6 +766,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_damage, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_damage_before_new_records, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_faults, open_world, close_world),
+        cmocka_unit_test_setup_teardown(test_alert_scan_is_not_cached, open_world, close_world),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -299,12 +299,43 @@ static void test_row_lost_from_run(void **state)
     close_store();
 }
 
+static struct txn begin_with_hints(void)
+{
+    static struct txn_hints hints;
+    static struct head head;
+    struct txn txn = {.tables = fixture.store->tables, .head = &head, .hints = &hints};
+    hints = (struct txn_hints){0};
+    CHECK(mdb_txn_begin(fixture.store->env, NULL, 0, &txn.mdb) == MDB_SUCCESS);
+    return txn;
+}
+
+static void test_old_row_with_key_of_new_record(void **state)
+{
+    uint64_t storage;
+    struct slice value;
+    (void)state;
+    is_runs = false;
+    open_store();
+    struct txn txn = begin_with_hints();
+    txn_append(&txn, TABLE_RECORD, u64_key(END, &storage), slice_of("new"));
+    struct page *leaf = page_at(node_at(root, 0)->child);
+    node_at(leaf, count_nodes(leaf) - 1)->key[sizeof storage - 1] = END;
+    /* This moves the kept cursor to the damaged leaf. */
+    CHECK(txn_get(&txn, TABLE_RECORD, u64_key(2, &storage), &value));
+    CHECK(!txn_get(&txn, TABLE_RECORD, u64_key(END, &storage), &value));
+    CHECK_CODE(txn.status, STATUS_CORRUPT);
+    txn_abort(&txn);
+    buffer_release(&txn.sealed);
+    close_store();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_rows),
         cmocka_unit_test(test_runs),
         cmocka_unit_test(test_row_lost_from_run),
+        cmocka_unit_test(test_old_row_with_key_of_new_record),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
