@@ -595,8 +595,10 @@ bool record_would_become_current(struct txn *txn, uint64_t sequence, const struc
 {
     uint64_t sequences[RECORD_REVISIONS_MAX];
     const size_t count = record_revisions(txn, row, UINT64_MAX, sequences);
-    return count > 1 && record_current_of(txn, sequences, count) != sequence &&
-           (sequences[count - 1] == sequence || record_row_has(row, &STORE_KEY_LATE));
+    const uint64_t current = record_current_of(txn, sequences, count);
+    /* Any revision can displace a late part in the index, once the higher ones are retried too. */
+    return count > 1 && current != sequence &&
+           (current != sequences[count - 1] || record_row_has(row, &STORE_KEY_LATE));
 }
 
 struct serials {

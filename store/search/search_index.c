@@ -203,6 +203,28 @@ static bool is_listed_by_id(const struct record_row *row)
     return (row->flags & RECORD_FLAG_KEYED) != 0 && identity_is_hashed(row->kind, row->id);
 }
 
+/* A retried record is its own successor, but its move also changes which of the others replaced
+ * which. So it is listed under the keys of them all, which replicas of an earlier level do not do. */
+static bool may_displace(const struct record_row *row)
+{
+    return (row->flags & RECORD_FLAG_REPLACED) != 0 ||
+           ((row->flags & RECORD_FLAG_MOVED) != 0 &&
+            record_key_level(row->flags) >= RECORD_REPLACED_LEVEL);
+}
+
+static bool add_earlier_keys(struct txn *txn, const struct search_state *state, uint64_t sequence,
+                             const struct record_row *row)
+{
+    uint64_t sequences[RECORD_REVISIONS_MAX];
+    const size_t count = record_revisions(txn, row, sequence, sequences);
+    struct record_row earlier;
+    bool added = true;
+    for (size_t i = 0; added && i < count && record_row_get(txn, sequences[i], &earlier); i++) {
+        added = add_keys(state, sequence, &earlier, true, &txn->words);
+    }
+    return added;
+}
+
 static void add_record(struct txn *txn, const struct search_state *state, uint64_t sequence,
                        const struct record_row *row)
 {
@@ -222,6 +244,9 @@ static void add_record(struct txn *txn, const struct search_state *state, uint64
                 add_cell(state, sequence, SEARCH_AXIS_SEQUENCE, before, sequence, out) &&
                 add_cell(state, sequence, SEARCH_AXIS_TIME, replaced.observed_at_ms,
                          row->observed_at_ms, out);
+    }
+    if (added && before == sequence && may_displace(row)) {
+        added = add_earlier_keys(txn, state, sequence, row);
     }
     if (!added) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "index the records"));

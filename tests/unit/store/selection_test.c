@@ -878,6 +878,126 @@ static void test_revisions_and_trims(void **state)
     CHECK(world.last / SEGMENT_SIZE > before / SEGMENT_SIZE);
 }
 
+/* ---- Retried dead letters ---- */
+
+/* A message's number says which of its parts are late, and which one or two are retried. */
+#define PARTS 5U
+#define LATE_PATTERNS (1U << (PARTS - 1))
+#define RETRY_CASES (LATE_PATTERNS * PARTS * PARTS)
+
+static struct index_key key_of_part(uint32_t part)
+{
+    return (struct index_key){.kind = KIND_CLASS, .value = {&"01234"[part], 1}};
+}
+
+/* Store the message, and make dead letters of the parts that are to be retried. */
+static void store_parts(struct fixture *fixture, uint32_t message, uint64_t letters[2])
+{
+    const struct export_counters *export = &fixture->store->head.export;
+    struct record_put records[PARTS];
+    struct index_key keys[PARTS][2];
+    struct export_reject rejects[2];
+    size_t count = 0;
+    char id[16];
+    letters[0] = export->last_sequence + 1 + message / LATE_PATTERNS % PARTS;
+    letters[1] = export->last_sequence + 1 + message / LATE_PATTERNS / PARTS % PARTS;
+    for (uint32_t part = 0; part < PARTS; part++) {
+        const bool is_late = (message << 1U >> part & 1U) != 0;
+        const uint64_t sequence = export->last_sequence + 1 + part;
+        keys[part][0] = key_of_part(part);
+        keys[part][1] = STORE_KEY_LATE;
+        records[part] = (struct record_put){.kind = 1,
+                                            .serial = slice_of("usual"),
+                                            .id = value_text(message, id),
+                                            .revision = is_late ? 100 - part : 100 + part,
+                                            .observed_at_ms = 1000 + message,
+                                            .body = slice_of("body"),
+                                            .keys = {.items = keys[part], .count = 1U + is_late}};
+        if (sequence == letters[0] || sequence == letters[1]) {
+            rejects[count++] =
+                (struct export_reject){.sequence = sequence, .reason = slice_of("bad")};
+        }
+    }
+    const struct command put = {.type = COMMAND_RECORDS_PUT,
+                                .body.records_put.records = {.items = records, .count = PARTS}};
+    CHECK_U64(fixture_apply(fixture, put), REFUSAL_NONE);
+    struct command advance = advance_command(export->mark, export->last_sequence);
+    advance.body.export_advance.rejects = (struct codec_list){.items = rejects, .count = count};
+    CHECK_U64(fixture_apply(fixture, advance), REFUSAL_NONE);
+}
+
+static void retry_letters(struct fixture *fixture, const uint64_t letters[2])
+{
+    for (size_t i = 0; i < 1U + (letters[0] != letters[1]); i++) {
+        const struct command retry = {.type = COMMAND_DEAD_LETTER_RETRY,
+                                      .body.dead_letter_retry.sequence = letters[i]};
+        CHECK_U64(fixture_apply(fixture, retry), REFUSAL_NONE);
+    }
+}
+
+static void check_last_parts_count(struct fixture *fixture, uint32_t messages)
+{
+    uint64_t count = 0;
+    CHECK_OK(store_flush(fixture->store));
+    summary_cache_forget(&fixture->store->summaries);
+    for (uint32_t i = 0; i < 2 * PARTS; i++) {
+        const struct index_key key = key_of_part(i % PARTS);
+        CHECK_U64(count_since(fixture, &key, 0), i % PARTS == PARTS - 1 ? messages : 0);
+    }
+    CHECK_OK(count_messages(fixture->store, &(struct record_query){0}, &count));
+    CHECK_U64(count, messages);
+}
+
+static void test_retry_keeps_current_record(void **state)
+{
+    struct fixture fixture;
+    struct command init = cluster_init_command();
+    const struct command convert = {.type = COMMAND_INDEX_CONVERT,
+                                    .body.index_convert = {.seed = 77, .steps = 1}};
+    struct command rekey = {.type = COMMAND_INDEX_REKEY, .body.index_rekey.steps = 1};
+    uint64_t letters[RETRY_CASES][2];
+    (void)state;
+    fixture_open(&fixture);
+    init.body.cluster_init.member.level = STORE_LEVEL;
+    CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, convert), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, rekey), REFUSAL_NONE);
+    rekey.body.index_rekey.level = STORE_KEY_LEVEL_MAX;
+    CHECK_U64(fixture_apply(&fixture, rekey), REFUSAL_NONE);
+
+    check_row("retried when indexed and compressed");
+    for (uint32_t i = 0; i < RETRY_CASES; i++) {
+        store_parts(&fixture, i, letters[i]);
+    }
+    CHECK(fixture_compress(&fixture) > 0);
+    for (uint32_t i = 0; i < RETRY_CASES; i++) {
+        retry_letters(&fixture, letters[i]);
+    }
+    check_last_parts_count(&fixture, RETRY_CASES);
+
+    check_row("retried at once");
+    for (uint32_t i = 0; i < RETRY_CASES; i++) {
+        store_parts(&fixture, RETRY_CASES + i, letters[i]);
+        retry_letters(&fixture, letters[i]);
+    }
+    check_last_parts_count(&fixture, 2 * RETRY_CASES);
+
+    check_row("only the first part was indexed; all are compressed afterwards");
+    uint32_t next = 2 * RETRY_CASES;
+    while ((fixture.store->head.export.last_sequence + 1) % 256 != 0) {
+        store_parts(&fixture, next++, letters[0]);
+    }
+    /* The three in the middle are late. The first is retried, then the last. */
+    store_parts(&fixture, 3 * RETRY_CASES + (PARTS - 1) * PARTS * LATE_PATTERNS + 7, letters[0]);
+    retry_letters(&fixture, letters[0]);
+    for (uint32_t i = 0; i < 100; i++) {
+        store_parts(&fixture, next++, letters[i]);
+    }
+    CHECK(fixture_compress(&fixture) > 0);
+    check_last_parts_count(&fixture, next + 1);
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -896,6 +1016,7 @@ int main(void)
         cmocka_unit_test(test_saved_summaries),
         cmocka_unit_test(test_damaged_summaries),
         cmocka_unit_test(test_summaries_of_another_history),
+        cmocka_unit_test(test_retry_keeps_current_record),
     };
     return cmocka_run_group_tests(tests, open_world, close_world);
 }
