@@ -282,6 +282,37 @@ static bool is_in_cluster(struct cli *cli)
             slice_equal(node.standing, slice_of("removed")));
 }
 
+static bool has_leader(struct cli *cli)
+{
+    struct rpc_cluster_status cluster = {0};
+    struct connection_error error;
+    const bool was_stale = cli->stale;
+    cli->stale = true;
+    const struct status status =
+        cli_try(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &cluster, &error);
+    cli->stale = was_stale;
+    return !failed(status) && cluster.leader.size > 0;
+}
+
+struct status cmd_join_check_member(struct cli *cli, struct slice token, struct rpc_joined *out,
+                                    struct connection_error *error)
+{
+    const struct rpc_join join = {
+        .token = token, .check = true, .unchecked = cli_value(cli, CLI_UNCHECKED)};
+    struct rpc_node_status node = {0};
+    *out = (struct rpc_joined){0};
+    struct status status = cli_try(cli, RPC_NODE_STATUS, &(struct rpc_empty){0}, &node, error);
+    if (failed(status) || node.suspended || node.clock_ms == 0) {
+        return status;
+    }
+    status = cli_try(cli, RPC_CLUSTER_JOIN, &join, out, error);
+    if (!failed(status) && out->problems.count > 0) { /* The first is that it is a member. */
+        out->problems.items = (struct rpc_problem *)out->problems.items + 1;
+        out->problems.count--;
+    }
+    return status;
+}
+
 /*
  * A member that its cluster has removed, or that was left behind when the cluster was recovered or restored, gives
  * that life up before it joins. `*exit_code` is 0 to go on; of any other node the join itself says why not. Not
@@ -291,10 +322,26 @@ static bool give_up_old_life(struct cli *cli, struct slice token, int *exit_code
 {
     struct rpc_reset reset = {.check = true, .token = token};
     struct rpc_discarded discarded = {0};
+    struct rpc_joined checked;
     struct connection_error error;
-    if (cli->connect.address != NULL || !is_in_cluster(cli) ||
-        failed(cli_try(cli, RPC_CLUSTER_RESET, &reset, &discarded, &error))) {
+    if (cli->connect.address != NULL || !is_in_cluster(cli)) {
         return false;
+    }
+    /* The check of a reset can stop a leaderless node, so there the token is checked first. */
+    const bool is_led = has_leader(cli);
+    if (is_led && failed(cli_try(cli, RPC_CLUSTER_RESET, &reset, &discarded, &error))) {
+        return false;
+    }
+    if (failed(cmd_join_check_member(cli, token, &checked, &error))) {
+        *exit_code = cli_explain(cli, &error);
+        return true;
+    }
+    if (!is_led && failed(cli_try(cli, RPC_CLUSTER_RESET, &reset, &discarded, &error))) {
+        return false;
+    }
+    if (checked.problems.count > 0) {
+        *exit_code = show_joined(cli, &checked);
+        return true;
     }
     cmd_print_discarded(cli, &discarded);
     if (cli_has(cli, CLI_CHECK)) {

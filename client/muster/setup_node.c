@@ -52,9 +52,19 @@ static void check_membership(struct setup *setup)
 {
     const struct rpc_reset reset = {.check = true, .token = secret_slice(&setup->token)};
     struct rpc_discarded discarded = {0};
+    struct rpc_joined checked;
     struct connection_error error;
     if (setup->token.size > 0 && !setup_is_joining(setup) && setup->node.leader.size == 0 &&
         !cli_has(setup->cli, CLI_CHECK)) {
+        /* Not an error: a member may repeat its setup with the token that it has used. */
+        if (failed(cmd_join_check_member(setup->cli, reset.token, &checked, &error))) {
+            error.message[strcspn(error.message, "\n")] = '\0';
+            (void)fprintf(
+                stderr,
+                "Warning: this node has no leader, and cannot join again with this token: %s\n",
+                output_safe(&setup->cli->arena, slice_of(error.message)));
+            return;
+        }
         setup->is_left_behind =
             !failed(cli_try(setup->cli, RPC_CLUSTER_RESET, &reset, &discarded, &error));
     }

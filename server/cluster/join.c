@@ -350,10 +350,17 @@ static bool is_named(void *context, const uint8_t hash[32])
     return join_token_names(&joiner->token, hash);
 }
 
+/* Such a node only checks, to learn whether it could join after a reset. That needs no leader here. */
+static bool is_member(const struct joiner *joiner)
+{
+    return joiner->own.count > 0 && joiner->own.reasons[0] == REFUSAL_ALREADY_MEMBER;
+}
+
 static struct status compose(void *context, const uint8_t binding[32], struct buffer *out)
 {
     struct joiner *joiner = context;
-    const unsigned question = (joiner->state == JOINER_CHECKING ? JOIN_CHECK : 0U) |
+    const unsigned check = JOIN_CHECK | (is_member(joiner) ? JOIN_AS_RESET : 0U);
+    const unsigned question = (joiner->state == JOINER_CHECKING ? check : 0U) |
                               (joiner->leader[0] == '\0' ? JOIN_ROUTE : 0U);
     return join_request(joiner->daemon, &joiner->token, question, slice_of(joiner->unchecked),
                         binding, out);
@@ -533,7 +540,7 @@ void joiner_begin(struct joiner *joiner, struct call *call)
     if (joiner->state != JOINER_IDLE) {
         status =
             fail(STATUS_BUSY, "a join is in progress on this node; try again when it has finished");
-    } else if (!failed(status) && !daemon_leads(joiner->daemon)) {
+    } else if (!failed(status) && !is_member(joiner) && !daemon_leads(joiner->daemon)) {
         status = daemon_no_leader(joiner->daemon);
     }
     if (!failed(status)) {

@@ -34,6 +34,9 @@ struct status join_request(struct daemon *daemon, const struct join_token *token
     if (!failed(status)) {
         status = x509_make_request(key, slice_of(config->name), &request);
     }
+    if ((question & JOIN_AS_RESET) != 0) {
+        registration.state = REGISTRATION_DISABLED;
+    }
     struct rpc_admit admit = {
         .token_id = slice_of(token_id),
         .check = (question & JOIN_CHECK) != 0,

@@ -15,8 +15,9 @@ struct daemon;
 
 /* Flags. */
 enum join_question {
-    JOIN_CHECK = 1, /* Only list the obstacles. */
-    JOIN_ROUTE = 2, /* Only name the leader's peer address, if the leader knows this flag. */
+    JOIN_CHECK = 1,    /* Only list the obstacles. */
+    JOIN_ROUTE = 2,    /* Only name the leader's peer address, if the leader knows this flag. */
+    JOIN_AS_RESET = 4, /* Of a check: leave out the registration, which a reset deletes. */
 };
 
 /* Append a whole cluster.admit request for the connection with this binding, with the statement about this

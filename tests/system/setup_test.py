@@ -150,6 +150,12 @@ def changes(first: Host, second: Host) -> None:
     check_ready(first)
 
 
+def revoked_token_of(host: Host) -> str:
+    created = ask(host, "cluster token create")
+    host.run(f"muster cluster token revoke {created['token_id']} --yes")
+    return created["token"]
+
+
 def left_behind(first: Host, host: Host) -> None:
     """It was removed while it was down, and still calls itself a member."""
     host.run("systemctl stop musterd")
@@ -192,17 +198,24 @@ def restored_copy(host: Host, second: Host, third: Host, copy: Host) -> None:
     def leader() -> str | None:
         return json.loads(host.attempt("muster status --stale -o json").stdout).get("leader")
 
-    def stays(command: str, code: int = 0) -> str:
-        text = host.run(f"muster {command}", token, code)
+    def stays(command: str, code: int = 0, secret: str = token) -> str:
+        text = host.run(f"muster {command}", secret, code)
         check_equal(f"after {command}", ask(host, "node status")["standing"], "member")
         return text
     contains(stays("setup --join - --yes"), "nothing to change")
     contains(stays("cluster join --token-file - --check"), "only this side", "Nothing was changed")
     contains(stays("cluster join --token-file -", USAGE), "Confirmation is required")
     stays("cluster reset --check", REFUSED)
+    revoked = revoked_token_of(copy)
+    for option in ("--check", "--yes"):
+        contains(stays(f"cluster join --token-file - {option}", REFUSED, revoked), "[token_revoked]")
+    contains(stays("cluster join --token-file - --yes", REFUSED, ask(copy, "cluster token create --for mx9")["token"]),
+             "cannot join hq")
     for other in (second, third):
         other.run("systemctl stop musterd")
     wait_for("no leader", lambda: not leader())
+    contains(host.attempt("muster setup --join - --yes --timeout 1", revoked).stderr, "cannot join again")
+    contains(stays("cluster join --token-file - --yes", REFUSED, revoked), "[token_revoked]")
     host.attempt("muster setup --join - --check --timeout 1", token)
     check_equal("after a check without a leader", ask(host, "node status")["standing"], "member")
     second.run("systemctl start musterd")
