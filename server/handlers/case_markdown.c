@@ -232,7 +232,9 @@ static void put_summary(struct writer *writer, const struct rpc_case *casebook,
     put(writer, "- Found by the search: ");
     put_text(writer, slice_cut(wave->search, RPC_OBSERVABLE_SIZE_MAX));
     put_time(writer, "\n\nThis is what the logs said at ", wave->at_ms);
-    put(writer, ", before the case's actions. Later clicks are not in it.\n");
+    put(writer,
+        ", before the case's actions. Later clicks are not in it. "
+        "The numbers count all that the search found, including any mail that may be unrelated.\n");
 }
 
 /* ---- Who ---- */

@@ -560,6 +560,7 @@ void triage_features_find(struct triage_features *features)
     const struct slice sender = address_of(report, record->sender, mail->sender);
     const struct slice from = address_of(report, record->from, mail->from);
     report->end_at_ms -= PEOPLE_MS;
+    features->is_cut |= record->cut;
     add_sender(features, sender);
     if (!slice_equal(sender_strip_tag(from), sender_strip_tag(sender))) {
         add_header(features, FEATURE_FROM, from);
@@ -744,6 +745,7 @@ static struct slice join(struct triage_features *features, size_t size_max)
         const struct rpc_triage_feature *feature = &features->items[i];
         is_joined[i] = count + 1 < SEARCH_VALUES_MAX &&
                        text.size + feature->query.size + strlen(word) <= size_max;
+        features->is_cut |= !is_joined[i] && is_content(feature);
         if (is_joined[i]) {
             text = format_text(features->report, "%.*s%.*s%s", SLICE_ARG(text),
                                SLICE_ARG(feature->query), word);
@@ -892,17 +894,12 @@ bool triage_features_is_reported(const struct triage_features *features,
 
 bool triage_features_are_unlogged(const struct triage_features *features)
 {
-    bool has_bait = false;
-    for (size_t i = 0; i < features->count; i++) {
-        if (!features->items[i].used || !is_content(&features->items[i])) {
-            continue;
-        }
-        if (search_terms_match(&features->terms[i], features->record)) {
-            return false;
-        }
-        has_bait = true;
+    bool found = false;
+    for (size_t i = 0; i < features->count && !found; i++) {
+        found = features->items[i].used && is_content(&features->items[i]) &&
+                !search_terms_match(&features->terms[i], features->record);
     }
-    return has_bait;
+    return found;
 }
 
 uint64_t triage_features_count_doubtful(const struct triage_features *features)

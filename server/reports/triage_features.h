@@ -15,6 +15,9 @@
 /* Each takes a term of the wave's search. The mail of further ones stays in the wave. */
 #define TRIAGE_OUTSIDERS_MAX 10
 
+/* So many hosts, links and files always fit, beside five features of addresses and three weak ones. */
+#define TRIAGE_CONTENT_MIN (TRIAGE_FEATURES_MAX - 8)
+
 /* A known sender whose mail shares only links or files with the reported one. */
 struct triage_outsider {
     struct slice address;
@@ -87,7 +90,7 @@ bool triage_features_same_subject(const struct triage_features *features,
 bool triage_features_is_reported(const struct triage_features *features,
                                  const struct message_record *message);
 
-/* Whether links or files are used, and the mail's own record has none of them. */
+/* Whether the mail's own record lacks a link or file that is used. */
 bool triage_features_are_unlogged(const struct triage_features *features);
 
 /* An abused account's copies may differ in subject and link, or the log may lack the link. Nothing

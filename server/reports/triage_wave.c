@@ -359,7 +359,8 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
     out->identified_by = slice_of(keys[identity->key]);
     choose_period(triage, asked->since_ms);
     out->features = (struct codec_list){features->items, features->count};
-    guess_if(triage, features->is_cut || features->mail->cut, "cut", 0);
+    const bool was_cut = features->is_cut || features->mail->cut;
+    guess_if(triage, was_cut, "cut", 0);
     guess_if(triage, may_be_answer(triage, identity) || may_be_report(triage, identity),
              "own_sender", 0);
     if (!out->found) {
@@ -378,6 +379,8 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
     view_member(triage, &identity->record, &out->message);
     find_people(triage, asked);
     if (!failed(report->status)) {
+        /* The search has fewer places than the list of features. */
+        guess_if(triage, features->is_cut && !was_cut, "cut", 0);
         guess_about_wave(triage, identity);
         list_observables(triage);
     }

@@ -151,6 +151,12 @@ static bool asks_for_subject(const struct search_terms *search)
     return found;
 }
 
+static bool is_link_kind(enum record_key_kind kind)
+{
+    return kind == RECORD_KEY_URL || kind == RECORD_KEY_DOMAIN ||
+           kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_IP;
+}
+
 /* Whether the criterion names one of the member's links or files. */
 static bool has_content(const struct wave_member *member, struct search_choice choice)
 {
@@ -158,8 +164,7 @@ static bool has_content(const struct wave_member *member, struct search_choice c
     const struct slice *links = member->links.items;
     char buffers[2][RECORD_KEY_SIZE_MAX + 1];
     struct observable named = {.type = slice_of(choice.kind == RECORD_KEY_URL ? "url" : "domain")};
-    const bool is_link = choice.kind == RECORD_KEY_URL || choice.kind == RECORD_KEY_DOMAIN ||
-                         choice.kind == RECORD_KEY_PARENT_DOMAIN || choice.kind == RECORD_KEY_IP;
+    const bool is_link = is_link_kind(choice.kind);
     bool found = false;
     if (!record_key_normalise(choice.kind, choice.text, buffers[0], &named.value)) {
         return false;
@@ -182,35 +187,97 @@ static bool equals(const struct candidate *one, const struct candidate *model)
            slice_equal(one->traits[TRAIT_SUBJECT], model->traits[TRAIT_SUBJECT]);
 }
 
-/* If the reported mail has this link or file, mark the messages without it and return true. */
-static bool require_content(struct report *report, const struct candidate *all, size_t count,
-                            const struct candidate *model, struct search_choice choice)
+/* Where the logs show a link or file. */
+enum presence { IN_NO_MAIL, IN_OTHER_MAIL, IN_REPORTED_MAIL };
+
+static enum presence find_content(struct report *report, const struct candidate *all, size_t count,
+                                  const struct candidate *model, struct search_choice choice)
 {
-    bool is_required = false;
-    for (size_t i = 0; i < count && !is_required && report_goes_on(report); i++) {
-        is_required = equals(&all[i], model) && has_content(all[i].member, choice);
+    enum presence found = IN_NO_MAIL;
+    for (size_t i = 0; i < count && found != IN_REPORTED_MAIL && report_goes_on(report); i++) {
+        const enum presence here = equals(&all[i], model) ? IN_REPORTED_MAIL : IN_OTHER_MAIL;
+        if (here != found && has_content(all[i].member, choice)) {
+            found = here;
+        }
     }
-    for (size_t i = 0; i < count && is_required && report_goes_on(report); i++) {
-        struct wave_member *member = all[i].member;
-        member->is_unlike = member->is_unlike || !has_content(member, choice);
-    }
-    return is_required;
+    return found;
 }
 
-/* The search decides what tells, because observables also name other members' clicked links. */
-static void mark_by_content(struct report *report, const struct candidate *all, size_t count,
-                            const struct candidate *model, const struct search_terms *search)
+/* Whether the criterion names the value, or the host of this link, or a domain above that. */
+static bool covers(struct search_choice choice, struct slice value)
 {
-    bool has_bait = false;
+    struct observable named = {.type = slice_of("domain"), .value = choice.text};
+    /* "@example.com" asks for the senders of a domain. */
+    if (named.value.size > 0 && *(const char *)named.value.data == '@') {
+        named.value = (struct slice){(const char *)named.value.data + 1, named.value.size - 1};
+    }
+    return slice_equal(named.value, value) ||
+           (is_link_kind(choice.kind) && wave_link_is_named((struct codec_list){&named, 1}, value));
+}
+
+static bool asks_for_value(const struct search_terms *search, struct slice value)
+{
+    bool found = false;
     for (size_t i = 0; i < search->count; i++) {
         const struct search_term *term = &search->items[i];
         for (size_t choice = 0; !term->excludes && choice < term->count; choice++) {
-            has_bait |= require_content(report, all, count, model, term->choices[choice]);
+            found |= covers(term->choices[choice], value);
         }
     }
-    for (size_t i = 0; i < count && !has_bait; i++) {
-        all[i].member->is_unlike |= !equals(&all[i], model);
+    return found;
+}
+
+/* Whether the reported mail may have a telling link or file that the search lacks. */
+static bool has_unsearched_content(struct report *report, const struct candidate *all, size_t count,
+                                   const struct candidate *model, const struct search_terms *search,
+                                   struct codec_list observables)
+{
+    const struct observable *told = observables.items;
+    bool found = false;
+    for (size_t i = 0; i < count && !found; i++) {
+        found = all[i].member->is_crowded && equals(&all[i], model);
     }
+    for (size_t i = 0; i < observables.count && !found; i++) {
+        struct search_choice choice = {.text = told[i].value};
+        /* Observables also name other members' clicked links. */
+        found = !slice_equal(told[i].type, slice_of("email")) &&
+                record_key_kind_parse(told[i].type, &choice.kind) &&
+                !asks_for_value(search, choice.text) &&
+                find_content(report, all, count, model, choice) != IN_OTHER_MAIL;
+    }
+    return found;
+}
+
+/* If the reported mail has this link or file, mark the messages without it. */
+static enum presence require_content(struct report *report, const struct candidate *all,
+                                     size_t count, const struct candidate *model,
+                                     struct search_choice choice)
+{
+    const enum presence found = find_content(report, all, count, model, choice);
+    for (size_t i = 0; i < count && found == IN_REPORTED_MAIL && report_goes_on(report); i++) {
+        struct wave_member *member = all[i].member;
+        member->is_unlike = member->is_unlike || !has_content(member, choice);
+    }
+    return found;
+}
+
+/* Mark the messages that lack a link or file which the search names and the reported mail has.
+ * False if there is none, or the logs show one only in other mail. */
+static bool mark_by_content(struct report *report, const struct candidate *all, size_t count,
+                            const struct candidate *model, const struct search_terms *search)
+{
+    bool has_bait = false;
+    bool has_unlogged = false;
+    for (size_t i = 0; i < search->count; i++) {
+        const struct search_term *term = &search->items[i];
+        for (size_t choice = 0; !term->excludes && choice < term->count; choice++) {
+            const enum presence found =
+                require_content(report, all, count, model, term->choices[choice]);
+            has_bait |= found == IN_REPORTED_MAIL;
+            has_unlogged |= found == IN_OTHER_MAIL;
+        }
+    }
+    return has_bait && !has_unlogged;
 }
 
 void wave_likeness_mark(struct report *report, struct wave_reading *reading,
@@ -241,7 +308,12 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         all[i].member->is_unlike = model == NULL || !resembles(&all[i], model);
     }
     if (model != NULL && (sender.size > 0 || subject.size > 0)) {
-        mark_by_content(report, all, count, model, search);
+        const bool is_bait_known =
+            mark_by_content(report, all, count, model, search) &&
+            !has_unsearched_content(report, all, count, model, search, observables);
+        for (size_t i = 0; i < count && !is_bait_known; i++) {
+            all[i].member->is_unlike |= !equals(&all[i], model);
+        }
     }
     for (size_t i = 0; i < count && !is_by_subject; i++) {
         all[i].member->is_unlike &= !all[i].is_named;

@@ -12,6 +12,7 @@
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "search/message_finder.h"
+#include "triage_features.h"
 
 /* Copies of copies that are followed from one message. */
 #define COPIES_MAX 64
@@ -179,6 +180,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
         .from = keep(walk, affected_address_in(record->from), WAVE_TEXT_SIZE_MAX),
         .links = values_of(walk, record, "url"),
         .files = values_of(walk, record, "sha256"),
+        .is_crowded = record->cut || record->observables.count > TRIAGE_CONTENT_MIN,
         .holds = holds_of(walk, record),
         .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
     };

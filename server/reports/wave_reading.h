@@ -26,6 +26,8 @@ struct wave_member {
     /* Of struct record_result: those that are quarantined, with the response as it was logged. */
     struct codec_list holds;
     bool is_outgoing;
+    /* It may have more links and files than its record or a triage holds. */
+    bool is_crowded;
     /* Set by wave_likeness_mark(). */
     bool is_unlike;
 };

@@ -135,7 +135,7 @@ class Test:
         self.report = self.node.muster("case", "report")
         contains(self.report, "7 messages arrived", "2 people received the mail", "quarantine for 5", "1 user clicked",
                  "3 held copies were deleted", "2 entries were added", r"`CORP\ann@AD`", "`gus@corp.example`",
-                 "At least 2 of them were not deleted or released", "| mx2 | 12 |",
+                 "At least 2 of them were not deleted or released", "| mx2 | 12 |", "mail that may be unrelated",
                  r"`` Confirm \| <b>your</b> `pay` ``", "> &nbsp;===")
         check_equal("uid 0 is called root", ("uid 0" in self.report, "by root" in self.report),
                     (False, os.geteuid() == 0))
@@ -235,6 +235,12 @@ class Test:
         sign, foot, own = map("https://{}.example/".format, ("sign", "foot", "own"))
         abused, customer = "bob@partner.example", "customer@provider.example"
         many = " ".join(f"https://brand{n}.example/" for n in range(18))
+
+        def signature(first: int, count: int) -> str:
+            return " ".join(f"https://sign{first}-{n}.example/" for n in range(count))
+
+        # The reported file's links, where they are not those of the copy.
+        in_file = {8300: f"{signature(8300, 1)} https://bait8300.example/", 8500: "", 8600: signature(8600, 2)}
         # Each has the reported mail, a copy of it, and then honest mail.
         waves = {
             7100: [(abused, logo, "")] * 2 + [("news@shop.example", logo, "Offers")] * 3,
@@ -267,6 +273,17 @@ class Test:
             7950: [(abused, f"{many} https://last.example/", "Memo")] * 2 + [(abused, many, "Minutes")] * 2,
             8000: [("x@fake.example", f"https://fake.example/ {foot}", "Bill")] * 2
             + [("news@foot.example", foot, "Bill")] * 2,
+            # The bait is cut from the record (8200, 8500), not logged (8300), left out of the search (8400),
+            # or logged only for another copy (8600).
+            **{first: [(abused, f"{links} {last}", f"Pay {first}")] * 2 + [(abused, links, "Notes")] * 2
+               for first, links, last in (
+                   (8200, signature(8200, 32), "https://bait8200.example/"), (8300, signature(8300, 1), known),
+                   (8500, " ".join(f"{signature(8500, 1)}{n}" for n in range(64)), "https://z8500.example/"))},
+            8400: [(abused, signature(8400, 21), "Bonus")] * 2
+            + [("x@far.example", f"{signature(8400, 1)} https://sign8400-20.example/", "Bonus"),
+               (abused, signature(8400, 20), "Notes")],
+            8600: [(abused, signature(8600, count), subject)
+                   for count, subject in ((1, "Raise"), (1, "Raise"), (2, "Your raise"), (1, "Notes"))],
             8100: [(abused, "https://hook.example/", "RE: Plan")] * 2 + [(abused, own, "RE: Plan")] * 2}
         self.feed("WEB", request(own, "ned"))
         self.feed("MX2", lines(7001, "old", DELIVERED, abused, known, "Hello")
@@ -282,17 +299,21 @@ class Test:
             (sender, _, subject), (_, link, _) = wave[:2]
             file = pathlib.Path(self.world.directory, "reported.eml")
             file.write_text(f"Message-ID: <{first}@mail.example>\nFrom: {sender}\nTo: ned@corp.example\n"
-                            f"Subject: {subject}\n\n{link}\n")
+                            f"Subject: {subject}\n\n{in_file.get(first, link)}\n")
             _, out, err = self.world.muster(self.node, "-o", "json", "triage", str(file), "--contain", "--check")
             states += [(one["mid"], one["state"]) for one in json.loads(out)["plan"]["copies"]]
             suggested[first] = [one["value"] for one in json.loads(out)["plan"]["blocks"] if one["suggested"]]
             if "other mail with this subject" in err:
                 warned.append(first)
+            if first >= 8200:
+                contains(err, "the log lacks" if first in (8200, 8300, 8600) else "than were examined")
+                check(signature(first, 1) not in suggested[first], f"a signature is in {suggested[first]}")
         check_equal("waves whose subject other mail has", warned, [7790])
         check_equal("blocks with and without a tag", (suggested[7780], suggested[7790]), ([], ["x@7790-0.example"]))
         check_equal("the copies", dict(states),
                     dict.fromkeys((7101, 7201, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
-                    | dict.fromkeys((7761, 7771, 7781, 7791, 7796, 7951), "found")
+                    | dict.fromkeys((7761, 7771, 7781, 7791, 7796, 7951, 8201, 8301, 8401, 8501, 8601), "found")
+                    | dict.fromkeys((8203, 8303, 8403, 8503, 8603), "guessed")
                     | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 7953, 8003, 8103),
                                     "guessed"))
 
