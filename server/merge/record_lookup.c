@@ -9,6 +9,7 @@
 
 #include "message_inherit.h"
 #include "message_merge.h"
+#include "protocol/record_outcome.h"
 #include "zone_shift.h"
 
 /* Parts that one record is merged with: a supplement for each file, and as many again. */
@@ -320,6 +321,47 @@ static struct status merge_relatives(struct record_lookup *lookup, size_t index)
     return OK;
 }
 
+static bool has_recipient(const struct message_record *record, struct slice address)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    bool found = false;
+    for (size_t i = 0; !found && i < record->outcomes.count; i++) {
+        found = slice_equal(outcomes[i].recipient, address);
+    }
+    return found && address.size > 0;
+}
+
+static bool is_to_split_copy(const struct message_relation *relation)
+{
+    return slice_equal(relation->relation, slice_of("split_into"));
+}
+
+/* Whether the original is replaced once the recipients of its `last` copy have left it. It still
+ * has them as pending if its feed stopped within the envelope of a split copy. */
+static bool is_replaced_after(struct message_record original, const struct message_relation *last,
+                              const struct message_record *copy)
+{
+    const struct message_outcome *before = original.outcomes.items;
+    struct message_outcome after[MESSAGE_OUTCOMES_MAX];
+    /* A full list may omit recipients that stay. */
+    if (original.outcomes.count >= MESSAGE_OUTCOMES_MAX || original.roster.size > 0 ||
+        !is_to_split_copy(last)) {
+        return record_is_replaced(&original);
+    }
+    for (size_t i = 0; i < original.outcomes.count; i++) {
+        after[i] = before[i];
+        if (!message_disposition_is(before[i].disposition, MESSAGE_PENDING)) {
+            continue;
+        }
+        if (!has_recipient(copy, before[i].recipient)) {
+            return false;
+        }
+        after[i].disposition = slice_of(message_disposition_name(MESSAGE_SPLIT));
+    }
+    original.outcomes.items = after;
+    return record_is_replaced(&original);
+}
+
 /* No copy of a split shows that it is the last, and so has to list the rejected recipients. The
  * original's newest record does. */
 static struct status merge_rejections(struct record_lookup *lookup, struct lookup_result *found)
@@ -328,17 +370,17 @@ static struct status merge_rejections(struct record_lookup *lookup, struct looku
     struct message_record original = merged;
     bool was_split = false;
     for (size_t i = 0; i < GENERATIONS_MAX; i++) {
-        const uint64_t copy_mid = original.mid;
-        const uint64_t mid = message_original(&original);
+        const struct message_record copy = original;
+        const uint64_t mid = message_original(&copy);
         if (mid == 0 || !find_newest(lookup, merged.serial, mid, &original)) {
             break;
         }
         const struct message_relation *last = message_find_last_copy(&original);
-        if (last == NULL || last->mid != copy_mid || !record_is_replaced(&original) ||
+        if (last == NULL || last->mid != copy.mid || !is_replaced_after(original, last, &copy) ||
             !may_precede(&original, &merged)) {
             break;
         }
-        was_split = was_split || slice_equal(last->relation, slice_of("split_into"));
+        was_split = was_split || is_to_split_copy(last);
         const struct status status =
             was_split ? message_inherit_rejections(original, true, lookup->reader.arena, &merged)
                       : OK;

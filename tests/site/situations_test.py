@@ -300,10 +300,11 @@ def rejected_recipient_counts_once(one: Gateway) -> None:
         gateway.same("the reasons", gateway.top("reason"), {"recipient": 4})
 
     def ends_last(mid: int) -> list[list[str]]:
-        return [comes(mid, ANN, BOB), split(mid, mid + 1, ANN), split(mid, mid + 2, BOB), leaves(mid + 1),
+        one_copy, last_copy = split(mid, mid + 1, ANN), split(mid, mid + 2, BOB)
+        return [comes(mid, ANN, BOB), one_copy[:1], one_copy[1:], last_copy[:1], last_copy[1:], leaves(mid + 1),
                 rewritten(mid + 2, mid + 3), leaves(mid + 3), [finishes(mid)]]
 
-    gateway, cuts = Gateway(one.site, "original_ends_last"), range(1, 8)
+    gateway, cuts = Gateway(one.site, "original_ends_last"), range(1, 10)
     head = at(0, *(line for cut in cuts for step in ends_last(10 * cut)[:cut] for line in step))
     tail = at(1, *(line for cut in cuts for step in ends_last(10 * cut)[cut:] for line in step))
     gateway.feed(head)
@@ -312,6 +313,7 @@ def rejected_recipient_counts_once(one: Gateway) -> None:
         gateway.same("who lists them", {row["record"]["mid"] for row in gateway.rows("result:partial")},
                      {10 * cut + 3 for cut in cuts})
         gateway.same("the reasons", gateway.top("reason"), {"recipient": len(cuts)})
+    gateway = Gateway(one.site, "original_ends_late")
     *arrival, rejection = comes(90, ANN, BOB)
     gateway.feed(at(2, *arrival))
     gateway.feed(at(3, rejection, *split(90, 91, ANN), *split(90, 92, BOB), *leaves(91), *leaves(92)) +
