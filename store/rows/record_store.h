@@ -91,7 +91,7 @@ uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t 
 /* The same among these sequences, which are in the order of their revisions. */
 uint64_t record_current_of(struct txn *txn, const uint64_t *sequences, size_t count);
 
-/* Whether the record is not current, but would be if it had arrived last. */
+/* Whether the record is not current, but could displace that one if it arrived last. */
 bool record_would_become_current(struct txn *txn, uint64_t sequence, const struct record_row *row);
 
 /* The serials that have records, each once, copied into the arena. Returns how many. */
