@@ -34,21 +34,18 @@ def wait_for(what, condition, deadline_s=WAIT_S):
 
 
 PORTS = range(15000, 32000)  # Below the kernel's own choices: a node that starts again finds its port free.
+UNUSED_PORTS = random.sample(PORTS, len(PORTS))  # Each is handed out once: its node may not have started yet.
 
 
 def free_ports(count):
-    sockets = []
-    while len(sockets) < count:
-        one = socket.socket()
-        try:
-            one.bind(("127.0.0.1", random.choice(PORTS)))
-        except OSError:
-            one.close()
-            continue
-        sockets.append(one)
-    ports = [one.getsockname()[1] for one in sockets]
-    for one in sockets:
-        one.close()
+    ports = []
+    while len(ports) < count:
+        with socket.socket() as trial:
+            try:
+                trial.bind(("127.0.0.1", UNUSED_PORTS.pop()))
+            except OSError:
+                continue
+            ports.append(trial.getsockname()[1])
     return ports
 
 
@@ -147,16 +144,12 @@ class Muster(Cluster):
         super().__init__(directory)
         self.build = pathlib.Path(build)
         self.extra = list(extra)
-        self.ports = set()
         self.rpc = {}
         for name in "abc":
             self._add(name)
 
     def _add(self, name):
         ports = free_ports(2)
-        while self.ports.intersection(ports):  # Of a node that has not started yet.
-            ports = free_ports(2)
-        self.ports.update(ports)
         folder = self.directory / name
         folder.mkdir(parents=True)
         self.rpc[name] = f"127.0.0.1:{ports[0]}"
@@ -179,7 +172,11 @@ class Muster(Cluster):
 
     def _start(self, node):
         node.start()
-        wait_for(f"{node.name} answers", lambda: self.cli(node.name, "version", check=False))
+        try:
+            wait_for(f"{node.name} answers", lambda: self.cli(node.name, "version", check=False))
+        except BenchError as error:
+            log = (node.directory.parent / f"{node.name}.log").read_text(errors="replace")
+            raise BenchError(f"{error}; its log ends:\n{log[-2000:]}") from None
 
     def _join(self, name):
         token_file = self.directory / "join-token"
