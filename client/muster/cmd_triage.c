@@ -214,7 +214,7 @@ static void print_guesses(const struct codec_list *guesses)
         {"subject_outside",
          "other mail with this subject may belong to the wave; --use subject takes that in"},
         {"unlogged", "the log lacks this mail's link or file, so copies from other senders may be "
-                     "missing; try --use subject"},
+                     "missing; try --use subject, or --ignore the link if it is your own banner's"},
         {"set_aside", "a new link or file seems harmless and is not used; --use takes it in"},
         {"left_out", "known senders' other mail with the same link or file is left out"},
         {"content_only",

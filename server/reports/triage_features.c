@@ -448,6 +448,14 @@ static bool is_covered(const struct triage_features *features, struct slice host
     return false;
 }
 
+/* Microsoft 365 puts these warnings into a mail after the gateway has logged it. */
+static bool is_banner_link(struct slice url)
+{
+    const struct slice page = after(after(url, '/'), '/');
+    return says(page, "aka.ms/LearnAboutSenderIdentification") ||
+           says(page, "aka.ms/LearnAboutSpoofing") || says(page, "aka.ms/SafetyTipsFeedback");
+}
+
 static void add_link(struct triage_features *features, enum feature_kind kind, struct slice link)
 {
     struct report *report = features->report;
@@ -456,7 +464,8 @@ static void add_link(struct triage_features *features, enum feature_kind kind, s
     const struct slice name = record_url_host(url);
     const struct rpc_triage_feature *address =
         find_feature(features, criterion(report, "ip", name));
-    if (name.size == 0 || is_covered(features, name) || (address != NULL && address->used)) {
+    if (name.size == 0 || is_banner_link(url) || is_covered(features, name) ||
+        (address != NULL && address->used)) {
         return;
     }
     struct candidate candidate = candidate_of(report, kind, kind == FEATURE_HOST ? name : url);

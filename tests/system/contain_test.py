@@ -240,7 +240,8 @@ class Test:
             return " ".join(f"https://sign{first}-{n}.example/" for n in range(count))
 
         # The reported file's links, where they are not those of the copy.
-        in_file = {8300: f"{signature(8300, 1)} https://bait8300.example/", 8500: "", 8600: signature(8600, 2)}
+        in_file = {8300: f"{signature(8300, 1)} https://bait8300.example/", 8500: "", 8600: signature(8600, 2),
+                   8150: "[See https://aka.ms/LearnAboutSenderIdentification] https://net.example/"}
         # Each has the reported mail, a copy of it, and then honest mail.
         waves = {
             7100: [(abused, logo, "")] * 2 + [("news@shop.example", logo, "Offers")] * 3,
@@ -284,6 +285,8 @@ class Test:
                (abused, signature(8400, 20), "Notes")],
             8600: [(abused, signature(8600, count), subject)
                    for count, subject in ((1, "Raise"), (1, "Raise"), (2, "Your raise"), (1, "Notes"))],
+            # All are copies. The mailbox has added a banner, whose link no log has.
+            8150: [(f"x@8150-{n}.example", "https://net.example/", "Parcel") for n in range(4)],
             8100: [(abused, "https://hook.example/", "RE: Plan")] * 2 + [(abused, own, "RE: Plan")] * 2}
         self.feed("WEB", request(own, "ned"))
         self.feed("MX2", lines(7001, "old", DELIVERED, abused, known, "Hello")
@@ -310,9 +313,11 @@ class Test:
                 check(signature(first, 1) not in suggested[first], f"a signature is in {suggested[first]}")
         check_equal("waves whose subject other mail has", warned, [7790])
         check_equal("blocks with and without a tag", (suggested[7780], suggested[7790]), ([], ["x@7790-0.example"]))
+        check("https://net.example/" in suggested[8150], f"the bait is not in {suggested[8150]}")
         check_equal("the copies", dict(states),
                     dict.fromkeys((7101, 7201, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
                     | dict.fromkeys((7761, 7771, 7781, 7791, 7796, 7951, 8201, 8301, 8401, 8501, 8601), "found")
+                    | dict.fromkeys((8151, 8153), "found")
                     | dict.fromkeys((8203, 8303, 8403, 8503, 8603), "guessed")
                     | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 7953, 8003, 8103),
                                     "guessed"))

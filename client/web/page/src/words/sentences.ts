@@ -1332,8 +1332,8 @@ export const sentences = {
     '引用されたメールを調べました。外側のメールを調べるには、そのヘッダーを貼り付けてください。',
   ],
   guess_unlogged: [
-    'The log lacks this mail’s link or file, so copies from other senders may be missing.',
-    'このメールのリンクやファイルがログにないため、ほかの送信者からのメールが漏れている可能性があります。',
+    'The log lacks this mail’s link or file, so copies from other senders may be missing. Ignore the link if it is your own banner’s.',
+    'このメールのリンクやファイルがログにないため、ほかの送信者からのメールが漏れている可能性があります。自社のバナーのリンクは除外してください。',
   ],
   guess_own_sender: [
     'The sender is one of yours. If this is a report or a victim’s answer, the mail in it was not examined: drop that mail’s .eml file, or paste its headers.',
