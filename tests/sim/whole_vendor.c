@@ -179,8 +179,7 @@ static void serve_import(struct world *world, struct errand *errand)
         json_t *row =
             json_pack("{s:s,s:s,s:O}", "type", "sighting", "result", result, "external_ids", ids);
         if (strcmp(result, "error") == 0) {
-            (void)json_object_set_new(row, "error",
-                                      json_pack("{s:s}", "type", "spec-validation-error"));
+            (void)json_object_set_new(row, "error", json_string("Entity validation Error"));
         }
         (void)json_array_append_new(results, row);
     }
