@@ -3,6 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <errno.h>
+
 #include "rows/block_table.h"
 #include "store_state.h"
 
@@ -74,7 +76,12 @@ void flushed_begin(struct txn *txn, struct store *store, struct arena *arena, st
     *head = (struct head){0};
     *txn = (struct txn){
         .tables = store->tables, .head = head, .arena = arena, .block_cache = &store->blocks};
-    int rv = pthread_rwlock_rdlock(&store->read_lock);
+    /* The thread that applies may hold LMDB's writer lock, which store_image_install() takes after
+     * this one. That thread alone installs, so it never waits here, and the thread sanitizer checks that. */
+    int rv = pthread_rwlock_tryrdlock(&store->read_lock);
+    if (rv == EBUSY) {
+        rv = pthread_rwlock_rdlock(&store->read_lock);
+    }
     if (rv == 0) {
         rv = store->env == NULL ? MDB_BAD_TXN
                                 : mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn->mdb);
