@@ -317,7 +317,8 @@ static void sign_in(const struct web_api *api, const struct web_request *request
     if (failed(status)) {
         say_failure(answer, status, &error);
         /* The node or its socket may also refuse muster-web itself. A node of 0.3.0 sends no `error.name`. */
-        if (strcmp(error.message, "the name or the password is wrong") == 0) {
+        if (strcmp(error.name, "sign_in_wrong") == 0 ||
+            strcmp(error.message, "the name or the password is wrong") == 0) {
             answer->status = HTTP_SIGN_IN;
         }
     } else {
