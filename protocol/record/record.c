@@ -10,6 +10,7 @@
 
 #include "protocol/link.h"
 #include "protocol/roster.h"
+#include "protocol/sender_tag.h"
 #include "record_derived.h"
 
 static const struct codec_field observable_fields[] = {
@@ -427,6 +428,14 @@ static bool add_roster(struct key_adder adder, const struct message_record *reco
     return true;
 }
 
+static bool add_sender(const struct key_adder *adder, struct slice address)
+{
+    const struct slice untagged = sender_strip_batv(address);
+    return add_key(adder, RECORD_KEY_SENDER, address) &&
+           (adder->level < RECORD_LINKS_LEVEL || untagged.size == address.size ||
+            add_key(adder, RECORD_KEY_SENDER, untagged));
+}
+
 static bool add_keys(const struct key_adder *adder, const struct message_record *record,
                      bool has_roster)
 {
@@ -438,7 +447,7 @@ static bool add_keys(const struct key_adder *adder, const struct message_record 
         added =
             !observable_kind(&observables[i], &kind) || add_key(adder, kind, observables[i].value);
     }
-    return added && add_key(adder, RECORD_KEY_SENDER, record->sender) &&
+    return added && add_sender(adder, record->sender) &&
            (has_roster || add_recipients(adder, record)) &&
            add_key(adder, RECORD_KEY_MID, slice_of(message_record_id(record, mid))) &&
            add_key(adder, RECORD_KEY_MESSAGE_ID, record->message_id);
@@ -577,7 +586,7 @@ bool record_link_targets(const struct message_record *record, struct arena *aren
 struct status record_keys_at_level(const struct message_record *record, uint64_t level,
                                    struct arena *arena, struct record_key_list *out)
 {
-    const size_t single = 3; /* Sender, MID and Message-ID. */
+    const size_t single = 4; /* The sender with and without a tag, MID and Message-ID. */
     const struct key_adder adder = {.list = out, .arena = arena, .level = level};
     const bool has_roster = level >= MESSAGE_ROUTE_LEVEL && record->roster.size > 0;
     struct message_record whole = *record;

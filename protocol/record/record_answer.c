@@ -7,6 +7,7 @@
 
 #include "network.h"
 #include "protocol/record_outcome.h"
+#include "protocol/sender_tag.h"
 #include "record_derived.h"
 #include "unicode_fold.h"
 
@@ -72,7 +73,9 @@ static bool answers_person(const struct message_record *record, enum record_key_
 {
     const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
-    bool found = kind != RECORD_KEY_RECIPIENT && answers_address(record->sender, text);
+    bool found =
+        kind != RECORD_KEY_RECIPIENT && (answers_address(record->sender, text) ||
+                                         answers_address(sender_strip_batv(record->sender), text));
     for (size_t i = 0; kind != RECORD_KEY_SENDER && !found && i < record->recipients.count; i++) {
         found = answers_address(recipients[i], text);
     }

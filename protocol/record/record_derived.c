@@ -17,6 +17,7 @@
 #include "protocol/link.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
+#include "protocol/sender_tag.h"
 #include "record_reason.h"
 #include "unicode_fold.h"
 
@@ -423,7 +424,11 @@ static void collect_sender(struct collector *to, const struct message_record *re
 {
     const struct record_observable *observables = record->observables.items;
     struct slice name = record_mailbox_of(record->sender);
+    const struct slice untagged = sender_strip_batv(record->sender);
     collect_mailbox(to, record->sender);
+    if (to->level >= RECORD_LINKS_LEVEL && untagged.size < record->sender.size) {
+        collect_mailbox(to, untagged);
+    }
     if (name.size == record->sender.size) {
         return;
     }

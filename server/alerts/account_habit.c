@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/crc32c.h"
+#include "protocol/sender_tag.h"
 #include "search/search_plan.h"
 
 #define WINDOW_MS UINT64_C(600000)
@@ -33,7 +34,7 @@ bool account_of(const struct message_record *message, struct arena *arena,
         (void)record_key_normalise(out->kind, message->request.user, room, &text);
     } else if (slice_equal(message->direction, slice_of("outgoing"))) {
         out->kind = RECORD_KEY_SENDER;
-        (void)record_key_normalise(out->kind, message->sender, room, &text);
+        (void)record_key_normalise(out->kind, sender_strip_batv(message->sender), room, &text);
     }
     out->text = text.size > 0 ? arena_copy(arena, text) : text;
     return out->text.size > 0 && out->text.data != NULL;

@@ -86,8 +86,8 @@ uint64_t search_plan_key_level(const struct search_plan *plan);
 
 /*
  * Add to `freshness` what the stored keys cannot find for this plan: the targets of wrapped links
- * below RECORD_LINKS_LEVEL, and recipients that a message had no room for. `ranked` is the key of a
- * top list, or NULL. From any thread.
+ * and untagged senders below RECORD_LINKS_LEVEL, and recipients that a message had no room for.
+ * `ranked` is the key of a top list, or NULL. From any thread.
  */
 MUST_USE struct status search_plan_note_gaps(const struct search_plan *plan,
                                              const struct key_row *ranked, struct store *store,

@@ -173,11 +173,15 @@ def test_indicators_and_case(cluster: Cluster) -> None:
     submit(cluster, [mail("a@example.com", domain="mx.d77.example"), mail("b@example.com", domain="files.example"),
                      mail("c@example.com", **{"from": "The Boss <Boss@lure.example>"}),
                      mail("d@example.com", domain="case.example"), mail("e@example.com", domain="xd77.example"),
-                     mail("f@example.com", domain="lure.example")])
+                     mail("f@example.com", domain="lure.example"),
+                     mail("g@example.com", sender="prvs=0123abcdef=boss@lure.example")])
     check_equal("the hits", sorted((alert["search"], alert["people"]) for alert in alerts(cluster)),
                 [("domain:case.example class:mail", ["d@example.com"]),
                  ("domain:d77.example class:mail", ["a@example.com"]),
-                 ("from:boss@lure.example class:mail", ["c@example.com"])])
+                 ("from:boss@lure.example class:mail", ["c@example.com", "g@example.com"])])
+    path.write_text("boss@lure.example\n")
+    seen = node.muster("report", "indicators", str(path))
+    check("boss@lure.example 2 " in " ".join(seen.split()), seen)
     close_all(cluster)
     node.muster("case", "close", number)
     check("closed, so not watched" in node.muster("watch", "list"), "the list says so")

@@ -47,7 +47,8 @@ enum record_kind {
 /* Of the cluster, from which on the keys of records have their one form. */
 #define RECORD_KEYS_LEVEL 3
 
-/* Of the cluster, from which on the target of a wrapped link (link.h) has keys, too. */
+/* Of the cluster, from which on the target of a wrapped link (link.h) has keys, too, and so has
+ * a sender's address without its BATV tag (sender_tag.h). */
 #define RECORD_LINKS_LEVEL 4
 
 /* The highest level at which records got other keys. Raising it has the stored ones indexed again. */
@@ -125,10 +126,11 @@ struct record_key_list {
  * because release 0.1.0 stored it. */
 bool record_key_may_be_missing(enum record_key_kind kind);
 
-/* With the targets of links, and the address and domain of every recipient. */
+/* With the untagged sender, the targets of links, and the address and domain of every recipient. */
 #define RECORD_KEYS_MAX                                                                            \
-    (RECORD_RELEASED_KEYS_MAX + 2 * (RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX +             \
-                                     MESSAGE_OUTCOMES_MAX + ROSTER_COUNT_MAX))
+    (RECORD_RELEASED_KEYS_MAX + 1 +                                                                \
+     2 * (RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX + MESSAGE_OUTCOMES_MAX +                 \
+          ROSTER_COUNT_MAX))
 
 /* Below level 4: observables, recipients, sender, MID and Message-ID; and the derived ones. */
 #define RECORD_RELEASED_KEYS_MAX                                                                   \

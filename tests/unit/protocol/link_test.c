@@ -136,9 +136,29 @@ static void test_keys(void **state)
     CHECK_U64(count_keys(&record, RECORD_LINKS_LEVEL - 1), 0);
 }
 
+static void test_tagged_senders(void **state)
+{
+    static const char *const senders[] = {"prvs=0123abcdef=ann@pay.example",
+                                          "MSPRVS1=20_a-B=Ann@pay.example",
+                                          "btv1==8a7b==ann@pay.example"};
+    (void)state;
+    for (size_t i = 0; i < sizeof senders / sizeof senders[0]; i++) {
+        const struct message_record record = {.mid = 1, .sender = slice_of(senders[i])};
+        CHECK(record_answers(&record, RECORD_KEY_SENDER, record.sender));
+        CHECK(record_answers(&record, RECORD_KEY_SENDER, slice_of("ann@pay.example")));
+        CHECK(record_answers(&record, RECORD_KEY_SENDER, slice_of("ann")));
+        CHECK(!record_answers(&record, RECORD_KEY_SENDER, slice_of("prvs=9=ann@pay.example")));
+        CHECK(!record_answers(&record, RECORD_KEY_RECIPIENT, slice_of("ann")));
+        CHECK(!record_answers(&record, RECORD_KEY_FROM, slice_of("ann@pay.example")));
+        CHECK_U64(count_keys(&record, RECORD_LINKS_LEVEL),
+                  count_keys(&record, RECORD_LINKS_LEVEL - 1) + 1);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_rows), cmocka_unit_test(test_limits),
-                                       cmocka_unit_test(test_keys)};
+                                       cmocka_unit_test(test_keys),
+                                       cmocka_unit_test(test_tagged_senders)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
