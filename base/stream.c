@@ -203,12 +203,16 @@ static int decrypt(struct stream *stream, size_t *size)
 {
     *size = 0;
     while (sizeof decrypted - *size >= STREAM_RECORD_SIZE_MAX) {
-        ERR_clear_error();
+        tls_clear_errors();
         int count = SSL_read(stream->ssl, decrypted + *size, STREAM_RECORD_SIZE_MAX);
         if (count <= 0) {
             return SSL_get_error(stream->ssl, count);
         }
         *size += (size_t)count;
+        /* To say so itself, OpenSSL would allocate and wipe a record's buffer. */
+        if (stream->input.size == 0 && SSL_has_pending(stream->ssl) == 0) {
+            return SSL_ERROR_WANT_READ;
+        }
     }
     return SSL_ERROR_NONE;
 }

@@ -4,7 +4,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <openssl/err.h>
 #include <string.h>
 
 #include "stream_state.h"
@@ -93,7 +92,7 @@ struct status stream_put_clear(struct stream *stream, const char *data, size_t s
     }
     while (size > 0) {
         int part = size < STREAM_RECORD_SIZE_MAX ? (int)size : STREAM_RECORD_SIZE_MAX;
-        ERR_clear_error();
+        tls_clear_errors();
         int written = SSL_write(stream->ssl, data, part);
         if (written <= 0) {
             return tls_fail(stream->ssl, SSL_get_error(stream->ssl, written));

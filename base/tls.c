@@ -87,6 +87,13 @@ struct status tls_fail(SSL *ssl, int ssl_error)
     return fail(STATUS_INVALID, "TLS: %s", words == NULL ? "unknown error" : words);
 }
 
+void tls_clear_errors(void)
+{
+    if (ERR_peek_error() != 0) {
+        ERR_clear_error();
+    }
+}
+
 static struct status open_pem(struct slice pem, const char *what, BIO **out)
 {
     if (pem.size == 0 || pem.size > INT_MAX) {

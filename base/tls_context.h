@@ -27,4 +27,7 @@ void tls_context_hold(struct tls_context *context);
  */
 MUST_USE struct status tls_fail(SSL *ssl, int ssl_error);
 
+/* ERR_clear_error() for each record: that clears all 16 slots even of an empty queue. */
+void tls_clear_errors(void);
+
 #endif
