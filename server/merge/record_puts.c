@@ -15,6 +15,9 @@
 #define PUT_OVERHEAD_SIZE 64U
 #define KEY_OVERHEAD_SIZE 8U
 
+/* Most bodies, and most records' packed keys, are smaller. A buffer that grows is copied and wiped. */
+#define USUAL_SIZE 512U
+
 _Static_assert(RECORD_KEY_PARENT_DOMAIN == STORE_KEY_KIND_BARE_MAX + 1, "the first derived kind");
 _Static_assert(RECORD_KEYS_MAX < STORE_RECORD_KEYS_MAX &&
                    RECORD_RELEASED_KEYS_MAX < STORE_SPELLED_KEYS_MAX,
@@ -53,7 +56,7 @@ static struct status pack_keys(const struct message_record *record, uint64_t lev
     struct codec_list keys = {0};
     struct status status = index_record(record, level, is_late, &scratch, &keys);
     const struct index_key *items = keys.items;
-    bool done = true;
+    bool done = buffer_reserve(&packed, USUAL_SIZE);
     for (size_t i = 0; done && i < keys.count; i++) {
         /* Only a roster of international names can grow so much, and its keys come last. */
         const bool fits = packed.size + (size_t)2 * STORE_KEY_SIZE_MAX < STORE_KEYS_SIZE_MAX;
@@ -223,7 +226,8 @@ struct status record_puts_make(const struct record_puts_options *options,
         .found = arena_alloc(options->arena, records->count, sizeof *batch->found),
         .count = records->count,
     };
-    if (puts == NULL || batch->found == NULL) {
+    if (puts == NULL || batch->found == NULL ||
+        !buffer_reserve(options->bodies, records->count * USUAL_SIZE)) {
         return fail(STATUS_NO_MEMORY, "take records");
     }
     struct status status = make_puts(options, batch, records->items, puts, &out->count);

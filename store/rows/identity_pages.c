@@ -436,6 +436,13 @@ static bool keep_text(struct txn *txn, struct slice *text, struct slice *kept)
     return kept->data != NULL;
 }
 
+void identity_pages_reserve(struct txn *txn, size_t block_count, struct buffer *list)
+{
+    if (!buffer_reserve(list, block_count * BLOCK_RECORDS_MAX * sizeof(struct change))) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "list identities"));
+    }
+}
+
 void identity_pages_list(struct txn *txn, const struct record_block *block, struct buffer *list)
 {
     struct group kept = {0};

@@ -40,6 +40,9 @@ typedef bool (*identity_visit)(void *context, struct revision found);
 void identity_pages_walk(struct txn *txn, const struct story_query *query, void *context,
                          identity_visit visit);
 
+/* Make space in a list for the identities of so many blocks, which spares it from growing. */
+void identity_pages_reserve(struct txn *txn, size_t block_count, struct buffer *list);
+
 /* Append the block's identities to a list, which does not borrow from the block. */
 void identity_pages_list(struct txn *txn, const struct record_block *block, struct buffer *list);
 
