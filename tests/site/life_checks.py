@@ -29,10 +29,13 @@ from events import Message
 from expected import CLASSES, Expected, Row, condition
 from fates import DAY, HOUR
 from installation import PASSING, Failure, check, wait_for
+from life_alerts import check_alerts
+from life_cases import check_reports
 from life_model import KINDS, STEP_S, Outlet, Stored, has_expired_in_quarantine, logged_from, some
 from life_pages import Known, pages
 from life_site import Site
 from life_traffic import BULK, GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Key
+from life_triage import check_triage
 from muster_cluster import ELECTING, Node
 from questions import Criterion, Flow, Search, Top
 from truth import FINISH, Facts, Truth, fold
@@ -332,6 +335,17 @@ class Checker:
             if wrong := told.get(name, set()) ^ true.get(name, set()):
                 yield f"who is affected, list {name}: differs in {sorted(wrong)[:5]}"
 
+    def check_waves(self, view: View, chance: random.Random) -> Iterator[str]:
+        """The newest is triaged, and one other. The previous release has no triage, reports or alerts."""
+        if not self.site.waves or not self.site.has_gate():
+            return
+        *older, newest = self.site.waves
+        if self.model.archive is not Outlet.FAILING:
+            for wave in (newest, *chance.sample(older, min(1, len(older)))):
+                yield from check_triage(self.site, view.node, wave, view.rows)
+        yield from check_reports(self.site, view.node)
+        yield from check_alerts(self.site, view.node)
+
     # ---- What muster says of its deleting ----
 
     def gone(self, view: View) -> list[Item]:
@@ -438,7 +452,8 @@ class Checker:
         """While the archive fails, reports say that they are incomplete."""
         reports = [self.ask_counts, self.ask_flow, self.ask_top, self.ask_histories, self.ask_case, self.ask_affected]
         return [self.ask_csv, self.ask_json, *(reports if self.model.archive is not Outlet.FAILING else ()),
-                self.check_completeness, self.check_deletion_log, self.check_export, self.check_problems]
+                self.check_completeness, self.check_deletion_log, self.check_export, self.check_problems,
+                self.check_waves]
 
     def attempt(self) -> View:
         self.site.check_service()

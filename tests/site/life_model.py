@@ -67,6 +67,13 @@ class Stored:
     is_convicted: bool = False
 
 
+@dataclasses.dataclass(frozen=True)
+class Alert:
+    count: int
+    people: list[str]
+    done_at: int = 0  # By the slowest clock. 0 while it is open.
+
+
 @dataclasses.dataclass
 class Replicated:
     """All that a snapshot takes along."""
@@ -77,11 +84,13 @@ class Replicated:
     days_set: dict[str, float] = dataclasses.field(default_factory=dict)
     is_export_enabled: bool = False
     archive_prefix: str = ""  # Empty without an archive.
+    reports: dict[str, dict[str, object]] = dataclasses.field(default_factory=dict)  # Of contained waves, by case.
+    alerts: dict[str, Alert] = dataclasses.field(default_factory=dict)  # By watch.
 
     def clone(self) -> "Replicated":
         return dataclasses.replace(self, stored={item: copy.copy(one) for item, one in self.stored.items()},
                                    remnants=dict(self.remnants), deleted=set(self.deleted),
-                                   days_set=dict(self.days_set))
+                                   days_set=dict(self.days_set), reports=dict(self.reports), alerts=dict(self.alerts))
 
 
 def some(items: Iterable[Item]) -> str:
@@ -114,6 +123,8 @@ class Model:
         self.state = Replicated()
         self.now = now  # By a right clock.
         self.clock_errors_s = {0}  # Of the nodes that may lead.
+        self.clock_max = now  # The latest time that any of them has shown.
+        self.had_slow_clock = False
         self.records_max = math.inf
         self.store_size_max = store_size_max
         self.is_cloud_down = self.is_archive_down = False
@@ -177,6 +188,9 @@ class Model:
             (item, one) for item, one in self.state.stored.items() if item.kind == kind and min(one.ages_from) < cutoff]
 
     # ---- One item ----
+
+    def has(self, item: Item) -> bool:
+        return item in self.state.stored or item in self.archived
 
     def is_pinned(self, one: Stored, for_space: bool = False) -> bool:
         return ((self.export is Outlet.FAILING and one.is_unexported and not for_space)
@@ -382,6 +396,8 @@ class Model:
 
     def set_time(self, now: int, clock_errors_s: set[int]) -> None:
         self.now, self.clock_errors_s = now, clock_errors_s
+        self.clock_max = max(self.clock_max, *self.clocks())
+        self.had_slow_clock |= min(clock_errors_s) < 0
         self.allow()
 
     def restore(self, state: Replicated) -> None:

@@ -17,12 +17,16 @@ from answers import iso
 from company import PROXY1
 from events import File, Message
 from fates import DAY
-from installation import PASSING, Failure, check, wait_for
+from installation import check, wait_for
+from life_alerts import close_alert, open_alerts, wait_alerter, watch_wave
+from life_cases import contain, containable
 from life_checks import ARCHIVE_MISSING
+from life_dead_letters import begin_refusal, end_refusal, retry
 from life_model import KINDS, Outlet
 from life_pause import check_pause
 from life_site import Site
 from life_traffic import BULK, GATEWAYS, SUPPLIER
+from life_triage import send_wave
 from life_withheld import OMISSIONS
 
 HISTORY_DAYS = 50
@@ -241,14 +245,6 @@ def snapshot(site: Site, chance: random.Random) -> str:
     return f"restored on {site.nodes[0].name}; {read_from(site, saved.log_count)}"
 
 
-def lead(site: Site, name: str) -> None:
-    def leads() -> bool:
-        if site.cluster.leader().name != name:
-            site.muster("cluster", "transfer", name)
-        return site.cluster.leader().name == name
-    wait_for(f"{name} leads", leads, 60, (*PASSING, Failure))
-
-
 def upgrade(site: Site, _chance: random.Random) -> str:
     """Mail reaches its age while one member is not upgraded yet, and must stay until it is."""
     days = (site.model.now - site.imported_from) // DAY + 2
@@ -259,7 +255,7 @@ def upgrade(site: Site, _chance: random.Random) -> str:
     for node in others:
         site.restart([node])
     if len(others) > 1:
-        lead(site, others[0].name)
+        site.lead(others[0].name)
         term = site.cluster.call("cluster.status")["term"]
         site.model.is_mixed = True
         site.pass_hours(4 * 24)
@@ -313,6 +309,25 @@ def switch_cloud(site: Site, chance: random.Random) -> str:
         return "up"
     site.cloud.fault(path="/ctia/bundle/import", action="status", status=503, count=0)
     return f"down; {live(site, chance)}"
+
+
+def dead_letters(site: Site, chance: random.Random) -> str:
+    """Of the export's backlog, new messages and late parts. A retry must not add to an alert."""
+    begin_refusal(site)
+    if not site.model.state.is_export_enabled:
+        switch_export(site, chance)
+    site.pass_hours(48)
+    site.feed_new(site.live_logs())
+    if is_watched := bool(site.model.state.alerts) and keeps_new_mail(site):
+        watch_wave(site, chance)
+    for feed_late_parts in chance.sample((amp_log, end_quarantine), 2):
+        feed_late_parts(site, chance)
+    site.check()
+    refused = end_refusal(site)
+    retry(site, chance, refused)
+    if is_watched:
+        wait_alerter(site)
+    return f"{len(refused)} are retried"
 
 
 def switch_archive(site: Site, chance: random.Random) -> str:
@@ -430,6 +445,16 @@ def has_bulk(site: Site) -> bool:
     return any(item.key[0] == BULK.serial for item in site.model.fed)
 
 
+def has_right_dates(site: Site) -> bool:
+    return has_right_clocks(site) and not any(site.appliances.clock_errors_s.values())
+
+
+def keeps_new_mail(site: Site) -> bool:
+    """A limit deletes it before mail that is dated in the future, perhaps before it has raised an alert."""
+    model = site.model
+    return has_right_dates(site) and not (model.limits_met and any(item.at > model.now for item in model.state.stored))
+
+
 @dataclasses.dataclass(frozen=True)
 class Operation:
     name: str
@@ -468,6 +493,12 @@ OPERATIONS = (
     Operation("omit", omit, 0.4, 1.5),
     Operation("cloud", switch_cloud, 0.7, 1,
               lambda site: site.model.is_cloud_down or site.model.export is Outlet.ON),
+    Operation("dead-letters", dead_letters, 0.3, 0.7,
+              lambda site: is_sound(site) and not site.model.is_cloud_down and not has_bulk(site)),
+    Operation("wave", send_wave, 0.5, 1, has_right_dates, is_harmless=True),
+    Operation("contain", contain, 1, 1, lambda site: is_sound(site) and bool(containable(site))),
+    Operation("watch", watch_wave, 0.3, 0.7, keeps_new_mail),
+    Operation("done", close_alert, 1, 1, lambda site: bool(open_alerts(site))),
     Operation("register", registration.register, 1, 8,
               lambda site: has_right_clocks(site) and not is_registered(site), "connectors", is_harmless=True),
     Operation("deregister", registration.deregister, 0.8, 1.5, is_registered, "connectors"),

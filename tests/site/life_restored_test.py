@@ -11,7 +11,7 @@ import random
 from installation import World, check, wait_for
 from life import LARGE_STORE_MIB, start_opensearch
 from life_checks import Checker
-from life_operations import lead, live, switch_archive, switch_export
+from life_operations import live, switch_archive, switch_export
 from life_pause import check_pause
 from life_site import Site, Snapshot
 from life_test import expect_failure
@@ -88,7 +88,7 @@ def new_leader(world: World, previous: str | None, port: int | None) -> None:
         old_node_is_refused(site, previous)
     for _ in range(2):
         rejoin(site, CHANCE, site.new_node())
-    lead(site, site.nodes[1].name)
+    site.lead(site.nodes[1].name)
     first.kill()
     site.nodes.remove(first)
     check_turn(site)

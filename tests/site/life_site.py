@@ -14,9 +14,9 @@ import sys
 from collections.abc import Callable, Iterable
 
 from fates import DAY, HOUR
-from installation import PASSING, STEADY, Clock, Cloud, Cluster, World, check, wait_for
+from installation import PASSING, STEADY, Clock, Cloud, Cluster, Failure, World, check, wait_for
 from life_model import Model, Replicated
-from life_traffic import SUPPLIER, SUPPLIER_LINK, Appliances, Log
+from life_traffic import SUPPLIER, SUPPLIER_LINK, Appliances, Log, Wave
 from life_withheld import Transcript
 from muster_cluster import Node
 from muster_wait import PATIENCE
@@ -70,6 +70,7 @@ class Site:
         self.first_store_size_max = store_mib << 20
         self.appliances = Appliances(seed, pathlib.Path(world.directory, "logs"))
         self.logs: list[Log] = []
+        self.waves: list[Wave] = []
         self.has_read_again = False
         self.logged_until = self.imported_from = START
         self.snapshot: Snapshot | None = None
@@ -176,6 +177,13 @@ class Site:
             node.stop()
             self.start(node)
             wait_for(f"{node.name} is in touch again", lambda node=node: node.call("export.status"), ignore=PASSING)
+
+    def lead(self, name: str) -> None:
+        def leads() -> bool:
+            if self.cluster.leader().name != name:
+                self.muster("cluster", "transfer", name)
+            return self.cluster.leader().name == name
+        wait_for(f"{name} leads", leads, 60, (*PASSING, Failure))
 
     def muster(self, *words: str, secret: str | None = None) -> str:
         return self.cluster.leader().muster(*words, secret=secret)

@@ -10,12 +10,16 @@ from events import Action, Message, Step
 from fates import DAY
 from installation import Failure, World, check
 from life import LARGE_STORE_MIB, Life, begin
-from life_checks import Checker
+from life_alerts import check_alerts, watch_wave
+from life_cases import check_reports, contain
+from life_checks import Checker, require
+from life_dead_letters import begin_refusal, end_refusal, retry
 from life_model import Model
 from life_operations import end_quarantine, switch_export
 from life_pause import check_pause
 from life_site import Site
 from life_traffic import Item, message_of
+from life_triage import check_triage
 from life_withheld import OMISSIONS
 from registration_operations import forget, register
 from registration_site import Equipment
@@ -147,6 +151,39 @@ def check_withheld(site: Site, checker: Checker) -> None:
     switch_export(site, random.Random(1))
 
 
+def check_waves(site: Site, checker: Checker) -> None:
+    chance, node, model = random.Random(2), site.nodes[0], site.model
+    watch_wave(site, chance)
+    contain(site, chance)
+    checker.check()
+    wave, kept = site.waves[-1], model.state.clone()
+    expect_failure("a deleted wave is found", lambda: require(check_triage(site, node, wave, ())), "exit code", "found")
+    expect_failure("deleted copies are named", lambda: require(check_triage(site, node, wave, [wave.reported])),
+                   "count", "messages", "received", "held")
+    model.state.stored = {wave.reported: kept.stored[wave.reported]}
+    expect_failure("deleted copies are planned", lambda: contain(site, chance), "the held copies")
+    for reports, words in (({}, ["the cases"]), (dict.fromkeys(kept.reports, {}), ["counts", "MIDs", "Received"])):
+        model.state.reports = reports
+        expect_failure(f"the reports are {reports}", lambda: require(check_reports(site, node)), *words)
+    ((name, alert),) = kept.alerts.items()
+    for alerts in ({}, {name: alert, "lost": alert}, *({name: dataclasses.replace(alert, **lie)} for lie in (
+            {"count": 1}, {"people": []}, {"done_at": model.now}))):
+        model.state.alerts = alerts
+        expect_failure(f"the alerts are {alerts}", lambda: require(check_alerts(site, node)), "alerts of")
+    model.state = kept
+
+
+def check_dead_letters(site: Site) -> None:
+    chance = random.Random(1)
+    switch_export(site, chance)
+    begin_refusal(site)
+    site.feed_new([site.appliances.access_log(site.model.now - DAY, site.model.now, 300)])
+    others = {f"other {one}" for one in end_refusal(site)}
+    expect_failure("nothing was refused", lambda: retry(site, chance, set()), "has refused 0")
+    expect_failure("others are sent", lambda: retry(site, chance, others), f"{len(others)} were not sent again")
+    switch_export(site, chance)
+
+
 def check_backup(site: Site, checker: Checker) -> None:
     checker.backs_up = True
     checker.check_step()
@@ -166,6 +203,8 @@ def main() -> None:
         check_questions(checker)
         check_registration(site)
         check_withheld(site, checker)
+        check_dead_letters(site)
+        check_waves(site, checker)
         check_backup(site, checker)
         check_lies(site, checker)
         expect_failure("the cluster is not paused", lambda: check_pause(site), "sent to the cloud", "deleted")

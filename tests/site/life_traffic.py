@@ -73,6 +73,14 @@ class Log:
     items: list[Item]
 
 
+@dataclasses.dataclass
+class Wave:
+    """The copies of one phishing mail."""
+    items: list[Item]
+    reported: Item
+    file: pathlib.Path  # The reported one, as an .eml.
+
+
 def is_digest(text: str) -> bool:
     return text.startswith("Response received for file reputation query")
 
@@ -134,6 +142,9 @@ class Appliances:
     def mail(self, at: int) -> Mail:
         if self.chance.random() >= SUPPLIER_SHARE:
             return self.traffic.mail(at, self.traffic.pick(SHARES))
+        return self.supplier_mail(at)
+
+    def supplier_mail(self, at: int) -> Mail:
         mail = self.traffic.mail(at, self.chance.choice(("delivered", "delivered", "dmarc-failed")))
         file = outside.file_named(f"statement-{at // DAY // SUPPLIER_FILE_DAYS}.xlsm", self.file_version)
         return dataclasses.replace(mail, sender=SUPPLIER, from_address=SUPPLIER, files=[file],

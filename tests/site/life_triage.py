@@ -1,0 +1,95 @@
+"""Phishing waves in a life, and their triage (docs/triage.md), which must name exactly what is left of them.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import email.utils
+import json
+import random
+from collections.abc import Container, Iterator
+from typing import Any
+
+from company import DOMAINS, PEOPLE
+from daily_test import LISTS
+from events import Action, Host, Mail
+from fates import HOUR
+from life_site import Site
+from life_traffic import GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Log, Wave, message_of
+from mail_log import message_lines
+from muster_cluster import Node
+from truth import results_of
+
+# With these, a gateway logs all links. What fails DMARC is held.
+FATES = ("delivered", "dmarc-failed", "dmarc-failed", "delivered", "dmarc-failed", "delivered")
+LENGTH_S = 6 * HOUR  # Retention goes by the hour, so it may take a part of a wave.
+# All waves forge this From address. A triage ignores it only if the recipient is at the same domain.
+FORGED = f"payroll@{DOMAINS[0]}"
+VICTIMS = [person for person in PEOPLE if person.address.endswith(f"@{DOMAINS[0]}")]
+NOT_FOUND = 1  # An exit code.
+
+Json = dict[str, Any]
+
+
+def eml_of(mail: Mail) -> str:
+    return "\n".join([f"Return-Path: <{mail.sender}>", f"From: {mail.from_name} <{mail.from_address}>",
+                      f"To: {mail.recipients[0]}", f"Subject: {mail.subject}", f"Message-ID: <{mail.message_id}>",
+                      f"Date: {email.utils.formatdate(mail.at)}", "", *mail.links, ""])
+
+
+def make_wave(site: Site, chance: random.Random, end: int) -> tuple[Wave, list[Log]]:
+    """Two senders share the bait. The footer is the link of the supplier, who writes before and after them."""
+    appliances, number = site.appliances, len(site.waves)
+    first, *moments, last = appliances.moments(end - LENGTH_S, end, len(FATES) + 2)
+    mails = [Mail(at, fate, Host("203.0.113.66"), f"desk@mailer{number}-{i % 2}.example", "Payroll", FORGED,
+                  [person.address], f"Confirm payslip {number}", f"{at}@mailer.example", 18_000,
+                  [SUPPLIER_LINK, f"https://login.payslip{number}.example/sso?u={i}"])
+             for i, (at, fate, person) in enumerate(zip(moments, FATES, chance.sample(VICTIMS, len(FATES))))]
+    honest = [appliances.supplier_mail(at) for at in (first, last)]
+    items, logs = [], []
+    for i, gateway in enumerate(GATEWAYS):
+        own = [appliances.receive(mail, gateway, appliances.numbers[gateway])
+               for mail in [honest[0], *mails, honest[1]][i::len(GATEWAYS)]]
+        lines = [line for item in own for line in message_lines(message_of(item))]
+        logs.append(appliances.write(gateway, "mail_logs", "whole", own, lines))
+        items += (item for item in own if message_of(item).mail.sender != SUPPLIER)
+    reported = max((item for item in items if message_of(item).did(Action.DELIVER)), key=lambda item: item.at)
+    wave = Wave(items, reported, appliances.folder / f"wave{number}.eml")
+    wave.file.write_text(eml_of(message_of(reported).mail))
+    site.waves.append(wave)
+    return wave, logs
+
+
+def send_wave(site: Site, chance: random.Random) -> str:
+    wave, logs = make_wave(site, chance, site.model.now)
+    site.appliances.held += (item for item in wave.items if message_of(item).did(Action.HOLD))
+    site.feed_new(logs)
+    return wave.file.stem
+
+
+def people_of(items: list[Item], name: str) -> list[str]:
+    """In a list of docs/affected.md."""
+    return sorted(address for item in items for address, result in results_of(message_of(item)).items()
+                  if LISTS[result] == name)
+
+
+def mismatches(what: str, expected: Json, told: Json) -> Iterator[str]:
+    for name in sorted(expected.keys() | told.keys()):
+        if (expected.get(name) or None) != (told.get(name) or None):
+            yield f"{what}, {name}: {told.get(name)}, and not {expected.get(name)}"
+
+
+def check_triage(site: Site, node: Node, wave: Wave, kept: Container[Item]) -> Iterator[str]:
+    items = [item for item in wave.items if item in kept and wave.reported in kept]
+    code, out, err = site.world.muster(node, "triage", str(wave.file), "-o", "json")
+    if not out:
+        yield f"the triage of {wave.file.name} has no answer: {err}"
+        return
+    told = json.loads(out)
+    yield from mismatches(f"the triage of {wave.file.name}", {
+        "exit code": 0 if items else NOT_FOUND, "found": bool(items), "count": len(items),
+        "messages": sorted(item.key[:2] for item in items),
+        **{name: people_of(items, name) for name in LISTS.values()},
+    }, {
+        "exit code": code, "found": told.get("found"), "count": told.get("messages"),
+        "messages": sorted((one["serial"], one["mid"]) for one in told.get("members", [])),
+        **{one["list"]: sorted(row["person"] for row in one.get("rows", [])) for one in told.get("lists", [])},
+    })
