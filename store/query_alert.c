@@ -94,7 +94,7 @@ struct status store_records_after(struct store *store, struct arena *arena, uint
     for (size_t i = 0; has_space && i < count_max && *sequence < last; i++) {
         struct record_row row;
         const uint64_t found = record_row_next(&txn, *sequence + 1, last, &row);
-        if (found != 0 && (row.flags & RECORD_FLAG_MOVED) == 0) {
+        if (found != 0 && (row.flags & RECORD_FLAG_EXAMINED) == 0) {
             record_view_fill(&txn, found, &row, (struct record_view *)out->items + out->count++);
         }
         *sequence = found != 0 ? found : last;

@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "apply.h"
+#include "rows/alert_row.h"
 #include "rows/deletion_row.h"
 #include "rows/record_store.h"
 #include "rows/rows.h"
@@ -342,9 +343,15 @@ static unsigned moved_flags(struct apply *apply, uint64_t sequence, const struct
 {
     struct cluster_view cluster;
     unsigned flags = row->flags;
-    if (cluster_row_get(apply->txn, &cluster) && cluster.level >= RECORD_REPLACED_LEVEL &&
-        record_would_become_current(apply->txn, sequence, row)) {
-        flags |= RECORD_FLAG_REPLACED;
+    if (cluster_row_get(apply->txn, &cluster) && cluster.level >= RECORD_REPLACED_LEVEL) {
+        struct alert_counters alerts;
+        alert_counters_get(apply->txn, &alerts);
+        if (sequence <= alerts.mark) {
+            flags |= RECORD_FLAG_EXAMINED;
+        }
+        if (record_would_become_current(apply->txn, sequence, row)) {
+            flags |= RECORD_FLAG_REPLACED;
+        }
     }
     if (!search_index_has(apply->txn, sequence)) {
         return flags;

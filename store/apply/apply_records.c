@@ -214,8 +214,9 @@ static void replace_keys(struct txn *txn, const struct record_rekey *rekey, uint
         return; /* It was trimmed after the leader read it. */
     }
     /* The new runs do not have a retried record under its earlier sequence. */
-    const unsigned flags = (row.flags & (RECORD_FLAG_DISCARDED | RECORD_FLAG_REPLACED)) |
-                           record_key_level_flags(level);
+    const unsigned flags =
+        (row.flags & (RECORD_FLAG_DISCARDED | RECORD_FLAG_EXAMINED | RECORD_FLAG_REPLACED)) |
+        record_key_level_flags(level);
     bool is_letter =
         rekey->sequence <= txn->head->export.trimmed && search_index_has(txn, rekey->sequence);
     if (is_letter) {

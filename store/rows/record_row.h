@@ -23,17 +23,19 @@ enum record_flag {
     RECORD_FLAG_DISCARDED = 1, /* An operator gave up its export. */
     RECORD_FLAG_MOVED = 2,     /* The search index has it under its earlier sequence, too. */
     RECORD_FLAG_KEYED = 4,     /* It has the keys of STORE_LEVEL_REKEY, or of a later level. */
+    RECORD_FLAG_EXAMINED = 64, /* It was retried after it had been examined for alerts. */
     RECORD_FLAG_REPLACED =
         128, /* It was retried, and must not become current by its new sequence. */
 };
 
-/* From this level on, a retry sets RECORD_FLAG_REPLACED. */
+/* From this level on, a retry sets RECORD_FLAG_EXAMINED and RECORD_FLAG_REPLACED. */
 #define RECORD_REPLACED_LEVEL 4
 
-/* The four bits above RECORD_FLAG_KEYED say by how much later that level is. */
+/* The three bits above RECORD_FLAG_KEYED say by how much later that level is. */
 #define RECORD_KEY_LEVEL_SHIFT 3U
-#define RECORD_KEY_LEVEL_MASK 0xFU
+#define RECORD_KEY_LEVEL_MASK 0x7U
 #define RECORD_KEY_LEVEL_MAX (STORE_LEVEL_REKEY + RECORD_KEY_LEVEL_MASK)
+_Static_assert(STORE_KEY_LEVEL_MAX <= RECORD_KEY_LEVEL_MAX, "the flags hold the level");
 
 /* Of the keys that a record with these flags has; 0 below STORE_LEVEL_REKEY. */
 static inline uint64_t record_key_level(unsigned flags)

@@ -53,5 +53,6 @@ add_life(withheld ${life} --seed 6 --steps 8 --also omit,snapshot,register --wit
 add_life(waves ${life} --seed 33394 --steps 7 --also retention,wave,contain,watch,done,snapshot --without dead-letters)
 add_life(registration_days ${CMAKE_CURRENT_SOURCE_DIR}/registration_days_test.py)
 set_tests_properties(site.life_registration_days PROPERTIES COST 90)
+add_life(retried ${CMAKE_CURRENT_SOURCE_DIR}/life_retried_test.py)
 add_life(restored ${CMAKE_CURRENT_SOURCE_DIR}/life_restored_test.py)
 add_life(can_fail ${CMAKE_CURRENT_SOURCE_DIR}/life_test.py)

@@ -173,7 +173,7 @@ def test_indicators_and_case(cluster: Cluster) -> None:
     submit(cluster, [mail("a@example.com", domain="mx.d77.example"), mail("b@example.com", domain="files.example"),
                      mail("c@example.com", **{"from": "The Boss <Boss@lure.example>"}),
                      mail("d@example.com", domain="case.example"), mail("e@example.com", domain="xd77.example"),
-                     mail("f@example.com", domain="lure.example"),
+                     mail("f@example.com", domain="lure.example"), mail("D@Example.com", domain="case.example"),
                      mail("g@example.com", sender="prvs=0123abcdef=boss@lure.example")])
     check_equal("the hits", sorted((alert["search"], alert["people"]) for alert in alerts(cluster)),
                 [("domain:case.example class:mail", ["d@example.com"]),

@@ -78,7 +78,7 @@ struct watched {
 MUST_USE struct status store_watched(struct store *store, struct arena *arena,
                                      struct codec_list *watches, struct codec_list *alerts);
 
-/* The next records after `*sequence`, in the order of storing and without those that are marked as moved there: a
+/* The next records after `*sequence`, in the order of storing and without retried ones that the mark had passed: a
  * list of struct record_view. `*sequence` moves to the last one that was passed. */
 MUST_USE struct status store_records_after(struct store *store, struct arena *arena,
                                            uint64_t *sequence, size_t count_max,
