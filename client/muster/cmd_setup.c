@@ -134,6 +134,7 @@ static int walk(struct setup *setup, bool is_plan)
             (void)setup_will(setup,
                              "then set up syslog, the page, notices and the nightly backup,\n"
                              "    as the cluster and the options say");
+            exit_code = setup_retention(setup);
             break;
         }
         exit_code = steps[i](setup);
@@ -192,7 +193,8 @@ static int plan_and_act(struct setup *setup)
     }
     exit_code = walk(setup, false);
     if (exit_code != 0) {
-        (void)fprintf(stderr, "Setup is not complete. The same command continues it.\n");
+        (void)fprintf(stderr,
+                      "Setup is not complete. Mend the cause and run it again; it continues.\n");
         return exit_code;
     }
     return finish(setup);

@@ -18,6 +18,8 @@
 
 #define SETUP_FOLDER "/etc/muster"
 #define SETUP_OFF "off"
+#define SETUP_RPC_PORT "7670"
+#define SETUP_PEER_PORT "7671"
 #define SETUP_LEVEL 4 /* From which on a cluster keeps the answers and lasting recovery keys. */
 
 /* What the cluster has. All zero for one that is yet to be formed. */

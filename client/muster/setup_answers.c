@@ -9,6 +9,7 @@
 #include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "protocol/retention_messages.h"
@@ -28,10 +29,13 @@ static bool is_days(const char *text)
     return strtoul(text, NULL, 10) <= RPC_RETENTION_DAYS_MAX;
 }
 
-/* muster-web has no privileges. */
+/* muster-web has no privileges. On a new host, the node's ports are still free. */
 static bool is_page_port(const char *text)
 {
-    return strcmp(text, SETUP_OFF) == 0 || strtoul(text, NULL, 10) > 1023;
+    const bool is_of_node =
+        access(SETUP_FOLDER "/musterd.conf", F_OK) != 0 &&
+        (strcmp(text, SETUP_RPC_PORT) == 0 || strcmp(text, SETUP_PEER_PORT) == 0);
+    return strcmp(text, SETUP_OFF) == 0 || (strtoul(text, NULL, 10) > 1023 && !is_of_node);
 }
 
 /* In the order of the questions. */
@@ -57,8 +61,8 @@ static const struct answer {
     {CLI_TIMEZONE, LIST("(" ZONE "|" HOST "=(" ZONE ")?)"), NULL,
      "a zone, such as Europe/Berlin or esa1=+09:00",
      "Their time zone, such as Europe/Berlin, if it is not this host's"},
-    {CLI_SETUP_PAGE, SETUP_OFF "|" PORT, is_page_port, "a port above 1023, or off",
-     "Port of the web page, or off"},
+    {CLI_SETUP_PAGE, SETUP_OFF "|" PORT, is_page_port,
+     "a port above 1023 that is not the node's, or off", "Port of the web page, or off"},
     {CLI_SETUP_KEEP_MAIL, DAYS, is_days, "1 to 36500 days, or forever",
      "Days to keep mail records, or forever"},
     {CLI_SETUP_KEEP_WEB, DAYS, is_days, "1 to 36500 days, or forever",
@@ -90,6 +94,19 @@ static bool is_stdin(const struct cli *cli, enum cli_option option)
     return slice_equal(cli_value(cli, option), slice_of("-"));
 }
 
+static bool is_folder(const char *path)
+{
+    struct stat facts;
+    return stat(path, &facts) == 0 && S_ISDIR(facts.st_mode);
+}
+
+static bool names_file(struct setup *setup, const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return !is_folder(path) &&
+           (slash == NULL || is_folder(setup_text(setup, "%.*s/", (int)(slash - path), path)));
+}
+
 int setup_check_options(struct setup *setup)
 {
     const struct cli *cli = setup->cli;
@@ -103,6 +120,10 @@ int setup_check_options(struct setup *setup)
     }
     if (cli_has(cli, CLI_SETUP_CERTIFICATE) != cli_has(cli, CLI_SETUP_KEY)) {
         return cli_usage(cli, "--page-certificate and --page-key must be given together");
+    }
+    if (cli_has(cli, CLI_SETUP_RECOVERY_KEY) &&
+        !names_file(setup, cli->values[CLI_SETUP_RECOVERY_KEY])) {
+        return cli_usage(cli, "--recovery-key takes the name of a file, in a folder that exists");
     }
     if (is_stdin(cli, CLI_SETUP_JOIN) && is_stdin(cli, CLI_PASSWORD_FILE)) {
         return cli_usage(cli, "only one of the token and the password can come from stdin");

@@ -156,8 +156,8 @@ static int set_retention(struct setup *setup, enum cli_option option, const char
     }
     const int exit_code = setup->cluster.status.level > 0 ? check_deletion(setup, set, days) : 0;
     if (exit_code != 0 ||
-        !setup_will(setup, "keep %s records %s%s%s", kind, set.forever ? "" : "for ", days,
-                    set.forever ? "" : " days")) {
+        !setup_will(setup, "keep %s records %s%s%s, in the whole cluster", kind,
+                    set.forever ? "" : "for ", days, set.forever ? "" : " days")) {
         return exit_code;
     }
     return cli_call(setup->cli, RPC_RETENTION_SET, &set, &result);

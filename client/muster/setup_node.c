@@ -19,8 +19,6 @@
 
 #define CONFIG_PATH SETUP_FOLDER "/musterd.conf"
 #define DATA_PATH "/var/lib/muster/CURRENT"
-#define RPC_PORT "7670"
-#define PEER_PORT "7671"
 #define START_PATIENCE_MS 60000U
 #define LOOK_MS 100U
 
@@ -153,8 +151,8 @@ static const char *compose(struct setup *setup, const struct setup_file *file)
         return text;
     }
     return setup_text(setup, "%srpc_listen = \"%s\"\npeer_listen = \"%s\"\n", text,
-                      setup_address_join(setup, setup->host, RPC_PORT),
-                      setup_address_join(setup, setup->host, PEER_PORT));
+                      setup_address_join(setup, setup->host, SETUP_RPC_PORT),
+                      setup_address_join(setup, setup->host, SETUP_PEER_PORT));
 }
 
 static const struct rpc_member *find_self(const struct setup *setup)
@@ -221,7 +219,7 @@ int setup_node(struct setup *setup)
         .path = CONFIG_PATH,
         .text = compose(setup, &file),
         .is_asked = cli_has(setup->cli, CLI_SETUP_HOST) || cli_has(setup->cli, CLI_SETUP_SERIAL),
-        .ports = "tcp:" RPC_PORT ",tcp:" PEER_PORT,
+        .ports = "tcp:" SETUP_RPC_PORT ",tcp:" SETUP_PEER_PORT,
     };
     const int exit_code = setup_unit_provide(setup, &unit);
     if (exit_code != 0 || setup->is_plan) {

@@ -74,6 +74,9 @@ def refusals(host: Host) -> None:
                            ("--cluster hq --check --gateway esa1=b --timezone UTC,esa=+09:00", "esa, which is no"),
                            ("--cluster hq --yes --host 192.0.2.1", "an IP address of this host"),
                            ("--cluster hq --yes --keep-mail 36501", "1 to 36500"),
+                           ("--cluster hq --yes --page 7670", "not the node's"),
+                           ("--cluster hq --yes --recovery-key /root", "the name of a file"),
+                           ("--cluster hq --yes --recovery-key /missing/key", "a folder that exists"),
                            ("--cluster hq --yes --admin ann", "--password-file"),
                            ("--cluster hq --yes --page-certificate /etc/hosts --page-key /etc/hosts", "its key"),
                            ("--cluster hq --check --socket /run/other.sock", "takes no --socket"),
@@ -278,6 +281,8 @@ def main() -> None:
         refusals(first)
         interrupted(first)
         zones(first)
+        contains(second.run("muster setup --join - --check --keep-mail 7", token_of(first)),
+                 "keep mail records for 7 days, in the whole cluster")
         joins(first, second, "muster setup --join - --yes")
         contains(third.run("muster setup --join - --yes --host 127.0.0.1", token_of(first), expect=REFUSED),
                  "at 127.0.0.1, add --host")
