@@ -288,16 +288,24 @@ static bool lists_all_recipients(const struct message_record *record)
            record->recipients.count >= record->recipient_count && !has_original(record);
 }
 
+/* A bounce or an automatic reply goes to a tagged address, and its content has the plain one. */
+static size_t either_form_at(struct slice text, size_t at, struct slice address)
+{
+    const size_t size = address_at(text, at, address);
+    return size == 0 && sender_is_tagged(address) ? address_at(text, at, sender_strip_batv(address))
+                                                  : size;
+}
+
 static size_t listed_recipient_at(const struct message_record *record, struct slice text, size_t at)
 {
     const struct slice *accepted = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items; /* Also of rejected ones. */
     size_t size = 0;
     for (size_t i = 0; i < record->recipients.count && size == 0; i++) {
-        size = address_at(text, at, accepted[i]);
+        size = either_form_at(text, at, accepted[i]);
     }
     for (size_t i = 0; i < record->outcomes.count && size == 0; i++) {
-        size = address_at(text, at, outcomes[i].recipient);
+        size = either_form_at(text, at, outcomes[i].recipient);
     }
     return size;
 }

@@ -138,6 +138,21 @@ static void test_unlisted_recipients(void **state)
     }
 }
 
+static void test_tagged_recipient(void **state)
+{
+    struct slice tagged = slice_of("prvs=0123abcdef=joe@corp.test");
+    struct message_record record = mail();
+    const struct withheld withheld = {RECIPIENTS, &record};
+    (void)state;
+    record.recipients.items = &tagged;
+    CHECK_U64(withheld_by(&withheld, slice_of("email"), tagged), RECIPIENTS);
+    CHECK_U64(withheld_by(&withheld, slice_of("email"), slice_of("joe@corp.test")), RECIPIENTS);
+    CHECK_U64(
+        withheld_by(&withheld, slice_of("url"), slice_of("http://a.example/?u=joe%40corp.test")),
+        RECIPIENTS);
+    CHECK_U64(withheld_by(&withheld, slice_of("email"), slice_of("ann@example.org")), 0);
+}
+
 static void test_texts(void **state)
 {
     static const char *const rows[][2] = {
@@ -218,9 +233,9 @@ static void test_description(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_values), cmocka_unit_test(test_texts),
-                                       cmocka_unit_test(test_unlisted_recipients),
-                                       cmocka_unit_test(test_markdown),
-                                       cmocka_unit_test(test_description)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_values),   cmocka_unit_test(test_tagged_recipient),
+        cmocka_unit_test(test_texts),    cmocka_unit_test(test_unlisted_recipients),
+        cmocka_unit_test(test_markdown), cmocka_unit_test(test_description)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
