@@ -99,7 +99,8 @@ static void run_job(struct read_job *read)
         read->status = search_note_gaps(&read->reach, &job->plan, job->ranking.key,
                                         job->report.store, job->freshness);
     }
-    if (job->ranking.key != NULL && job->freshness->recipients_cut) {
+    if (job->ranking.key != NULL &&
+        (job->freshness->recipients_cut || job->freshness->reindexing)) {
         job->view.top.exact = false;
     }
 }
