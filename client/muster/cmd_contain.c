@@ -13,6 +13,7 @@
 #include "cli_search.h"
 #include "cmd.h"
 #include "cmd_records.h"
+#include "protocol/sender_tag.h"
 #include "protocol/wave.h"
 
 /* A gateway may take 25 s, and a remedy may need it twice. */
@@ -122,32 +123,34 @@ static bool read_kinds(const struct cli *cli, unsigned *out)
     return true;
 }
 
+static struct slice explain_block(struct cli *cli, const struct rpc_wave_block *block)
+{
+    const struct slice earlier = block->earlier == UINT64_MAX
+                                     ? slice_of("an unknown number")
+                                     : record_text(cli, "%llu", (unsigned long long)block->earlier);
+    return record_text(cli, "messages: %llu of the wave, %.*s before it%s%s%s%s",
+                       (unsigned long long)block->messages, SLICE_ARG(earlier),
+                       is(block->type, "email") && sender_is_tagged(block->value)
+                           ? "; its tag changes, so block the From header or the domain"
+                           : "",
+                       block->outgoing ? "; it sent outgoing mail, so it may be your own" : "",
+                       block->familiar_host ? "; its host was known before" : "",
+                       block->unlike ? "; mail that may be unrelated has it" : "");
+}
+
 static struct item choose_block(struct cli *cli, const struct rpc_wave_block *block, unsigned kinds)
 {
     const size_t kind = find_kind((struct slice){0}, block->type);
     const bool is_chosen = cli_has(cli, CLI_BLOCK) ? (kinds >> kind & 1U) != 0 : block->suggested;
-    struct item item = {
+    return (struct item){
         .what = slice_of("block"),
         .target = record_text(cli, "%s %.*s",
                               kind < COUNT(block_kinds) ? block_kinds[kind].words : "value",
                               SLICE_ARG(block->value)),
         .state = slice_of(is_chosen && block->refusal.size == 0 ? "planned" : "left"),
-        .detail = block->refusal,
+        .detail = block->refusal.size > 0 ? block->refusal : explain_block(cli, block),
         .block = block,
     };
-    if (item.detail.size == 0) {
-        const struct slice earlier =
-            block->earlier == UINT64_MAX
-                ? slice_of("an unknown number")
-                : record_text(cli, "%llu", (unsigned long long)block->earlier);
-        item.detail =
-            record_text(cli, "messages: %llu of the wave, %.*s before it%s%s%s",
-                        (unsigned long long)block->messages, SLICE_ARG(earlier),
-                        block->outgoing ? "; it sent outgoing mail, so it may be your own" : "",
-                        block->familiar_host ? "; its host was known before" : "",
-                        block->unlike ? "; mail that may be unrelated has it" : "");
-    }
-    return item;
 }
 
 static const char *explain_guess(const struct rpc_held_copy *copy, bool is_chosen)

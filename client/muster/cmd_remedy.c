@@ -14,6 +14,7 @@
 #include "cmd_domain.h"
 #include "cmd_pivot.h"
 #include "protocol/remedy.h"
+#include "protocol/sender_tag.h"
 
 /* A gateway may take 25 s, and a remedy may need it twice. */
 #define PATIENCE_MS 65000U
@@ -79,12 +80,30 @@ static bool find_mail(struct cli *cli, const char *key, struct slice address,
     return !failed(cli_try(cli, RPC_RECORDS_SEARCH, &search, out, &error));
 }
 
+/* A search finds an address under its tags, and a gateway's filter does not. */
+static void warn_if_tagged(struct cli *cli, struct slice sender)
+{
+    if (sender_is_tagged(sender)) {
+        (void)fprintf(
+            stderr,
+            "Warning: this may not stop the sender, whose envelope has a tag that changes: <%s>. "
+            "Give --from-header, or list the domain.\n",
+            safe(cli, sender));
+    }
+}
+
 /* People copy addresses from From headers, and the filter for senders tests the envelope. */
 static void warn_unless_envelope(struct cli *cli, struct slice address)
 {
     struct rpc_records sent = {0};
     struct rpc_records shown = {0};
-    if (!find_mail(cli, "sender", address, &sent) || sent.records.count > 0 || sent.more) {
+    if (!find_mail(cli, "sender", address, &sent)) {
+        return;
+    }
+    if (sent.records.count > 0) {
+        warn_if_tagged(cli, ((const struct rpc_record *)sent.records.items)->record.sender);
+    }
+    if (sent.records.count > 0 || sent.more) {
         return;
     }
     (void)fprintf(stderr,

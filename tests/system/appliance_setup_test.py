@@ -141,13 +141,16 @@ class Test:
         self.reset(quarantined=[message(1, "", header=boss)], dictionaries={"machine": {**EMPTY, FROM: []}},
                    filters=[OF_SENDERS, OF_URLS, rule("from", f"header-dictionary-match('{FROM}', 'From')")])
         logged = {**record("ESA1", 1), "sender": "b-17@bulk.example", "from": f"The Boss <{boss}>"}
-        self.node.call("records.submit", {"records": [logged]})
+        tagged = {**record("ESA1", 2), "sender": "prvs=0123abcdef=ann@signed.example"}
+        self.node.call("records.submit", {"records": [logged, tagged]})
         contains(self.muster("quarantine", "search", "spam"), "FROM HEADER", boss)
 
         def warning(address: str) -> str:
             return self.node.world.muster(self.node, "dictionary", "add", address, *ACT)[2]
         contains(warning(boss), "no stored message has this envelope sender", "<b-17@bulk.example>")
         check("Warning" not in warning("b-17@bulk.example"), "a warning about an envelope sender")
+        contains(warning("ann@signed.example"), "may not stop the sender", tagged["sender"])
+        self.muster("dictionary", "remove", "ann@signed.example", *ACT)
         self.muster("dictionary", "add", boss, "--from-header", *ACT)
         (term,) = self.terms(FROM)
         texts = [boss, f"The Boss <{boss}>", f"{boss} (Boss)", f"a@b.test,{boss}", f"{boss}(Boss)", f"Board:{boss};",

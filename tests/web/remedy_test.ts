@@ -103,6 +103,20 @@ test('a sender is listed from the report of senders', async () => {
   });
 });
 
+test('listing warns of a sender whose tag changes', async () => {
+  await stage.visit({ at: 'quarantines', who: 'analyst', state: 'gateways' }, async page => {
+    const { world } = stage.mock;
+    const sender = 'prvs=0123abcdef=al@signed.example';
+    Object.assign(world.mail[0]?.record ?? {}, { sender });
+    world.held = [heldMessage(1, 5, { sender })];
+    await page.getByRole('button', { name: 'Ask the gateways' }).click();
+    await page.getByRole('button', { name: `Pivot menu for ${sender}` }).click();
+    await page.getByRole('button', { name: `${LIST} …`, exact: true }).click();
+    await page.locator('dialog').getByText('has a tag that changes').waitFor();
+    assert.equal(await page.locator('dialog').getByRole('radio', { checked: true }).count(), 0);
+  });
+});
+
 test('the address of a spam row is not listed as a sender unless the user chooses so', async () => {
   for (const [choice, observable] of [
     ['From header: boss@bank.example', { type: 'from', value: 'boss@bank.example' }],

@@ -224,6 +224,7 @@ function Blocks({ plan: { blocks = [], gateways = [] }, choices, choose }: Choic
                 ? failure(new CallError(code.refused, one.refusal, '', '', 409))?.text
                 : t('contain_block', { n: one.messages, earlier: one.earlier === null ? '?' : number(one.earlier) })}
               {one.outgoing && !one.refusal && <div class="danger">{t('contain_outgoing')}</div>}
+              {one.type === 'email' && one.value.includes('=') && <div>{t('remedy_tagged')}</div>}
               {one.familiar_host && <div>{t('contain_familiar')}</div>}
               {one.unlike && <div>{t('contain_block_unlike')}</div>}
             </div>

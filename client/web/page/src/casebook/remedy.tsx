@@ -130,7 +130,8 @@ function useEnvelopes({ type, value }: Observable, listing: Listing) {
   const isUnseen = Boolean(sent && !sent.records?.length && !sent.more);
   const shown = useReply('records.search', isUnseen ? { key: 'from', value, limit: 25 } : null).value?.records ?? [];
   const senders = new Set(shown.flatMap(({ record }) => record.sender || []));
-  return { isUnseen, isOnlyHeader: shown.length > 0, others: [...senders].slice(0, ENVELOPES_MAX) };
+  const isTagged = sent?.records?.[0]?.record.sender?.includes('=');
+  return { isUnseen, isTagged, isOnlyHeader: shown.length > 0, others: [...senders].slice(0, ENVELOPES_MAX) };
 }
 
 interface AddressProps {
@@ -176,7 +177,7 @@ interface ListProps {
 /* It stays open to show the outcomes. If it was closed before they came, a notice tells them. */
 export function ListOnGateways({ observable, listing, onClose }: ListProps) {
   const [picked, choose] = useState<Observable>();
-  const { isUnseen, isOnlyHeader, others } = useEnvelopes(observable, listing);
+  const { isUnseen, isTagged, isOnlyHeader, others } = useEnvelopes(observable, listing);
   const { type, value } = picked ?? observable;
   const [reason, setReason] = useState(current.value?.title ?? '');
   const [answer, setAnswer] = useState<Answer | null>(null);
@@ -224,11 +225,12 @@ export function ListOnGateways({ observable, listing, onClose }: ListProps) {
           {refusal && <p class="danger">{refusal}</p>}
           {listing === 'list' && domains.areNone && <p class="danger">{t('remedy_no_own')}</p>}
           {isUnseen && <p class="note">{t(isOnlyHeader ? 'remedy_only_header' : 'remedy_no_envelope')}</p>}
+          {isTagged && <p class="note">{t('remedy_tagged')}</p>}
           {observable.type === 'email' && (
             <WhichAddress
               value={observable.value}
               others={others}
-              chosen={picked ?? (isOnlyHeader ? undefined : observable)}
+              chosen={picked ?? (isOnlyHeader || isTagged ? undefined : observable)}
               choose={choose}
             />
           )}

@@ -1421,6 +1421,10 @@ export const sentences = {
   remedy_unlist: ['Remove from the gateways’ block list', 'ゲートウェイのブロックリストから削除'],
   remedy_domain: ['Sender domain', '送信者ドメイン'],
   remedy_envelope: ['Envelope sender', 'エンベロープ送信者'],
+  remedy_tagged: [
+    'This envelope sender has a tag that changes. Choose the From header.',
+    'このエンベロープ送信者のタグは変わります。From ヘッダーを選んでください。',
+  ],
   remedy_no_envelope: [
     'No stored message has this envelope sender. If you took the address from a From header or from the spam quarantine, choose “From header”.',
     'このエンベロープ送信者のメッセージは保存されていません。From ヘッダーまたはスパム隔離に表示されたアドレスの場合は、「From ヘッダー」を選択してください。',
