@@ -23,6 +23,7 @@
 #include "protocol/record_outcome.h"
 #include "protocol/relay.h"
 #include "protocol/rpc_frame.h"
+#include "protocol/sender_tag.h"
 #include "protocol/sighting.h"
 #include "search/message_finder.h"
 #include "search/reads.h"
@@ -82,9 +83,14 @@ static struct slice normal_form(const struct type_row *row, struct slice value,
 static bool is_asked(const struct observation *observation, const json_t *observable)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
-    return slice_equal(json_text(observable, "type"), slice_of(observation->row->type)) &&
-           slice_equal(normal_form(observation->row, json_text(observable, "value"), room),
-                       observation->value);
+    const struct type_row *row = observation->row;
+    if (!slice_equal(json_text(observable, "type"), slice_of(row->type))) {
+        return false;
+    }
+    const struct slice value = normal_form(row, json_text(observable, "value"), room);
+    return slice_equal(value, observation->value) ||
+           (row->kinds[0] == RECORD_KEY_SENDER &&
+            slice_equal(sender_strip_batv(value), observation->value));
 }
 
 static bool is_named(const struct observation *observation, const json_t *sighting)

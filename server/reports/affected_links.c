@@ -179,6 +179,19 @@ bool affected_is_senders_page(struct report *report, struct slice url, struct pe
            affected_probe_choices(report, &domain, 1, memory) == FAMILIARITY_KNOWN;
 }
 
+bool affected_is_banner(struct slice url)
+{
+    static const char *const pages[] = {"aka.ms/LearnAboutSenderIdentification",
+                                        "aka.ms/LearnAboutSpoofing", "aka.ms/SafetyTipsFeedback"};
+    const char *host = url.size > 0 ? record_url_host(url).data : NULL;
+    bool found = false;
+    for (size_t i = 0; host != NULL && i < sizeof pages / sizeof pages[0] && !found; i++) {
+        const size_t size = url.size - (size_t)(host - (const char *)url.data);
+        found = size == strlen(pages[i]) && strncasecmp(host, pages[i], size) == 0;
+    }
+    return found;
+}
+
 bool affected_is_picture(struct slice url)
 {
     /* Not SVG, which can be a page with scripts. */

@@ -84,6 +84,9 @@ enum familiarity affected_probe_choices(struct report *report, struct search_cho
  * example.com, after mail from example.com. Beside a new host, such a link is taken for a footer. */
 bool affected_is_senders_page(struct report *report, struct slice url, struct period memory);
 
+/* Whether it is a link of the warnings that Microsoft 365 puts into a mail, and that replies quote. */
+bool affected_is_banner(struct slice url);
+
 /* Whether its path ends as that of a picture, which a mail program loads without a click. */
 bool affected_is_picture(struct slice url);
 

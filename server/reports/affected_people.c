@@ -13,6 +13,7 @@
 #include "merge/message_inherit.h"
 #include "protocol/link.h"
 #include "protocol/record_result.h"
+#include "protocol/sender_tag.h"
 
 /* The clocks of a gateway and a proxy differ, so a click may seem to come before its message. */
 #define CLOCK_SLACK_MS UINT64_C(900000)
@@ -261,6 +262,9 @@ static void add_link(struct gathering *gathering, struct slice link, uint64_t at
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     const struct slice url = affected_link_target(link, buffer);
+    if (affected_is_banner(url)) {
+        return;
+    }
     if (gathering->wave == NULL) {
         (void)add_host(gathering, record_url_host(url), at_ms);
     } else if (is_covered_by_host(gathering, url, at_ms)) {
@@ -283,8 +287,9 @@ static bool has_new_host(struct gathering *gathering, const struct message_recor
         if (!slice_equal(observables[i].type, slice_of("url"))) {
             continue;
         }
-        const struct affected_link *host = judge_host(
-            gathering, affected_link_target(observables[i].value, buffer), record->start_ms);
+        const struct slice url = affected_link_target(observables[i].value, buffer);
+        const struct affected_link *host =
+            affected_is_banner(url) ? NULL : judge_host(gathering, url, record->start_ms);
         if (host != NULL && host->familiarity == FAMILIARITY_NEW) {
             return true;
         }
@@ -311,7 +316,9 @@ static void add_address(struct gathering *gathering, struct slice header, uint64
 
 static void add_member(struct gathering *gathering, const struct message_record *record)
 {
+    /* Automatic replies go to the envelope sender as it is, and people write to it without its tag. */
     add_address(gathering, record->sender, record->start_ms);
+    add_address(gathering, sender_strip_batv(record->sender), record->start_ms);
     add_address(gathering, record->from, record->start_ms);
     add_address(gathering, record->reply_to, record->start_ms);
     if (record->start_ms < gathering->first_ms) {
@@ -500,7 +507,8 @@ static struct status visit_reply(void *context, const struct message_story *stor
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice sender;
     if (slice_equal(record->direction, slice_of("incoming")) ||
-        !record_key_normalise(RECORD_KEY_SENDER, record->sender, buffer, &sender)) {
+        !record_key_normalise(RECORD_KEY_SENDER, sender_strip_batv(record->sender), buffer,
+                              &sender)) {
         return OK;
     }
     if (address->familiarity == FAMILIARITY_UNKNOWN) {

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "protocol/sender_tag.h"
 #include "search/message_finder.h"
 
 /* Of one walk. */
@@ -98,7 +99,7 @@ static struct status visit(void *context, const struct message_story *story)
     /* These include rejected recipients and all of a large mailing. Records of 0.1.0 have none. */
     const struct message_outcome *outcomes = record->outcomes.items;
     const bool has_outcomes = record->outcomes.count > 0;
-    compare_address(context, record->sender);
+    compare_address(context, sender_strip_batv(record->sender));
     compare_address(context, record->from);
     for (size_t i = 0; i < (has_outcomes ? record->outcomes : record->recipients).count; i++) {
         compare_address(context, has_outcomes ? outcomes[i].recipient : recipients[i]);

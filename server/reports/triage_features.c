@@ -368,8 +368,10 @@ static void add_sender(struct triage_features *features, struct slice address)
     struct candidate sender = candidate_of(features->report, FEATURE_SENDER, address);
     struct candidate domain =
         candidate_of(features->report, FEATURE_SENDER_DOMAIN, after(address, '@'));
-    /* No search finds an address under its earlier tags. */
-    if (sender_is_tagged(address)) {
+    /* No search finds an address under its earlier SRS or VERP tags, nor under BATV tags until
+     * the upgrade has indexed the older records. */
+    const bool finds_untagged = store_key_level(features->report->store) >= RECORD_LINKS_LEVEL;
+    if (sender_is_tagged(finds_untagged ? address : features->record->sender)) {
         sender.earlier = domain.earlier;
     }
     if (!judge_new(features, &sender)) {
@@ -448,14 +450,6 @@ static bool is_covered(const struct triage_features *features, struct slice host
     return false;
 }
 
-/* Microsoft 365 puts these warnings into a mail after the gateway has logged it. */
-static bool is_banner_link(struct slice url)
-{
-    const struct slice page = after(after(url, '/'), '/');
-    return says(page, "aka.ms/LearnAboutSenderIdentification") ||
-           says(page, "aka.ms/LearnAboutSpoofing") || says(page, "aka.ms/SafetyTipsFeedback");
-}
-
 static void add_link(struct triage_features *features, enum feature_kind kind, struct slice link)
 {
     struct report *report = features->report;
@@ -464,7 +458,7 @@ static void add_link(struct triage_features *features, enum feature_kind kind, s
     const struct slice name = record_url_host(url);
     const struct rpc_triage_feature *address =
         find_feature(features, criterion(report, "ip", name));
-    if (name.size == 0 || is_banner_link(url) || is_covered(features, name) ||
+    if (name.size == 0 || affected_is_banner(url) || is_covered(features, name) ||
         (address != NULL && address->used)) {
         return;
     }
@@ -493,6 +487,21 @@ static void add_links(struct triage_features *features, enum feature_kind kind)
     for (size_t i = 0; i < features->record->observables.count; i++) {
         if (says(observables[i].type, "url")) {
             add_link(features, kind, observables[i].value);
+        }
+    }
+}
+
+/* The site's own banners and signatures are quoted in any reply. */
+static void set_aside_own_links(struct triage_features *features)
+{
+    const struct message_record *record = features->record;
+    for (size_t i = 0; i < features->count && !says(record->direction, "outgoing"); i++) {
+        struct rpc_triage_feature *feature = &features->items[i];
+        const bool is_link = is_kind(feature, FEATURE_LINK);
+        const struct slice host = is_link ? record_url_host(feature->value) : feature->value;
+        if (feature->used && (is_link || is_kind(feature, FEATURE_HOST)) &&
+            triage_is_own_domain(host, &record->recipients)) {
+            set_aside(feature, "footer");
         }
     }
 }
@@ -566,7 +575,8 @@ void triage_features_find(struct triage_features *features)
     struct report *report = features->report;
     const struct message_record *record = features->record;
     const struct rpc_reported_mail *mail = features->mail;
-    const struct slice sender = address_of(report, record->sender, mail->sender);
+    const struct slice sender =
+        address_of(report, sender_strip_batv(record->sender), sender_strip_batv(mail->sender));
     const struct slice from = address_of(report, record->from, mail->from);
     report->end_at_ms -= PEOPLE_MS;
     features->is_cut |= record->cut;
@@ -579,6 +589,7 @@ void triage_features_find(struct triage_features *features)
     add_files(features, &mail->files);
     add_files(features, &record->attachments);
     add_links(features, FEATURE_LINK);
+    set_aside_own_links(features);
     set_aside_shared(features);
     set_aside_footers(features);
     add_sender_subject(features, sender);
@@ -625,7 +636,7 @@ struct triage_onset triage_features_onset(const struct triage_features *features
 
 /* ---- The analyst's choice ---- */
 
-static struct status switch_named(struct triage_features *features, struct slice name, bool used)
+static bool switch_exactly(struct triage_features *features, struct slice name, bool used)
 {
     bool is_known = false;
     for (size_t i = 0; i < features->count; i++) {
@@ -637,6 +648,20 @@ static struct status switch_named(struct triage_features *features, struct slice
             feature->used = used;
             feature->switched = used != says(feature->why, "new");
         }
+    }
+    return is_known;
+}
+
+/* A link on a new host is no feature of its own, so it names that host. */
+static struct status switch_named(struct triage_features *features, struct slice name, bool used)
+{
+    bool is_known = switch_exactly(features, name, used);
+    for (struct slice host = record_url_host(one_form(features->report, RECORD_KEY_URL, name));
+         !is_known && after(host, '.').size > 0; host = after(host, '.')) {
+        const struct slice query = criterion(features->report, kinds[FEATURE_HOST].key, host);
+        const struct rpc_triage_feature *feature = find_feature(features, query);
+        is_known = feature != NULL && !says(feature->why, "familiar") &&
+                   switch_exactly(features, query, used);
     }
     return is_known ? OK
                     : fail(STATUS_INVALID,

@@ -9,6 +9,7 @@
 
 #include "affected_links.h"
 #include "base/clock.h"
+#include "protocol/sender_tag.h"
 #include "search/search_archive.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -349,20 +350,34 @@ static struct triage_identity identify(struct report *report, const struct rpc_r
 static struct slice domain_of(struct slice address)
 {
     const char *at = address.size == 0 ? NULL : memrchr(address.data, '@', address.size);
-    return at == NULL
-               ? (struct slice){0}
-               : (struct slice){at, address.size - (size_t)(at - (const char *)address.data)};
+    return at == NULL ? (struct slice){0}
+                      : (struct slice){at + 1, address.size -
+                                                   (size_t)(at + 1 - (const char *)address.data)};
+}
+
+static bool is_within(struct slice name, struct slice domain)
+{
+    if (domain.size == 0 || name.size < domain.size) {
+        return false;
+    }
+    const char *end = (const char *)name.data + name.size - domain.size;
+    return strncasecmp(end, domain.data, domain.size) == 0 &&
+           (name.size == domain.size || (end[-1] == '.' && memchr(end, '.', domain.size) != NULL));
+}
+
+bool triage_is_own_domain(struct slice domain, const struct codec_list *recipients)
+{
+    bool found = false;
+    for (size_t i = 0; i < recipients->count && !found; i++) {
+        const struct slice own = domain_of(((const struct slice *)recipients->items)[i]);
+        found = is_within(domain, own) || is_within(own, domain);
+    }
+    return found;
 }
 
 bool triage_is_own(struct slice address, const struct codec_list *recipients)
 {
-    const struct slice domain = domain_of(address);
-    bool found = false;
-    for (size_t i = 0; i < recipients->count && domain.size > 0 && !found; i++) {
-        const struct slice own = domain_of(((const struct slice *)recipients->items)[i]);
-        found = own.size == domain.size && strncasecmp(own.data, domain.data, own.size) == 0;
-    }
-    return found;
+    return triage_is_own_domain(domain_of(address), recipients);
 }
 
 static bool is_from_outside(const struct triage_identity *mail)
@@ -406,20 +421,21 @@ static bool continues_own_thread(const struct rpc_reported_mail *mail,
                                  const struct rpc_reported_mail *quoted,
                                  const struct message_record *quoted_record)
 {
+    const struct slice quoted_sender = sender_strip_batv(quoted_record->sender);
     /* A forwarded answer that adds no link is taken for a victim's. */
     if (!is_inline(quoted) || (is_inline(mail) && mail->links.count <= quoted->links.count)) {
         return false;
     }
-    if (is_answer_to(record, quoted->from) || is_answer_to(record, quoted_record->sender)) {
+    if (is_answer_to(record, quoted->from) || is_answer_to(record, quoted_sender)) {
         return true;
     }
     if (slice_equal(quoted_record->direction, slice_of("incoming"))) {
         return has_any(quoted_record, RECORD_KEY_RECIPIENT, &record->recipients) &&
-               !has(quoted_record, RECORD_KEY_RECIPIENT, record->sender);
+               !has(quoted_record, RECORD_KEY_RECIPIENT, sender_strip_batv(record->sender));
     }
     return has(record, RECORD_KEY_SENDER, quoted->from) ||
-           has(record, RECORD_KEY_SENDER, quoted_record->sender) ||
-           has(record, RECORD_KEY_RECIPIENT, quoted_record->sender);
+           has(record, RECORD_KEY_SENDER, quoted_sender) ||
+           has(record, RECORD_KEY_RECIPIENT, quoted_sender);
 }
 
 static bool is_reply(const struct rpc_reported_mail mails[2], const struct triage_identity found[2])

@@ -36,7 +36,10 @@ struct triage_identity triage_identify(struct report *report, const struct codec
 /* When the mail arrived, as far as the file tells; 0 if it does not. */
 uint64_t triage_time_of(const struct rpc_reported_mail *mail);
 
-/* Whether the address is at the domain of one of the recipients, which are texts. */
+/* Whether it is the domain of one of the recipients, which are texts, or lies below or above that. */
+bool triage_is_own_domain(struct slice domain, const struct codec_list *recipients);
+
+/* The same for the domain of an address. */
 bool triage_is_own(struct slice address, const struct codec_list *recipients);
 
 #endif

@@ -6,6 +6,7 @@
 #include "triage_others.h"
 
 #include "base/clock.h"
+#include "protocol/sender_tag.h"
 
 /* For one feature; a mail may have 64. */
 #define WALK_MS 500
@@ -67,8 +68,8 @@ static struct status visit_sender(void *context, const struct message_story *sto
     const struct message_record *message = &story->whole;
     const bool is_related = triage_features_relate(vouching->features, message);
     (void)affected_links_add(is_related ? &vouching->related : &vouching->unrelated,
-                             vouching->features->report, RECORD_KEY_SENDER, message->sender,
-                             message->start_ms);
+                             vouching->features->report, RECORD_KEY_SENDER,
+                             sender_strip_batv(message->sender), message->start_ms);
     return vouching->features->report->status;
 }
 

@@ -7,6 +7,7 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "protocol/sender_tag.h"
 #include "search/search_archive.h"
 #include "triage_features.h"
 #include "triage_identify.h"
@@ -82,7 +83,7 @@ static struct status visit_earlier(void *context, const struct message_story *st
 static uint64_t find_first_of_sender(const struct triage_features *features, uint64_t first_ms)
 {
     struct report *report = features->report;
-    struct search_choice sender = {RECORD_KEY_SENDER, features->record->sender};
+    struct search_choice sender = {RECORD_KEY_SENDER, sender_strip_batv(features->record->sender)};
     struct search_plan plan = {.terms = {.items = {{.choices = &sender, .count = 1}}, .count = 1},
                                .period = {features->since_ms, first_ms}};
     struct message_finder finder = {

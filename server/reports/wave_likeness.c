@@ -54,6 +54,16 @@ static bool is_named(const struct search_terms *search, struct codec_list observ
     return false;
 }
 
+/* A reported mail without a tag may forge a sender whose real mail has one. */
+static bool has_named_sender(const struct search_terms *search, struct codec_list observables,
+                             const struct wave_member *member, struct slice reported_sender)
+{
+    const struct slice sender = member->message.sender;
+    const bool ignores_tags = reported_sender.size == 0 || sender_is_tagged(reported_sender);
+    return is_named(search, observables, sender) || is_named(search, observables, member->from) ||
+           (ignores_tags && is_named(search, observables, sender_strip_batv(sender)));
+}
+
 /* The form in which senders are compared. */
 static struct slice normalise_sender(struct report *report, struct slice sender)
 {
@@ -296,8 +306,7 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         all[i] = (struct candidate){
             .member = member,
             .traits = {normalise_sender(report, member->message.sender), member->message.subject},
-            .is_named = is_named(search, observables, member->message.sender) ||
-                        is_named(search, observables, member->from)};
+            .is_named = has_named_sender(search, observables, member, sender)};
     }
     count_shared(all, count, TRAIT_SENDER);
     count_shared(all, count, TRAIT_SUBJECT);

@@ -234,6 +234,7 @@ class Test:
         logo, icon, bait, scan, known = map("https://{}.example/".format, ("logo", "icon", "lure", "scan", "good"))
         sign, foot, own = map("https://{}.example/".format, ("sign", "foot", "own"))
         abused, customer = "bob@partner.example", "customer@provider.example"
+        banner = "https://aka.ms/LearnAboutSenderIdentification"
         many = " ".join(f"https://brand{n}.example/" for n in range(18))
 
         def signature(first: int, count: int) -> str:
@@ -241,7 +242,7 @@ class Test:
 
         # The reported file's links, where they are not those of the copy.
         in_file = {8300: f"{signature(8300, 1)} https://bait8300.example/", 8500: "", 8600: signature(8600, 2),
-                   8150: "[See https://aka.ms/LearnAboutSenderIdentification] https://net.example/"}
+                   8150: f"[See {banner}] https://net.example/"}
         # Each has the reported mail, a copy of it, and then honest mail.
         waves = {
             7100: [(abused, logo, "")] * 2 + [("news@shop.example", logo, "Offers")] * 3,
@@ -285,10 +286,20 @@ class Test:
                (abused, signature(8400, 20), "Notes")],
             8600: [(abused, signature(8600, count), subject)
                    for count, subject in ((1, "Raise"), (1, "Raise"), (2, "Your raise"), (1, "Notes"))],
+            # A new sender is the same under each tag, and a known one is no stranger to its own wave.
+            8160: [(f"prvs=012{n}abcdef=new@partner.example", known, f"Tax{n}") for n in range(4)],
+            8165: [("real@partner.example", known, "Bank")] * 2
+            + [("prvs=0123abcdef=real@partner.example", known, "Agenda")] * 2,
+            8170: [(f"prvs=0123abcdef={abused}", "https://trap.example/", "Fine")] * 2
+            + [(abused, "https://trap.example/", "Penalty")] * 2,
+            # Replies quote banners: Microsoft's, which somebody has opened, and the site's own.
+            8180: [(f"x@8180-{n}.example", f"https://web.example/ {banner}", "RE: Key") for n in range(2)],
+            8190: [(sender, "https://help.corp.example/", "RE: Sum")
+                   for sender in ["x@8190.example"] * 2 + [customer] * 2],
             # All are copies. The mailbox has added a banner, whose link no log has.
             8150: [(f"x@8150-{n}.example", "https://net.example/", "Parcel") for n in range(4)],
             8100: [(abused, "https://hook.example/", "RE: Plan")] * 2 + [(abused, own, "RE: Plan")] * 2}
-        self.feed("WEB", request(own, "ned"))
+        self.feed("WEB", request(own, "ned") + request(banner, "oda"))
         self.feed("MX2", lines(7001, "old", DELIVERED, abused, known, "Hello")
                   + lines(7002, "old", DELIVERED, customer, known, "Hello"), START_S - 2 * 86400)
         states, warned, suggested = [], [], {}
@@ -308,17 +319,23 @@ class Test:
             suggested[first] = [one["value"] for one in json.loads(out)["plan"]["blocks"] if one["suggested"]]
             if "other mail with this subject" in err:
                 warned.append(first)
+            if first == 7780:
+                contains(self.world.muster(self.node, "triage", str(file), "--contain", "--check")[2], "its tag")
+            if first == 8300:
+                code, _, rest = self.world.muster(self.node, "triage", str(file), "--ignore", in_file[first].split()[1])
+                check(code == 0 and "the log lacks" not in rest, f"without the unlogged link: {rest}")
             if first >= 8200:
                 contains(err, "the log lacks" if first in (8200, 8300, 8600) else "than were examined")
                 check(signature(first, 1) not in suggested[first], f"a signature is in {suggested[first]}")
-        check_equal("waves whose subject other mail has", warned, [7790])
+        check_equal("waves whose subject other mail has", warned, [7790, 8190])
         check_equal("blocks with and without a tag", (suggested[7780], suggested[7790]), ([], ["x@7790-0.example"]))
+        check_equal("blocked links", [one for one in suggested[8180] if "/" in one], ["https://web.example/"])
         check("https://net.example/" in suggested[8150], f"the bait is not in {suggested[8150]}")
         check_equal("the copies", dict(states),
                     dict.fromkeys((7101, 7201, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
                     | dict.fromkeys((7761, 7771, 7781, 7791, 7796, 7951, 8201, 8301, 8401, 8501, 8601), "found")
-                    | dict.fromkeys((8151, 8153), "found")
-                    | dict.fromkeys((8203, 8303, 8403, 8503, 8603), "guessed")
+                    | dict.fromkeys((8151, 8153, 8161, 8163, 8166, 8171, 8173, 8181, 8191), "found")
+                    | dict.fromkeys((8168, 8203, 8303, 8403, 8503, 8603), "guessed")
                     | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 7953, 8003, 8103),
                                     "guessed"))
 

@@ -168,8 +168,10 @@ class Relay:
 
     def sightings(self) -> None:
         many = [{**record("ESA-1", mid), "sender": "bulk@example.com"} for mid in range(2, 104)]
+        tagged = {**record("ESA-1", 150), "sender": "prvs=0123abcdef=al@signed.example"}
         later = {**WANTED, "revision": 2}
-        self.cluster.call("records.submit", {"feed": "test", "records": [WANTED, *many, later]})
+        self.cluster.call("records.submit", {"feed": "test", "records": [WANTED, *many, later, tagged]})
+        check_equal("found under a tag", len(self.observe(("email", "al@signed.example"))), 1)
         for observable in ALWAYS + OMISSIBLE:
             check_equal(f"found by {observable}", [one["title"] for one in self.observe(observable)],
                         ["Message 1 of ESA-1: delivered"])

@@ -83,7 +83,7 @@ WAVE = {"received": {"ann", "ben", "cem"}, "held": {"dan"}, "clicked": {"ben", "
 # A partner's abused account. Its link is on a familiar host, and the gateway has not logged it.
 ABUSED = LOGS.mail(NOON, "desk@carrier.example", at_home("eva"), "See the file")
 LOGS.mail(NOON + MINUTE, "desk@carrier.example", at_home("fay"), "See the file")
-LOGS.mail(NOON + HOUR, "fay@home.example", ["desk@carrier.example"], "RE: See the file")
+LOGS.mail(NOON + HOUR, "prvs=0123abcdef=fay@home.example", ["desk@carrier.example"], "RE: See the file")
 LOGS.mail(NOON + HOUR, "eva@home.example", ["desk@carrier.example"], "RE: Shipment")
 LOGS.visit(NOON + HOUR, "eva", SHARED)
 LOGS.visit(NOON + HOUR, "zoe", "https://box.example/s/another")
