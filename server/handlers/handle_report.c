@@ -99,8 +99,7 @@ static void run_job(struct read_job *read)
         read->status = search_note_gaps(&read->reach, &job->plan, job->ranking.key,
                                         job->report.store, job->freshness);
     }
-    if (job->ranking.key != NULL &&
-        (job->freshness->recipients_cut || job->freshness->reindexing)) {
+    if (job->ranking.key != NULL && job->freshness->recipients_cut) {
         job->view.top.exact = false;
     }
 }
