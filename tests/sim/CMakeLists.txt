@@ -134,7 +134,7 @@ add_control(sees_exposed_key "rule: wrong key: who was removed can open" --whole
     --seeds 8..300)
 add_control(sees_stale_read "rule: register-.: .*cannot be explained" --whole --sabotage read
     --seeds 34..300)
-add_control(sees_second_casebook "rule: two casebooks" --cases --sabotage lookup)
+add_control(sees_second_casebook "rule: two casebooks" --cases --sabotage lookup --seeds 2..300)
 add_control(sees_overwritten_case "lost: case [0-9]+ is wrong here" --cases --sabotage overwrite)
 add_control(sees_late_write "(rule: written twice|lost: case)" --cases --sabotage doubt)
 add_control(sees_casebook_left "lost: case [0-9]+ is wrong in the cloud" --cases --sabotage delete --seeds 3..300)
