@@ -19,6 +19,7 @@ struct triage_job {
     struct read_job read; /* First. */
     struct report report;
     struct rpc_triage_query asked;
+    struct rpc_own_domains own;
     struct rpc_triage view;
 };
 
@@ -27,7 +28,7 @@ static void run(struct read_job *read)
     struct triage_job *job = (struct triage_job *)read;
     job->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
     job->report.status = OK;
-    triage_mail(&job->report, &job->asked, &job->view);
+    triage_mail(&job->report, &job->asked, &job->own, &job->view);
     read->status = job->report.status;
 }
 
@@ -62,7 +63,7 @@ static struct status check_query(const struct rpc_triage_query *asked)
     return asked->mails.count > 0 ? OK : fail(STATUS_INVALID, "`mails` must hold a mail");
 }
 
-void handle_report_triage(struct call *call)
+static void begin_triage(struct call *call, const struct rpc_own_domains *own)
 {
     struct rpc_triage_query asked;
     size_t size = 0;
@@ -77,14 +78,23 @@ void handle_report_triage(struct call *call)
     job->read = (struct read_job){.call = call, .may_reach = true, .run = run, .done = on_done};
     job->report = (struct report){.store = call->daemon->store, .reach = &job->read.reach};
     job->asked = asked;
+    job->own.domains = own->domains;
     job->read.status = check_query(&asked);
     if (!failed(job->read.status)) {
         job->read.status =
             codec_keep(&rpc_triage_query_codec, &job->asked, &job->report.arena, &size);
+    }
+    if (!failed(job->read.status)) {
+        job->read.status = codec_keep(&rpc_own_domains_codec, &job->own, &job->report.arena, &size);
     }
     if (failed(job->read.status)) {
         on_done(&job->read);
     } else {
         reads_begin(&job->read);
     }
+}
+
+void handle_report_triage(struct call *call)
+{
+    learn_own_domains(call, begin_triage);
 }

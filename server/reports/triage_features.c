@@ -363,6 +363,12 @@ static bool is_of_outgoing_domain(const struct triage_features *features, struct
            triage_is_own(address, &(struct codec_list){.items = &sender, .count = 1});
 }
 
+static bool is_listed_as_own(const struct triage_features *features, struct slice domain)
+{
+    const struct record_observable observable = {.type = slice_of("domain"), .value = domain};
+    return own_domain_find(features->own, &observable) != NULL;
+}
+
 static void add_sender(struct triage_features *features, struct slice address)
 {
     struct candidate sender = candidate_of(features->report, FEATURE_SENDER, address);
@@ -409,7 +415,8 @@ static void add_header(struct triage_features *features, enum feature_kind kind,
     const struct codec_list *recipients =
         features->record->mid != 0 ? &features->record->recipients : &features->mail->recipients;
     if (header.view.used &&
-        (triage_is_own(address, recipients) || is_of_outgoing_domain(features, address))) {
+        (triage_is_own(address, recipients) || is_listed_as_own(features, after(address, '@')) ||
+         is_of_outgoing_domain(features, address))) {
         set_aside(&header.view, "own");
     }
     add(features, &header);
@@ -495,12 +502,14 @@ static void add_links(struct triage_features *features, enum feature_kind kind)
 static void set_aside_own_links(struct triage_features *features)
 {
     const struct message_record *record = features->record;
-    for (size_t i = 0; i < features->count && !says(record->direction, "outgoing"); i++) {
+    const bool is_outgoing = says(record->direction, "outgoing");
+    for (size_t i = 0; i < features->count; i++) {
         struct rpc_triage_feature *feature = &features->items[i];
         const bool is_link = is_kind(feature, FEATURE_LINK);
         const struct slice host = is_link ? record_url_host(feature->value) : feature->value;
         if (feature->used && (is_link || is_kind(feature, FEATURE_HOST)) &&
-            triage_is_own_domain(host, &record->recipients)) {
+            (is_listed_as_own(features, host) ||
+             (!is_outgoing && triage_is_own_domain(host, &record->recipients)))) {
             set_aside(feature, "footer");
         }
     }
@@ -589,8 +598,8 @@ void triage_features_find(struct triage_features *features)
     add_files(features, &mail->files);
     add_files(features, &record->attachments);
     add_links(features, FEATURE_LINK);
-    set_aside_own_links(features);
     set_aside_shared(features);
+    set_aside_own_links(features);
     set_aside_footers(features);
     add_sender_subject(features, sender);
     judge_and_add(features, candidate_of(report, FEATURE_SUBJECT,

@@ -10,6 +10,7 @@
 #define SERVER_TRIAGE_FEATURES_H
 
 #include "affected_people.h"
+#include "protocol/own_domains.h"
 #include "protocol/triage.h"
 
 /* Each takes a term of the wave's search. The mail of further ones stays in the wave. */
@@ -30,6 +31,7 @@ _Static_assert(TRIAGE_FEATURES_MAX <= 64, "each feature has a bit");
 struct triage_features {
     /* The caller sets these, and zeroes the rest. The record is zero if the logs lack the mail. */
     struct report *report;
+    const struct rpc_own_domains *own;
     const struct rpc_reported_mail *mail;
     const struct message_record *record;
     /* The wave's period begins here. */

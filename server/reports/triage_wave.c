@@ -388,7 +388,7 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
 }
 
 void triage_mail(struct report *report, const struct rpc_triage_query *asked,
-                 struct rpc_triage *out)
+                 const struct rpc_own_domains *own, struct rpc_triage *out)
 {
     struct triage *triage = arena_alloc(&report->arena, 1, sizeof *triage);
     if (triage == NULL) {
@@ -407,6 +407,7 @@ void triage_mail(struct report *report, const struct rpc_triage_query *asked,
     triage->report = report;
     triage->out = out;
     triage->features.report = report;
+    triage->features.own = own;
     triage->features.mail = (const struct rpc_reported_mail *)asked->mails.items + identity.index;
     triage->features.record = &identity.record;
     examine(triage, asked, &identity);

@@ -10,12 +10,13 @@
 #ifndef SERVER_TRIAGE_WAVE_H
 #define SERVER_TRIAGE_WAVE_H
 
+#include "protocol/own_domains.h"
 #include "protocol/triage.h"
 #include "report.h"
 
 /* `asked` has at least one mail, and the answer borrows from it. A failure becomes the report's;
  * lack of time is none, but an incomplete answer. */
 void triage_mail(struct report *report, const struct rpc_triage_query *asked,
-                 struct rpc_triage *out);
+                 const struct rpc_own_domains *own, struct rpc_triage *out);
 
 #endif

@@ -54,18 +54,32 @@ static bool is_named(const struct search_terms *search, struct codec_list observ
     return false;
 }
 
-/* A reported mail without a tag may forge a sender whose real mail has one. */
+/* Mail without a tag may forge a sender whose real mail has one. So tags are ignored only if the
+ * reported mail has one; without a reported mail, if no member has a named sender without one. */
+static bool may_ignore_tags(const struct wave_reading *reading, const struct search_terms *search,
+                            struct slice reported_sender, struct codec_list observables)
+{
+    bool has_plain = false;
+    if (reported_sender.size > 0) {
+        return sender_is_tagged(reported_sender);
+    }
+    for (size_t i = 0; i < reading->member_count && !has_plain; i++) {
+        const struct slice sender = reading->members[i].message.sender;
+        has_plain = !sender_is_tagged(sender) && is_named(search, observables, sender);
+    }
+    return !has_plain;
+}
+
 static bool has_named_sender(const struct search_terms *search, struct codec_list observables,
-                             const struct wave_member *member, struct slice reported_sender)
+                             const struct wave_member *member, bool ignores_tags)
 {
     const struct slice sender = member->message.sender;
-    const bool ignores_tags = reported_sender.size == 0 || sender_is_tagged(reported_sender);
     return is_named(search, observables, sender) || is_named(search, observables, member->from) ||
            (ignores_tags && is_named(search, observables, sender_strip_batv(sender)));
 }
 
 /* The form in which senders are compared. */
-static struct slice normalise_sender(struct report *report, struct slice sender)
+static struct slice normalise_sender(struct report *report, struct slice sender, bool ignores_tags)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice key;
@@ -77,7 +91,7 @@ static struct slice normalise_sender(struct report *report, struct slice sender)
         report->status = fail(STATUS_NO_MEMORY, "read a wave");
         return sender;
     }
-    return sender_strip_tag(key);
+    return ignores_tags ? sender_strip_tag(key) : key;
 }
 
 /* Two messages without a subject do not share one. */
@@ -197,6 +211,14 @@ static bool equals(const struct candidate *one, const struct candidate *model)
            slice_equal(one->traits[TRAIT_SUBJECT], model->traits[TRAIT_SUBJECT]);
 }
 
+/* The sender alone is not enough: what seems to be the bait may be its new signature. */
+static bool is_copy(const struct candidate *one, const struct candidate *reported,
+                    bool is_bait_known)
+{
+    return equals(one, reported) ||
+           (is_bait_known && shares(one->traits[TRAIT_SUBJECT], reported->traits[TRAIT_SUBJECT]));
+}
+
 /* Where the logs show a link or file. */
 enum presence { IN_NO_MAIL, IN_OTHER_MAIL, IN_REPORTED_MAIL };
 
@@ -296,6 +318,7 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
 {
     const size_t count = reading->member_count;
     const bool is_by_subject = subject.size > 0 && asks_for_subject(search);
+    const bool ignores_tags = may_ignore_tags(reading, search, sender, observables);
     struct candidate *all = arena_alloc(&report->arena, count, sizeof *all);
     if (all == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "read a wave");
@@ -305,12 +328,13 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         struct wave_member *member = &reading->members[i];
         all[i] = (struct candidate){
             .member = member,
-            .traits = {normalise_sender(report, member->message.sender), member->message.subject},
-            .is_named = has_named_sender(search, observables, member, sender)};
+            .traits = {normalise_sender(report, member->message.sender, ignores_tags),
+                       member->message.subject},
+            .is_named = has_named_sender(search, observables, member, ignores_tags)};
     }
     count_shared(all, count, TRAIT_SENDER);
     count_shared(all, count, TRAIT_SUBJECT);
-    sender = normalise_sender(report, slice_cut(sender, WAVE_TEXT_SIZE_MAX));
+    sender = normalise_sender(report, slice_cut(sender, WAVE_TEXT_SIZE_MAX), ignores_tags);
     const struct candidate *model =
         find_model(all, count, sender, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
     for (size_t i = 0; i < count; i++) {
@@ -320,8 +344,8 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         const bool is_bait_known =
             mark_by_content(report, all, count, model, search) &&
             !has_unsearched_content(report, all, count, model, search, observables);
-        for (size_t i = 0; i < count && !is_bait_known; i++) {
-            all[i].member->is_unlike |= !equals(&all[i], model);
+        for (size_t i = 0; i < count; i++) {
+            all[i].member->is_unlike |= !is_copy(&all[i], model, is_bait_known);
         }
     }
     for (size_t i = 0; i < count && !is_by_subject; i++) {

@@ -7,8 +7,8 @@
  * if it shares neither with the model.
  *
  * Any of the reported mail's telling links and files may be the bait, and the others a signature that honest
- * mail has, too. So a message needs them all. If there is none, or the logs or the search may lack one,
- * it also needs both sender and subject.
+ * mail has, too. So a message needs them all, and the subject. If there is none, or the logs or the search
+ * may lack one, it also needs the sender.
  *
  * Mail of a named sender or From address is never unlike, unless the search asks for a subject's words.
  *

@@ -21,7 +21,7 @@ from truth import results_of
 # With these, a gateway logs all links. What fails DMARC is held.
 FATES = ("delivered", "dmarc-failed", "dmarc-failed", "delivered", "dmarc-failed", "delivered")
 LENGTH_S = 6 * HOUR  # Retention goes by the hour, so it may take a part of a wave.
-# All waves forge this From address. A triage ignores it only if the recipient is at the same domain.
+# All waves forge this From address, which a triage ignores as an own one.
 FORGED = f"payroll@{DOMAINS[0]}"
 VICTIMS = [person for person in PEOPLE if person.address.endswith(f"@{DOMAINS[0]}")]
 NOT_FOUND = 1  # An exit code.

@@ -74,7 +74,7 @@ class Test:
             gateway.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}},
                           case_sensitive=["muster_urls"])
             gateway.add_rest(self.node)
-        self.node.muster("domain", "set", "corp.example")
+        self.node.muster("domain", "set", "corp.example", "annex.example")
         self.report = ""
 
     def feed(self, serial: str, text: str, at_s: int = START_S) -> None:
@@ -211,7 +211,7 @@ class Test:
                         guessed(by_words, subject="Pay now", observables=observables), expected)
             check_equal(f"the same, if no message has the reported subject ({named})",
                         guessed(by_words, subject="Pay", observables=observables), [70, 72])
-        check_equal("the same, with the link in the search", guessed(f"{by_words} url:{bait}", subject="Pay now"), [])
+        check_equal("the same, with the link in the search", guessed(f"{by_words} url:{bait}", subject="Pay now"), [72])
         contains(self.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE),
                  'from <news@bank.example> with the subject "Your statement":\n  leave   MID 73 ',
                  'from <a@bait.example> with the subject "Pay now":\n  delete  MID 70 ')
@@ -246,6 +246,7 @@ class Test:
         # Each has the reported mail, a copy of it, and then honest mail.
         waves = {
             7100: [(abused, logo, "")] * 2 + [("news@shop.example", logo, "Offers")] * 3,
+            # The link may be the sender's signature, so the copy with another subject is a guess.
             7200: [(abused, icon, "Reminder"), (abused, icon, "Last call"), ("desk@inn.example", icon, "Reminder"),
                    *[("desk@inn.example", icon, "Receipt")] * 2],
             7300: [("crook@provider.example", bait, "Question"), ("mate@provider.example", bait, "Question"),
@@ -296,6 +297,8 @@ class Test:
             8180: [(f"x@8180-{n}.example", f"https://web.example/ {banner}", "RE: Key") for n in range(2)],
             8190: [(sender, "https://help.corp.example/", "RE: Sum")
                    for sender in ["x@8190.example"] * 2 + [customer] * 2],
+            8195: [(sender, "https://wiki.annex.example/", "RE: Total")
+                   for sender in ["x@8195.example"] * 2 + [customer] * 2],
             # All are copies. The mailbox has added a banner, whose link no log has.
             8150: [(f"x@8150-{n}.example", "https://net.example/", "Parcel") for n in range(4)],
             8100: [(abused, "https://hook.example/", "RE: Plan")] * 2 + [(abused, own, "RE: Plan")] * 2}
@@ -327,15 +330,21 @@ class Test:
             if first >= 8200:
                 contains(err, "the log lacks" if first in (8200, 8300, 8600) else "than were examined")
                 check(signature(first, 1) not in suggested[first], f"a signature is in {suggested[first]}")
-        check_equal("waves whose subject other mail has", warned, [7790, 8190])
+        for name, expected in (("real", {8166: "found", 8168: "guessed"}), ("new", {8161: "found", 8163: "found"})):
+            first = min(expected) - 1
+            self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                        for mid, (sender, _, subject) in enumerate(waves[first], first)])
+            copies = self.contain(f"sender:{name}@partner.example", "--check")["plan"]["copies"]
+            check_equal(f"by a search for {name}@", {one["mid"]: one["state"] for one in copies}, expected)
+        check_equal("waves whose subject other mail has", warned, [7790, 8190, 8195])
         check_equal("blocks with and without a tag", (suggested[7780], suggested[7790]), ([], ["x@7790-0.example"]))
         check_equal("blocked links", [one for one in suggested[8180] if "/" in one], ["https://web.example/"])
         check("https://net.example/" in suggested[8150], f"the bait is not in {suggested[8150]}")
         check_equal("the copies", dict(states),
-                    dict.fromkeys((7101, 7201, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
+                    dict.fromkeys((7101, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
                     | dict.fromkeys((7761, 7771, 7781, 7791, 7796, 7951, 8201, 8301, 8401, 8501, 8601), "found")
-                    | dict.fromkeys((8151, 8153, 8161, 8163, 8166, 8171, 8173, 8181, 8191), "found")
-                    | dict.fromkeys((8168, 8203, 8303, 8403, 8503, 8603), "guessed")
+                    | dict.fromkeys((8151, 8153, 8161, 8163, 8166, 8171, 8181, 8191, 8196), "found")
+                    | dict.fromkeys((7201, 8168, 8173, 8203, 8303, 8403, 8503, 8603), "guessed")
                     | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 7953, 8003, 8103),
                                     "guessed"))
 
