@@ -286,6 +286,12 @@ static int print_triage(struct cli *cli, struct rpc_triage_query *query,
 
 static int contain(struct cli *cli, const struct rpc_triage *triage)
 {
+    /* The node refuses this, too, but not if it has finished since the triage. */
+    if (triage->freshness.reindexing) {
+        return cli_explain_status(cli, fail(STATUS_REFUSED,
+                                            "known senders may look new, so nothing was done\n"
+                                            "Try again when the upgrade has indexed all records."));
+    }
     if (triage->limited) {
         return cli_explain_status(
             cli, fail(STATUS_REFUSED,

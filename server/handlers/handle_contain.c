@@ -461,6 +461,12 @@ static void make_plan(struct call *call, struct wave_job *job)
 
 /* ---- Reading ---- */
 
+static bool is_triaged(const struct containing *containing)
+{
+    return containing->query.observables.count > 0 || containing->query.subject.size > 0 ||
+           containing->query.sender.size > 0;
+}
+
 static void run_job(struct read_job *read)
 {
     struct wave_job *job = (struct wave_job *)read;
@@ -469,8 +475,7 @@ static void run_job(struct read_job *read)
     job->report.status = OK;
     const struct containing *containing = job->containing;
     /* A search may name a familiar domain, whose visitors have not clicked. */
-    const bool is_told = containing->query.observables.count > 0 ||
-                         containing->query.subject.size > 0 || containing->query.sender.size > 0;
+    const bool is_told = is_triaged(containing);
     wave_read(&job->report, &containing->search, is_told ? &containing->observables : NULL,
               &job->reading);
     job->deleted = read->reach.deleted;
@@ -518,6 +523,9 @@ static void use_wave(struct call *call, struct wave_job *job)
     wave->gaps.deleted = job->deleted;
     if (wave->search.data == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "read a wave"));
+    } else if (job->read.is_reindexing && is_triaged(containing)) {
+        /* Known senders and links may look new, which would draw honest mail into the wave. */
+        call_refuse(call, REFUSAL_REINDEXING);
     } else if (wave->message_count == 0) {
         call_fail_unchanged(call, explain_no_mail(wave));
     } else if (job->is_plan) {

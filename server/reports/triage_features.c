@@ -374,10 +374,8 @@ static void add_sender(struct triage_features *features, struct slice address)
     struct candidate sender = candidate_of(features->report, FEATURE_SENDER, address);
     struct candidate domain =
         candidate_of(features->report, FEATURE_SENDER_DOMAIN, after(address, '@'));
-    /* No search finds an address under its earlier SRS or VERP tags, nor under BATV tags until
-     * the upgrade has indexed the older records. */
-    const bool finds_untagged = store_key_level(features->report->store) >= RECORD_LINKS_LEVEL;
-    if (sender_is_tagged(finds_untagged ? address : features->record->sender)) {
+    /* No search finds an address under its earlier SRS or VERP tags. */
+    if (sender_is_tagged(address)) {
         sender.earlier = domain.earlier;
     }
     if (!judge_new(features, &sender)) {

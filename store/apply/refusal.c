@@ -183,7 +183,7 @@ static const struct refusal_row {
                             "Delete one that you no longer need: muster case delete CASE. Its copy "
                             "in the cloud stays."},
     [REFUSAL_REINDEXING] = {"reindexing",
-                            "Dead letters cannot be retried while older records are indexed again "
+                            "This cannot be done while older records are indexed again "
                             "after an upgrade.",
                             "Try again in a few minutes."},
     [REFUSAL_SEEN_REGISTERED] = {"seen_registered",

@@ -172,7 +172,7 @@ export const refusals = {
     'Remove what it no longer needs, or choose {@new_case}.',
   ],
   cases_full: ['ケースの数が上限に達しています。', ...REMOVE_ONE],
-  reindexing: ['アップグレード後の索引の再作成中は、デッドレターを再試行できません。', '数分後に再試行してください。'],
+  reindexing: ['アップグレード後の索引の再作成中は、この操作を実行できません。', '数分後に再試行してください。'],
   seen_registered: [
     'アプライアンスのメニューでは登録済みと表示されています。',
     `${OWN_INTERFACE}登録解除してから、やり直してください。`,
