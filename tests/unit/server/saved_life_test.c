@@ -21,6 +21,7 @@
 
 #define NOW_MS UINT64_C(1800000000000)
 #define RECORD_COUNT 7
+#define ATTEMPTS_MAX 20
 
 static void test_notes(void **state)
 {
@@ -223,14 +224,14 @@ static uint64_t pending_flushed(const struct saved_life *life)
     return pending;
 }
 
-static void test_killed_before_it_was_flushed(void **state)
+/* False if the records were flushed before the kill, as a look for alerts may do. */
+static bool check_killed_node(void)
 {
     struct daemon_harness node;
     struct identity none = {0};
     struct saved_life lives[SAVED_LIVES_MAX];
     struct store *store = NULL;
     size_t count = 0;
-    (void)state;
     daemon_harness_make(&node, "s");
     node.config.flush_delay_ms = PATIENCE_MS; /* Longer than the setting allows. */
     daemon_harness_start(&node);
@@ -238,7 +239,7 @@ static void test_killed_before_it_was_flushed(void **state)
     daemon_harness_kill(&node);
     CHECK_OK(saved_life_list(node.config.data_directory, &none, lives, &count));
     CHECK_U64(count, 1);
-    CHECK(pending_flushed(&lives[0]) < RECORD_COUNT);
+    const bool was_unflushed = pending_flushed(&lives[0]) < RECORD_COUNT;
     for (int again = 0; again < 2; again++) {
         CHECK_OK(saved_life_open(&lives[0], &node.config, &store));
         CHECK_U64(pending_in(store), RECORD_COUNT);
@@ -246,6 +247,15 @@ static void test_killed_before_it_was_flushed(void **state)
     }
     CHECK_U64(pending_flushed(&lives[0]), RECORD_COUNT);
     daemon_harness_release(&node);
+    return was_unflushed;
+}
+
+static void test_killed_before_it_was_flushed(void **state)
+{
+    (void)state;
+    for (int attempt = 1; !check_killed_node(); attempt++) {
+        CHECK(attempt < ATTEMPTS_MAX);
+    }
 }
 
 int main(void)
