@@ -49,15 +49,10 @@ static bool is_at_domain(struct slice address, struct slice domain)
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice own = {0};
     size_t name_size = record_mailbox_of(address).size;
-    if (name_size == address.size ||
-        !record_key_normalise(RECORD_KEY_DOMAIN, part(address, name_size + 1, address.size), room,
-                              &own) ||
-        own.size < domain.size) {
-        return false;
-    }
-    size_t above = own.size - domain.size;
-    return slice_equal(part(own, above, own.size), domain) &&
-           (above == 0 || ((const char *)own.data)[above - 1] == '.');
+    return name_size < address.size &&
+           record_key_normalise(RECORD_KEY_DOMAIN, part(address, name_size + 1, address.size), room,
+                                &own) &&
+           record_is_in_domain(own, domain);
 }
 
 static bool answers_address(struct slice address, struct slice text)

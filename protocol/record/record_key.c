@@ -186,6 +186,25 @@ static struct slice host_of(struct slice authority)
                                                              : (struct slice){0};
 }
 
+struct slice record_address_domain(struct slice address)
+{
+    const char *at = address.size > 0 ? memrchr(address.data, '@', address.size) : NULL;
+    if (at == NULL) {
+        return (struct slice){0};
+    }
+    return (struct slice){at + 1, address.size - (size_t)(at + 1 - (const char *)address.data)};
+}
+
+bool record_is_in_domain(struct slice name, struct slice domain)
+{
+    if (domain.size == 0 || name.size < domain.size) {
+        return false;
+    }
+    const char *end = (const char *)name.data + name.size - domain.size;
+    return strncasecmp(end, domain.data, domain.size) == 0 &&
+           (name.size == domain.size || end[-1] == '.');
+}
+
 struct slice record_url_host(struct slice url)
 {
     const char *mark = memmem(url.data, url.size, "://", 3);

@@ -28,13 +28,6 @@ static const struct codec_field domains_fields[] = {
 const struct codec rpc_own_domains_codec =
     CODEC(struct rpc_own_domains, "own_domains", domains_fields);
 
-static bool is_below(struct slice name, struct slice domain)
-{
-    const char *bytes = name.data;
-    return name.size > domain.size && bytes[name.size - domain.size - 1] == '.' &&
-           slice_equal((struct slice){bytes + name.size - domain.size, domain.size}, domain);
-}
-
 const struct rpc_own_domain *own_domain_find(const struct rpc_own_domains *own,
                                              const struct record_observable *observable)
 {
@@ -47,8 +40,8 @@ const struct rpc_own_domain *own_domain_find(const struct rpc_own_domains *own,
         return NULL;
     }
     for (size_t i = 0; i < own->domains.count; i++) {
-        if (slice_equal(name, domains[i].domain) || is_below(name, domains[i].domain) ||
-            is_below(domains[i].domain, name)) {
+        if (record_is_in_domain(name, domains[i].domain) ||
+            record_is_in_domain(domains[i].domain, name)) {
             return &domains[i];
         }
     }

@@ -347,37 +347,24 @@ static struct triage_identity identify(struct report *report, const struct rpc_r
 
 /* ---- The mails of a file ---- */
 
-static struct slice domain_of(struct slice address)
-{
-    const char *at = address.size == 0 ? NULL : memrchr(address.data, '@', address.size);
-    return at == NULL ? (struct slice){0}
-                      : (struct slice){at + 1, address.size -
-                                                   (size_t)(at + 1 - (const char *)address.data)};
-}
-
-static bool is_within(struct slice name, struct slice domain)
-{
-    if (domain.size == 0 || name.size < domain.size) {
-        return false;
-    }
-    const char *end = (const char *)name.data + name.size - domain.size;
-    return strncasecmp(end, domain.data, domain.size) == 0 &&
-           (name.size == domain.size || (end[-1] == '.' && memchr(end, '.', domain.size) != NULL));
-}
-
 bool triage_is_own_domain(struct slice domain, const struct codec_list *recipients)
 {
     bool found = false;
     for (size_t i = 0; i < recipients->count && !found; i++) {
-        const struct slice own = domain_of(((const struct slice *)recipients->items)[i]);
-        found = is_within(domain, own) || is_within(own, domain);
+        const struct slice own =
+            record_address_domain(((const struct slice *)recipients->items)[i]);
+        const struct slice upper = own.size < domain.size ? own : domain;
+        const struct slice lower = own.size < domain.size ? domain : own;
+        /* Nobody owns all that lies below a top-level domain. */
+        found = record_is_in_domain(lower, upper) &&
+                (lower.size == upper.size || memchr(upper.data, '.', upper.size) != NULL);
     }
     return found;
 }
 
 bool triage_is_own(struct slice address, const struct codec_list *recipients)
 {
-    return triage_is_own_domain(domain_of(address), recipients);
+    return triage_is_own_domain(record_address_domain(address), recipients);
 }
 
 static bool is_from_outside(const struct triage_identity *mail)

@@ -112,16 +112,6 @@ static bool was_written_to(const struct triage_features *features,
     return found;
 }
 
-/* Whether the host is the domain of the address, or lies below it. */
-static bool owns(struct slice address, struct slice host)
-{
-    const char *at = memrchr(address.data, '@', address.size);
-    struct affected_link domain = {
-        .value = {at + 1, address.size - (size_t)(at + 1 - (const char *)address.data)}};
-    return host.size > 0 &&
-           affected_links_find_host(&(struct affected_links){.items = &domain}, 1, host) != NULL;
-}
-
 static void note_outsider(struct triage_features *features, struct slice address, uint64_t bit)
 {
     size_t i = 0;
@@ -153,7 +143,7 @@ bool triage_others_vouch(struct triage_features *features, const struct search_p
         } else if (was_written_to(features, sender, NULL)) {
             note_outsider(features, sender->value, bit);
         } else {
-            vouches = vouches || owns(sender->value, host);
+            vouches = vouches || record_is_in_domain(host, record_address_domain(sender->value));
         }
     }
     return vouches;

@@ -39,14 +39,6 @@ struct choosing {
     bool has_more_telling;
 };
 
-/* A domain includes those below it, as in a search. */
-static bool is_below(struct slice name, struct slice domain)
-{
-    const char *end = (const char *)name.data + name.size;
-    return name.size > domain.size && *(end - domain.size - 1) == '.' &&
-           memcmp(end - domain.size, domain.data, domain.size) == 0;
-}
-
 static bool is_named(struct codec_list observables, enum block_kind kind, struct slice text)
 {
     const struct observable *all = observables.items;
@@ -57,7 +49,7 @@ static bool is_named(struct codec_list observables, enum block_kind kind, struct
     for (size_t i = 0; i < observables.count; i++) {
         if (slice_equal(all[i].type, slice_of(kinds[kind].type)) &&
             (slice_equal(all[i].value, text) ||
-             (kind == BLOCK_DOMAIN && is_below(text, all[i].value)))) {
+             (kind == BLOCK_DOMAIN && record_is_in_domain(text, all[i].value)))) {
             return true;
         }
     }
@@ -109,20 +101,10 @@ static void count_message(struct choosing *choosing, const struct wave_member *m
     }
 }
 
-/* Empty if the address has none. */
-static struct slice domain_of(struct slice address)
-{
-    const char *at = address.size > 0 ? memrchr(address.data, '@', address.size) : NULL;
-    if (at == NULL) {
-        return (struct slice){0};
-    }
-    return (struct slice){at + 1, address.size - (size_t)(at + 1 - (const char *)address.data)};
-}
-
 static void add_member(struct choosing *choosing, const struct wave_member *member)
 {
     const struct slice sender = member->message.sender;
-    const struct slice domain = domain_of(sender);
+    const struct slice domain = record_address_domain(sender);
     const bool is_sender_named = is_named(choosing->observables, BLOCK_SENDER, sender);
     const bool is_from_named = is_named(choosing->observables, BLOCK_SENDER, member->from);
     if (domain.size > 0) {
@@ -143,11 +125,6 @@ static void add_member(struct choosing *choosing, const struct wave_member *memb
     }
 }
 
-static bool is_within(struct slice name, struct slice domain)
-{
-    return slice_equal(name, domain) || is_below(name, domain);
-}
-
 /* A site's own mail has other paths on the same host, and comes from its domain. */
 static bool has_block(const struct wave_member *member, enum block_kind kind, struct slice value)
 {
@@ -157,10 +134,11 @@ static bool has_block(const struct wave_member *member, enum block_kind kind, st
     const bool has_sender =
         record_key_normalise(RECORD_KEY_SENDER, member->message.sender, buffer, &sender);
     if (kind != BLOCK_LINK) {
-        return has_sender && (slice_equal(sender, value) || is_within(domain_of(sender), value));
+        return has_sender && (slice_equal(sender, value) ||
+                              record_is_in_domain(record_address_domain(sender), value));
     }
     const struct slice host = record_url_host(value);
-    bool found = has_sender && is_within(host, domain_of(sender));
+    bool found = has_sender && record_is_in_domain(host, record_address_domain(sender));
     for (size_t i = 0; i < member->links.count && !found; i++) {
         found = slice_equal(record_url_host(affected_link_target(links[i], buffer)), host);
     }

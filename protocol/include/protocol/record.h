@@ -91,6 +91,12 @@ bool record_ip_is_internal(struct slice ip);
 /* The host of a URL, as written, without user and port; empty if there is none. Borrows. */
 struct slice record_url_host(struct slice url);
 
+/* What follows the last "@", as written; empty if there is none. Borrows. */
+struct slice record_address_domain(struct slice address);
+
+/* Whether the name is that domain or lies below it, ignoring ASCII case. */
+bool record_is_in_domain(struct slice name, struct slice domain);
+
 /* One observable, in the words of the cloud's data model. */
 struct record_observable {
     struct slice type;  /* "ip", "ipv6", "domain", "url" or "sha256". */
