@@ -74,8 +74,14 @@ static bool has_named_sender(const struct search_terms *search, struct codec_lis
                              const struct wave_member *member, bool ignores_tags)
 {
     const struct slice sender = member->message.sender;
-    return is_named(search, observables, sender) || is_named(search, observables, member->from) ||
-           (ignores_tags && is_named(search, observables, sender_strip_batv(sender)));
+    if (is_named(search, observables, sender)) {
+        return true;
+    }
+    /* Signed mail has that address in its From header, too. */
+    if (is_named(search, observables, sender_strip_batv(sender))) {
+        return ignores_tags;
+    }
+    return is_named(search, observables, member->from);
 }
 
 /* The form in which senders are compared. */

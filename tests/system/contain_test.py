@@ -308,6 +308,9 @@ class Test:
         states, warned, suggested = [], [], {}
         for first, wave in waves.items():
             ends = [f"MID {first} Message-ID '<{first}@mail.example>'\n{DELIVERED}", HELD, DELIVERED, HELD, HELD]
+            if first == 8165:  # A delivery to another recipient logs the From header.
+                ends[3] = ("MID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
+                           "Message done DCID {mid} MID {mid} to RID [1] [('from', 'real@partner.example')]\n" + HELD)
             if first == 7600:
                 ends[:2] = [f"MID {{mid}} SHA {'Ab' * 32} filename a.js queued for analysis\n{end}" for end in ends[:2]]
             self.feed("MX2", "".join(lines(first + n, "ned", ends[n], *mail) for n, mail in enumerate(wave)))
