@@ -7,6 +7,7 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import random
 
+from answers import parse_ms
 from installation import PASSING, check, wait_for
 from life_site import Site
 from life_withheld import IMPORT
@@ -14,10 +15,11 @@ from life_withheld import IMPORT
 SINGLE_RETRIES = 20  # The others are retried at once.
 
 
-def drain(site: Site) -> set[str]:
-    """Gives the external ids of the sightings that were sent since the transcript was last read."""
+def drain(site: Site) -> dict[str, int]:
+    """Gives the start in ms, by external id, of the sightings that were sent since the transcript was last read."""
     wait_for("nothing is pending", lambda: not site.cluster.call("export.status")["pending"], ignore=PASSING)
-    return {sighting["external_ids"][0] for request in site.transcript.check(site.model.fed)
+    return {sighting["external_ids"][0]: parse_ms(sighting["observed_time"]["start_time"])
+            for request in site.transcript.check(site.model.fed)
             if request.startswith(IMPORT) for sighting in json.loads(request.split(" ", 2)[2]).get("sightings", [])}
 
 
@@ -35,7 +37,9 @@ def begin_refusal(site: Site) -> None:
 def end_refusal(site: Site) -> set[str]:
     prefix, sent = refused_prefix(site), drain(site)
     site.cloud.clear_faults()
-    return {one for one in sent if one.startswith(prefix)}
+    refused = {one for one in sent if one.startswith(prefix)}
+    site.model.dead_letters_ms = {sent[one] for one in refused}
+    return refused
 
 
 def retry(site: Site, chance: random.Random, refused: set[str]) -> None:
@@ -45,5 +49,5 @@ def retry(site: Site, chance: random.Random, refused: set[str]) -> None:
     for letter in chance.sample(letters, min(len(letters) // 2, SINGLE_RETRIES)):
         leader.call("export.retry", {"sequence": letter["sequence"]})
     site.muster("export", "dead-letters", "retry", "all")
-    unsent, left = refused - drain(site), site.cluster.call("export.status")["dead_lettered"]
+    unsent, left = refused - drain(site).keys(), site.cluster.call("export.status")["dead_lettered"]
     check(not unsent and not left, f"{len(unsent)} were not sent again, and {left} are still dead letters")

@@ -141,7 +141,7 @@ class Model:
         self.first_log: Log | None = None
         self.arrived = 0  # At most so many records.
         self.was_disturbed = False  # By a restore.
-        self.has_dead_letters = False  # Any item that was fed may be one, which no limit deletes.
+        self.dead_letters_ms: set[int] = set()  # When the items began that the cloud refused. No limit deletes them.
         for one in self.state.stored.values():
             one.is_new = one.was_fed = one.may_be_refused = one.may_expire = False
             one.may_be_pinned = one.was_free = one.may_lack_archive = one.may_be_planned = False
@@ -452,10 +452,10 @@ class Model:
         """A limit takes web before blocked before mail, and of each the oldest. An item that came during the step
         may have found room that was made before, unless it came first."""
         stored = self.state.stored
-        first = set(self.first_log.items if self.first_log and not (self.was_disturbed or self.has_dead_letters)
-                    else ())
+        first = set(self.first_log.items if self.first_log and not self.was_disturbed else ())
         settled = [item for item in left if not (stored[item].may_be_pinned or stored[item].was_fed)]
-        imported = [item for item in left & first if stored[item].is_new and item.at < self.now - WEEK]
+        imported = [item for item in left & first if stored[item].is_new and item.at < self.now - WEEK
+                    and item.key[2] not in self.dead_letters_ms]
         for rank, kind in enumerate(KINDS):
             gone = [item for item in displaced if item.kind == kind and not stored[item].may_be_refused]
             for others, victims in ((settled, gone), (imported, [item for item in gone if not stored[item].was_fed])):

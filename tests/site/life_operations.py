@@ -322,9 +322,8 @@ def dead_letters(site: Site, chance: random.Random) -> str:
         watch_wave(site, chance)
     for feed_late_parts in chance.sample((amp_log, end_quarantine), 2):
         feed_late_parts(site, chance)
-    site.model.has_dead_letters = True
-    site.check()
     refused = end_refusal(site)
+    site.check()
     retry(site, chance, refused)
     if is_watched:
         wait_alerter(site)
