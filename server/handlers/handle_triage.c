@@ -79,11 +79,7 @@ static void begin_triage(struct call *call, const struct rpc_own_domains *own)
     job->report = (struct report){.store = call->daemon->store, .reach = &job->read.reach};
     job->asked = asked;
     job->own.domains = own->domains;
-    job->read.status = check_query(&asked);
-    if (!failed(job->read.status)) {
-        job->read.status =
-            codec_keep(&rpc_triage_query_codec, &job->asked, &job->report.arena, &size);
-    }
+    job->read.status = codec_keep(&rpc_triage_query_codec, &job->asked, &job->report.arena, &size);
     if (!failed(job->read.status)) {
         job->read.status = codec_keep(&rpc_own_domains_codec, &job->own, &job->report.arena, &size);
     }
@@ -96,5 +92,14 @@ static void begin_triage(struct call *call, const struct rpc_own_domains *own)
 
 void handle_report_triage(struct call *call)
 {
-    learn_own_domains(call, begin_triage);
+    struct rpc_triage_query asked;
+    if (!call_params(call, &asked)) {
+        return;
+    }
+    const struct status status = check_query(&asked);
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        learn_own_domains(call, begin_triage);
+    }
 }
