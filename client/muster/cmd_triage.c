@@ -288,9 +288,11 @@ static int contain(struct cli *cli, const struct rpc_triage *triage)
 {
     /* The node refuses this, too, but not if it has finished since the triage. */
     if (triage->freshness.reindexing) {
-        return cli_explain_status(cli, fail(STATUS_REFUSED,
-                                            "known senders may look new, so nothing was done\n"
-                                            "Try again when the upgrade has indexed all records."));
+        return cli_explain_status(
+            cli, fail(STATUS_REFUSED,
+                      "known links may look new until the upgrade has ended, so nothing was done\n"
+                      "Upgrade all nodes, remove hold_level if set, and wait until older records "
+                      "are indexed."));
     }
     if (triage->limited) {
         return cli_explain_status(

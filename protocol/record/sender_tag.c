@@ -46,12 +46,19 @@ bool sender_is_tagged(struct slice address)
     return address.size > 0 && memchr(address.data, '=', address.size) != NULL;
 }
 
+static const char *const batv_forms[SENDER_BATV_FORM_COUNT] = {
+    "prvs=*=", "msprvs1=*=", "btv1==*=="};
+
+struct slice sender_batv_prefix(size_t form)
+{
+    return (struct slice){batv_forms[form], strcspn(batv_forms[form], "*")};
+}
+
 struct slice sender_strip_batv(struct slice address)
 {
-    static const char *const forms[] = {"prvs=*=", "msprvs1=*=", "btv1==*=="};
     size_t size = 0;
-    for (size_t i = 0; i < sizeof forms / sizeof forms[0] && size == 0; i++) {
-        size = tag_size(address, forms[i], "-_.");
+    for (size_t i = 0; i < SENDER_BATV_FORM_COUNT && size == 0; i++) {
+        size = tag_size(address, batv_forms[i], "-_.");
     }
     return skip(address, size);
 }

@@ -524,7 +524,7 @@ static void use_wave(struct call *call, struct wave_job *job)
     if (wave->search.data == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "read a wave"));
     } else if (job->read.is_reindexing && is_triaged(containing)) {
-        /* Known senders and links may look new, which would draw honest mail into the wave. */
+        /* A link known only in wrappers looks new, which would draw honest mail into the wave. */
         call_refuse(call, REFUSAL_REINDEXING);
     } else if (wave->message_count == 0) {
         call_fail_unchanged(call, explain_no_mail(wave));

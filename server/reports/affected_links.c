@@ -10,6 +10,7 @@
 #include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/link.h"
+#include "protocol/sender_tag.h"
 
 /* Records of one step of a probe. Nearly always the first one answers. */
 #define PROBE_STEP_COUNT 8
@@ -112,22 +113,31 @@ bool affected_walk(struct report *report, const struct search_plan *plan,
     return is_complete;
 }
 
+struct probing {
+    struct message_finder *finder;
+    const struct search_terms *filter;
+};
+
 static struct status visit_any(void *context, const struct message_story *story)
 {
-    struct message_finder *finder = context;
-    (void)story;
-    finder->is_full = true;
+    const struct probing *probing = context;
+    probing->finder->is_full |=
+        probing->filter == NULL || search_terms_match(probing->filter, &story->whole);
     return OK;
 }
 
-static enum familiarity probe(struct report *report, const struct search_plan *plan)
+/* Only messages that also match `filter` count, unless that is NULL. */
+static enum familiarity find_any(struct report *report, const struct search_plan *plan,
+                                 const struct search_terms *filter)
 {
+    struct probing probing = {.filter = filter};
     struct message_finder finder = {.store = report->store,
                                     .reach = report->reach,
                                     .plan = plan,
                                     .end_at_ms = report->end_at_ms,
-                                    .context = &finder,
+                                    .context = &probing,
                                     .visit = visit_any};
+    probing.finder = &finder;
     while (!failed(report->status) && !message_finder_is_spent(&finder)) {
         size_t found_count = 0;
         report->status = message_finder_step(&finder, PROBE_STEP_COUNT, &found_count);
@@ -139,6 +149,55 @@ static enum familiarity probe(struct report *report, const struct search_plan *p
         }
     }
     return FAMILIARITY_UNKNOWN;
+}
+
+/* The domain of a sender's address that the terms ask for; empty if there is none. */
+static struct slice find_sender_domain(const struct search_terms *terms)
+{
+    struct slice address = {0};
+    for (size_t i = 0; i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        for (size_t j = 0; !term->excludes && j < term->count; j++) {
+            const struct search_choice *choice = &term->choices[j];
+            const bool is_sender =
+                choice->kind == RECORD_KEY_SENDER && search_choice_is_key(choice);
+            address = is_sender ? choice->text : address;
+        }
+    }
+    return record_address_domain(address);
+}
+
+/* Until an upgrade has ended, the index lacks the address behind a BATV tag. So read its domain's
+ * tagged mail. */
+static enum familiarity find_under_tags(struct report *report, const struct search_plan *plan)
+{
+    const struct slice domain = find_sender_domain(&plan->terms);
+    if (domain.size == 0 || store_key_level(report->store) >= RECORD_LINKS_LEVEL) {
+        return FAMILIARITY_NEW;
+    }
+    /* With the "@" before it. */
+    struct search_choice senders = {RECORD_KEY_SENDER,
+                                    {(const char *)domain.data - 1, domain.size + 1}};
+    struct search_choice tags[SENDER_BATV_FORM_COUNT];
+    for (size_t i = 0; i < SENDER_BATV_FORM_COUNT; i++) {
+        tags[i] = (struct search_choice){RECORD_KEY_SENDER, sender_batv_prefix(i)};
+    }
+    struct search_plan tagged = {
+        .terms = {.items = {{.choices = &senders, .count = 1},
+                            {.choices = tags, .count = SENDER_BATV_FORM_COUNT}},
+                  .count = 2},
+        .period = plan->period};
+    struct arena arena = {0};
+    report->status = search_plan_branch(&tagged, &arena);
+    const enum familiarity found = find_any(report, &tagged, &plan->terms);
+    arena_release(&arena);
+    return found;
+}
+
+static enum familiarity probe(struct report *report, const struct search_plan *plan)
+{
+    const enum familiarity found = find_any(report, plan, NULL);
+    return found == FAMILIARITY_NEW ? find_under_tags(report, plan) : found;
 }
 
 /* The answer is not about the probe's period, so what was deleted of that is no gap in it. */

@@ -19,7 +19,7 @@ from collections.abc import Callable
 from typing import Any
 
 from answers import csv_cells
-from installation import PASSING, Cluster, Installation, World, check, wait_for
+from installation import PASSING, Cloud, Cluster, Installation, World, check, wait_for
 
 JUNE = datetime.datetime(2025, 6, 3, 10, tzinfo=datetime.timezone.utc).timestamp()
 DAY = 86400
@@ -676,15 +676,23 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     result_of_another_recipient, rejected_recipient_counts_once)
 
 
-def wrapped_links_while_held(world: World, previous: str) -> None:
-    """At the level of the previous release no record has the keys of a link's target."""
+def wrappers_and_tags_while_held(world: World, previous: str) -> None:
+    """At the level of the previous release no record has the keys of a link's target, or of an untagged sender."""
     link = "https://login.pay.test/sso"
+    cloud = Cloud(world)
     current, world.build = world.build, previous
-    cluster = Cluster(world, 1)
+    cluster = Cluster(world, 1, cloud)
     cluster.form()
     node, log = cluster.nodes[0], pathlib.Path(world.directory, "wrapped.log")
     wait_for("the previous release has its level", lambda: node.status()["level"] == 3, 30, PASSING)
-    log.write_text("".join(f"{line}\n" for line in at(
+    tags = {"al": "prvs=0123abcdef=", "bo": "msprvs1=19aBcD=", "cy": "btv1==8a1b2c3d4e5=="}
+    reported = dict(enumerate([*tags, "stranger"], 20))
+    partners = [line for mid, (name, tag) in enumerate(tags.items(), 10) for line in at(
+        -10 * DAY, *arrives(mid, "Hello", ANN, sender=f"{tag}{name}@signed.test"), *leaves(mid))]
+    partners += [line for mid, name in reported.items() for line in at(
+        0, *arrives(mid, f"Bill {mid}", ANN, sender=f"{name}@signed.test"), f"MID {mid} Message-ID '<{mid}@mail.test>'",
+        *leaves(mid))]
+    log.write_text("".join(f"{line}\n" for line in partners + at(
         0, *arrives(1, "Pay", ANN), f"MID 1 URL https://secure-web.cisco.com/1aBc/{urllib.parse.quote(link, '')} has "
         "reputation 0.0 matched Condition: URL Reputation Rule", *leaves(1))))
     subprocess.run([world.program("muster-feed"), "--socket", node.socket, "--serial", "held", log],
@@ -703,7 +711,7 @@ def wrapped_links_while_held(world: World, previous: str) -> None:
         count = node.call("report.count", search)
         answers = [count, node.call("records.search", search), node.call("report.affected", {"search": search})]
         return count["count"], {one["freshness"].get("reindexing", False) for one in answers} | {
-            has_note("sender", search=search)}
+            has_note("recipient", search=search)}
 
     def top(kind: str, **more: Row) -> Row:
         return node.call("report.top", {"kind": kind, "from_ms": 1, "until_ms": round(JUNE + DAY) * 1000, **more})
@@ -711,14 +719,29 @@ def wrapped_links_while_held(world: World, previous: str) -> None:
     def has_note(kind: str, **more: Row) -> bool:
         return top(kind, **more)["freshness"].get("reindexing", False)
 
+    def source(mid: int) -> str:
+        return f"Message-ID: <{mid}@mail.test>\nFrom: {reported[mid]}@signed.test\nSubject: Bill {mid}\n\nPay.\n"
+
+    def check_senders() -> None:
+        for mid, name in reported.items():
+            features = json.loads(node.muster("-o", "json", "triage", "-", secret=source(mid)))["features"]
+            told = [(one["why"], one["earlier_messages"]) for one in features if one["kind"] == "sender"]
+            check(told == [("familiar", 1) if name in tags else ("new", 0)], f"the triage calls {name} {told}")
+
     restart(MUSTER_HOLD_LEVEL="1")
-    wait_for("a plain search has no note", lambda: ask("from:mia") == (1, {False}), 30, PASSING)
+    wait_for("a plain search has no note", lambda: ask("subject:Pay") == (1, {False}), 30, PASSING)
     for text in (link, "domain:pay.test", "exact_domain:login.pay.test", "ip:192.0.2.99"):
         check(ask(text) == (0, {True}), f"{text} at the held level: {ask(text)}")
-    check(not has_note("sender") and has_note("url"), "only the top list of links has a note")
+    check(ask("from:al@signed.test") == (1, {True}), "a sender's tagged mail is missing, with a note")
+    check(not has_note("recipient") and has_note("sender") and has_note("url"), "only senders and links have a note")
     check(top("url").get("exact", False), "the links as they were logged are ranked exactly, as by 0.3.0")
+    check_senders()
+    refusal = node.muster("triage", "-", "--contain", "--check", secret=source(20), expect=3)
+    check("hold_level" in refusal, f"the refusal does not name the hold: {refusal}")
     restart()
     wait_for("the link is found without a note", lambda: ask(link) == (1, {False}) and not has_note("url"), 60, PASSING)
+    check(ask("from:al@signed.test") == (2, {False}), "a sender's tagged mail is found")
+    check_senders()
 
 
 def main() -> None:
@@ -731,7 +754,7 @@ def main() -> None:
             situation(Gateway(site, situation.__name__))
     if options.previous:
         with World("situations") as world:
-            wrapped_links_while_held(world, options.previous)
+            wrappers_and_tags_while_held(world, options.previous)
 
 
 if __name__ == "__main__":

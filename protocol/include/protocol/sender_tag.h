@@ -20,6 +20,11 @@ bool sender_is_tagged(struct slice address);
 /* The sender's own address, which BATV has signed. */
 struct slice sender_strip_batv(struct slice address);
 
+#define SENDER_BATV_FORM_COUNT 3
+
+/* How the addresses of a BATV form begin, such as "prvs=". */
+struct slice sender_batv_prefix(size_t form);
+
 /* What stays the same under BATV and SRS tags. */
 struct slice sender_strip_tag(struct slice address);
 
