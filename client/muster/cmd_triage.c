@@ -126,16 +126,18 @@ static struct slice verdict_of(struct cli *cli, const struct rpc_triage_feature 
                                              {"shared", "also in other mail of a known sender"},
                                              {"footer", "a page of a known sender's site"},
                                              {"weak", "says too little alone"},
-                                             {"unknown", "not counted in time"},
+                                             {"unknown", "its past could not be counted"},
                                              {0}};
     char messages[OUTPUT_TEXT_SIZE];
     char requests[OUTPUT_TEXT_SIZE];
     struct slice why = word(reasons, feature->why);
     if (slice_equal(feature->why, slice_of("familiar"))) {
-        why = record_text(cli, "familiar: %s%s earlier messages, %s requests",
+        why = record_text(cli, "familiar: %s%s earlier message%s, %s request%s",
                           feature->at_least ? "at least " : "",
                           output_count(feature->earlier_messages, messages),
-                          output_count(feature->earlier_requests, requests));
+                          feature->earlier_messages == 1 ? "" : "s",
+                          output_count(feature->earlier_requests, requests),
+                          feature->earlier_requests == 1 ? "" : "s");
     }
     const char *choice = feature->used ? "switched on; " : "switched off; ";
     return record_text(cli, "%s%.*s", feature->switched ? choice : "", SLICE_ARG(why));
@@ -295,10 +297,12 @@ static int contain(struct cli *cli, const struct rpc_triage *triage)
                       "are indexed."));
     }
     if (triage->limited) {
-        return cli_explain_status(
-            cli, fail(STATUS_REFUSED,
-                      "the wave is not known in full, so nothing was done\n"
-                      "Use fewer features, or give its search to `muster case contain`."));
+        return cli_explain_status(cli, fail(STATUS_REFUSED,
+                                            "the wave is not known in full, so nothing was done\n"
+                                            "%s, or give a search to `muster case contain`.",
+                                            triage->freshness.missing.until_ms != 0
+                                                ? "Try again when the archive answers"
+                                                : "Use fewer features"));
     }
     (void)fputs(cli->json ? "" : "\n", stdout);
     return cmd_contain(cli, &triage->search, triage->message.sender, triage->message.subject,

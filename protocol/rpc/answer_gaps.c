@@ -79,7 +79,10 @@ bool answer_gap_text(const struct answer_gaps *gaps, enum answer_gap gap,
     switch (gap) {
     case GAP_LIMIT:
         return say(gaps->is_limited,
-                   "the search finds too much; narrow it, or choose a shorter period", out);
+                   gaps->freshness.missing.until_ms != 0
+                       ? "the search could not be finished"
+                       : "the search finds too much; narrow it, or choose a shorter period",
+                   out);
     case GAP_UNNAMED:
         (void)snprintf(out, ANSWER_GAP_TEXT_SIZE,
                        "the addresses of at least %llu %s are not stored, so no list has them",

@@ -212,6 +212,12 @@ bool archive_reach_repeat(struct archive_reach *reach, struct daemon *daemon)
     return true;
 }
 
+bool archive_reach_has_failed(const struct archive_reach *reach, enum archive_scope scope,
+                              uint64_t since_ms)
+{
+    return reach != NULL && failed(reach->status) && since_ms < reach->complete_from_ms[scope];
+}
+
 uint64_t archive_reach_cut_ms(const struct archive_reach *reach, enum archive_scope scope)
 {
     return reach == NULL || failed(reach->status) || reach->complete_from_ms[scope] == 0

@@ -116,6 +116,10 @@ void archive_reach_end(struct archive_reach *reach);
 /* 0 if the cluster answers for all times. */
 uint64_t archive_reach_cut_ms(const struct archive_reach *reach, enum archive_scope scope);
 
+/* Whether the archive has failed, and the cluster lacks records from this time on. */
+bool archive_reach_has_failed(const struct archive_reach *reach, enum archive_scope scope,
+                              uint64_t since_ms);
+
 /* Note that the answer is about this period; 0 is no bound. It adds to `deleted`. */
 void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, uint64_t since_ms,
                          uint64_t until_ms);

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "protocol/link.h"
 #include "protocol/sender_tag.h"
+#include "search/search_archive.h"
 
 /* Records of one step of a probe. Nearly always the first one answers. */
 #define PROBE_STEP_COUNT 8
@@ -209,7 +210,9 @@ enum familiarity affected_probe(struct report *report, const struct search_plan 
     const struct rpc_deleted deleted = report->reach->deleted;
     const enum familiarity found = probe(report, plan);
     report->reach->deleted = deleted;
-    return found;
+    const bool is_partial =
+        archive_reach_has_failed(report->reach, search_archive_scope(plan), plan->period.from_ms);
+    return found == FAMILIARITY_NEW && is_partial ? FAMILIARITY_UNKNOWN : found;
 }
 
 enum familiarity affected_probe_choices(struct report *report, struct search_choice *choices,

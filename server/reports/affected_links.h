@@ -73,7 +73,7 @@ struct period affected_memory_before(uint64_t at_ms);
 bool affected_walk(struct report *report, const struct search_plan *plan,
                    struct message_finder *finder);
 
-/* Whether the plan finds anything. FAMILIARITY_UNKNOWN if the time ran out. */
+/* Whether the plan finds anything. FAMILIARITY_UNKNOWN if the time ran out, or the archive failed. */
 enum familiarity affected_probe(struct report *report, const struct search_plan *plan);
 
 /* The same for any one of the choices. */

@@ -6,6 +6,7 @@
 #include "wave_blocks.h"
 
 #include "affected_links.h"
+#include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/sender_tag.h"
 #include "search_count.h"
@@ -171,7 +172,8 @@ static uint64_t count_earlier(struct report *report, struct search_choice choice
         }
     }
     arena_release(&arena);
-    return count.is_exact ? count.count : UINT64_MAX;
+    return count.is_exact && !archive_reach_has_failed(report->reach, ARCHIVE_MAIL, 0) ? count.count
+                                                                                       : UINT64_MAX;
 }
 
 static void judge(struct report *report, enum block_kind kind, uint64_t first_ms,
