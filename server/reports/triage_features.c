@@ -379,7 +379,7 @@ static void add_sender(struct triage_features *features, struct slice address)
     struct candidate sender = candidate_of(features->report, FEATURE_SENDER, address);
     struct candidate domain =
         candidate_of(features->report, FEATURE_SENDER_DOMAIN, after(address, '@'));
-    /* No search finds an address under its earlier SRS or VERP tags. */
+    /* No search finds an address that has a tag under its earlier tags. */
     if (sender_is_tagged(address)) {
         sender.earlier = domain.earlier;
     }
@@ -587,8 +587,11 @@ void triage_features_find(struct triage_features *features)
     struct report *report = features->report;
     const struct message_record *record = features->record;
     const struct rpc_reported_mail *mail = features->mail;
-    const struct slice sender =
-        address_of(report, sender_strip_batv(record->sender), sender_strip_batv(mail->sender));
+    /* Until an upgrade has ended, a search finds a sender only with its tag. */
+    const struct slice sender = store_key_level(report->store) < RECORD_LINKS_LEVEL
+                                    ? address_of(report, record->sender, mail->sender)
+                                    : address_of(report, sender_strip_batv(record->sender),
+                                                 sender_strip_batv(mail->sender));
     const struct slice from = address_of(report, record->from, mail->from);
     report->end_at_ms -= PEOPLE_MS;
     features->is_cut |= record->cut;

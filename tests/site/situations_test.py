@@ -686,7 +686,7 @@ def wrappers_and_tags_while_held(world: World, previous: str) -> None:
     node, log = cluster.nodes[0], pathlib.Path(world.directory, "wrapped.log")
     wait_for("the previous release has its level", lambda: node.status()["level"] == 3, 30, PASSING)
     tags = {"al": "prvs=0123abcdef=", "bo": "msprvs1=19aBcD=", "cy": "btv1==8a1b2c3d4e5=="}
-    reported = dict(enumerate([*tags, "stranger"], 20))
+    reported = dict(enumerate([*tags, "stranger", "prvs=0124fedcba=bo"], 20))
     partners = [line for mid, (name, tag) in enumerate(tags.items(), 10) for line in at(
         -10 * DAY, *arrives(mid, "Hello", ANN, sender=f"{tag}{name}@signed.test"), *leaves(mid))]
     partners += [line for mid, name in reported.items() for line in at(
@@ -724,9 +724,10 @@ def wrappers_and_tags_while_held(world: World, previous: str) -> None:
 
     def check_senders() -> None:
         for mid, name in reported.items():
-            features = json.loads(node.muster("-o", "json", "triage", "-", secret=source(mid)))["features"]
-            told = [(one["why"], one["earlier_messages"]) for one in features if one["kind"] == "sender"]
-            check(told == [("familiar", 1) if name in tags else ("new", 0)], f"the triage calls {name} {told}")
+            told = json.loads(node.muster("-o", "json", "triage", "-", secret=source(mid)))
+            sender, is_known = told["features"][0], name != "stranger"
+            check((sender["why"], sender["earlier_messages"] > 0, told["messages"])
+                  == ("familiar" if is_known else "new", is_known, 1), f"the triage of {name}'s mail: {told}")
 
     restart(MUSTER_HOLD_LEVEL="1")
     wait_for("a plain search has no note", lambda: ask("subject:Pay") == (1, {False}), 30, PASSING)
