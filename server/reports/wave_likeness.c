@@ -70,18 +70,19 @@ static bool may_ignore_tags(const struct wave_reading *reading, const struct sea
     return !has_plain;
 }
 
+/* If the reported mail has forged an address, mail with that address in its envelope may be real.
+ * So it must have the reported mail's envelope sender, whatever its From header says. */
 static bool has_named_sender(const struct search_terms *search, struct codec_list observables,
-                             const struct wave_member *member, bool ignores_tags)
+                             const struct candidate *one, struct slice reported_sender)
 {
-    const struct slice sender = member->message.sender;
-    if (is_named(search, observables, sender)) {
-        return true;
+    const struct slice logged = one->member->message.sender;
+    const struct slice sender = one->traits[TRAIT_SENDER];
+    const bool is_named_as_logged = is_named(search, observables, logged);
+    if (!is_named_as_logged && !is_named(search, observables, sender_strip_batv(logged))) {
+        return is_named(search, observables, one->member->from);
     }
-    /* Signed mail has that address in its From header, too. */
-    if (is_named(search, observables, sender_strip_batv(sender))) {
-        return ignores_tags;
-    }
-    return is_named(search, observables, member->from);
+    return reported_sender.size > 0 ? slice_equal(sender, reported_sender)
+                                    : is_named_as_logged || is_named(search, observables, sender);
 }
 
 /* The form in which senders are compared. */
@@ -330,17 +331,17 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         report->status = fail(STATUS_NO_MEMORY, "read a wave");
         return;
     }
+    sender = normalise_sender(report, slice_cut(sender, WAVE_TEXT_SIZE_MAX), ignores_tags);
     for (size_t i = 0; i < count; i++) {
         struct wave_member *member = &reading->members[i];
         all[i] = (struct candidate){
             .member = member,
             .traits = {normalise_sender(report, member->message.sender, ignores_tags),
-                       member->message.subject},
-            .is_named = has_named_sender(search, observables, member, ignores_tags)};
+                       member->message.subject}};
+        all[i].is_named = has_named_sender(search, observables, &all[i], sender);
     }
     count_shared(all, count, TRAIT_SENDER);
     count_shared(all, count, TRAIT_SUBJECT);
-    sender = normalise_sender(report, slice_cut(sender, WAVE_TEXT_SIZE_MAX), ignores_tags);
     const struct candidate *model =
         find_model(all, count, sender, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
     for (size_t i = 0; i < count; i++) {

@@ -351,6 +351,22 @@ class Test:
                     | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 7953, 8003, 8103),
                                     "guessed"))
 
+    def forged_from(self) -> None:
+        """The real owner of a new From address has held mail, too. A delivery to somebody else logs its header."""
+        for first, envelope, tag in ((8700, "bounce-1-ned=corp.example", "prvs=0123abcdef="), (8710, "x", "")):
+            real, crook = f"ann@real{first}.example", f"{envelope}@bulk{first}.example"
+            wave = dict(enumerate([(crook, "Fee"), (crook, "Last call"), (tag + real, "Minutes")], first))
+            end = ("MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
+                   f"Message done DCID {{mid}} MID {{mid}} to RID [1] [('from', '{real}')]\n{HELD}")
+            self.feed("MX2", "".join(lines(mid, "ned", end, sender, f"https://{mid}.example/", subject)
+                                     for mid, (sender, subject) in wave.items()))
+            self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                        for mid, (sender, subject) in wave.items()])
+            source = f"Message-ID: <{first}@mail.example>\nFrom: {real}\nSubject: Fee\n\nPay.\n"
+            out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
+            check_equal(crook, {one["mid"] - first: one["state"] for one in json.loads(out)["plan"]["copies"]},
+                        {0: "found", 1: "found", 2: "guessed"})
+
     def click_before_the_mail(self) -> None:
         """The proxy's clock is behind, and it has logged nothing since."""
         self.feed("MX1", lines(80, "pam", DELIVERED, "a@soon.example", "https://soon.example/"), START_S + 320)
@@ -636,7 +652,7 @@ def main() -> None:
         test = Test(world)
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers, test.reported_sender,
-                     test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
+                     test.forged_from, test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
                      test.spam_in_another_zone, test.outgoing_sender, test.one_name,
                      test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,
                      test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):
