@@ -1,5 +1,5 @@
 /*
- * What `muster doctor` sees of this host beside its node: whether notices can be mailed.
+ * What `muster doctor` sees of this host beside its node: its services, and whether notices can be mailed.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -7,8 +7,10 @@
 #include <unistd.h>
 
 #include "doctor.h"
+#include "setup_unit.h"
 
 #define NOTIFY_PATH "/etc/muster/notify.conf"
+#define SYSTEMCTL_NOT_ACTIVE 3
 
 static bool has_recipients(void)
 {
@@ -41,13 +43,12 @@ static const char *find_sendmail(void)
     return NULL;
 }
 
-void doctor_look_at_host(struct doctor *doctor)
+static void look_at_notices(struct doctor *doctor)
 {
-    if (doctor->cli->connect.address != NULL || !has_recipients()) {
+    if (!has_recipients()) {
         return;
     }
     const char *sendmail = find_sendmail();
-    doctor->group = "host";
     if (sendmail != NULL) {
         doctor_add(doctor, "notices", DOCTOR_OK, "ok",
                    doctor_text(doctor, "mailed through %s", sendmail), slice_of(""));
@@ -57,4 +58,39 @@ void doctor_look_at_host(struct doctor *doctor)
                slice_of("they cannot be mailed: this host has no sendmail"),
                slice_of("Install a mail server, such as Exim or Postfix, and try it with `muster "
                         "notify send test --mail ADDRESS`."));
+}
+
+static int ask_systemd(const char *question, const char *unit)
+{
+    char said[SETUP_OUTPUT_SIZE];
+    return setup_unit_spawn((const char *[]){"systemctl", question, unit, NULL}, said);
+}
+
+static void look_at_services(struct doctor *doctor)
+{
+    static const char *const units[] = {SETUP_SYSLOG_UNIT, SETUP_PAGE_UNIT, SETUP_NOTICES_UNIT,
+                                        SETUP_BACKUP_UNIT};
+    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
+        if (ask_systemd("is-enabled", units[i]) == 0 &&
+            ask_systemd("is-active", units[i]) == SYSTEMCTL_NOT_ACTIVE) {
+            doctor_add(doctor, "service", DOCTOR_WARNING, "stopped",
+                       doctor_text(doctor, "%s is enabled, but is not running", units[i]),
+                       doctor_text(doctor, "See `journalctl -u %s`, then run `systemctl start %s`.",
+                                   units[i], units[i]));
+        }
+    }
+    if (setup_is_syslog_outdated(doctor->cli)) {
+        doctor_add(doctor, "syslog", DOCTOR_WARNING, "outdated",
+                   slice_of("its gateways, time zones or ports were changed on another host"),
+                   slice_of("Run `muster setup` on this host."));
+    }
+}
+
+void doctor_look_at_host(struct doctor *doctor)
+{
+    if (doctor->cli->connect.address == NULL && access(SETUP_FOLDER, F_OK) == 0) {
+        doctor->group = "host";
+        look_at_services(doctor);
+        look_at_notices(doctor);
+    }
 }

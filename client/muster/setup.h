@@ -112,6 +112,9 @@ setup_step setup_admin;
 
 /* ---- setup_services.c ---- */
 
+/* Whether setup wrote this host's file for syslog, and the cluster's answers have changed since. */
+bool setup_is_syslog_outdated(struct cli *cli);
+
 setup_step setup_syslog;
 setup_step setup_page;
 setup_step setup_notices;

@@ -78,6 +78,35 @@ static int check_zones(const struct setup *setup, struct slice gateways)
     return 0;
 }
 
+/* The first host with this serial number; empty if there is none. */
+static struct slice find_host(struct slice gateways, struct slice serial)
+{
+    struct slice item;
+    struct slice host;
+    while (setup_next_item(&gateways, &item)) {
+        if (scan_until(&item, "=", &host) && slice_equal(item, serial)) {
+            return host;
+        }
+    }
+    return (struct slice){0};
+}
+
+/* Not an error, since a gateway may have two names. */
+static void warn_of_shared_serials(struct slice gateways)
+{
+    struct slice serial;
+    struct slice host;
+    while (setup_next_item(&gateways, &serial) && scan_until(&serial, "=", &host)) {
+        const struct slice other = find_host(gateways, serial);
+        if (other.size > 0) {
+            (void)fprintf(stderr,
+                          "Warning: %.*s and %.*s have the same serial number. Unless they are one "
+                          "gateway, correct it: their messages could replace each other.\n",
+                          SLICE_ARG(host), SLICE_ARG(other));
+        }
+    }
+}
+
 int setup_store_answers(struct setup *setup)
 {
     const struct rpc_setup *stored = &setup->cluster.stored;
@@ -86,6 +115,10 @@ int setup_store_answers(struct setup *setup)
     int exit_code = setup_shared(setup, &wanted);
     if (exit_code == 0) {
         exit_code = check_zones(setup, wanted.gateways);
+    }
+    if (exit_code == 0 && (setup->is_plan || setup->is_blind) &&
+        cli_has(setup->cli, CLI_SETUP_GATEWAY)) {
+        warn_of_shared_serials(wanted.gateways);
     }
     if (exit_code != 0 ||
         (slice_equal(wanted.syslog, stored->syslog) &&
@@ -285,6 +318,11 @@ int setup_admin(struct setup *setup)
             fail(STATUS_REFUSED,
                  "the user %s exists, and is not an administrator\nGive --admin another name.",
                  cli->values[CLI_SETUP_ADMIN]));
+    }
+    if (user != NULL && (setup->is_plan || setup->is_blind) && cli_has(cli, CLI_PASSWORD_FILE)) {
+        (void)fprintf(stderr,
+                      "Note: %s exists, and keeps the password; see `muster user password`.\n",
+                      cli->values[CLI_SETUP_ADMIN]);
     }
     if (!needs_admin(setup) ||
         !setup_will(setup, "add the administrator %s", cli->values[CLI_SETUP_ADMIN])) {

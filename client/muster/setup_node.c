@@ -251,15 +251,29 @@ static bool is_appliance(struct setup *setup)
            setup_file_value(setup, file.text, "serial") != NULL;
 }
 
+/* Only a node that runs with its final configuration can ask the cluster. */
+static int check_join(struct setup *setup, bool is_node_ready)
+{
+    if (!is_node_ready) {
+        (void)printf("    The token and the network are NOT checked yet. The join checks them\n"
+                     "    first, and a refusal leaves the token usable.\n");
+        return 0;
+    }
+    struct cli call = setup_begin_call(setup, "cluster join", NULL);
+    call.values[CLI_CHECK] = "";
+    return setup_end_call(&call, cmd_join(&call, secret_slice(&setup->token)));
+}
+
 static int join(struct setup *setup)
 {
+    const bool is_node_ready = setup->change_count == 0 && stands(setup, "standalone");
     if (!setup_will(setup, "join the cluster at %s, as %s%s",
                     output_safe(&setup->cli->arena, slice_of(setup->token_address)),
                     is_appliance(setup) ? "an appliance.\n    You confirm that it is not "
                                           "registered with the cloud on its own."
                                         : "a server (an appliance needs --serial)",
                     join_warning(setup))) {
-        return 0;
+        return cli_has(setup->cli, CLI_CHECK) ? check_join(setup, is_node_ready) : 0;
     }
     struct cli call = setup_begin_call(setup, "cluster join", NULL);
     const int exit_code = setup_end_call(&call, cmd_join(&call, secret_slice(&setup->token)));

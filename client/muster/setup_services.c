@@ -13,6 +13,7 @@
 #include "setup_unit.h"
 #include "try_programs.h"
 
+#define SYSLOG_PATH SETUP_FOLDER "/syslog-mail.conf"
 #define SYSLOG_DEFAULT "tcp:514"
 #define PAGE_DEFAULT "8443"
 #define PAGE_PATIENCE_MS 30000U
@@ -56,14 +57,59 @@ static int check_with_feed(struct setup *setup, const char *options)
     return setup_unit_spawn(argv, said) == CLI_EXIT_USAGE ? cli_usage(setup->cli, "%s", said) : 0;
 }
 
+static const char *syslog_ports(const struct rpc_setup *answers)
+{
+    return answers->syslog.size > 0 ? answers->syslog.data : SYSLOG_DEFAULT;
+}
+
+static const char *gateway_options(struct setup *setup, const struct rpc_setup *answers)
+{
+    return setup_text(setup, "%s%s", repeat(setup, "--timezone", answers->timezone),
+                      repeat(setup, "--serial", answers->gateways));
+}
+
+/* The text of its file; NULL if no syslog is to be received. */
+static const char *compose_syslog(struct setup *setup, const struct rpc_setup *answers)
+{
+    if (is_off(answers->syslog) || answers->syslog.size + answers->gateways.size == 0) {
+        return NULL;
+    }
+    const char *listen = repeat(setup, "--listen", slice_of(syslog_ports(answers)));
+    return setup_text(setup, "OPTIONS=%s%s\n", listen + 1, gateway_options(setup, answers));
+}
+
+bool setup_is_syslog_outdated(struct cli *cli)
+{
+    struct setup setup = {.cli = cli};
+    struct rpc_setup_view view = {0};
+    struct rpc_setup wanted;
+    struct connection_error error;
+    struct setup_file file;
+    if (failed(setup_file_read(&setup, SYSLOG_PATH, &file)) || file.origin != SETUP_OURS) {
+        return false;
+    }
+    /* There may be no leader to wait for. */
+    const bool was_stale = cli->stale;
+    cli->stale = true;
+    const struct status status =
+        cli_try(cli, RPC_SETUP_SHOW, &(struct rpc_empty){0}, &view, &error);
+    cli->stale = was_stale;
+    if (failed(status)) {
+        return false;
+    }
+    setup.cluster.stored = view.setup;
+    const char *text = setup_shared(&setup, &wanted) == 0 ? compose_syslog(&setup, &wanted) : NULL;
+    return text != NULL && strcmp(text, file.text) != 0;
+}
+
 int setup_syslog(struct setup *setup)
 {
     const struct cli *cli = setup->cli;
     const struct rpc_setup *stored = &setup->cluster.stored;
     struct rpc_setup wanted;
     struct setup_unit unit = {
-        .name = "muster-syslog@mail",
-        .path = SETUP_FOLDER "/syslog-mail.conf",
+        .name = SETUP_SYSLOG_UNIT,
+        .path = SYSLOG_PATH,
         .former = slice_of(setup_text(setup, "%.*s,%.*s,%.*s", SLICE_ARG(stored->syslog),
                                       SLICE_ARG(stored->gateways), SLICE_ARG(stored->timezone))),
         .is_asked = cli_has(cli, CLI_SETUP_SYSLOG) || cli_has(cli, CLI_SETUP_GATEWAY) ||
@@ -73,15 +119,12 @@ int setup_syslog(struct setup *setup)
     if (exit_code != 0) {
         return exit_code;
     }
-    if (is_off(wanted.syslog) || wanted.syslog.size + wanted.gateways.size == 0) {
+    unit.text = compose_syslog(setup, &wanted);
+    if (unit.text == NULL) {
         return setup_unit_withdraw(setup, &unit);
     }
-    const char *options = setup_text(setup, "%s%s", repeat(setup, "--timezone", wanted.timezone),
-                                     repeat(setup, "--serial", wanted.gateways));
-    unit.ports = wanted.syslog.size > 0 ? wanted.syslog.data : SYSLOG_DEFAULT;
-    unit.text = setup_text(setup, "OPTIONS=%s%s\n",
-                           repeat(setup, "--listen", slice_of(unit.ports)) + 1, options);
-    exit_code = check_with_feed(setup, options);
+    unit.ports = syslog_ports(&wanted);
+    exit_code = check_with_feed(setup, gateway_options(setup, &wanted));
     return exit_code != 0 ? exit_code : setup_unit_provide(setup, &unit);
 }
 
@@ -115,7 +158,7 @@ static struct status await_page(struct setup *setup, const char *path)
     const uint64_t deadline_ms = clock_monotonic_ms() + PAGE_PATIENCE_MS;
     while (!setup->is_plan && !setup_address_answers(own, colon + 1)) {
         if (clock_monotonic_ms() > deadline_ms ||
-            failed(setup_unit_control(setup, "is-active", "muster-web"))) {
+            failed(setup_unit_control(setup, "is-active", SETUP_PAGE_UNIT))) {
             return fail(STATUS_UNREACHABLE, "the page does not answer\nSee `journalctl -u "
                                             "muster-web`, then run setup again.");
         }
@@ -133,7 +176,7 @@ int setup_page(struct setup *setup)
     struct rpc_setup wanted;
     struct setup_file file;
     struct setup_unit unit = {
-        .name = "muster-web",
+        .name = SETUP_PAGE_UNIT,
         .path = SETUP_FOLDER "/web.conf",
         .is_asked = cli_has(cli, CLI_SETUP_PAGE) || cli_has(cli, CLI_SETUP_CERTIFICATE),
     };
@@ -162,7 +205,7 @@ int setup_page(struct setup *setup)
 int setup_notices(struct setup *setup)
 {
     struct rpc_setup wanted;
-    struct setup_unit unit = {.name = "muster-notify",
+    struct setup_unit unit = {.name = SETUP_NOTICES_UNIT,
                               .path = SETUP_FOLDER "/notify.conf",
                               .former = setup->cluster.stored.notify,
                               .is_asked = cli_has(setup->cli, CLI_SETUP_NOTIFY)};
@@ -177,7 +220,7 @@ int setup_notices(struct setup *setup)
 int setup_backup(struct setup *setup)
 {
     const int exit_code =
-        setup_unit_provide(setup, &(struct setup_unit){.name = "muster-snapshot.timer"});
+        setup_unit_provide(setup, &(struct setup_unit){.name = SETUP_BACKUP_UNIT});
     const struct rpc_cluster_status *status = &setup->cluster.status;
     const bool is_recorded = status->level == 0 || status->level >= SETUP_LEVEL;
     if (exit_code != 0 || !is_recorded || status->backup.saved_at_ms != 0 ||

@@ -11,6 +11,11 @@
 
 #include "setup.h"
 
+#define SETUP_SYSLOG_UNIT "muster-syslog@mail"
+#define SETUP_PAGE_UNIT "muster-web"
+#define SETUP_NOTICES_UNIT "muster-notify"
+#define SETUP_BACKUP_UNIT "muster-snapshot.timer"
+
 struct setup_unit {
     const char *name;
     /* Its configuration; NULL if it has none. */

@@ -52,7 +52,8 @@ static const struct refusal_row {
                              "finish is removed automatically."},
     [REFUSAL_NAME_EXISTS] = {"name_exists", "This name or key is already in use.",
                              "Choose another one. A node's name is the option `name` in its "
-                             "configuration."},
+                             "configuration. To replace a lost node, first remove it: muster "
+                             "cluster remove NODE --force."},
     [REFUSAL_SERIAL_EXISTS] =
         {"serial_exists", "The cluster already has a member with this serial number.",
          "If that node is permanently lost, remove it: muster cluster remove NODE --force."},

@@ -45,6 +45,11 @@ def ask(host: Host, command: str) -> dict:
     return json.loads(host.run(f"muster {command} -o json --timeout 60 2>/dev/null"))
 
 
+def host_problems(host: Host) -> list[str]:
+    findings = json.loads(host.attempt("muster doctor -o json").stdout)["findings"]
+    return [one["code"] for one in findings if one["subject"] in ("service", "syslog")]
+
+
 def token_of(host: Host) -> str:
     return ask(host, "cluster token create")["token"]
 
@@ -135,6 +140,7 @@ def changes(first: Host, second: Host) -> None:
     contains(first.run("muster setup --gateway esa3=SERIAL-3 --gateway esa2= --yes"), "- restart muster-syslog@mail")
     wanted = SYSLOG.replace("esa2=SERIAL-2", "esa3=SERIAL-3")
     check_equal("syslog", lines_of(first, "syslog-mail.conf"), [wanted])
+    check_equal("hosts that lack the change", [host_problems(host) for host in (first, second)], [[], ["outdated"]])
     second.run("echo 'log_level = debug' >>/etc/muster/musterd.conf; echo '# mine' >>/etc/muster/syslog-mail.conf; "
                "echo MAIL_TO=me@example.com >/root/notify.conf; ln -sf ../../root/notify.conf /etc/muster/notify.conf")
     before = picture_of(second)
@@ -150,6 +156,11 @@ def changes(first: Host, second: Host) -> None:
     check_equal("no offer", first.run("muster records search from nobody@example.org"), "No matching records.\n")
     contains(first.run("muster records search to postmaster", expect=USAGE), "to:ann")
     contains(first.run("muster setup --page 7670 --yes", expect=REFUSED), "cannot listen on tcp:7670")
+    check_ready(first)
+    contains(first.run("muster setup --gateway esa4=SERIAL-1 --check"), "esa1 and esa4 have the same serial")
+    first.run("systemctl stop muster-web; systemctl stop muster-snapshot.timer")
+    check_equal("stopped services", host_problems(first), ["stopped"] * 2)
+    contains(first.run("muster setup --admin ann --password-file - --yes", PASSWORD), "keeps the password")
     check_ready(first)
 
 
@@ -282,7 +293,7 @@ def main() -> None:
         interrupted(first)
         zones(first)
         contains(second.run("muster setup --join - --check --keep-mail 7", token_of(first)),
-                 "keep mail records for 7 days, in the whole cluster")
+                 "keep mail records for 7 days, in the whole cluster", "NOT checked")
         joins(first, second, "muster setup --join - --yes")
         contains(third.run("muster setup --join - --yes --host 127.0.0.1", token_of(first), expect=REFUSED),
                  "at 127.0.0.1, add --host")
@@ -290,8 +301,11 @@ def main() -> None:
         wait_for("three voters", lambda: ask(first, "status")["can_lose"] == 1)
         changes(first, second)
         third.switch_off()
-        contains(spare.run("muster setup --join - --yes", token_of(first), expect=REFUSED), "[name_exists]")
+        contains(spare.run("muster setup --join - --yes", token_of(first), expect=REFUSED), "[name_exists]",
+                 "muster cluster remove")
         first.run("muster cluster remove mx3 --force --yes --timeout 60")
+        contains(spare.run("muster setup --join - --check", revoked_token_of(first), expect=REFUSED), "[token_revoked]")
+        contains(spare.run("muster setup --join - --check", token_of(first)), "this node can join")
         joins(first, spare, "umask 077; cat >/run/token; muster setup --join /run/token --yes")
         send_message(spare.address, "esa1", 1, "first@example.org")
         check_equal("found", find_on_page(f"{spare.address}:8443", "ann", PASSWORD, "first@example.org"),

@@ -30,7 +30,7 @@ run() {
 }
 
 case $verb in
-is-active) is_active; exit ;;
+is-active) is_active || exit 3; exit ;;
 is-enabled) [ -e "$state.enabled" ]; exit ;;
 esac
 if [ -e /run/interrupt ] && ! grep -qsx "$verb $name" /run/interrupt; then
@@ -41,6 +41,7 @@ fi
 case $verb:$name:$(values Type) in
 enable:*) touch "$state.enabled" ;;
 disable:*) rm -f "$state.enabled" ;;
+stop:*.timer:) rm -f "$state.pid" ;;
 stop:*)
     ! is_active || kill "$(cat "$state.pid")"
     while is_active; do sleep 0.02; done
