@@ -159,7 +159,7 @@ def stream_to(address):
 
 
 def tls_to(address, certificate=None):
-    context = ssl.create_default_context()
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     if certificate:

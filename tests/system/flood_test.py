@@ -71,7 +71,7 @@ def open_idle(cluster):
 
 
 def shake_hands(stream):
-    context = ssl.create_default_context()
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     return context.wrap_socket(stream)

@@ -29,22 +29,29 @@ def digest_of(path: pathlib.Path) -> str:
     return hashlib.sha256(path.read_bytes()).hexdigest()
 
 
-def inputs_of(compilation: Compilation) -> list[str]:
+def scan(compilations: list[Compilation]) -> dict[str, list[str]]:
+    """The files that each object is made of. It lacks those whose sources cannot be preprocessed."""
+    database = json.dumps([{**one, "command": f"{one['command']} -O0 -w"} for one in compilations])
+    rules = subprocess.run(["clang-scan-deps-14", "-j", "1", "-compilation-database", "/dev/stdin"], input=database,
+                           capture_output=True, text=True, check=False).stdout.replace("\\\n", " ").splitlines()
+    split = (shlex.split(rule) if "\\" in rule else rule.split() for rule in rules)  # shlex is slow.
+    return {words[0].removesuffix(":"): words[1:] for words in split if words}
+
+
+def inputs_of(compilation: Compilation, scanned: dict[str, list[str]]) -> list[str]:
     words = shlex.split(compilation["command"])
     output = words.index("-o")
+    paths = scanned[words[output + 1]]
     del words[output:output + 2]
-    rule = subprocess.run([*words, "-O0", "-M", "-w"], cwd=compilation["directory"], capture_output=True, text=True,
-                          check=True).stdout
-    rule = rule.replace("\\\n", " ")
-    paths = (shlex.split(rule) if "\\" in rule else rule.split())[1:]  # shlex is slow.
     return [*words, *(f"{path} {digest_of(pathlib.Path(compilation['directory'], path))}" for path in paths)]
 
 
-def mark_of(compilations: list[Compilation], settings: str, root: str) -> pathlib.Path | None:
+def mark_of(compilations: list[Compilation], scanned: dict[str, list[str]], settings: str,
+            root: str) -> pathlib.Path | None:
     """The same in each checkout. None if the inputs are not known."""
     try:
-        inputs = "\n".join(line for one in compilations for line in inputs_of(one)).replace(root, "")
-    except (OSError, ValueError, subprocess.CalledProcessError):
+        inputs = "\n".join(line for one in compilations for line in inputs_of(one, scanned)).replace(root, "")
+    except (OSError, ValueError, KeyError):
         return None
     return CACHE / hashlib.sha256((settings + inputs).encode()).hexdigest() if inputs else None
 
@@ -53,9 +60,11 @@ def main(root: str, build: str, *files: str) -> bool:
     config = pathlib.Path(root, ".clang-tidy")
     settings = f"{subprocess.check_output(['clang-tidy', '--version'], text=True)} {OPTIONS} {digest_of(config)}"
     compilations = json.loads(pathlib.Path(build, "compile_commands.json").read_bytes())
+    paths = [os.path.abspath(file) for file in files]
+    scanned = scan([one for one in compilations if one["file"] in paths])
     passes = True
-    for file in map(os.path.abspath, files):
-        mark = mark_of([one for one in compilations if one["file"] == file], settings, root)
+    for file in paths:
+        mark = mark_of([one for one in compilations if one["file"] == file], scanned, settings, root)
         if mark and os.path.exists(mark):
             continue
         if subprocess.call(["clang-tidy", "-p", build, f"--config-file={config}", *OPTIONS, file]) != 0:
