@@ -96,6 +96,7 @@ int setup_look_at_host(struct setup *setup); /* Fills `node` and `host`. */
 bool setup_is_joining(const struct setup *setup);
 bool setup_has_cluster(const struct setup *setup);
 bool setup_has_data(void);
+bool setup_wrote_config(struct setup *setup);
 setup_step setup_node;
 setup_step setup_membership;
 
@@ -112,7 +113,7 @@ setup_step setup_admin;
 
 /* ---- setup_services.c ---- */
 
-/* Whether setup wrote this host's file for syslog, and the cluster's answers have changed since. */
+/* Whether setup manages this host's syslog, and the cluster's answers have changed since it ran. */
 bool setup_is_syslog_outdated(struct cli *cli);
 
 setup_step setup_syslog;

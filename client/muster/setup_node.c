@@ -37,6 +37,12 @@ bool setup_has_data(void)
     return access(DATA_PATH, F_OK) == 0;
 }
 
+bool setup_wrote_config(struct setup *setup)
+{
+    struct setup_file file;
+    return !failed(setup_file_read(setup, CONFIG_PATH, &file)) && file.origin == SETUP_OURS;
+}
+
 bool setup_is_joining(const struct setup *setup)
 {
     return setup->token.size > 0 &&
@@ -52,8 +58,14 @@ static void check_membership(struct setup *setup)
     struct rpc_discarded discarded = {0};
     struct rpc_joined checked;
     struct connection_error error;
-    if (setup->token.size > 0 && !setup_is_joining(setup) && setup->node.leader.size == 0 &&
-        !cli_has(setup->cli, CLI_CHECK)) {
+    const bool is_in_doubt =
+        setup->token.size > 0 && !setup_is_joining(setup) && setup->node.leader.size == 0;
+    if (is_in_doubt && cli_has(setup->cli, CLI_CHECK)) {
+        (void)fputs(
+            "Warning: this node has no leader, and the token is NOT checked. If the cluster "
+            "went on without this node, setup will delete the node's copy and join again.\n",
+            stderr);
+    } else if (is_in_doubt) {
         /* Not an error: a member may repeat its setup with the token that it has used. */
         if (failed(cmd_join_check_member(setup->cli, reset.token, &checked, &error))) {
             error.message[strcspn(error.message, "\n")] = '\0';

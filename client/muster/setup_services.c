@@ -85,7 +85,8 @@ bool setup_is_syslog_outdated(struct cli *cli)
     struct rpc_setup wanted;
     struct connection_error error;
     struct setup_file file;
-    if (failed(setup_file_read(&setup, SYSLOG_PATH, &file)) || file.origin != SETUP_OURS) {
+    if (failed(setup_file_read(&setup, SYSLOG_PATH, &file)) || file.origin == SETUP_FOREIGN ||
+        (file.origin == SETUP_MISSING && !setup_wrote_config(&setup))) {
         return false;
     }
     /* There may be no leader to wait for. */
@@ -94,12 +95,14 @@ bool setup_is_syslog_outdated(struct cli *cli)
     const struct status status =
         cli_try(cli, RPC_SETUP_SHOW, &(struct rpc_empty){0}, &view, &error);
     cli->stale = was_stale;
-    if (failed(status)) {
+    setup.cluster.stored = view.setup;
+    /* A node that has left its cluster, or waits for a restore, has no answers. */
+    if (failed(status) || view.setup.syslog.size + view.setup.gateways.size == 0 ||
+        setup_shared(&setup, &wanted) != 0) {
         return false;
     }
-    setup.cluster.stored = view.setup;
-    const char *text = setup_shared(&setup, &wanted) == 0 ? compose_syslog(&setup, &wanted) : NULL;
-    return text != NULL && strcmp(text, file.text) != 0;
+    const char *text = compose_syslog(&setup, &wanted);
+    return strcmp(text != NULL ? text : "", file.text) != 0;
 }
 
 int setup_syslog(struct setup *setup)

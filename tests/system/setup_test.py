@@ -140,7 +140,7 @@ def changes(first: Host, second: Host) -> None:
     contains(first.run("muster setup --gateway esa3=SERIAL-3 --gateway esa2= --yes"), "- restart muster-syslog@mail")
     wanted = SYSLOG.replace("esa2=SERIAL-2", "esa3=SERIAL-3")
     check_equal("syslog", lines_of(first, "syslog-mail.conf"), [wanted])
-    check_equal("hosts that lack the change", [host_problems(host) for host in (first, second)], [[], ["outdated"]])
+    wait_for("one host lacks the change", lambda: (host_problems(first), host_problems(second)) == ([], ["outdated"]))
     second.run("echo 'log_level = debug' >>/etc/muster/musterd.conf; echo '# mine' >>/etc/muster/syslog-mail.conf; "
                "echo MAIL_TO=me@example.com >/root/notify.conf; ln -sf ../../root/notify.conf /etc/muster/notify.conf")
     before = picture_of(second)
@@ -161,6 +161,11 @@ def changes(first: Host, second: Host) -> None:
     first.run("systemctl stop muster-web; systemctl stop muster-snapshot.timer")
     check_equal("stopped services", host_problems(first), ["stopped"] * 2)
     contains(first.run("muster setup --admin ann --password-file - --yes", PASSWORD), "keeps the password")
+    first.run("muster setup --syslog off --yes")
+    wait_for("the other host still listens", lambda: host_problems(second) == ["outdated"])
+    second.run("muster setup --syslog tcp:514 --yes")
+    wait_for("this host does not listen yet", lambda: host_problems(first) == ["outdated"])
+    first.run("muster setup --yes")
     check_ready(first)
 
 
@@ -230,7 +235,7 @@ def restored_copy(host: Host, second: Host, third: Host, copy: Host) -> None:
     wait_for("no leader", lambda: not leader())
     contains(host.attempt("muster setup --join - --yes --timeout 1", revoked).stderr, "cannot join again")
     contains(stays("cluster join --token-file - --yes", REFUSED, revoked), "[token_revoked]")
-    host.attempt("muster setup --join - --check --timeout 1", token)
+    contains(host.attempt("muster setup --join - --check --timeout 1", token).stderr, "NOT checked", "delete the node")
     check_equal("after a check without a leader", ask(host, "node status")["standing"], "member")
     second.run("systemctl start musterd")
     wait_for("a leader", leader)
