@@ -71,9 +71,10 @@ static bool may_ignore_tags(const struct wave_reading *reading, const struct sea
 }
 
 /* If the reported mail has forged an address, mail with that address in its envelope may be real.
- * So it must have the reported mail's envelope sender, whatever its From header says. */
+ * So it must have the reported mail's envelope sender, whatever its From header says.
+ * That is NULL without a reported mail. */
 static bool has_named_sender(const struct search_terms *search, struct codec_list observables,
-                             const struct candidate *one, struct slice reported_sender)
+                             const struct candidate *one, const struct slice *reported_sender)
 {
     const struct slice logged = one->member->message.sender;
     const struct slice sender = one->traits[TRAIT_SENDER];
@@ -81,8 +82,8 @@ static bool has_named_sender(const struct search_terms *search, struct codec_lis
     if (!is_named_as_logged && !is_named(search, observables, sender_strip_batv(logged))) {
         return is_named(search, observables, one->member->from);
     }
-    return reported_sender.size > 0 ? slice_equal(sender, reported_sender)
-                                    : is_named_as_logged || is_named(search, observables, sender);
+    return reported_sender != NULL ? slice_equal(sender, *reported_sender)
+                                   : is_named_as_logged || is_named(search, observables, sender);
 }
 
 /* The form in which senders are compared. */
@@ -324,6 +325,7 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
                         struct slice subject, struct codec_list observables)
 {
     const size_t count = reading->member_count;
+    const bool is_reported = sender.size > 0 || subject.size > 0;
     const bool is_by_subject = subject.size > 0 && asks_for_subject(search);
     const bool ignores_tags = may_ignore_tags(reading, search, sender, observables);
     struct candidate *all = arena_alloc(&report->arena, count, sizeof *all);
@@ -332,13 +334,14 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         return;
     }
     sender = normalise_sender(report, slice_cut(sender, WAVE_TEXT_SIZE_MAX), ignores_tags);
+    const struct slice *reported_sender = is_reported ? &sender : NULL;
     for (size_t i = 0; i < count; i++) {
         struct wave_member *member = &reading->members[i];
         all[i] = (struct candidate){
             .member = member,
             .traits = {normalise_sender(report, member->message.sender, ignores_tags),
                        member->message.subject}};
-        all[i].is_named = has_named_sender(search, observables, &all[i], sender);
+        all[i].is_named = has_named_sender(search, observables, &all[i], reported_sender);
     }
     count_shared(all, count, TRAIT_SENDER);
     count_shared(all, count, TRAIT_SUBJECT);
@@ -346,8 +349,10 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         find_model(all, count, sender, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
     for (size_t i = 0; i < count; i++) {
         all[i].member->is_unlike = model == NULL || !resembles(&all[i], model);
+        /* With another envelope and subject, it may be from the real owner of a forged address. */
+        all[i].is_named &= !is_reported || !all[i].member->is_unlike;
     }
-    if (model != NULL && (sender.size > 0 || subject.size > 0)) {
+    if (model != NULL && is_reported) {
         const bool is_bait_known =
             mark_by_content(report, all, count, model, search) &&
             !has_unsearched_content(report, all, count, model, search, observables);

@@ -10,8 +10,8 @@
  * mail has, too. So a message needs them all, and the subject. If there is none, or the logs or the search
  * may lack one, it also needs the sender.
  *
- * Mail of a named sender or From address is never unlike, unless the search asks for a subject's words, or
- * the reported mail may have forged that sender.
+ * Mail of a named sender or From address is never unlike, unless the search asks for a subject's words.
+ * But the reported mail may have forged the address, so such mail must share its sender or subject.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

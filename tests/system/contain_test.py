@@ -353,9 +353,11 @@ class Test:
 
     def forged_from(self) -> None:
         """The real owner of a new From address has held mail, too. A delivery to somebody else logs its header."""
-        for first, envelope, tag in ((8700, "bounce-1-ned=corp.example", "prvs=0123abcdef="), (8710, "x", "")):
-            real, crook = f"ann@real{first}.example", f"{envelope}@bulk{first}.example"
-            wave = dict(enumerate([(crook, "Fee"), (crook, "Last call"), (tag + real, "Minutes")], first))
+        for first, crook, tag in ((8700, "bounce-1-ned=corp.example@bulk.example", "prvs=0123abcdef="),
+                                  (8710, "x@8710.example", ""), (8720, "x@8720.example", "bounce-"), (8730, "", "")):
+            real = f"ann@real{first}.example"
+            wave = dict(enumerate([(crook, "Fee"), (crook, "Last call" if crook else "Fee"), (tag + real, "Minutes")],
+                                  first))
             end = ("MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
                    f"Message done DCID {{mid}} MID {{mid}} to RID [1] [('from', '{real}')]\n{HELD}")
             self.feed("MX2", "".join(lines(mid, "ned", end, sender, f"https://{mid}.example/", subject)
