@@ -347,7 +347,10 @@ static int answer(struct cli *cli, struct rpc_triage_query *query)
     if (contains) {
         return contain(cli, &triage);
     }
-    return triage.found ? 0 : CLI_EXIT_ERROR;
+    if (triage.found) {
+        return 0;
+    }
+    return triage.freshness.missing.until_ms != 0 ? CLI_EXIT_UNREACHABLE : CLI_EXIT_ERROR;
 }
 
 static int run_triage(struct cli *cli)

@@ -89,6 +89,7 @@ def check_triage_while_away(site: Installation, archive: Archive, clock: Clock) 
         check((told_code, told["features"][0]["why"], told["messages"]) == (code, why, 1), f"{told_code}: {told}")
     said = site.node.muster("triage", "-", "--contain", "--check", secret=source, expect=3)
     check("when the archive answers" in said and "finds too much" not in said, said)
+    site.node.muster("triage", "-", secret="Message-ID: <2@x.example>\nFrom: x@x.example\nSubject: Old\n\n", expect=4)
 
 
 def check_away_for_a_page(site: Installation, archive: Archive) -> None:

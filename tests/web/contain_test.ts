@@ -33,16 +33,21 @@ async function openPlan(page: Page, name = 'Contain the wave') {
 
 const sent = (method: string) => stage.calls(method).map(one => one.id ?? (one.observable as { value: string }).value);
 
-test('contain: it is not offered for a triage made while an upgrade is indexing', async () => {
-  await stage.visit(HELD, async page => {
-    const { status } = stage.mock.world;
-    status.freshness = { ...status.freshness, reindexing: true };
-    await dropFile(page, reportedMail(stage.mock.world));
-    await page.getByText(/^Found by its Message-ID/).waitFor();
-    await page.getByText(/has not indexed all older records/).waitFor();
-    assert.equal(await page.getByRole('button', { name: 'Contain the wave' }).count(), 0);
+for (const [when, gap, note] of [
+  ['an upgrade is indexing', { reindexing: true }, /has not indexed all older records/],
+  ['the archive is away', { missing: { until: '2026-01-01T00:00:00Z', reason: 'down' } }, /lists are incomplete/],
+] as const) {
+  test(`contain: it is not offered for a triage made while ${when}`, async () => {
+    await stage.visit(HELD, async page => {
+      const { status } = stage.mock.world;
+      status.freshness = { ...status.freshness, ...gap };
+      await dropFile(page, reportedMail(stage.mock.world));
+      await page.getByText(/^Found by its Message-ID/).waitFor();
+      await page.getByText(note).waitFor();
+      assert.equal(await page.getByRole('button', { name: 'Contain the wave' }).count(), 0);
+    });
   });
-});
+}
 
 for (const { name: by, press } of hands) {
   test(`contain: one confirmation makes the case and acts, and the report tells of it, by ${by}`, async () => {

@@ -109,6 +109,7 @@ export function triage(world: World, { mails, use = [], ignore = [], since, afte
     ...answer,
     found: true,
     freshness: world.status.freshness,
+    limited: Boolean(world.status.freshness?.missing),
     identified_by: mail.message_id ? 'message_id' : 'subject',
     message: member(own),
     search: { key: 'query', value: used.map(one => one.query).join(' or '), since: from, until: null },

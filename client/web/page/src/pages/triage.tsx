@@ -243,7 +243,7 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
         <span class="sp" />
         <ChooseMail />
         {isCurrent && triage?.found && <Button onPress={save}>{t('export_csv')}</Button>}
-        {isCurrent && triage?.found && triage.search?.value && !triage.freshness?.reindexing && (
+        {isCurrent && triage?.found && triage.search?.value && !triage.limited && !triage.freshness?.reindexing && (
           <Contain
             search={triage.search.value}
             since={triage.search.since}
