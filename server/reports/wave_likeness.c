@@ -149,15 +149,27 @@ static bool is_better(const struct candidate *one, const struct candidate *best)
     return one->shared_count > best->shared_count;
 }
 
+/* Whether mail with this subject came from "<>". A reported mail without a sender is then that. */
+static bool has_null_sender(const struct candidate *all, size_t count, struct slice subject)
+{
+    bool found = false;
+    for (size_t i = 0; i < count && !found; i++) {
+        found =
+            all[i].traits[TRAIT_SENDER].size == 0 && shares(all[i].traits[TRAIT_SUBJECT], subject);
+    }
+    return found;
+}
+
 /* NULL if there is none. */
 static const struct candidate *find_model(const struct candidate *all, size_t count,
                                           struct slice sender, struct slice subject)
 {
     const struct candidate *best = NULL;
     size_t like_count = 0;
+    const bool is_sender_known = sender.size > 0 || has_null_sender(all, count, subject);
     for (size_t i = 0; i < count; i++) {
         if ((subject.size == 0 || slice_equal(all[i].traits[TRAIT_SUBJECT], subject)) &&
-            (sender.size == 0 || slice_equal(all[i].traits[TRAIT_SENDER], sender)) &&
+            (!is_sender_known || slice_equal(all[i].traits[TRAIT_SENDER], sender)) &&
             (best == NULL || is_better(&all[i], best))) {
             best = &all[i];
         }
@@ -320,6 +332,22 @@ static bool mark_by_content(struct report *report, const struct candidate *all, 
     return has_bait && !has_unlogged;
 }
 
+static void compare_with_reported(struct report *report, struct candidate *all, size_t count,
+                                  const struct candidate *model, const struct search_terms *search,
+                                  struct codec_list observables)
+{
+    const bool is_bait_known =
+        mark_by_content(report, all, count, model, search) &&
+        !has_unsearched_content(report, all, count, model, search, observables);
+    for (size_t i = 0; i < count; i++) {
+        struct candidate *one = &all[i];
+        /* Otherwise it may be from the real owner of a forged From address. */
+        one->is_named &= !one->member->is_unlike ||
+                         shares(one->traits[TRAIT_SENDER], model->traits[TRAIT_SENDER]);
+        one->member->is_unlike |= !is_copy(one, model, is_bait_known);
+    }
+}
+
 void wave_likeness_mark(struct report *report, struct wave_reading *reading,
                         const struct search_terms *search, struct slice sender,
                         struct slice subject, struct codec_list observables)
@@ -349,16 +377,12 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         find_model(all, count, sender, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
     for (size_t i = 0; i < count; i++) {
         all[i].member->is_unlike = model == NULL || !resembles(&all[i], model);
-        /* With another envelope and subject, it may be from the real owner of a forged address. */
-        all[i].is_named &= !is_reported || !all[i].member->is_unlike;
     }
-    if (model != NULL && is_reported) {
-        const bool is_bait_known =
-            mark_by_content(report, all, count, model, search) &&
-            !has_unsearched_content(report, all, count, model, search, observables);
-        for (size_t i = 0; i < count; i++) {
-            all[i].member->is_unlike |= !is_copy(&all[i], model, is_bait_known);
-        }
+    if (is_reported && model == NULL) {
+        return;
+    }
+    if (is_reported) {
+        compare_with_reported(report, all, count, model, search, observables);
     }
     for (size_t i = 0; i < count && !is_by_subject; i++) {
         all[i].member->is_unlike &= !all[i].is_named;

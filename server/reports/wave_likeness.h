@@ -11,7 +11,8 @@
  * may lack one, it also needs the sender.
  *
  * Mail of a named sender or From address is never unlike, unless the search asks for a subject's words.
- * But the reported mail may have forged the address, so such mail must share its sender or subject.
+ * But the reported mail may have forged the address, so such mail needs its envelope sender, or else its
+ * subject, links and files.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -354,20 +354,22 @@ class Test:
     def forged_from(self) -> None:
         """The real owner of a new From address has held mail, too. A delivery to somebody else logs its header."""
         for first, crook, tag in ((8700, "bounce-1-ned=corp.example@bulk.example", "prvs=0123abcdef="),
-                                  (8710, "x@8710.example", ""), (8720, "x@8720.example", "bounce-"), (8730, "", "")):
+                                  (8710, "x@8710.example", ""), (8720, "x@8720.example", "bounce-"), (8730, "", ""),
+                                  (8740, "", "bounce-")):
             real = f"ann@real{first}.example"
-            wave = dict(enumerate([(crook, "Fee"), (crook, "Last call" if crook else "Fee"), (tag + real, "Minutes")],
-                                  first))
+            wave = dict(enumerate([(crook, "Fee"), (crook, "Last call" if crook else "Fee"), (tag + real, "Minutes"),
+                                   (tag + real, "Fee")], first))
             end = ("MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
                    f"Message done DCID {{mid}} MID {{mid}} to RID [1] [('from', '{real}')]\n{HELD}")
-            self.feed("MX2", "".join(lines(mid, "ned", end, sender, f"https://{mid}.example/", subject)
+            self.feed("MX2", "".join(lines(mid, "ned", end, sender,
+                                           f"https://{first if sender == crook else mid}.example/", subject)
                                      for mid, (sender, subject) in wave.items()))
             self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
                                         for mid, (sender, subject) in wave.items()])
             source = f"Message-ID: <{first}@mail.example>\nFrom: {real}\nSubject: Fee\n\nPay.\n"
             out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
             check_equal(crook, {one["mid"] - first: one["state"] for one in json.loads(out)["plan"]["copies"]},
-                        {0: "found", 1: "found", 2: "guessed"})
+                        {0: "found", 1: "found", 2: "guessed", 3: "guessed"})
 
     def click_before_the_mail(self) -> None:
         """The proxy's clock is behind, and it has logged nothing since."""
