@@ -486,8 +486,10 @@ static void run_job(struct read_job *read)
     if (job->is_plan && !failed(job->report.status)) {
         /* A triage without observables has a familiar sender in its search. */
         const bool is_none_telling = is_told && containing->query.observables.count == 0;
+        const struct wave_reported reported = {.sender = containing->query.sender,
+                                               .subject = containing->query.subject};
         wave_likeness_mark(&job->report, &job->reading, &containing->search.terms,
-                           containing->query.sender, containing->query.subject,
+                           is_told ? &reported : NULL,
                            is_none_telling ? (struct codec_list){0} : containing->observables);
         job->offer = wave_blocks(&job->report, &job->reading, containing->observables);
     }

@@ -57,11 +57,11 @@ static bool is_named(const struct search_terms *search, struct codec_list observ
 /* Mail without a tag may forge a sender whose real mail has one. So tags are ignored only if the
  * reported mail has one; without a reported mail, if no member has a named sender without one. */
 static bool may_ignore_tags(const struct wave_reading *reading, const struct search_terms *search,
-                            struct slice reported_sender, struct codec_list observables)
+                            const struct wave_reported *reported, struct codec_list observables)
 {
     bool has_plain = false;
-    if (reported_sender.size > 0) {
-        return sender_is_tagged(reported_sender);
+    if (reported != NULL) {
+        return sender_is_tagged(reported->sender);
     }
     for (size_t i = 0; i < reading->member_count && !has_plain; i++) {
         const struct slice sender = reading->members[i].message.sender;
@@ -149,32 +149,17 @@ static bool is_better(const struct candidate *one, const struct candidate *best)
     return one->shared_count > best->shared_count;
 }
 
-/* Whether mail with this subject came from "<>". A reported mail without a sender is then that. */
-static bool has_null_sender(const struct candidate *all, size_t count, struct slice subject)
-{
-    bool found = false;
-    for (size_t i = 0; i < count && !found; i++) {
-        found =
-            all[i].traits[TRAIT_SENDER].size == 0 && shares(all[i].traits[TRAIT_SUBJECT], subject);
-    }
-    return found;
-}
-
-/* NULL if there is none. */
-static const struct candidate *find_model(const struct candidate *all, size_t count,
-                                          struct slice sender, struct slice subject)
+/* The model of a wave without a reported mail. NULL if there is none. */
+static const struct candidate *find_main_part(struct candidate *all, size_t count)
 {
     const struct candidate *best = NULL;
     size_t like_count = 0;
-    const bool is_sender_known = sender.size > 0 || has_null_sender(all, count, subject);
+    count_shared(all, count, TRAIT_SENDER);
+    count_shared(all, count, TRAIT_SUBJECT);
     for (size_t i = 0; i < count; i++) {
-        if ((subject.size == 0 || slice_equal(all[i].traits[TRAIT_SUBJECT], subject)) &&
-            (!is_sender_known || slice_equal(all[i].traits[TRAIT_SENDER], sender)) &&
-            (best == NULL || is_better(&all[i], best))) {
-            best = &all[i];
-        }
+        best = best == NULL || is_better(&all[i], best) ? &all[i] : best;
     }
-    if (best == NULL || sender.size > 0 || subject.size > 0 || best->is_named) {
+    if (best == NULL || best->is_named) {
         return best;
     }
     for (size_t i = 0; i < count; i++) {
@@ -332,59 +317,70 @@ static bool mark_by_content(struct report *report, const struct candidate *all, 
     return has_bait && !has_unlogged;
 }
 
-static void compare_with_reported(struct report *report, struct candidate *all, size_t count,
+/* If the wave lacks the reported mail, its bait is not known, and all are unlike. */
+static void compare_with_reported(struct report *report, const struct candidate *all, size_t count,
                                   const struct candidate *model, const struct search_terms *search,
                                   struct codec_list observables)
 {
+    const bool is_by_subject = model->traits[TRAIT_SUBJECT].size > 0 && asks_for_subject(search);
+    bool has_model = false;
+    for (size_t i = 0; i < count; i++) {
+        has_model |= equals(&all[i], model);
+        all[i].member->is_unlike = !equals(&all[i], model) && !resembles(&all[i], model);
+    }
     const bool is_bait_known =
         mark_by_content(report, all, count, model, search) &&
         !has_unsearched_content(report, all, count, model, search, observables);
     for (size_t i = 0; i < count; i++) {
-        struct candidate *one = &all[i];
-        /* Otherwise it may be from the real owner of a forged From address. */
-        one->is_named &= !one->member->is_unlike ||
-                         shares(one->traits[TRAIT_SENDER], model->traits[TRAIT_SENDER]);
-        one->member->is_unlike |= !is_copy(one, model, is_bait_known);
+        const struct candidate *one = &all[i];
+        const bool fits = !one->member->is_unlike;
+        /* Other named mail may be from the real owner of a forged From address. */
+        const bool is_of_sender =
+            one->is_named && !is_by_subject &&
+            (fits || shares(one->traits[TRAIT_SENDER], model->traits[TRAIT_SENDER]));
+        const bool is_like = is_of_sender || (fits && is_copy(one, model, is_bait_known));
+        one->member->is_unlike = !has_model || !is_like;
+    }
+}
+
+static void compare_with_main_part(struct candidate *all, size_t count)
+{
+    const struct candidate *model = find_main_part(all, count);
+    for (size_t i = 0; i < count; i++) {
+        all[i].member->is_unlike =
+            !all[i].is_named && (model == NULL || !resembles(&all[i], model));
     }
 }
 
 void wave_likeness_mark(struct report *report, struct wave_reading *reading,
-                        const struct search_terms *search, struct slice sender,
-                        struct slice subject, struct codec_list observables)
+                        const struct search_terms *search, const struct wave_reported *reported,
+                        struct codec_list observables)
 {
     const size_t count = reading->member_count;
-    const bool is_reported = sender.size > 0 || subject.size > 0;
-    const bool is_by_subject = subject.size > 0 && asks_for_subject(search);
-    const bool ignores_tags = may_ignore_tags(reading, search, sender, observables);
+    const bool ignores_tags = may_ignore_tags(reading, search, reported, observables);
+    struct candidate model = {0};
     struct candidate *all = arena_alloc(&report->arena, count, sizeof *all);
     if (all == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "read a wave");
         return;
     }
-    sender = normalise_sender(report, slice_cut(sender, WAVE_TEXT_SIZE_MAX), ignores_tags);
-    const struct slice *reported_sender = is_reported ? &sender : NULL;
+    if (reported != NULL) {
+        model.traits[TRAIT_SENDER] =
+            normalise_sender(report, slice_cut(reported->sender, WAVE_TEXT_SIZE_MAX), ignores_tags);
+        model.traits[TRAIT_SUBJECT] = slice_cut(reported->subject, WAVE_TEXT_SIZE_MAX);
+    }
     for (size_t i = 0; i < count; i++) {
         struct wave_member *member = &reading->members[i];
         all[i] = (struct candidate){
             .member = member,
             .traits = {normalise_sender(report, member->message.sender, ignores_tags),
                        member->message.subject}};
-        all[i].is_named = has_named_sender(search, observables, &all[i], reported_sender);
+        all[i].is_named = has_named_sender(search, observables, &all[i],
+                                           reported != NULL ? &model.traits[TRAIT_SENDER] : NULL);
     }
-    count_shared(all, count, TRAIT_SENDER);
-    count_shared(all, count, TRAIT_SUBJECT);
-    const struct candidate *model =
-        find_model(all, count, sender, slice_cut(subject, WAVE_TEXT_SIZE_MAX));
-    for (size_t i = 0; i < count; i++) {
-        all[i].member->is_unlike = model == NULL || !resembles(&all[i], model);
-    }
-    if (is_reported && model == NULL) {
-        return;
-    }
-    if (is_reported) {
-        compare_with_reported(report, all, count, model, search, observables);
-    }
-    for (size_t i = 0; i < count && !is_by_subject; i++) {
-        all[i].member->is_unlike &= !all[i].is_named;
+    if (reported != NULL) {
+        compare_with_reported(report, all, count, &model, search, observables);
+    } else {
+        compare_with_main_part(all, count);
     }
 }

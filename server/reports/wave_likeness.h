@@ -21,10 +21,16 @@
 
 #include "wave_reading.h"
 
-/* Set `is_unlike` of each member. `sender` and `subject` are the reported mail's, or empty. `observables`
+/* As logged. Both can be empty. */
+struct wave_reported {
+    struct slice sender;
+    struct slice subject;
+};
+
+/* Set `is_unlike` of each member. `reported` is NULL without a reported mail. `observables`
  * is a list of struct observable in their one form. A failure is the report's. */
 void wave_likeness_mark(struct report *report, struct wave_reading *reading,
-                        const struct search_terms *search, struct slice sender,
-                        struct slice subject, struct codec_list observables);
+                        const struct search_terms *search, const struct wave_reported *reported,
+                        struct codec_list observables);
 
 #endif

@@ -200,18 +200,19 @@ class Test:
             return sorted(one["mid"] for one in copies if one["state"] == "guessed")
 
         check_equal("beside the main part", guessed(search), [73])
-        check_equal("beside a reported mail", guessed(search, subject="Your statement"), [70, 71, 72])
+        check_equal("beside a reported mail", guessed(search, sender=mails[73][0], subject="Your statement"), [70, 71, 72])
         check_equal("without a main part", guessed(f"{search} -sender:a@bait.example"), [71, 73])
         check_equal("senders that are named", guessed("sender:b@bait.example or sender:news@bank.example"), [])
-        by_words = "sender:a@bait.example subject:pay"
+        by_words, crook = "sender:a@bait.example subject:pay", mails[70][0]
         for named, expected in (({}, [72]), ({"url": own}, [72]), ({"email": "a@bait.example"}, [72]),
                                 ({"url": bait}, [72])):
             observables = [{"type": kind, "value": value} for kind, value in named.items()]
             check_equal(f"the sender's mail with the subject's words, in a case with {named}",
-                        guessed(by_words, subject="Pay now", observables=observables), expected)
+                        guessed(by_words, sender=crook, subject="Pay now", observables=observables), expected)
             check_equal(f"the same, if no message has the reported subject ({named})",
-                        guessed(by_words, subject="Pay", observables=observables), [70, 72])
-        check_equal("the same, with the link in the search", guessed(f"{by_words} url:{bait}", subject="Pay now"), [72])
+                        guessed(by_words, sender=crook, subject="Pay", observables=observables), [70, 72])
+        check_equal("the same, with the link in the search",
+                    guessed(f"{by_words} url:{bait}", sender=crook, subject="Pay now"), [72])
         contains(self.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE),
                  'from <news@bank.example> with the subject "Your statement":\n  leave   MID 73 ',
                  'from <a@bait.example> with the subject "Pay now":\n  delete  MID 70 ')
@@ -370,6 +371,22 @@ class Test:
             out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
             check_equal(crook, {one["mid"] - first: one["state"] for one in json.loads(out)["plan"]["copies"]},
                         {0: "found", 1: "found", 2: "guessed", 3: "guessed"})
+
+    def no_subject(self) -> None:
+        """Warnings that quote the bait outnumber its copies."""
+        partner = "pat@quiet.example"
+        self.feed("MX2", lines(8799, "old", DELIVERED, partner, "https://quiet.example/", "Hi"), START_S - 2 * 86400)
+        for first, crook in ((8800, partner), (8810, "")):
+            wave = dict(enumerate([(crook, "")] * 2 + [(partner, "Warning")] * 3, first))
+            link = f"https://bait{first}.example/"
+            self.feed("MX2", "".join(lines(mid, "ned", HELD, sender, link, subject)
+                                     for mid, (sender, subject) in wave.items()))
+            self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                        for mid, (sender, subject) in wave.items()])
+            plan = self.node.call("case.plan", {"search": {"key": "url", "value": link}, "sender": crook, "subject": "",
+                                                "observables": [{"type": "url", "value": link}]}, 60)
+            check_equal(f"unlike the mail of <{crook}>", {one["mid"] for one in plan["copies"] if one.get("unlike")},
+                        set(range(first + 2, first + 5)))
 
     def click_before_the_mail(self) -> None:
         """The proxy's clock is behind, and it has logged nothing since."""
@@ -656,7 +673,8 @@ def main() -> None:
         test = Test(world)
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers, test.reported_sender,
-                     test.forged_from, test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
+                     test.forged_from, test.no_subject,
+                     test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
                      test.spam_in_another_zone, test.outgoing_sender, test.one_name,
                      test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,
                      test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):
