@@ -200,7 +200,8 @@ class Test:
             return sorted(one["mid"] for one in copies if one["state"] == "guessed")
 
         check_equal("beside the main part", guessed(search), [73])
-        check_equal("beside a reported mail", guessed(search, sender=mails[73][0], subject="Your statement"), [70, 71, 72])
+        check_equal("beside a reported mail", guessed(search, sender=mails[73][0], subject="Your statement"),
+                    [70, 71, 72])
         check_equal("without a main part", guessed(f"{search} -sender:a@bait.example"), [71, 73])
         check_equal("senders that are named", guessed("sender:b@bait.example or sender:news@bank.example"), [])
         by_words, crook = "sender:a@bait.example subject:pay", mails[70][0]
