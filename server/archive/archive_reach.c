@@ -212,10 +212,15 @@ bool archive_reach_repeat(struct archive_reach *reach, struct daemon *daemon)
     return true;
 }
 
-bool archive_reach_has_failed(const struct archive_reach *reach, enum archive_scope scope,
-                              uint64_t since_ms)
+bool archive_reach_lacks(const struct archive_reach *reach, enum archive_scope scope,
+                         struct period period)
 {
-    return reach != NULL && failed(reach->status) && since_ms < reach->complete_from_ms[scope];
+    if (reach == NULL || period.from_ms >= reach->complete_from_ms[scope]) {
+        return false;
+    }
+    period = period_before(period, reach->complete_from_ms[scope]);
+    return failed(reach->status) ||
+           archive_reach_absent(reach, scope, period.from_ms, period_last_ms(period)).count > 0;
 }
 
 uint64_t archive_reach_cut_ms(const struct archive_reach *reach, enum archive_scope scope)

@@ -116,9 +116,9 @@ void archive_reach_end(struct archive_reach *reach);
 /* 0 if the cluster answers for all times. */
 uint64_t archive_reach_cut_ms(const struct archive_reach *reach, enum archive_scope scope);
 
-/* Whether the archive has failed, and the cluster lacks records from this time on. */
-bool archive_reach_has_failed(const struct archive_reach *reach, enum archive_scope scope,
-                              uint64_t since_ms);
+/* After a read of the period: whether it needed the archive, and that has failed or lost documents of it. */
+bool archive_reach_lacks(const struct archive_reach *reach, enum archive_scope scope,
+                         struct period period);
 
 /* Note that the answer is about this period; 0 is no bound. It adds to `deleted`. */
 void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, uint64_t since_ms,

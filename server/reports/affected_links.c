@@ -211,8 +211,22 @@ enum familiarity affected_probe(struct report *report, const struct search_plan 
     const enum familiarity found = probe(report, plan);
     report->reach->deleted = deleted;
     const bool is_partial =
-        archive_reach_has_failed(report->reach, search_archive_scope(plan), plan->period.from_ms);
+        archive_reach_lacks(report->reach, search_archive_scope(plan), plan->period);
     return found == FAMILIARITY_NEW && is_partial ? FAMILIARITY_UNKNOWN : found;
+}
+
+struct search_count affected_count_earlier(struct report *report, const struct search_plan *plan,
+                                           uint64_t reading_ms)
+{
+    struct search_count count = search_count(report, plan, reading_ms);
+    const enum familiarity tagged =
+        failed(report->status) ? FAMILIARITY_UNKNOWN : find_under_tags(report, plan);
+    if (count.count == 0 && tagged == FAMILIARITY_KNOWN) {
+        count.count = 1;
+    }
+    count.is_exact = count.is_exact && tagged == FAMILIARITY_NEW &&
+                     !archive_reach_lacks(report->reach, search_archive_scope(plan), plan->period);
+    return count;
 }
 
 enum familiarity affected_probe_choices(struct report *report, struct search_choice *choices,
@@ -229,7 +243,7 @@ enum familiarity affected_probe_choices(struct report *report, struct search_cho
     return found;
 }
 
-bool affected_is_senders_page(struct report *report, struct slice url, struct period memory)
+struct search_choice affected_sender_of_site(struct slice url)
 {
     static const char front[] = "www.";
     struct search_choice domain = {RECORD_KEY_SENDER_DOMAIN, record_url_host(url)};
@@ -237,6 +251,12 @@ bool affected_is_senders_page(struct report *report, struct slice url, struct pe
         domain.text = (struct slice){(const char *)domain.text.data + strlen(front),
                                      domain.text.size - strlen(front)};
     }
+    return domain;
+}
+
+bool affected_is_senders_page(struct report *report, struct slice url, struct period memory)
+{
+    struct search_choice domain = affected_sender_of_site(url);
     return search_choice_is_key(&domain) &&
            affected_probe_choices(report, &domain, 1, memory) == FAMILIARITY_KNOWN;
 }

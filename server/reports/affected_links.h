@@ -10,6 +10,7 @@
 #include "protocol/affected.h"
 #include "report.h"
 #include "search/message_finder.h"
+#include "search_count.h"
 
 /* Of each set. */
 #define AFFECTED_LINKS_MAX 2000
@@ -35,8 +36,8 @@ struct affected_link {
     uint64_t first_ms;
     enum familiarity familiarity;
     uint64_t requests;
-    /* Of a URL: its host is new, or some message has it without a link to a new host. */
-    bool stands_alone;
+    /* It is not probed again, even if its familiarity is unknown. */
+    bool is_probed;
 };
 
 /* Begins as zero. It lies in the report's arena. */
@@ -73,15 +74,21 @@ struct period affected_memory_before(uint64_t at_ms);
 bool affected_walk(struct report *report, const struct search_plan *plan,
                    struct message_finder *finder);
 
-/* Whether the plan finds anything. FAMILIARITY_UNKNOWN if the time ran out, or the archive failed. */
+/* Whether the plan finds anything. FAMILIARITY_UNKNOWN if the time ran out, or the archive may lack it. */
 enum familiarity affected_probe(struct report *report, const struct search_plan *plan);
 
 /* The same for any one of the choices. */
 enum familiarity affected_probe_choices(struct report *report, struct search_choice *choices,
                                         size_t count, struct period period);
 
-/* Whether the link leads to the site of somebody whose mail came in this time: www.example.com, or
- * example.com, after mail from example.com. Beside a new host, such a link is taken for a footer. */
+/* As search_count(), but not exact if it misses what a probe would find, or the archive may lack some. */
+struct search_count affected_count_earlier(struct report *report, const struct search_plan *plan,
+                                           uint64_t reading_ms);
+
+/* Finds the mail of the site's owner: from example.com, for a link to that or to www.example.com. */
+struct search_choice affected_sender_of_site(struct slice url);
+
+/* Whether such mail came in this time. Beside a new host, the link is then taken for a footer. */
 bool affected_is_senders_page(struct report *report, struct slice url, struct period memory);
 
 /* Whether it is a link of the warnings that Microsoft 365 puts into a mail, and that replies quote. */

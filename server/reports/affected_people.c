@@ -26,6 +26,17 @@
 /* The first walk leaves this much of the report's time to the others. */
 #define LINKS_MS 1500
 
+/* The archive has this long to tell which links are familiar. The walks do not lose that time. */
+#define ARCHIVE_PROBES_MS 3000
+
+/* A link in a message. Those of one message follow each other. */
+struct mention {
+    uint64_t message_number;
+    /* NULL if its host stands for it, or there was no space. */
+    const struct affected_link *url;
+    struct affected_link *host;
+};
+
 struct gathering {
     struct report *report;
     const struct search_plan *plan;
@@ -35,6 +46,11 @@ struct gathering {
     struct affected_tally tally;
     struct affected_links urls;
     struct affected_links hosts;
+    /* Of struct mention. */
+    struct buffer mentions;
+    uint64_t message_count;
+    /* Spent of ARCHIVE_PROBES_MS. */
+    uint64_t probed_ms;
     /* Of a wave: where replies would go, and the time of its first message. */
     struct affected_links addresses;
     uint64_t first_ms;
@@ -77,28 +93,111 @@ static struct period memory_of(const struct gathering *gathering, const struct a
                : affected_memory_before(before(link->first_ms, AFFECTED_LEAD_MS));
 }
 
-/* What cannot be judged in time is taken as telling, so that no click is hidden. */
-static bool tells(struct gathering *gathering, struct affected_link *link,
-                  struct search_choice choice)
+static enum familiarity probe_cluster(struct report *report, struct search_choice choice,
+                                      struct period memory)
 {
-    if (link->familiarity == FAMILIARITY_UNKNOWN) {
-        struct report *report = gathering->report;
-        struct archive_reach *reach = report->reach;
-        const struct period memory = memory_of(gathering, link);
-        /* A search of recent mail must not come to depend on the archive. */
-        report->reach = gathering->wave != NULL ? reach : NULL;
-        const bool is_footer = choice.kind == RECORD_KEY_URL && !link->stands_alone &&
-                               affected_is_senders_page(report, link->value, memory);
-        link->familiarity =
-            is_footer ? FAMILIARITY_KNOWN : affected_probe_choices(report, &choice, 1, memory);
-        report->reach = reach;
+    struct archive_reach *reach = report->reach;
+    report->reach = NULL;
+    const enum familiarity found = affected_probe_choices(report, &choice, 1, memory);
+    report->reach = reach;
+    return found;
+}
+
+/* A slow archive must not keep the walks from the clicks that the cluster has. */
+static enum familiarity probe(struct gathering *gathering, struct search_choice choice,
+                              struct period memory)
+{
+    struct report *report = gathering->report;
+    const bool may_wait = memory.from_ms < archive_reach_cut_ms(report->reach, ARCHIVE_ALL);
+    if (may_wait && gathering->probed_ms >= ARCHIVE_PROBES_MS) {
+        const bool is_known = probe_cluster(report, choice, memory) == FAMILIARITY_KNOWN;
+        gathering->is_complete = gathering->is_complete && is_known;
+        return is_known ? FAMILIARITY_KNOWN : FAMILIARITY_UNKNOWN;
     }
-    return link->familiarity == FAMILIARITY_NEW || link->familiarity == FAMILIARITY_UNKNOWN;
+    const uint64_t began_ms = clock_monotonic_ms();
+    const enum familiarity found = affected_probe_choices(report, &choice, 1, memory);
+    const uint64_t spent_ms = may_wait ? clock_monotonic_ms() - began_ms : 0;
+    gathering->probed_ms += spent_ms;
+    gathering->finder.end_at_ms += spent_ms;
+    report->end_at_ms += spent_ms;
+    return found;
+}
+
+/* What cannot be judged is taken as telling, so that no click is hidden. */
+static bool tells(enum familiarity familiarity)
+{
+    return familiarity == FAMILIARITY_NEW || familiarity == FAMILIARITY_UNKNOWN;
+}
+
+/* The host of a link, or the domain above it that the wave has. NULL if there is no space. */
+static struct affected_link *add_host(struct gathering *gathering, struct slice url, uint64_t at_ms)
+{
+    const struct slice name = record_url_host(url);
+    const size_t given_count = gathering->wave != NULL ? gathering->wave->hosts.count : 0;
+    struct affected_link *host = affected_links_find_host(&gathering->hosts, given_count, name);
+    if (host != NULL && host->familiarity != FAMILIARITY_KNOWN) {
+        return host;
+    }
+    return affected_links_add(&gathering->hosts, gathering->report, affected_host_choice(name).kind,
+                              name, at_ms);
+}
+
+/* Takes NULL. */
+static enum familiarity judge_host(struct gathering *gathering, struct affected_link *host)
+{
+    if (host == NULL) {
+        return FAMILIARITY_UNKNOWN;
+    }
+    if (host->familiarity == FAMILIARITY_UNKNOWN && !host->is_probed) {
+        host->is_probed = true;
+        host->familiarity =
+            probe(gathering, affected_host_choice(host->value), memory_of(gathering, host));
+    }
+    return host->familiarity;
+}
+
+static bool is_always_beside_new_host(struct gathering *gathering, const struct affected_link *url)
+{
+    const struct mention *all = (const struct mention *)(const void *)gathering->mentions.data;
+    const size_t count = gathering->mentions.size / sizeof *all;
+    bool stands_alone = false;
+    for (size_t begin = 0, end = 0; begin < count && !stands_alone; begin = end) {
+        for (; end < count && all[end].message_number == all[begin].message_number; end++) {
+            stands_alone |= all[end].url == url;
+        }
+        for (size_t i = begin; i < end && stands_alone; i++) {
+            stands_alone = judge_host(gathering, all[i].host) != FAMILIARITY_NEW;
+        }
+    }
+    return !stands_alone;
+}
+
+static enum familiarity judge_url(struct gathering *gathering, const struct affected_link *url)
+{
+    const struct period memory = memory_of(gathering, url);
+    struct affected_link *host = add_host(gathering, url->value, url->first_ms);
+    const enum familiarity of_host = judge_host(gathering, host);
+    const struct search_choice choice = {RECORD_KEY_URL, url->value};
+    /* There may be a link for each recipient, so the archive is asked only for their host. */
+    if (of_host == FAMILIARITY_NEW && url->first_ms < host->first_ms + AFFECTED_LEAD_MS) {
+        return probe_cluster(gathering->report, choice, memory);
+    }
+    const enum familiarity found = probe(gathering, choice, memory);
+    const struct search_choice sender = affected_sender_of_site(url->value);
+    const bool is_footer = found != FAMILIARITY_KNOWN && of_host == FAMILIARITY_KNOWN &&
+                           search_choice_is_key(&sender) &&
+                           is_always_beside_new_host(gathering, url) &&
+                           probe(gathering, sender, memory) == FAMILIARITY_KNOWN;
+    return is_footer ? FAMILIARITY_KNOWN : found;
 }
 
 static bool url_tells(struct gathering *gathering, struct affected_link *url)
 {
-    return tells(gathering, url, (struct search_choice){RECORD_KEY_URL, url->value});
+    if (url->familiarity == FAMILIARITY_UNKNOWN && !url->is_probed) {
+        url->is_probed = true;
+        url->familiarity = judge_url(gathering, url);
+    }
+    return tells(url->familiarity);
 }
 
 static bool has_telling_url(struct gathering *gathering, struct slice host)
@@ -225,85 +324,42 @@ static struct status visit_new_host(void *context, const struct message_story *s
 
 /* ---- Mail ---- */
 
-static struct affected_link *add_host(struct gathering *gathering, struct slice host,
-                                      uint64_t at_ms)
-{
-    return affected_links_add(&gathering->hosts, gathering->report, affected_host_choice(host).kind,
-                              host, at_ms);
-}
-
-/* The host of a link, or the domain above it that the wave has; judged. NULL if there is no space. */
-static const struct affected_link *judge_host(struct gathering *gathering, struct slice url,
-                                              uint64_t at_ms)
-{
-    const struct slice name = record_url_host(url);
-    const size_t given_count = gathering->wave != NULL ? gathering->wave->hosts.count : 0;
-    struct affected_link *host = affected_links_find_host(&gathering->hosts, given_count, name);
-    if (host == NULL || host->familiarity == FAMILIARITY_KNOWN) {
-        host = add_host(gathering, name, at_ms);
-    }
-    if (host != NULL) {
-        (void)tells(gathering, host, affected_host_choice(host->value));
-    }
-    return host;
-}
-
 /* In a wave, a new host stands for all its links, of which there may be one for each recipient.
  * It does not stand for pictures: those count only if they are links. */
-static bool is_covered_by_host(struct gathering *gathering, struct slice url, uint64_t at_ms)
+static bool is_covered_by(struct gathering *gathering, struct affected_link *host, struct slice url)
 {
-    const struct affected_link *host = judge_host(gathering, url, at_ms);
-    return host != NULL && host->familiarity != FAMILIARITY_KNOWN &&
+    return gathering->wave != NULL && host != NULL &&
+           judge_host(gathering, host) != FAMILIARITY_KNOWN &&
            (host->familiarity == FAMILIARITY_IGNORED || !affected_is_picture(url));
 }
 
-static void add_link(struct gathering *gathering, struct slice link, uint64_t at_ms,
-                     bool stands_alone)
+static struct mention add_link(struct gathering *gathering, struct slice link, uint64_t at_ms)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     const struct slice url = affected_link_target(link, buffer);
+    struct mention mention = {.message_number = gathering->message_count};
     if (affected_is_banner(url)) {
-        return;
+        return mention;
     }
-    if (gathering->wave == NULL) {
-        (void)add_host(gathering, record_url_host(url), at_ms);
-    } else if (is_covered_by_host(gathering, url, at_ms)) {
-        return;
+    mention.host = add_host(gathering, url, at_ms);
+    if (!is_covered_by(gathering, mention.host, url)) {
+        mention.url =
+            affected_links_add(&gathering->urls, gathering->report, RECORD_KEY_URL, url, at_ms);
     }
-    struct affected_link *added =
-        affected_links_add(&gathering->urls, gathering->report, RECORD_KEY_URL, url, at_ms);
-    if (added != NULL) {
-        /* A link is no footer beside itself. */
-        const struct affected_link *host = stands_alone ? NULL : judge_host(gathering, url, at_ms);
-        added->stands_alone |= host == NULL || host->familiarity != FAMILIARITY_KNOWN;
-    }
-}
-
-static bool has_new_host(struct gathering *gathering, const struct message_record *record)
-{
-    const struct record_observable *observables = record->observables.items;
-    for (size_t i = 0; i < record->observables.count; i++) {
-        char buffer[RECORD_KEY_SIZE_MAX + 1];
-        if (!slice_equal(observables[i].type, slice_of("url"))) {
-            continue;
-        }
-        const struct slice url = affected_link_target(observables[i].value, buffer);
-        const struct affected_link *host =
-            affected_is_banner(url) ? NULL : judge_host(gathering, url, record->start_ms);
-        if (host != NULL && host->familiarity == FAMILIARITY_NEW) {
-            return true;
-        }
-    }
-    return false;
+    return mention;
 }
 
 static void add_links(struct gathering *gathering, const struct message_record *record)
 {
     const struct record_observable *observables = record->observables.items;
-    const bool stands_alone = !has_new_host(gathering, record);
+    gathering->message_count++;
     for (size_t i = 0; i < record->observables.count; i++) {
-        if (slice_equal(observables[i].type, slice_of("url"))) {
-            add_link(gathering, observables[i].value, record->start_ms, stands_alone);
+        if (!slice_equal(observables[i].type, slice_of("url"))) {
+            continue;
+        }
+        const struct mention mention = add_link(gathering, observables[i].value, record->start_ms);
+        if (!buffer_append(&gathering->mentions, &mention, sizeof mention)) {
+            gathering->report->status = fail(STATUS_NO_MEMORY, "list the affected people");
         }
     }
 }
@@ -581,7 +637,7 @@ static void walk_requests(struct gathering *gathering)
     for (size_t i = 0; i < gathering->hosts.count; i++) {
         struct affected_link *host = &gathering->hosts.items[i];
         const struct search_choice choice = affected_host_choice(host->value);
-        if (is_wave && tells(gathering, host, choice)) {
+        if (is_wave && tells(judge_host(gathering, host))) {
             walk_link(gathering, host, choice.kind, visit_new_host);
         } else if (!is_wave || has_telling_url(gathering, host->value)) {
             walk_link(gathering, host,
@@ -676,6 +732,7 @@ static void gather(struct gathering *gathering, const struct rpc_affected_query 
                    gathering->addresses.is_full;
     out->complete = !out->limited && out->unnamed == 0;
     affected_tally_release(&gathering->tally);
+    buffer_release(&gathering->mentions);
 }
 
 /* Words are found in URLs, too, but whoever asks for a subject does not mean those requests. */
@@ -712,7 +769,7 @@ void affected_people_of_wave(struct report *report, const struct search_plan *pl
         const struct slice url =
             affected_link_target(((const struct slice *)wave->links.items)[i], buffer);
         if (affected_is_picture(url)) {
-            add_link(&gathering, url, plan->period.from_ms, false);
+            (void)add_link(&gathering, url, plan->period.from_ms);
         }
     }
     gather(&gathering, asked, out);

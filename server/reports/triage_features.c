@@ -214,15 +214,10 @@ static bool judge(struct triage_features *features, struct candidate *candidate)
     }
     const enum familiarity found = row->is_weak ? FAMILIARITY_KNOWN : affected_probe(report, &plan);
     if (found == FAMILIARITY_KNOWN) {
-        const struct search_count earlier = search_count(report, &plan, READING_MS);
+        const struct search_count earlier = affected_count_earlier(report, &plan, READING_MS);
         view->earlier_messages = earlier.count - earlier.requests;
         view->earlier_requests = earlier.requests;
         view->at_least = !earlier.is_exact;
-        if (earlier.count == 0 && !row->is_weak && !row->is_content) {
-            /* The probe has found one that the count cannot. */
-            view->earlier_messages = 1;
-            view->at_least = true;
-        }
         view->why = slice_of(row->is_weak ? "weak" : "familiar");
     } else {
         view->why = slice_of(found == FAMILIARITY_NEW ? "new" : "unknown");

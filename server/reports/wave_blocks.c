@@ -6,10 +6,8 @@
 #include "wave_blocks.h"
 
 #include "affected_links.h"
-#include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/sender_tag.h"
-#include "search_count.h"
 
 /* So that a wave with many senders leaves room for its links. */
 #define OF_KIND_MAX 25
@@ -168,12 +166,11 @@ static uint64_t count_earlier(struct report *report, struct search_choice choice
     if (!failed(report->status) && clock_monotonic_ms() < report->end_at_ms) {
         report->status = search_plan_branch(&plan, &arena);
         if (!failed(report->status)) {
-            count = search_count(report, &plan, COUNT_READING_MS);
+            count = affected_count_earlier(report, &plan, COUNT_READING_MS);
         }
     }
     arena_release(&arena);
-    return count.is_exact && !archive_reach_has_failed(report->reach, ARCHIVE_MAIL, 0) ? count.count
-                                                                                       : UINT64_MAX;
+    return count.is_exact ? count.count : UINT64_MAX;
 }
 
 static void judge(struct report *report, enum block_kind kind, uint64_t first_ms,
