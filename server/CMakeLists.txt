@@ -174,6 +174,7 @@ add_room(server
         reports/affected_people.c
         reports/affected_tally.c
         reports/case_trend.c
+        reports/wave_author.c
         reports/wave_blocks.c
         reports/wave_likeness.c
         reports/wave_reading.c

@@ -606,15 +606,14 @@ static int read_options(struct cli *cli, struct containment *containment, unsign
                : cli_usage(cli, "--reason has at most %d bytes", RPC_TEXT_SIZE_MAX);
 }
 
-int cmd_contain(struct cli *cli, const struct rpc_search *search, struct slice sender,
-                struct slice subject, struct codec_list observables)
+int cmd_contain(struct cli *cli, const struct rpc_search *search,
+                const struct rpc_triage_member *reported, struct codec_list observables)
 {
     struct containment containment = {0};
     struct rpc_wave_query query = {
         .search = *search,
         .title = cli_value(cli, CLI_TITLE),
-        .subject = subject,
-        .sender = sender,
+        .message = *reported,
         .observables = observables,
     };
     struct rpc_case_change change = {0};
@@ -660,9 +659,9 @@ int cmd_contain(struct cli *cli, const struct rpc_search *search, struct slice s
 static int run_case_contain(struct cli *cli)
 {
     struct rpc_search search;
-    return record_search_read(cli, &search) ? cmd_contain(cli, &search, (struct slice){0},
-                                                          (struct slice){0}, (struct codec_list){0})
-                                            : CLI_EXIT_USAGE;
+    return record_search_read(cli, &search)
+               ? cmd_contain(cli, &search, &(struct rpc_triage_member){0}, (struct codec_list){0})
+               : CLI_EXIT_USAGE;
 }
 
 static int run_case_report(struct cli *cli)

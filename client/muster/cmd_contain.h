@@ -7,6 +7,7 @@
 #define CMD_CONTAIN_H
 
 #include "cli.h"
+#include "protocol/triage.h"
 
 /* The options that cmd_contain() reads. */
 #define CMD_CONTAIN_OPTIONS                                                                        \
@@ -17,11 +18,11 @@
  * Show the plan, ask once, create the case, act, and print an outcome for each item. With -o json it prints
  * one object. The exit code: 0 only if every item was done, and no held copy may be left.
  *
- * `sender` and `subject` are the reported mail's, or empty. `observables` is a list of up to 100 struct
+ * `reported` is zeroed without a reported mail. `observables` is a list of up to 100 struct
  * record_observable (email, domain, url, sha256, ip) that tell the wave from other mail; if it is empty,
  * those of the search count.
  */
-int cmd_contain(struct cli *cli, const struct rpc_search *search, struct slice sender,
-                struct slice subject, struct codec_list observables);
+int cmd_contain(struct cli *cli, const struct rpc_search *search,
+                const struct rpc_triage_member *reported, struct codec_list observables);
 
 #endif

@@ -301,12 +301,11 @@ static int contain(struct cli *cli, const struct rpc_triage *triage)
                                             "the wave is not known in full, so nothing was done\n"
                                             "%s, or give a search to `muster case contain`.",
                                             triage->freshness.missing.until_ms != 0
-                                                ? "Try again when the archive answers"
+                                                ? "Try again when the archive answers in full"
                                                 : "Use fewer features"));
     }
     (void)fputs(cli->json ? "" : "\n", stdout);
-    return cmd_contain(cli, &triage->search, triage->message.sender, triage->message.subject,
-                       triage->observables);
+    return cmd_contain(cli, &triage->search, &triage->message, triage->observables);
 }
 
 /* ---- The command ---- */

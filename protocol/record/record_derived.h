@@ -32,9 +32,6 @@ struct slice record_mailbox_of(struct slice address);
 /* What follows the "@"; empty if there is none. */
 struct slice record_domain_of(struct slice address);
 
-/* "Ann Lee" of "Ann Lee <ann@example.com>", or of "\"Lee, Ann\" <...>". */
-struct slice record_display_name(struct slice from);
-
 /* The kinds that may be asked for by a part of an address. */
 bool record_key_is_person(enum record_key_kind kind);
 

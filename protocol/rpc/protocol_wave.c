@@ -93,11 +93,11 @@ struct slice wave_list_title(struct slice list)
 static const struct codec_field query_fields[] = {
     CODEC_NESTED(struct rpc_wave_query, 1, search, CODEC_MESSAGE, 0, &rpc_search_codec),
     CODEC_OPTIONAL(struct rpc_wave_query, 2, title, CODEC_TEXT, RPC_TITLE_SIZE_MAX),
-    CODEC_OPTIONAL(struct rpc_wave_query, 3, subject, CODEC_TEXT, RPC_TITLE_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_query, 3, message, CODEC_MESSAGE, 0,
+                          &rpc_triage_member_codec),
     CODEC_NESTED_OPTIONAL(struct rpc_wave_query, 4, observables, CODEC_LIST, RPC_CASE_CHANGE_MAX,
                           &record_observable_codec),
     CODEC_OPTIONAL(struct rpc_wave_query, 5, request_id, CODEC_BYTES, RPC_REQUEST_ID_SIZE_MAX),
-    CODEC_OPTIONAL(struct rpc_wave_query, 6, sender, CODEC_TEXT, MESSAGE_ADDRESS_SIZE_MAX),
 };
 const struct codec rpc_wave_query_codec = CODEC(struct rpc_wave_query, "wave_query", query_fields);
 

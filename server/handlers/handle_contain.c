@@ -463,8 +463,9 @@ static void make_plan(struct call *call, struct wave_job *job)
 
 static bool is_triaged(const struct containing *containing)
 {
-    return containing->query.observables.count > 0 || containing->query.subject.size > 0 ||
-           containing->query.sender.size > 0;
+    const struct rpc_triage_member *message = &containing->query.message;
+    return containing->query.observables.count > 0 || message->mid != 0 ||
+           message->subject.size > 0 || message->sender.size > 0;
 }
 
 static void run_job(struct read_job *read)
@@ -486,10 +487,8 @@ static void run_job(struct read_job *read)
     if (job->is_plan && !failed(job->report.status)) {
         /* A triage without observables has a familiar sender in its search. */
         const bool is_none_telling = is_told && containing->query.observables.count == 0;
-        const struct wave_reported reported = {.sender = containing->query.sender,
-                                               .subject = containing->query.subject};
         wave_likeness_mark(&job->report, &job->reading, &containing->search.terms,
-                           is_told ? &reported : NULL,
+                           is_told ? &containing->query.message : NULL,
                            is_none_telling ? (struct codec_list){0} : containing->observables);
         job->offer = wave_blocks(&job->report, &job->reading, containing->observables);
     }

@@ -223,7 +223,8 @@ static bool fits(const struct search *search, const struct message_record *recor
         if (is_inline(mail)) {
             return (sum & (AGREES_SENDER | AGREES_RECIPIENT)) != 0 && is_at_time(mail, record);
         }
-        return (sum & AGREES_SENDER) != 0 || says_no_more;
+        /* The whole subject also agrees if both have none. */
+        return (sum & (AGREES_SENDER | AGREES_WHOLE_SUBJECT)) != 0 || says_no_more;
     case TRIAGE_BY_MID: return (sum & AGREES_SENDER) != 0 && is_at_time(mail, record);
     case TRIAGE_BY_SUBJECT: return fits_by_subject(mail, record, sum);
     case TRIAGE_NOT_FOUND: break;

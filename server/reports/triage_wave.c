@@ -155,6 +155,8 @@ static void view_member(struct triage *triage, const struct message_record *reco
                                       .mid = record->mid,
                                       .at_ms = record->start_ms,
                                       .sender = record->sender,
+                                      .from = record->from,
+                                      .reply_to = record->reply_to,
                                       .subject = record->subject,
                                       .disposition = record->disposition,
                                       .recipient = record->recipients.count > 0 ? recipients[0]
@@ -378,12 +380,14 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
         report->reach->deleted = (struct rpc_deleted){0};
     }
     view_member(triage, &identity->record, &out->message);
+    if (out->message.from.size == 0) {
+        out->message.from = features->mail->from;
+    }
     find_people(triage, asked);
     if (!failed(report->status)) {
         /* The search has fewer places than the list of features. */
         guess_if(triage, features->is_cut && !was_cut, "cut", 0);
         guess_about_wave(triage, identity);
-        list_observables(triage);
     }
 }
 
@@ -413,4 +417,7 @@ void triage_mail(struct report *report, const struct rpc_triage_query *asked,
     examine(triage, asked, &identity);
     out->limited = out->limited || !identity.is_complete || triage->features.is_limited;
     out->complete = !out->limited && out->unnamed == 0;
+    if (out->found && !out->limited && !failed(report->status)) {
+        list_observables(triage);
+    }
 }

@@ -9,6 +9,7 @@
 
 #include "affected_links.h"
 #include "protocol/sender_tag.h"
+#include "wave_author.h"
 #include "wave_blocks.h"
 
 enum trait { TRAIT_SENDER, TRAIT_SUBJECT, TRAIT_COUNT };
@@ -17,6 +18,8 @@ struct candidate {
     struct wave_member *member;
     struct slice traits[TRAIT_COUNT];
     bool is_named;
+    /* Than the reported mail. */
+    bool has_other_author;
     /* The messages with its sender, plus those with its subject. */
     size_t shared_count;
 };
@@ -57,7 +60,7 @@ static bool is_named(const struct search_terms *search, struct codec_list observ
 /* Mail without a tag may forge a sender whose real mail has one. So tags are ignored only if the
  * reported mail has one; without a reported mail, if no member has a named sender without one. */
 static bool may_ignore_tags(const struct wave_reading *reading, const struct search_terms *search,
-                            const struct wave_reported *reported, struct codec_list observables)
+                            const struct rpc_triage_member *reported, struct codec_list observables)
 {
     bool has_plain = false;
     if (reported != NULL) {
@@ -339,7 +342,8 @@ static void compare_with_reported(struct report *report, const struct candidate 
             one->is_named && !is_by_subject &&
             (fits || shares(one->traits[TRAIT_SENDER], model->traits[TRAIT_SENDER]));
         const bool is_like = is_of_sender || (fits && is_copy(one, model, is_bait_known));
-        one->member->is_unlike = !has_model || !is_like;
+        const bool has_bait = fits && is_bait_known;
+        one->member->is_unlike = !has_model || !is_like || (one->has_other_author && !has_bait);
     }
 }
 
@@ -353,7 +357,7 @@ static void compare_with_main_part(struct candidate *all, size_t count)
 }
 
 void wave_likeness_mark(struct report *report, struct wave_reading *reading,
-                        const struct search_terms *search, const struct wave_reported *reported,
+                        const struct search_terms *search, const struct rpc_triage_member *reported,
                         struct codec_list observables)
 {
     const size_t count = reading->member_count;
@@ -373,6 +377,7 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         struct wave_member *member = &reading->members[i];
         all[i] = (struct candidate){
             .member = member,
+            .has_other_author = reported != NULL && wave_author_differs(member, reported),
             .traits = {normalise_sender(report, member->message.sender, ignores_tags),
                        member->message.subject}};
         all[i].is_named = has_named_sender(search, observables, &all[i],

@@ -14,6 +14,9 @@
  * But the reported mail may have forged the address, so such mail needs its envelope sender, or else its
  * subject, links and files.
  *
+ * The customers of a bulk mailer share its envelope sender. So in every case, a message with another From or
+ * Reply-To header needs the bait.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_WAVE_LIKENESS_H
@@ -21,16 +24,10 @@
 
 #include "wave_reading.h"
 
-/* As logged. Both can be empty. */
-struct wave_reported {
-    struct slice sender;
-    struct slice subject;
-};
-
 /* Set `is_unlike` of each member. `reported` is NULL without a reported mail. `observables`
  * is a list of struct observable in their one form. A failure is the report's. */
 void wave_likeness_mark(struct report *report, struct wave_reading *reading,
-                        const struct search_terms *search, const struct wave_reported *reported,
+                        const struct search_terms *search, const struct rpc_triage_member *reported,
                         struct codec_list observables);
 
 #endif

@@ -19,6 +19,8 @@ struct wave_member {
     uint64_t last_ms;
     /* The address of its From header. */
     struct slice from;
+    /* As logged: an address, or only its domain. */
+    struct slice reply_to;
     /* Texts. */
     struct codec_list links;
     /* Texts: the SHA-256 of its files. */

@@ -195,8 +195,9 @@ class Test:
                                                 for mid, (sender, subject) in mails.items()])
         search = "domain:bait.example or domain:bank.example"
 
-        def guessed(text: str, **more: object) -> list[int]:
-            copies = self.node.call("case.plan", {"search": {"key": "query", "value": text}, **more}, 60)["copies"]
+        def guessed(text: str, observables: list[dict] | None = None, **message: str) -> list[int]:
+            query = {"search": {"key": "query", "value": text}, "message": message, "observables": observables or []}
+            copies = self.node.call("case.plan", query, 60)["copies"]
             return sorted(one["mid"] for one in copies if one["state"] == "guessed")
 
         check_equal("beside the main part", guessed(search), [73])
@@ -373,6 +374,33 @@ class Test:
             check_equal(crook, {one["mid"] - first: one["state"] for one in json.loads(out)["plan"]["copies"]},
                         {0: "found", 1: "found", 2: "guessed", 3: "guessed"})
 
+    def bulk_mailer(self) -> None:
+        """Its customers share the envelope sender, and here the subject. A delivery to somebody else logs From."""
+        known, site = "bounce@mailer.example", "https://mailer.example/"
+        self.feed("MX2", lines(8899, "old", DELIVERED, known, site, "Hi"), START_S - 2 * 86400)
+        authors = [("Desk <no@mailer.example>", "desk.example"), ('"desk" <NO@mailer.example>', "desk.example"),
+                   ("no@mailer.example", "desk.example"), ("", "desk.example"),
+                   ("Desk <shop@mailer.example>", "desk.example"), ("Shop <no@mailer.example>", "desk.example"),
+                   ("Desk <no@mailer.example>", "shop.example"), ("", "Not Present")]
+        for first, sender, link, like_count in ((8900, known, site, 4), (8910, "bounce@mailer2.example", site, 4),
+                                                (8920, known, "https://bait8920.example/", 8)):
+            subject, text = f"Bill {first}", ""
+            wave = {mid: [one.replace("mailer", f"m{first}").replace("desk.", f"d{first}.") for one in author]
+                    for mid, author in enumerate(authors, first)}
+            for mid, (header, reply_to) in wave.items():
+                logged = f" [('from', '{header}')]" if header else ""
+                end = (f"MID {mid} Message-ID '<{mid}@mail.example>'\n"
+                       f"MID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
+                       f"MID {mid} SDR: Domains for which SDR is requested: header-from: a.test, reply-to: {reply_to}\n"
+                       f"Message done DCID {mid} MID {mid} to RID [1]{logged}\n{HELD}")
+                text += lines(mid, "ned", end, sender, link, subject)
+            self.feed("MX2", text)
+            self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject) for mid in wave])
+            source = f"Message-ID: <{first}@mail.example>\nFrom: {wave[first][0]}\nSubject: {subject}\n\n{link}\n"
+            out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
+            check_equal(subject, {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
+                        {mid: "found" if mid < first + like_count else "guessed" for mid in wave})
+
     def no_subject(self) -> None:
         """Warnings that quote the bait outnumber its copies."""
         partner = "pat@quiet.example"
@@ -380,11 +408,14 @@ class Test:
         for first, crook in ((8800, partner), (8810, "")):
             wave = dict(enumerate([(crook, "")] * 2 + [(partner, "Warning")] * 3, first))
             link = f"https://bait{first}.example/"
-            self.feed("MX2", "".join(lines(mid, "ned", HELD, sender, link, subject)
+            end = f"MID {{mid}} Message-ID '<{{mid}}@mail.example>'\n{HELD}"
+            self.feed("MX2", "".join(lines(mid, "ned", end, sender, link, subject)
                                      for mid, (sender, subject) in wave.items()))
+            source = f"Message-ID: <{first}@mail.example>\nFrom: boss@unlogged.example\n\n{link}\n"
+            contains(self.node.muster("triage", "-", secret=source), f"MID {first}")
             self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
                                         for mid, (sender, subject) in wave.items()])
-            plan = self.node.call("case.plan", {"search": {"key": "url", "value": link}, "sender": crook, "subject": "",
+            plan = self.node.call("case.plan", {"search": {"key": "url", "value": link}, "message": {"sender": crook},
                                                 "observables": [{"type": "url", "value": link}]}, 60)
             check_equal(f"unlike the mail of <{crook}>", {one["mid"] for one in plan["copies"] if one.get("unlike")},
                         set(range(first + 2, first + 5)))
@@ -674,7 +705,7 @@ def main() -> None:
         test = Test(world)
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers, test.reported_sender,
-                     test.forged_from, test.no_subject,
+                     test.forged_from, test.bulk_mailer, test.no_subject,
                      test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
                      test.spam_in_another_zone, test.outgoing_sender, test.one_name,
                      test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,

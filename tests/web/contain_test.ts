@@ -126,7 +126,7 @@ test('contain: the plan names sender and subject, and a copy with others is a ch
     await dialog.getByText(/of 4 actions completed/).waitFor();
     await dialog.locator('li .tag.warn').waitFor({ state: 'detached' });
     assert.deepEqual(sent('quarantine.delete'), [11, 13, 12]);
-    assert.ok(stage.calls('case.contain').every(one => one.subject && one.sender && !one.title));
+    assert.ok(stage.calls('case.contain').every(one => (one.message as { mid?: number }).mid && !one.title));
   });
 });
 

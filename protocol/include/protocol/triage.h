@@ -105,7 +105,10 @@ struct rpc_triage_member {
     struct slice serial;
     uint64_t mid;
     uint64_t at_ms;
+    /* The envelope sender, and two headers as far as they are logged. */
     struct slice sender;
+    struct slice from;
+    struct slice reply_to;
     struct slice subject;
     struct slice disposition;
     /* The first one. */
@@ -131,6 +134,7 @@ struct rpc_triage {
     uint64_t reported;
     /* "message_id", "mid" or "subject". */
     struct slice identified_by;
+    /* If its From header is not logged, it has that of the file. */
     struct rpc_triage_member message;
     /* Of struct rpc_triage_feature. */
     struct codec_list features;
@@ -143,7 +147,8 @@ struct rpc_triage {
     struct codec_list members;
     /* Of struct rpc_triage_guess. */
     struct codec_list guesses;
-    /* Of struct record_observable: with these and `search`, case.contain finds the same people. */
+    /* Of struct record_observable: with these and `search`, case.contain finds the same people.
+     * None if `limited`, because familiar ones may then look new. */
     struct codec_list observables;
 
     /* As in struct rpc_affected; `lists` also has "replied", and nobody in "familiar". */

@@ -13,6 +13,7 @@
 
 #include "protocol/cases.h"
 #include "protocol/remedy.h"
+#include "protocol/triage.h"
 
 /* What a case keeps by name. It counts all. */
 #define WAVE_MESSAGES_MAX 500
@@ -101,10 +102,8 @@ struct rpc_wave_query {
     struct rpc_search search;
     /* Of the case. The cloud and viewers get titles as they are, so the default names only a time. */
     struct slice title;
-    /* Of the reported mail, if there is one. The other messages are compared with that mail. */
-    struct slice subject;
-    /* Its envelope sender. */
-    struct slice sender;
+    /* The reported mail as a triage names it, if there is one. The other messages are compared with it. */
+    struct rpc_triage_member message;
     /* Of struct record_observable: what tells the wave from other mail. No other link counts as a click.
      * None: those of the search. */
     struct codec_list observables;

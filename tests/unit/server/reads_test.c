@@ -116,13 +116,13 @@ static void test_likeness_fails_when_time_is_up(void **state)
     struct wave_reading wave = {.members = members, .member_count = 2};
     struct report report = {.end_at_ms = UINT64_MAX};
 
-    wave_likeness_mark(&report, &wave, &search, &(struct wave_reported){.sender = sender},
+    wave_likeness_mark(&report, &wave, &search, &(struct rpc_triage_member){.sender = sender},
                        (struct codec_list){0});
     CHECK_OK(report.status);
     CHECK(!members[0].is_unlike && members[1].is_unlike);
 
     report.end_at_ms = 0;
-    wave_likeness_mark(&report, &wave, &search, &(struct wave_reported){.sender = sender},
+    wave_likeness_mark(&report, &wave, &search, &(struct rpc_triage_member){.sender = sender},
                        (struct codec_list){0});
     CHECK_CODE(report.status, STATUS_BUSY);
     arena_release(&report.arena);

@@ -11,7 +11,7 @@ import { failure, type Notice, tell } from '../show/notice';
 import { address } from '../show/route';
 import { CallError, call, randomId } from '../wire/call';
 import { exists } from '../wire/session';
-import { code, type HeldCopy, type Observable, type WaveBlock, type WavePlan } from '../wire/types';
+import { code, type HeldCopy, type Observable, type TriageMember, type WaveBlock, type WavePlan } from '../wire/types';
 import { outcomeText } from '../words/trouble';
 import { number, t, word } from '../words/words';
 import { carryOut, type Item, persist } from './contain_items';
@@ -24,10 +24,8 @@ interface ContainProps {
   search: string;
   since?: string | null | undefined;
   until?: string | null | undefined;
-  /* The subject of the reported mail, with which the others are compared. */
-  title: string;
-  /* Its envelope sender. */
-  sender?: string;
+  /* The reported mail, with which the others are compared. */
+  message: TriageMember;
   /* What tells the wave from other mail: of the types email, domain, url, sha256 and ip. */
   observables: Observable[];
 }
@@ -258,7 +256,7 @@ function Plan(props: ChoiceProps) {
 const titleOf = (plan: WavePlan) => plan.title.replace('Wave of mail, ', t('contain_title'));
 
 function Containing(props: ContainProps & { onClose: () => void }) {
-  const { search, since, until, title, sender = '', observables, onClose } = props;
+  const { search, since, until, message, observables, onClose } = props;
   const [plan, setPlan] = useState<WavePlan>();
   const [problem, setProblem] = useState<Notice | null>(null);
   const [choices, setChoices] = useState<Choices>({ held: 'delete', guessed: false, unlike: false, blocks: [] });
@@ -269,8 +267,7 @@ function Containing(props: ContainProps & { onClose: () => void }) {
   /* As it was when the dialog opened. */
   const [queryUntil] = useState(() => (end: string | null | undefined) => ({
     search: { key: 'query', value: search, ...(since ? { since } : {}), ...(end ? { until: end } : {}) },
-    subject: title,
-    sender,
+    message,
     observables: observables.slice(0, 100).map(({ type, value }) => ({ type, value })),
   }));
   useEffect(() => {
@@ -310,7 +307,7 @@ function Containing(props: ContainProps & { onClose: () => void }) {
   return (
     <Dialog
       title={t('contain')}
-      about={<Foreign text={plan ? titleOf(plan) : title} max={200} />}
+      about={<Foreign text={plan ? titleOf(plan) : message.subject} max={200} />}
       ok={isAsking ? t('contain_ok') : t('close')}
       danger={isAsking && choices.held === 'delete' && items.some(one => one.copy)}
       only={!isAsking}

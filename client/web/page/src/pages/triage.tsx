@@ -243,12 +243,11 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
         <span class="sp" />
         <ChooseMail />
         {isCurrent && triage?.found && <Button onPress={save}>{t('export_csv')}</Button>}
-        {isCurrent && triage?.found && triage.search?.value && !triage.limited && !triage.freshness?.reindexing && (
+        {isCurrent && triage?.message && triage.search?.value && !triage.limited && !triage.freshness?.reindexing && (
           <Contain
             search={triage.search.value}
             since={triage.search.since}
-            title={triage.message?.subject ?? ''}
-            sender={triage.message?.sender ?? ''}
+            message={triage.message}
             observables={triage.observables ?? []}
           />
         )}

@@ -223,6 +223,7 @@ export interface Alert {
   people?: string[];
   more_people?: boolean;
   reached?: boolean;
+  guess?: boolean;
   watch?: string;
   case_id?: number;
   value?: string;
@@ -945,8 +946,7 @@ export interface WaveBlock {
 export interface WaveQuery {
   search: Search;
   title?: string;
-  subject?: string;
-  sender?: string;
+  message?: TriageMember;
   observables?: Observable[];
 }
 
