@@ -340,9 +340,8 @@ class Checker:
         if not self.site.waves or not self.site.has_gate():
             return
         *older, newest = self.site.waves
-        if self.model.archive is not Outlet.FAILING:
-            for wave in (newest, *chance.sample(older, min(1, len(older)))):
-                yield from check_triage(self.site, view.node, wave, view.rows)
+        for wave in (newest, *chance.sample(older, min(1, len(older)))):
+            yield from check_triage(self.site, view.node, wave, view.rows)
         yield from check_reports(self.site, view.node)
         yield from check_alerts(self.site, view.node)
 

@@ -12,6 +12,7 @@ from company import DOMAINS, PEOPLE
 from daily_test import LISTS
 from events import Action, Host, Mail
 from fates import HOUR
+from life_model import Outlet
 from life_site import Site
 from life_traffic import GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Log, Wave, message_of
 from mail_log import message_lines
@@ -24,7 +25,7 @@ LENGTH_S = 6 * HOUR  # Retention goes by the hour, so it may take a part of a wa
 # All waves forge this From address, which a triage ignores as an own one.
 FORGED = f"payroll@{DOMAINS[0]}"
 VICTIMS = [person for person in PEOPLE if person.address.endswith(f"@{DOMAINS[0]}")]
-NOT_FOUND = 1  # An exit code.
+NOT_FOUND, INCOMPLETE = 1, 4  # Exit codes.
 
 Json = dict[str, Any]
 
@@ -84,6 +85,12 @@ def check_triage(site: Site, node: Node, wave: Wave, kept: Container[Item]) -> I
         yield f"the triage of {wave.file.name} has no answer: {err}"
         return
     told = json.loads(out)
+    if code == INCOMPLETE and site.model.archive is Outlet.FAILING:
+        # Copies may be missing, but the supplier's footer must not look new.
+        members = {(one["serial"], one["mid"]) for one in told.get("members", [])}
+        if honest := members - {item.key[:2] for item in wave.items}:
+            yield f"without the archive, the triage of {wave.file.name} takes in {sorted(honest)}"
+        return
     yield from mismatches(f"the triage of {wave.file.name}", {
         "exit code": 0 if items else NOT_FOUND, "found": bool(items), "count": len(items),
         "messages": sorted(item.key[:2] for item in items),
