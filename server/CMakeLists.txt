@@ -153,6 +153,7 @@ add_room(server
         archive/archive_origin.c
         archive/archive_overlap.c
         archive/archive_proof.c
+        archive/archive_peak.c
         archive/archive_query.c
         archive/archive_reach.c
         archive/archive_recall.c

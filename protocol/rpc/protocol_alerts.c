@@ -37,6 +37,7 @@ static const struct codec_field alert_fields[] = {
     CODEC_FIELD(struct rpc_alert, 16, until_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_alert, 17, done_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_alert, 18, done_by, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_alert, 19, guess, CODEC_BOOL, 1),
 };
 const struct codec rpc_alert_codec = CODEC(struct rpc_alert, "alert", alert_fields);
 

@@ -7,9 +7,10 @@
 
 #include <stdlib.h>
 
+#include "archive/archive_peak.h"
 #include "base/crc32c.h"
 #include "protocol/sender_tag.h"
-#include "search/search_plan.h"
+#include "search/search_archive.h"
 
 #define WINDOW_MS UINT64_C(600000)
 #define HABIT_MS (35 * UINT64_C(86400000))
@@ -74,6 +75,7 @@ struct sent {
 
 struct tally {
     struct store *store;
+    struct archive_reach *reach;
     struct record_query query;
     uint64_t through;
     /* Of struct sent: each message once, the oldest first. */
@@ -179,6 +181,26 @@ static struct status add_key(struct record_query *query, struct search_choice ch
     return status;
 }
 
+/* The archive also has what the cluster still keeps, so the two peaks are not added. */
+static void count_in_archive(struct tally *tally, struct search_choice account,
+                             struct period period)
+{
+    const struct search_choice class = {RECORD_KEY_CLASS, slice_of(class_of(account))};
+    if (period.from_ms >= archive_reach_cut_ms(tally->reach, ARCHIVE_MAIL) ||
+        archive_reach_link(tally->reach) == NULL) {
+        return;
+    }
+    json_t *query = archive_query_all(
+        json_pack("[o,o,o]", search_archive_keys(&account), search_archive_keys(&class),
+                  archive_query_period(period.from_ms, period_last_ms(period))));
+    uint64_t peak = 0;
+    if (archive_reach_note(tally->reach,
+                           archive_peak(tally->reach->link, query, WINDOW_MS, &peak)) &&
+        peak > tally->peak) {
+        tally->peak = (size_t)peak;
+    }
+}
+
 static struct status judge(struct tally *tally, struct account_activity *activity, bool *is_unusual)
 {
     struct status status = count_period(tally, activity->first_ms - WINDOW_MS,
@@ -191,17 +213,23 @@ static struct status judge(struct tally *tally, struct account_activity *activit
     activity->first_ms = sent[tally->burst_at].at_ms;
     activity->last_ms = sent[count_of(tally) - 1].at_ms;
     activity->count = count_of(tally) - tally->burst_at;
-    status = count_period(tally, activity->first_ms - HABIT_MS, activity->first_ms - HABIT_GAP_MS,
-                          usual_min);
+    const struct period habit = {activity->first_ms - HABIT_MS, activity->first_ms - HABIT_GAP_MS};
+    status = count_period(tally, habit.from_ms, period_last_ms(habit), usual_min);
+    if (!failed(status) && tally->peak < usual_min) {
+        count_in_archive(tally, activity->account, habit);
+    }
+    activity->lacks_history = habit.from_ms < tally->reach->deleted_before_ms[ARCHIVE_MAIL] ||
+                              archive_reach_lacks(tally->reach, ARCHIVE_MAIL, habit);
     *is_unusual = tally->peak < usual_min && (tally->peak > 0 || activity->logs_in_from_outside);
     return status;
 }
 
-struct status account_judge(struct store *store, uint64_t through,
+struct status account_judge(struct store *store, struct archive_reach *reach, uint64_t through,
                             struct account_activity *activity, bool *is_unusual)
 {
     struct arena arena = {0};
-    struct tally tally = {.store = store, .through = through, .query.kind = RECORD_MESSAGE};
+    struct tally tally = {
+        .store = store, .reach = reach, .through = through, .query.kind = RECORD_MESSAGE};
     const struct search_choice class = {RECORD_KEY_CLASS, slice_of(class_of(activity->account))};
     *is_unusual = false;
     struct status status = add_key(&tally.query, activity->account, &arena);

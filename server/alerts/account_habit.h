@@ -4,7 +4,8 @@
  * An account is the name that logged in by SMTP AUTH, or else the envelope sender of outgoing mail. Its habit
  * is its busiest ten minutes in the five weeks before, so a monthly newsletter is within its own. The last
  * twelve hours are left out, or a burst would become its own habit. Nothing is kept: the habit is read from
- * the records, and only for an account that has sent ACCOUNT_BURST_MIN messages in ten minutes.
+ * the records, and only for an account that has sent ACCOUNT_BURST_MIN messages in ten minutes. The archive is
+ * asked only if the cluster's records do not explain the burst.
  *
  * An account without any earlier mail has no habit, and may be a newsletter's first issue. It is judged only if it
  * logs in from outside.
@@ -14,6 +15,7 @@
 #ifndef SERVER_ACCOUNT_HABIT_H
 #define SERVER_ACCOUNT_HABIT_H
 
+#include "archive/archive_reach.h"
 #include "protocol/search_terms.h"
 #include "store/store.h"
 
@@ -31,6 +33,8 @@ struct account_activity {
     uint64_t last_ms;
     uint64_t count;
     bool logs_in_from_outside;
+    /* Mail of the five weeks was deleted, or is missing from the archive. Set by account_judge(). */
+    bool lacks_history;
 };
 
 /* False if the message is not of an own account, or memory runs out. The text lies in `arena`. */
@@ -44,7 +48,8 @@ void account_activity_add(struct account_activity *activity, const struct messag
 
 /* Judge new messages by the records up to the sequence `through`. If they are part of an unusual burst,
  * the times and the count of `activity` become those of all its messages. */
-MUST_USE struct status account_judge(struct store *store, uint64_t through,
-                                     struct account_activity *activity, bool *is_unusual);
+MUST_USE struct status account_judge(struct store *store, struct archive_reach *reach,
+                                     uint64_t through, struct account_activity *activity,
+                                     bool *is_unusual);
 
 #endif

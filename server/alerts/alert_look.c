@@ -384,12 +384,13 @@ static struct status judge_account(struct looker *looker, struct account_activit
     bool is_unusual = false;
     finding.only_adds = has_growing_alert(looker, &finding);
     if (!failed(status) && !finding.only_adds) {
-        status = account_judge(look->store, look->through, activity, &is_unusual);
+        status = account_judge(look->store, &look->reach, look->through, activity, &is_unusual);
     }
     if (!failed(status) && (finding.only_adds || is_unusual)) {
         finding.first_ms = activity->first_ms;
         finding.last_ms = activity->last_ms;
         finding.count = activity->count;
+        finding.is_guess = activity->lacks_history;
         status = add_finding(look, &finding);
     }
     buffer_release(&search);

@@ -7,6 +7,7 @@
 #ifndef SERVER_ALERT_LOOK_H
 #define SERVER_ALERT_LOOK_H
 
+#include "archive/archive_reach.h"
 #include "store/alerts.h"
 
 /* A line that was logged longer ago is of an old log. */
@@ -15,6 +16,7 @@
 struct alert_look {
     /* The caller sets these, and zeroes the rest. */
     struct store *store;
+    struct archive_reach reach;
     /* Wall clock. */
     uint64_t now_ms;
     /* The look begins after this sequence, and moves it on, at most to `last`. */

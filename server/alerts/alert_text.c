@@ -74,6 +74,7 @@ static bool print_web(struct buffer *out, const struct alert_finding *finding)
 static bool print_account(struct buffer *out, const struct alert_finding *finding)
 {
     return print_part(out, "the account ", finding->value, " sends far more than usual") &&
+           (!finding->is_guess || buffer_print(out, " (a guess, as older mail is missing)")) &&
            print_part(out, ": \"", finding->detail, "\"");
 }
 
@@ -109,6 +110,7 @@ bool alert_describe(const struct alert_view *alert, struct arena *arena, struct 
         .people = finding.people,
         .more_people = finding.has_more_people,
         .reached = finding.has_reached,
+        .guess = finding.is_guess,
         .watch = finding.watch,
         .case_id = finding.casebook,
         .value = finding.value,

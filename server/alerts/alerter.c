@@ -18,6 +18,9 @@
 #define PAUSE_MS 1000U
 #define RETRY_MS 10000U
 
+/* An archive that hangs delays the alerts of a look by so much. */
+#define ARCHIVE_MS 5000U
+
 /* Without findings the mark follows after so long, or so many records. */
 #define MARK_LAG_MS 60000U
 #define MARK_LAG_COUNT 100000U
@@ -95,6 +98,7 @@ static void on_looked(uv_work_t *work, int status)
 {
     struct alerter *alerter = work->data;
     (void)status;
+    archive_reach_end(&alerter->look.reach);
     settle_look(alerter);
     arena_release(&alerter->look.arena);
 }
@@ -132,8 +136,12 @@ void alerter_step(struct alerter *alerter, struct daemon *daemon, uint64_t now_m
                                         .now_ms = clock_now_ms(),
                                         .through = alerter->position,
                                         .last = counters.last_sequence};
+    archive_reach_begin(&alerter->look.reach, daemon, now_ms + ARCHIVE_MS);
+    alerter->look.reach.may_wait = true;
     if (uv_queue_work(daemon->loop, &alerter->work, run, on_looked) == 0) {
         become(alerter, ALERTER_LOOKING);
+    } else {
+        archive_reach_end(&alerter->look.reach);
     }
 }
 

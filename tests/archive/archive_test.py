@@ -13,14 +13,15 @@ from collections.abc import Callable
 from opensearch import OpenSearch
 import checking
 import daily
+import familiar
 import holding
 import invented
 import overlapping
 import reading
 import writing
 
-PARTS = ("writing", "reading", "site", "daily", "losing", "adopting", "filling", "keeping", "replacing", "mishaps",
-         "overlapping", "displacing", "holding", "deleting")
+PARTS = ("writing", "reading", "site", "daily", "familiar", "losing", "adopting", "filling", "keeping", "replacing",
+         "mishaps", "overlapping", "displacing", "holding", "deleting")
 
 
 def run_together(tests: dict[str, Callable[[], None]]) -> None:
@@ -55,7 +56,8 @@ def main() -> None:
             return
         ports = [options.port] if options.port else stack.enter_context(OpenSearch(options.home, 1)).ports
         tests = {"writing": lambda: writing.test(ports), "reading": lambda: reading.test(ports),
-                 "daily": lambda: daily.test(ports), "losing": lambda: checking.test_losing(ports),
+                 "daily": lambda: daily.test(ports), "familiar": lambda: familiar.test(ports),
+                 "losing": lambda: checking.test_losing(ports),
                  "adopting": lambda: checking.test_adopting(ports), "filling": lambda: checking.test_filling(ports),
                  "keeping": lambda: checking.test_keeping(ports), "replacing": lambda: checking.test_replacing(ports),
                  "mishaps": lambda: checking.test_mishaps(ports),

@@ -70,28 +70,6 @@ def check_away(site: Installation, archive: Archive) -> None:
           "a tile that the cluster can fill needs no archive")
 
 
-def check_triage_while_away(site: Installation, archive: Archive, clock: Clock) -> None:
-    """A partner whose earlier mail is only in the archive must not look new."""
-    partner, now = "rare@partner.example", LATER + 3 * DAY
-    source = f"Message-ID: <1@partner.example>\nFrom: {partner}\nSubject: Bill\n\nPay.\n"
-    archive.front.fault = archive.front.forward
-    submit(site.cluster, [message(101, LATER * 1000, sender=partner, subject="Hello")])
-    archive.wait_complete()
-    clock.set(now)
-    submit(site.cluster, [message(102, now * 1000, sender=partner, subject="Minutes"),
-                          message(103, now * 1000, sender=partner, subject="Bill", message_id="<1@partner.example>")])
-    archive.wait_complete()
-    keep(site.cluster, ("mail",), 1, now)
-    for fault, why, code in ((archive.front.forward, "familiar", 0), (lambda _: None, "unknown", 4)):
-        archive.front.fault = fault
-        told_code, out, _ = site.cluster.world.muster(site.node, "triage", "-", "-o", "json", secret=source)
-        told = json.loads(out)
-        check((told_code, told["features"][0]["why"], told["messages"]) == (code, why, 1), f"{told_code}: {told}")
-    said = site.node.muster("triage", "-", "--contain", "--check", secret=source, expect=3)
-    check("when the archive answers" in said and "finds too much" not in said, said)
-    site.node.muster("triage", "-", secret="Message-ID: <2@x.example>\nFrom: x@x.example\nSubject: Old\n\n", expect=4)
-
-
 def check_away_for_a_page(site: Installation, archive: Archive) -> None:
     """The archive is back for the last page of a file, which must still say what the first one lacked."""
     def fail_once(_request: object) -> tuple[int, bytes]:
@@ -125,4 +103,3 @@ def test(ports: list[int]) -> None:
             check_tiles(comparison, now, ("last_7_days", "last_90_days"))
         check_away(site, archive)
         check_away_for_a_page(site, archive)
-        check_triage_while_away(site, archive, clock)

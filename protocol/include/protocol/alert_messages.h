@@ -47,6 +47,8 @@ struct rpc_alert {
     struct codec_list people;
     bool more_people;
     bool reached;
+    /* The account was judged by a part of its earlier mail. */
+    bool guess;
     struct slice watch;
     uint64_t case_id;
     /* The file's name, the indicator or the account. */

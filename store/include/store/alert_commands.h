@@ -60,6 +60,8 @@ struct alert_finding {
     uint64_t casebook;
     /* It is no reason for an alert of its own. */
     bool only_adds;
+    /* The account was judged by a part of its earlier mail. */
+    bool is_guess;
 };
 
 /* The records after `after`, up to `through`, have these findings. Refused unless the mark is at `after`. */

@@ -34,6 +34,7 @@ function What({ alert }: { alert: Alert }) {
   const title = sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : kind);
   const value = kind === 'account' || alert.value === alert.detail ? '' : alert.value;
   const facts = [
+    alert.guess && t('triage_guess'),
     value && <Foreign text={value} short />,
     alert.detail && <Foreign text={alert.detail} />,
     watch && parts('watch_named', { name: <Foreign text={watch} /> }),

@@ -1,0 +1,119 @@
+"""What the site knew before is familiar, even if only the archive has it: a partner, a footer, a newsletter.
+While the archive is away or has lost it, muster says that it does not know, and preselects nothing.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import itertools
+import json
+import time
+from typing import Any
+
+from archived import Archive
+from daily import keep
+from opensearch import ask
+from writing import message, submit
+from alert_test import alerts, close_all
+from muster_cluster import Cluster, Node, World
+from muster_wait import check, check_equal
+from simulated_appliance import Appliance
+
+DAY_MS = 86_400_000
+NOW_MS = int(time.time() - 600) * 1000
+OLD_MS = NOW_MS - 9 * DAY_MS
+PARTNER, STRANGER = "rare@partner.example", "new@stranger.example"
+FOOTER, NEW_PAGE, BAIT = "https://partner.example/terms", "https://partner.example/fair", "https://bait.example/"
+SOURCE = f"Message-ID: <1@partner.example>\nFrom: {PARTNER}\nSubject: Bill\n\nPay.\n"
+EXIT_REFUSED, EXIT_INCOMPLETE = 3, 4
+STATES = ("whole", "away", "lost")
+NUMBERS = itertools.count(1)
+
+Json = dict[str, Any]
+
+
+def mail(at_ms: int, *links: str, **fields: Any) -> Json:
+    seen = [{"type": "url", "value": link} for link in links]
+    seen += [{"type": "domain", "value": host} for host in {link.split("/")[2] for link in links}]
+    return message(next(NUMBERS), at_ms, observables=seen, **fields)
+
+
+def visit(user: str, link: str) -> Json:
+    return {**mail(NOW_MS, link, serial="W1", icid=next(NUMBERS), direction="web", sender="", recipients=[],
+                   recipient_count=0, request={"user": user, "method": "GET", "url": link, "status": 200}), "mid": 0}
+
+
+def sent(account: str, count: int, at_ms: int, pause_ms: int = 5000) -> list[Json]:
+    return [mail(at_ms + i * pause_ms, sender=f"{account}@example.com", direction="outgoing") for i in range(count)]
+
+
+def write_logs(cluster: Cluster) -> None:
+    submit(cluster, [mail(OLD_MS, FOOTER, sender=PARTNER, subject="Hello"),
+                     mail(NOW_MS, sender=PARTNER, subject="Minutes"), mail(NOW_MS, sender=STRANGER),
+                     mail(NOW_MS, FOOTER, NEW_PAGE, BAIT, sender=PARTNER, subject="Bill",
+                          message_id="<1@partner.example>"),
+                     visit("ann", FOOTER), visit("ben", NEW_PAGE), visit("cat", BAIT)])
+    for state in STATES:
+        submit(cluster, sent(f"news-{state}", 60, OLD_MS) + sent(f"news-{state}", 1, NOW_MS - 2 * DAY_MS))
+    submit(cluster, sent("steady", 60, OLD_MS, 60_000))
+
+
+def answer(node: Node, *words: str, expect: int) -> Json:
+    code, out, err = node.world.muster(node, *words, "-o", "json", secret=SOURCE)
+    check_equal(f"the exit code of {words}: {err}", code, expect)
+    return json.loads(out)
+
+
+def check_clicks(node: Node, is_known: bool) -> None:
+    told = answer(node, "report", "affected", "subject:Bill since:1d", expect=0 if is_known else EXIT_INCOMPLETE)
+    (clicked,) = (one["rows"] for one in told["lists"] if one["list"] == "clicked")
+    check_equal("who clicked", {row["person"] for row in clicked}, {"cat"} if is_known else {"ann", "ben", "cat"})
+    answer(node, "report", "affected", "subject:Minutes since:1d", expect=0)
+
+
+def check_triage(node: Node, is_known: bool) -> None:
+    told = answer(node, "triage", "-", expect=0 if is_known else EXIT_INCOMPLETE)
+    check_equal("the sender, the wave and its observables",
+                (told["features"][0]["why"], told["messages"], [one["value"] for one in told.get("observables", [])]),
+                ("familiar", 1, ["bait.example"]) if is_known else ("unknown", 1, []))
+    if not is_known:
+        said = node.muster("triage", "-", "--contain", "--check", secret=SOURCE, expect=EXIT_REFUSED)
+        check("when the archive answers" in said and "finds too much" not in said, said)
+        node.muster("triage", "-", secret="Message-ID: <2@x.example>\nFrom: x@x.example\nSubject: Old\n\n",
+                    expect=EXIT_INCOMPLETE)
+
+
+def check_blocks(node: Node, is_known: bool) -> None:
+    search = {"key": "query", "value": f"sender:{PARTNER} or sender:{STRANGER}", "since_ms": NOW_MS}
+    blocks = node.call("case.plan", {"search": search}, 60)["blocks"]
+    check_equal("preselected", {one["value"]: bool(one.get("suggested")) for one in blocks if one["type"] == "email"},
+                {PARTNER: False, STRANGER: is_known})
+
+
+def check_burst(cluster: Cluster, account: str, guesses: list[bool]) -> None:
+    """`guesses` has an item for each alert."""
+    submit(cluster, sent(account, 60, NOW_MS))
+    check_equal(f"the alerts of {account}", [(one.get("guess", False), "a guess" in one["what"])
+                                             for one in alerts(cluster)], [(one, one) for one in guesses])
+    close_all(cluster)
+
+
+def test(ports: list[int]) -> None:
+    with World("archive") as world:
+        cluster = Cluster(world, 1)
+        cluster.form()
+        node, archive = cluster.leader(), Archive(cluster, ports)
+        archive.enable(node)
+        gateway = Appliance(world, "mx1", "S1")
+        gateway.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}})
+        gateway.add_rest(node)
+        write_logs(cluster)
+        archive.wait_complete()
+        keep(cluster, ("mail",), 3, NOW_MS // 1000)
+        check_burst(cluster, "steady", [False])
+        for state in STATES:
+            print(f"the archive is {state}", flush=True)
+            archive.front.fault = (lambda _: None) if state == "away" else archive.front.forward
+            if state == "lost":
+                ask(archive.port, "DELETE", f"/{archive.prefix}-mail-*")
+            for check_one in (check_clicks, check_triage, check_blocks):
+                check_one(node, state == "whole")
+            check_burst(cluster, f"news-{state}", [] if state == "whole" else [True])
