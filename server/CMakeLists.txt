@@ -175,6 +175,7 @@ add_room(server
         reports/affected_people.c
         reports/affected_tally.c
         reports/case_trend.c
+        reports/link_history.c
         reports/wave_author.c
         reports/wave_blocks.c
         reports/wave_likeness.c

@@ -438,6 +438,14 @@ struct archive_link *archive_reach_link(struct archive_reach *reach)
     return failed(reach->status) ? NULL : reach->link;
 }
 
+void archive_reach_set_deadline(struct archive_reach *reach, uint64_t end_at_ms)
+{
+    reach->end_at_ms = end_at_ms;
+    if (reach->link != NULL) {
+        archive_link_set_deadline(reach->link, end_at_ms);
+    }
+}
+
 struct status archive_reach_stories(struct archive_reach *reach, struct store *store,
                                     struct arena *arena, const struct story_query *query,
                                     struct codec_list *out)

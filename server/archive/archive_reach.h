@@ -128,6 +128,9 @@ void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, 
  * is set. */
 struct archive_link *archive_reach_link(struct archive_reach *reach);
 
+/* Monotonic. Calls to the archive fail from then on. */
+void archive_reach_set_deadline(struct archive_reach *reach, uint64_t end_at_ms);
+
 /* Delegate the time before each class of the scope is complete. */
 void archive_reach_delegate_old(struct archive_reach *reach, enum archive_scope scope);
 

@@ -243,10 +243,10 @@ enum familiarity affected_probe_choices(struct report *report, struct search_cho
     return found;
 }
 
-struct search_choice affected_sender_of_site(struct slice url)
+struct search_choice affected_sender_of_site(struct slice host)
 {
     static const char front[] = "www.";
-    struct search_choice domain = {RECORD_KEY_SENDER_DOMAIN, record_url_host(url)};
+    struct search_choice domain = {RECORD_KEY_SENDER_DOMAIN, host};
     if (domain.text.size > strlen(front) && memcmp(domain.text.data, front, strlen(front)) == 0) {
         domain.text = (struct slice){(const char *)domain.text.data + strlen(front),
                                      domain.text.size - strlen(front)};
@@ -256,7 +256,7 @@ struct search_choice affected_sender_of_site(struct slice url)
 
 bool affected_is_senders_page(struct report *report, struct slice url, struct period memory)
 {
-    struct search_choice domain = affected_sender_of_site(url);
+    struct search_choice domain = affected_sender_of_site(record_url_host(url));
     return search_choice_is_key(&domain) &&
            affected_probe_choices(report, &domain, 1, memory) == FAMILIARITY_KNOWN;
 }

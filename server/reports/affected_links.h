@@ -36,7 +36,10 @@ struct affected_link {
     uint64_t first_ms;
     enum familiarity familiarity;
     uint64_t requests;
-    /* It is not probed again, even if its familiarity is unknown. */
+    /* It is not judged again, even if its familiarity is unknown. */
+    bool is_judged;
+    /* Once `is_probed`: what link_history_find() says. */
+    enum familiarity history;
     bool is_probed;
 };
 
@@ -85,8 +88,8 @@ enum familiarity affected_probe_choices(struct report *report, struct search_cho
 struct search_count affected_count_earlier(struct report *report, const struct search_plan *plan,
                                            uint64_t reading_ms);
 
-/* Finds the mail of the site's owner: from example.com, for a link to that or to www.example.com. */
-struct search_choice affected_sender_of_site(struct slice url);
+/* Finds the mail of the site's owner: from example.com, for that host and for www.example.com. */
+struct search_choice affected_sender_of_site(struct slice host);
 
 /* Whether such mail came in this time. Beside a new host, the link is then taken for a footer. */
 bool affected_is_senders_page(struct report *report, struct slice url, struct period memory);

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 
 #include "affected_tally.h"
-#include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "link_history.h"
 #include "merge/message_inherit.h"
 #include "protocol/link.h"
 #include "protocol/record_result.h"
@@ -25,9 +25,6 @@
 
 /* The first walk leaves this much of the report's time to the others. */
 #define LINKS_MS 1500
-
-/* The archive has this long to tell which links are familiar. The walks do not lose that time. */
-#define ARCHIVE_PROBES_MS 3000
 
 /* A link in a message. Those of one message follow each other. */
 struct mention {
@@ -46,11 +43,11 @@ struct gathering {
     struct affected_tally tally;
     struct affected_links urls;
     struct affected_links hosts;
+    /* The hosts again, to be probed as senders. Empty until a link may be a footer. */
+    struct affected_links senders;
     /* Of struct mention. */
     struct buffer mentions;
     uint64_t message_count;
-    /* Spent of ARCHIVE_PROBES_MS. */
-    uint64_t probed_ms;
     /* Of a wave: where replies would go, and the time of its first message. */
     struct affected_links addresses;
     uint64_t first_ms;
@@ -86,40 +83,19 @@ static enum message_disposition disposition_of(struct slice name)
 
 /* ---- Familiar links ---- */
 
-static struct period memory_of(const struct gathering *gathering, const struct affected_link *link)
-{
-    return gathering->wave != NULL && gathering->wave->link_memory.until_ms != 0
-               ? gathering->wave->link_memory
-               : affected_memory_before(before(link->first_ms, AFFECTED_LEAD_MS));
-}
-
-static enum familiarity probe_cluster(struct report *report, struct search_choice choice,
-                                      struct period memory)
-{
-    struct archive_reach *reach = report->reach;
-    report->reach = NULL;
-    const enum familiarity found = affected_probe_choices(report, &choice, 1, memory);
-    report->reach = reach;
-    return found;
-}
-
-/* A slow archive must not keep the walks from the clicks that the cluster has. */
-static enum familiarity probe(struct gathering *gathering, struct search_choice choice,
-                              struct period memory)
+static enum familiarity probe(struct gathering *gathering, struct affected_links *links,
+                              struct search_choice (*choice_of)(struct slice value),
+                              struct affected_link *link)
 {
     struct report *report = gathering->report;
-    const bool may_wait = memory.from_ms < archive_reach_cut_ms(report->reach, ARCHIVE_ALL);
-    if (may_wait && gathering->probed_ms >= ARCHIVE_PROBES_MS) {
-        const bool is_known = probe_cluster(report, choice, memory) == FAMILIARITY_KNOWN;
-        gathering->is_complete = gathering->is_complete && is_known;
-        return is_known ? FAMILIARITY_KNOWN : FAMILIARITY_UNKNOWN;
+    struct link_history history = {.report = report, .links = links, .choice_of = choice_of};
+    if (gathering->wave != NULL) {
+        history.memory = gathering->wave->link_memory;
     }
-    const uint64_t began_ms = clock_monotonic_ms();
-    const enum familiarity found = affected_probe_choices(report, &choice, 1, memory);
-    const uint64_t spent_ms = may_wait ? clock_monotonic_ms() - began_ms : 0;
-    gathering->probed_ms += spent_ms;
-    gathering->finder.end_at_ms += spent_ms;
-    report->end_at_ms += spent_ms;
+    const uint64_t end_at_ms = report->end_at_ms;
+    const enum familiarity found = link_history_find(&history, link);
+    gathering->finder.end_at_ms += report->end_at_ms - end_at_ms;
+    gathering->is_complete = gathering->is_complete && found != FAMILIARITY_UNKNOWN;
     return found;
 }
 
@@ -148,10 +124,8 @@ static enum familiarity judge_host(struct gathering *gathering, struct affected_
     if (host == NULL) {
         return FAMILIARITY_UNKNOWN;
     }
-    if (host->familiarity == FAMILIARITY_UNKNOWN && !host->is_probed) {
-        host->is_probed = true;
-        host->familiarity =
-            probe(gathering, affected_host_choice(host->value), memory_of(gathering, host));
+    if (host->familiarity == FAMILIARITY_UNKNOWN) {
+        host->familiarity = probe(gathering, &gathering->hosts, affected_host_choice, host);
     }
     return host->familiarity;
 }
@@ -172,30 +146,45 @@ static bool is_always_beside_new_host(struct gathering *gathering, const struct 
     return !stands_alone;
 }
 
-static enum familiarity judge_url(struct gathering *gathering, const struct affected_link *url)
+static bool has_sent_mail(struct gathering *gathering, const struct affected_link *host)
 {
-    const struct period memory = memory_of(gathering, url);
-    struct affected_link *host = add_host(gathering, url->value, url->first_ms);
-    const enum familiarity of_host = judge_host(gathering, host);
-    const struct search_choice choice = {RECORD_KEY_URL, url->value};
-    /* There may be a link for each recipient, so the archive is asked only for their host. */
-    if (of_host == FAMILIARITY_NEW && url->first_ms < host->first_ms + AFFECTED_LEAD_MS) {
-        return probe_cluster(gathering->report, choice, memory);
+    struct affected_links *senders = &gathering->senders;
+    const size_t missing_count = senders->count == 0 ? gathering->hosts.count : 0;
+    for (size_t i = 0; i < missing_count; i++) {
+        const struct affected_link *one = &gathering->hosts.items[i];
+        const struct search_choice choice = affected_sender_of_site(one->value);
+        if (search_choice_is_key(&choice)) {
+            (void)affected_links_add(senders, gathering->report, RECORD_KEY_DOMAIN, one->value,
+                                     one->first_ms);
+        }
     }
-    const enum familiarity found = probe(gathering, choice, memory);
-    const struct search_choice sender = affected_sender_of_site(url->value);
-    const bool is_footer = found != FAMILIARITY_KNOWN && of_host == FAMILIARITY_KNOWN &&
-                           search_choice_is_key(&sender) &&
-                           is_always_beside_new_host(gathering, url) &&
-                           probe(gathering, sender, memory) == FAMILIARITY_KNOWN;
-    return is_footer ? FAMILIARITY_KNOWN : found;
+    for (size_t i = 0; i < senders->count; i++) {
+        if (slice_equal(senders->items[i].value, host->value)) {
+            return probe(gathering, senders, affected_sender_of_site, &senders->items[i]) ==
+                   FAMILIARITY_KNOWN;
+        }
+    }
+    return false;
+}
+
+static bool is_footer(struct gathering *gathering, const struct affected_link *url)
+{
+    struct affected_link *host = add_host(gathering, url->value, url->first_ms);
+    return judge_host(gathering, host) == FAMILIARITY_KNOWN && has_sent_mail(gathering, host) &&
+           is_always_beside_new_host(gathering, url);
+}
+
+static struct search_choice url_choice(struct slice url)
+{
+    return (struct search_choice){RECORD_KEY_URL, url};
 }
 
 static bool url_tells(struct gathering *gathering, struct affected_link *url)
 {
-    if (url->familiarity == FAMILIARITY_UNKNOWN && !url->is_probed) {
-        url->is_probed = true;
-        url->familiarity = judge_url(gathering, url);
+    if (url->familiarity == FAMILIARITY_UNKNOWN && !url->is_judged) {
+        const enum familiarity found = probe(gathering, &gathering->urls, url_choice, url);
+        url->familiarity = tells(found) && is_footer(gathering, url) ? FAMILIARITY_KNOWN : found;
+        url->is_judged = true;
     }
     return tells(url->familiarity);
 }

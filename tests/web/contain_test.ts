@@ -35,7 +35,7 @@ const sent = (method: string) => stage.calls(method).map(one => one.id ?? (one.o
 
 for (const [when, gap, note] of [
   ['an upgrade is indexing', { reindexing: true }, /has not indexed all older records/],
-  ['the archive is away', { missing: { until: '2026-01-01T00:00:00Z', reason: 'down' } }, /lists are incomplete/],
+  ['the archive is away', { missing: { until: '2026-01-01T00:00:00Z', reason: 'down' } }, /archive’s records/],
 ] as const) {
   test(`contain: it is not offered for a triage made while ${when}`, async () => {
     await stage.visit(HELD, async page => {

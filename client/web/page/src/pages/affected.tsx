@@ -130,7 +130,9 @@ export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: b
         one !== familiar && <People of={one} all={of} {...source} />,
     );
   /* Before 0.4.0 a node has no `limited`, and calls lists complete that lack addresses. */
-  const limited = of.limited || (!of.complete && of.unnamed === 0);
+  const isIncomplete = of.limited || (!of.complete && of.unnamed === 0);
+  /* A failure of the archive has a note of its own. */
+  const limited = isIncomplete && !of.freshness?.missing?.until;
   return (
     <>
       {(limited || of.unnamed > 0) && (

@@ -1,0 +1,128 @@
+/*
+ * Probing the cluster link by link, and the archive in batches.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "link_history.h"
+
+#include "base/clock.h"
+#include "https/json_read.h"
+
+/* A query of OpenSearch has 1,024 clauses at most. */
+#define BATCH_COUNT 250
+
+/* For one batch, however long the caller would wait. */
+#define ARCHIVE_MS 4000
+
+struct batch {
+    struct affected_link *links[BATCH_COUNT];
+    size_t count;
+};
+
+static struct period memory_of(const struct link_history *history, const struct affected_link *link)
+{
+    const uint64_t at_ms =
+        link->first_ms > AFFECTED_LEAD_MS ? link->first_ms - AFFECTED_LEAD_MS : 0;
+    return history->memory.until_ms != 0 ? history->memory : affected_memory_before(at_ms);
+}
+
+/* The link joins the batch if only the archive can tell. */
+static void probe_cluster(const struct link_history *history, struct affected_link *link,
+                          struct batch *batch)
+{
+    struct report *report = history->report;
+    struct archive_reach *reach = report->reach;
+    if (link->is_probed || link->familiarity != FAMILIARITY_UNKNOWN) {
+        return;
+    }
+    struct search_choice choice = history->choice_of(link->value);
+    const struct period memory = memory_of(history, link);
+    report->reach = NULL;
+    link->history = affected_probe_choices(report, &choice, 1, memory);
+    report->reach = reach;
+    link->is_probed = true;
+    if (link->history == FAMILIARITY_NEW && reach != NULL &&
+        memory.from_ms < reach->complete_from_ms[ARCHIVE_ALL]) {
+        batch->links[batch->count++] = link;
+    }
+}
+
+static json_t *make_request(const struct link_history *history, const struct batch *batch)
+{
+    json_t *keys = json_array();
+    json_t *filters = json_array();
+    for (size_t i = 0; i < batch->count; i++) {
+        const struct search_choice choice = history->choice_of(batch->links[i]->value);
+        const struct period memory = memory_of(history, batch->links[i]);
+        json_t *key = search_archive_keys(&choice);
+        json_t *period = archive_query_period(memory.from_ms, period_last_ms(memory));
+        filters = archive_query_add(filters, archive_query_all(json_pack("[O,o]", key, period)));
+        keys = archive_query_add(keys, key);
+    }
+    return json_pack("{s:i,s:o,s:{s:{s:{s:o}}}}", "size", 0, "query", archive_query_any(keys),
+                     "aggs", "links", "filters", "filters", filters);
+}
+
+static struct status ask_archive(const struct link_history *history, const struct batch *batch,
+                                 struct archive_link *archive)
+{
+    json_t *answer = NULL;
+    struct status status = archive_query_send(archive, make_request(history, batch), &answer);
+    const json_t *links = json_object_get(json_object_get(answer, "aggregations"), "links");
+    const json_t *buckets = json_object_get(links, "buckets");
+    /* Without any index, the answer has no aggregations. */
+    if (links != NULL && json_array_size(buckets) != batch->count) {
+        status = fail(STATUS_IO, "OpenSearch did not answer for each link");
+    }
+    for (size_t i = 0; !failed(status) && i < batch->count; i++) {
+        if (json_number(json_array_get(buckets, i), "doc_count", 0) > 0) {
+            batch->links[i]->history = FAMILIARITY_KNOWN;
+        }
+    }
+    json_decref(answer);
+    return status;
+}
+
+static void probe_archive(const struct link_history *history, const struct batch *batch)
+{
+    struct report *report = history->report;
+    struct archive_reach *reach = report->reach;
+    const uint64_t began_ms = clock_monotonic_ms();
+    const uint64_t end_at_ms = reach->end_at_ms;
+    archive_reach_set_deadline(reach, began_ms + ARCHIVE_MS < end_at_ms ? began_ms + ARCHIVE_MS
+                                                                        : end_at_ms);
+    struct archive_link *archive = archive_reach_link(reach);
+    if (archive == NULL || !archive_reach_note(reach, ask_archive(history, batch, archive))) {
+        report->end_at_ms += clock_monotonic_ms() - began_ms;
+    }
+    archive_reach_set_deadline(reach, end_at_ms);
+    if (!failed(report->status)) {
+        report->status = archive_reach_check(reach);
+    }
+    for (size_t i = 0; i < batch->count; i++) {
+        struct affected_link *link = batch->links[i];
+        const struct period memory = memory_of(history, link);
+        if (link->history == FAMILIARITY_NEW && archive_reach_lacks(reach, ARCHIVE_ALL, memory)) {
+            /* The answer is not about this period, so what was deleted of it is no gap. */
+            const struct rpc_deleted deleted = reach->deleted;
+            archive_reach_cover(reach, ARCHIVE_ALL, memory.from_ms, period_last_ms(memory));
+            reach->deleted = deleted;
+            link->history = FAMILIARITY_UNKNOWN;
+        }
+    }
+}
+
+enum familiarity link_history_find(const struct link_history *history, struct affected_link *link)
+{
+    const struct affected_links *links = history->links;
+    struct batch batch;
+    batch.count = 0;
+    probe_cluster(history, link, &batch);
+    if (batch.count > 0) {
+        for (size_t i = 0; i < links->count && batch.count < BATCH_COUNT; i++) {
+            probe_cluster(history, &links->items[i], &batch);
+        }
+        probe_archive(history, &batch);
+    }
+    return link->history;
+}
