@@ -218,9 +218,11 @@ static struct status judge(struct tally *tally, struct account_activity *activit
     if (!failed(status) && tally->peak < usual_min) {
         count_in_archive(tally, activity->account, habit);
     }
-    activity->lacks_history = habit.from_ms < tally->reach->deleted_before_ms[ARCHIVE_MAIL] ||
-                              archive_reach_lacks(tally->reach, ARCHIVE_MAIL, habit);
-    *is_unusual = tally->peak < usual_min && (tally->peak > 0 || activity->logs_in_from_outside);
+    const bool may_have_habit = archive_reach_lacks(tally->reach, ARCHIVE_MAIL, habit);
+    activity->lacks_history =
+        may_have_habit || habit.from_ms < tally->reach->deleted_before_ms[ARCHIVE_MAIL];
+    *is_unusual = tally->peak < usual_min &&
+                  (tally->peak > 0 || may_have_habit || activity->logs_in_from_outside);
     return status;
 }
 

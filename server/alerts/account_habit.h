@@ -8,7 +8,7 @@
  * asked only if the cluster's records do not explain the burst.
  *
  * An account without any earlier mail has no habit, and may be a newsletter's first issue. It is judged only if it
- * logs in from outside.
+ * logs in from outside, or the archive cannot tell.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -5,16 +5,18 @@ SPDX-License-Identifier: Apache-2.0
 """
 import itertools
 import json
+import threading
 import time
 from typing import Any
 
 from archived import Archive
 from daily import keep
+from front import Answer, Request
 from opensearch import ask
 from writing import message, submit
 from alert_test import alerts, close_all
 from muster_cluster import Cluster, Node, World
-from muster_wait import check, check_equal
+from muster_wait import check, check_equal, wait_for
 from simulated_appliance import Appliance
 
 DAY_MS = 86_400_000
@@ -22,6 +24,7 @@ NOW_MS = int(time.time() - 600) * 1000
 OLD_MS = NOW_MS - 9 * DAY_MS
 PARTNER, STRANGER = "rare@partner.example", "new@stranger.example"
 FOOTER, NEW_PAGE, BAIT = "https://partner.example/terms", "https://partner.example/fair", "https://bait.example/"
+MANY = [f"https://host{i}.example/page" for i in range(600)]  # More than two requests to the archive hold.
 SOURCE = f"Message-ID: <1@partner.example>\nFrom: {PARTNER}\nSubject: Bill\n\nPay.\n"
 EXIT_REFUSED, EXIT_INCOMPLETE = 3, 4
 STATES = ("whole", "away", "lost")
@@ -52,8 +55,11 @@ def write_logs(cluster: Cluster) -> None:
                           message_id="<1@partner.example>"),
                      visit("ann", FOOTER), visit("ben", NEW_PAGE), visit("cat", BAIT)])
     for state in STATES:
-        submit(cluster, sent(f"news-{state}", 60, OLD_MS) + sent(f"news-{state}", 1, NOW_MS - 2 * DAY_MS))
-    submit(cluster, sent("steady", 60, OLD_MS, 60_000))
+        submit(cluster, sent(f"news-{state}", 60, OLD_MS))
+    submit(cluster, sent("news-whole", 1, NOW_MS - 2 * DAY_MS) + sent("steady", 60, OLD_MS, 60_000))
+    for i, link in enumerate(MANY):
+        earlier = [mail(OLD_MS, link)] if i % 2 else []
+        submit(cluster, [*earlier, mail(NOW_MS, link, subject="Broad"), visit(f"user{i}", link)])
 
 
 def answer(node: Node, *words: str, expect: int) -> Json:
@@ -66,7 +72,32 @@ def check_clicks(node: Node, is_known: bool) -> None:
     told = answer(node, "report", "affected", "subject:Bill since:1d", expect=0 if is_known else EXIT_INCOMPLETE)
     (clicked,) = (one["rows"] for one in told["lists"] if one["list"] == "clicked")
     check_equal("who clicked", {row["person"] for row in clicked}, {"cat"} if is_known else {"ann", "ben", "cat"})
+    check_equal("complete", told["complete"], is_known)
     answer(node, "report", "affected", "subject:Minutes since:1d", expect=0)
+
+
+def check_many_links(node: Node) -> None:
+    def complete() -> Json | None:
+        told = node.call("report.affected", {"search": {"key": "subject", "value": "Broad"}, "list": "clicked"}, 60)
+        return told if told["complete"] else None
+    lists = wait_for("a broad report is complete", complete, 120)["lists"]
+    check_equal("who clicked", {row["person"] for one in lists for row in one.get("rows", [])},
+                {f"user{i}" for i in range(0, len(MANY), 2)})
+
+
+def check_hang(node: Node, archive: Archive) -> None:
+    """The clicks are listed although the archive never answers."""
+    is_over = threading.Event()
+
+    def hold_searches(request: Request) -> Answer:
+        if "_search" in request.path:
+            is_over.wait()
+        return archive.front.forward(request)
+    archive.front.fault = hold_searches
+    try:
+        check_clicks(node, False)
+    finally:
+        is_over.set()
 
 
 def check_triage(node: Node, is_known: bool) -> None:
@@ -108,7 +139,9 @@ def test(ports: list[int]) -> None:
         write_logs(cluster)
         archive.wait_complete()
         keep(cluster, ("mail",), 3, NOW_MS // 1000)
+        check_many_links(node)
         check_burst(cluster, "steady", [False])
+        check_hang(node, archive)
         for state in STATES:
             print(f"the archive is {state}", flush=True)
             archive.front.fault = (lambda _: None) if state == "away" else archive.front.forward
