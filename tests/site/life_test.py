@@ -130,6 +130,21 @@ def check_rules(model: Model) -> None:
         model.begin_step()
 
 
+def check_order_of_an_import(site: Site) -> None:
+    """An old log has displaced newer requests. Only dead letters may do that."""
+    model = site.model
+    kept, model.state = model.state, model.state.clone()
+    newest = max((item for item in kept.stored if item.kind == "web"), key=lambda item: item.at)
+    log = site.appliances.access_log(model.now - 30 * DAY, model.now - 29 * DAY, 10)
+    model.feed(log)
+    for refused in ({item.key[2] for item in log.items}, set()):
+        model.dead_letters_ms = refused
+        said = list(model.judge_order([newest], set(log.items)))
+        check(bool(said) != bool(refused), f"with {len(refused)} dead letters, the model says {said}")
+    model.state = kept
+    model.begin_step()
+
+
 def check_registration(site: Site) -> None:
     estate, machine = site.estate, site.nodes[0]
     machine.appliance.state(registration="registered")
@@ -200,6 +215,7 @@ def main() -> None:
         site.muster("retention", "set", "mail", str(MAIL_DAYS), "--yes")
         checker.check()
         check_rules(site.model)
+        check_order_of_an_import(site)
         check_questions(checker)
         check_registration(site)
         check_withheld(site, checker)
