@@ -164,7 +164,7 @@ static size_t add_recipients(struct cef *cef)
 static void add_domain(struct cef *cef, struct slice domain)
 {
     if (domain.size > 0) {
-        add(cef, (struct mail_event){.kind = MAIL_DOMAINS, .text = domain});
+        add(cef, (struct mail_event){.kind = MAIL_DOMAINS, .text = domain, .flag = true});
     }
 }
 

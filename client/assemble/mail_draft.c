@@ -382,6 +382,9 @@ static bool take_domains(struct mail_draft *draft, const struct mail_fact *fact)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice domain;
+    if (!fact->flag && record_key_as_logged(RECORD_KEY_DOMAIN, fact->text, buffer, &domain)) {
+        mail_fact_fill(&draft->record.from_domain, fact, fact->text);
+    }
     if (record_key_as_logged(RECORD_KEY_DOMAIN, fact->more, buffer, &domain)) {
         mail_fact_fill(&draft->record.reply_to, fact,
                        fact->third.size > 0 ? fact->third : fact->more);

@@ -116,15 +116,16 @@ enum mail_event_kind {
     MAIL_VERDICT,     /* text; more: a label to put before it. */
     MAIL_ATTACHMENT,  /* text: file name, unquoted. */
     MAIL_FILE, /* text: file name; more: SHA-256; third: verdict; fourth: the threat's name. Any may be empty. */
-    MAIL_URL,     /* text: link, domain or digest; more: the whole verdict; third: its target. */
-    MAIL_DOMAINS, /* text: domain of the header's sender; more: of Reply-To; third: all of that. */
-    MAIL_SUSPECTED,      /* text: verdict; more: suspected domains, with commas. */
-    MAIL_RELAYED,        /* text: address behind the relay; third: its SBRS. */
-    MAIL_SPLIT,          /* other_mid: the new one; text: reason; more, third: its policy and that
+    MAIL_URL,        /* text: link, domain or digest; more: the whole verdict; third: its target. */
+    MAIL_DOMAINS,    /* text: domain of the header's sender; more: of Reply-To; third: all of that.
+                     flag: text is the name of the sending host instead. */
+    MAIL_SUSPECTED,  /* text: verdict; more: suspected domains, with commas. */
+    MAIL_RELAYED,    /* text: address behind the relay; third: its SBRS. */
+    MAIL_SPLIT,      /* other_mid: the new one; text: reason; more, third: its policy and that
                         policy's table; flag: it has inherited. */
-    MAIL_SPLIT_FROM,     /* Of the new one; made by mail_logs.c, no line says it by itself. */
-    MAIL_GENERATED,      /* other_mid: the one it comes from; text: reason; flag: a new letter. */
-    MAIL_REWRITTEN,      /* As MAIL_SPLIT. */
+    MAIL_SPLIT_FROM, /* Of the new one; made by mail_logs.c, no line says it by itself. */
+    MAIL_GENERATED,  /* other_mid: the one it comes from; text: reason; flag: a new letter. */
+    MAIL_REWRITTEN,  /* As MAIL_SPLIT. */
     MAIL_REWRITTEN_FROM, /* As MAIL_SPLIT_FROM. */
     MAIL_DELIVERY_START, /* dcid; flag: to a quarantine. */
     MAIL_DELIVERED,      /* dcid; number: how many; more: recipients; flag: to a quarantine on

@@ -133,6 +133,7 @@ static const struct codec request_codec =
 static const struct codec_field message_fields[] = {
     MESSAGE_FIELDS,
     RECORD_OPTIONAL(45, roster, CODEC_TEXT, ROSTER_SIZE_MAX),
+    RECORD_OPTIONAL(46, from_domain, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
@@ -185,6 +186,7 @@ void message_record_reduce(struct message_record *record, uint64_t level)
 {
     if (level < MESSAGE_ROUTE_LEVEL) {
         record->reply_to = (struct slice){0};
+        record->from_domain = (struct slice){0};
         record->tls_out = (struct codec_list){0};
         record->roster = (struct slice){0};
     }
@@ -378,7 +380,7 @@ static bool add_recipient(const struct key_adder *adder, struct slice address)
 {
     return add_key(adder, RECORD_KEY_RECIPIENT, address) &&
            (adder->level < MESSAGE_ROUTE_LEVEL ||
-            add_key(adder, RECORD_KEY_RECIPIENT_DOMAIN, record_domain_of(address)));
+            add_key(adder, RECORD_KEY_RECIPIENT_DOMAIN, record_address_domain(address)));
 }
 
 /* Who was rejected is no recipient of the message, but is asked for. Most outcomes repeat the list. */
@@ -553,7 +555,7 @@ struct status record_narrow_keys(enum record_key_kind kind, struct slice text, s
     }
     keys[0] = (struct record_key){.kind = kind == RECORD_KEY_SENDER ? RECORD_KEY_SENDER_DOMAIN
                                                                     : RECORD_KEY_RECIPIENT_DOMAIN,
-                                  .value = record_domain_of(parent)};
+                                  .value = record_address_domain(parent)};
     keys[1] = (struct record_key){.kind = RECORD_KEY_MAILBOX, .value = parent};
     keys[2] = any_parent;
     *out = (struct record_key_list){.items = keys, .count = RECORD_NARROW_KEY_COUNT};

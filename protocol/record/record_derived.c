@@ -173,17 +173,11 @@ struct slice record_mailbox_of(struct slice address)
     return at == NULL ? address : part(address, 0, (size_t)(at - (const char *)address.data));
 }
 
-struct slice record_domain_of(struct slice address)
-{
-    const size_t size = record_mailbox_of(address).size;
-    return size < address.size ? part(address, size + 1, address.size) : (struct slice){0};
-}
-
 static void collect_domain_of(struct collector *to, enum record_key_kind kind, struct slice address)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice domain;
-    (void)record_key_normalise(RECORD_KEY_DOMAIN, record_domain_of(address), buffer, &domain);
+    (void)record_key_normalise(RECORD_KEY_DOMAIN, record_address_domain(address), buffer, &domain);
     collect(to, kind, domain);
 }
 
@@ -314,7 +308,7 @@ static void collect_reply_to(struct collector *to, struct slice reply_to)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice address = address_in(reply_to);
-    struct slice domain = record_domain_of(address);
+    struct slice domain = record_address_domain(address);
     collect_parents(to, RECORD_KEY_REPLY_TO, domain.size > 0 ? domain : address);
     (void)record_key_normalise(RECORD_KEY_SENDER, address, buffer, &address);
     collect(to, RECORD_KEY_REPLY_TO, address);

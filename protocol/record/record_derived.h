@@ -29,9 +29,6 @@ struct slice record_key_older(const struct record_key *key, struct slice text,
 /* What stands before the "@", or all of it. */
 struct slice record_mailbox_of(struct slice address);
 
-/* What follows the "@"; empty if there is none. */
-struct slice record_domain_of(struct slice address);
-
 /* The kinds that may be asked for by a part of an address. */
 bool record_key_is_person(enum record_key_kind kind);
 

@@ -165,6 +165,7 @@ struct status message_inherit(const struct message_record *copy,
     content.sender = or_else(copy->sender, original->sender);
     content.from = or_else(copy->from, original->from);
     content.reply_to = or_else(copy->reply_to, original->reply_to);
+    content.from_domain = or_else(copy->from_domain, original->from_domain);
     content.subject = or_else(copy->subject, original->subject);
     content.subject_raw = copy->subject.size > 0 ? copy->subject_raw : original->subject_raw;
     content.message_id = or_else(copy->message_id, original->message_id);

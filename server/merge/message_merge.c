@@ -157,6 +157,7 @@ static void merge_scalars(const struct message_record *one, const struct message
     out->tls = longer(one->tls, other->tls);
     out->from = longer(one->from, other->from);
     out->reply_to = longer(one->reply_to, other->reply_to);
+    out->from_domain = longer(one->from_domain, other->from_domain);
     merge_subject(one, other, out);
     merge_origin(one, other, out);
 }

@@ -11,6 +11,7 @@
 #include "search/search_archive.h"
 #include "triage_features.h"
 #include "triage_identify.h"
+#include "wave_author.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -155,8 +156,6 @@ static void view_member(struct triage *triage, const struct message_record *reco
                                       .mid = record->mid,
                                       .at_ms = record->start_ms,
                                       .sender = record->sender,
-                                      .from = record->from,
-                                      .reply_to = record->reply_to,
                                       .subject = record->subject,
                                       .disposition = record->disposition,
                                       .recipient = record->recipients.count > 0 ? recipients[0]
@@ -380,9 +379,7 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
         report->reach->deleted = (struct rpc_deleted){0};
     }
     view_member(triage, &identity->record, &out->message);
-    if (out->message.from.size == 0) {
-        out->message.from = features->mail->from;
-    }
+    wave_author_find(&identity->record, features->mail, &out->message);
     find_people(triage, asked);
     if (!failed(report->status)) {
         /* The search has fewer places than the list of features. */

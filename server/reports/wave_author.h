@@ -1,8 +1,8 @@
 /*
  * Whether the logged From and Reply-To headers show that a message has another author than the reported mail.
  *
- * Logs differ in what they have: From with or without its name, often only once the mail is delivered; Reply-To
- * whole, as a domain, or not at all. Only what both have is compared.
+ * Logs differ in what they have: From with or without its name, often only once the mail is delivered; either
+ * header as a domain, or not at all. All that is logged of a message must be true of the reported mail.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,7 +11,11 @@
 
 #include "wave_reading.h"
 
-bool wave_author_differs(const struct wave_member *member,
-                         const struct rpc_triage_member *reported);
+/* Give `out` the headers of the reported mail: as logged, or else as its file has them. It borrows. */
+void wave_author_find(const struct message_record *record, const struct rpc_reported_mail *file,
+                      struct rpc_triage_member *out);
+
+/* Set `has_other_author` of each member. */
+void wave_author_mark(struct wave_reading *reading, const struct rpc_triage_member *reported);
 
 #endif

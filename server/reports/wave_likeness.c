@@ -18,8 +18,6 @@ struct candidate {
     struct wave_member *member;
     struct slice traits[TRAIT_COUNT];
     bool is_named;
-    /* Than the reported mail. */
-    bool has_other_author;
     /* The messages with its sender, plus those with its subject. */
     size_t shared_count;
 };
@@ -343,7 +341,8 @@ static void compare_with_reported(struct report *report, const struct candidate 
             (fits || shares(one->traits[TRAIT_SENDER], model->traits[TRAIT_SENDER]));
         const bool is_like = is_of_sender || (fits && is_copy(one, model, is_bait_known));
         const bool has_bait = fits && is_bait_known;
-        one->member->is_unlike = !has_model || !is_like || (one->has_other_author && !has_bait);
+        one->member->is_unlike =
+            !has_model || !is_like || (one->member->has_other_author && !has_bait);
     }
 }
 
@@ -377,13 +376,13 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         struct wave_member *member = &reading->members[i];
         all[i] = (struct candidate){
             .member = member,
-            .has_other_author = reported != NULL && wave_author_differs(member, reported),
             .traits = {normalise_sender(report, member->message.sender, ignores_tags),
                        member->message.subject}};
         all[i].is_named = has_named_sender(search, observables, &all[i],
                                            reported != NULL ? &model.traits[TRAIT_SENDER] : NULL);
     }
     if (reported != NULL) {
+        wave_author_mark(reading, reported);
         compare_with_reported(report, all, count, &model, search, observables);
     } else {
         compare_with_main_part(all, count);

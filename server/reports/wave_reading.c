@@ -178,6 +178,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
                     .disposition = keep(walk, record->disposition, RECORD_WORD_SIZE_MAX)},
         .last_ms = record->last_ms,
         .from = keep(walk, affected_address_in(record->from), WAVE_TEXT_SIZE_MAX),
+        .from_domain = keep(walk, record->from_domain, WAVE_TEXT_SIZE_MAX),
         .reply_to = keep(walk, record->reply_to, WAVE_TEXT_SIZE_MAX),
         .links = values_of(walk, record, "url"),
         .files = values_of(walk, record, "sha256"),

@@ -19,7 +19,8 @@ struct wave_member {
     uint64_t last_ms;
     /* The address of its From header. */
     struct slice from;
-    /* As logged: an address, or only its domain. */
+    /* As in struct message_record. */
+    struct slice from_domain;
     struct slice reply_to;
     /* Texts. */
     struct codec_list links;
@@ -30,6 +31,8 @@ struct wave_member {
     bool is_outgoing;
     /* It may have more links and files than its record or a triage holds. */
     bool is_crowded;
+    /* Set by wave_author_mark(). */
+    bool has_other_author;
     /* Set by wave_likeness_mark(). */
     bool is_unlike;
 };

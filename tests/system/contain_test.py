@@ -378,28 +378,33 @@ class Test:
         """Its customers share the envelope sender, and here the subject. A delivery to somebody else logs From."""
         known, site = "bounce@mailer.example", "https://mailer.example/"
         self.feed("MX2", lines(8899, "old", DELIVERED, known, site, "Hi"), START_S - 2 * 86400)
-        authors = [("Desk <no@mailer.example>", "desk.example"), ('"desk" <NO@mailer.example>', "desk.example"),
-                   ("no@mailer.example", "desk.example"), ("", "desk.example"),
-                   ("Desk <shop@mailer.example>", "desk.example"), ("Shop <no@mailer.example>", "desk.example"),
-                   ("Desk <no@mailer.example>", "shop.example"), ("", "Not Present")]
-        for first, sender, link, like_count in ((8900, known, site, 4), (8910, "bounce@mailer2.example", site, 4),
-                                                (8920, known, "https://bait8920.example/", 8)):
+        sdr = "header-from: mailer.example, reply-to: desk.example"
+        copies = [("Desk <no@mailer.example>", sdr), ('"desk" <NO@mailer.example>', sdr), ("no@mailer.example", sdr),
+                  ("no@mailer.example (Desk)", ""), ("", sdr), ("", "")]
+        others = [("Desk <shop@mailer.example>", sdr), ("Shop <no@mailer.example>", sdr),
+                  ("", sdr.replace("mailer", "shop")), ("", sdr.replace("desk", "shop")),
+                  ("", sdr.replace("desk.example", "Not Present"))]
+        for first, sender, link, likes in ((8900, known, site, copies), (8920, "bounce@mailer2.example", site, copies),
+                                           (8940, known, "https://bait8940.example/", copies + others),
+                                           (8960, known, site, [("", ""), ("", sdr), ("no@mailer.example", sdr)])):
             subject, text = f"Bill {first}", ""
             wave = {mid: [one.replace("mailer", f"m{first}").replace("desk.", f"d{first}.") for one in author]
-                    for mid, author in enumerate(authors, first)}
-            for mid, (header, reply_to) in wave.items():
-                logged = f" [('from', '{header}')]" if header else ""
-                end = (f"MID {mid} Message-ID '<{mid}@mail.example>'\n"
-                       f"MID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
-                       f"MID {mid} SDR: Domains for which SDR is requested: header-from: a.test, reply-to: {reply_to}\n"
-                       f"Message done DCID {mid} MID {mid} to RID [1]{logged}\n{HELD}")
-                text += lines(mid, "ned", end, sender, link, subject)
+                    for mid, author in enumerate(dict.fromkeys(likes + others), first)}
+            for mid, (header, domains) in wave.items():
+                end = f"MID {mid} Message-ID '<{mid}@mail.example>'\n"
+                if domains:
+                    end += f"MID {mid} SDR: Domains for which SDR is requested: {domains}\n"
+                if header:
+                    end += (f"MID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
+                            f"Message done DCID {mid} MID {mid} to RID [1] [('from', '{header}')]\n")
+                text += lines(mid, "ned", end + HELD, sender, link, subject)
             self.feed("MX2", text)
             self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject) for mid in wave])
-            source = f"Message-ID: <{first}@mail.example>\nFrom: {wave[first][0]}\nSubject: {subject}\n\n{link}\n"
+            source = (f"Message-ID: <{first}@mail.example>\nFrom: Desk <no@m{first}.example>\n"
+                      f"Reply-To: pay@d{first}.example\nSubject: {subject}\n\n{link}\n")
             out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
             check_equal(subject, {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
-                        {mid: "found" if mid < first + like_count else "guessed" for mid in wave})
+                        {mid: "found" if mid < first + len(likes) else "guessed" for mid in wave})
 
     def no_subject(self) -> None:
         """Warnings that quote the bait outnumber its copies."""

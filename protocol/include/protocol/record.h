@@ -301,6 +301,8 @@ struct message_record {
 
     /* Since level 4. The Reply-To header as logged; mail logs name only its domain. */
     struct slice reply_to;
+    /* Since level 4. Of the From header, from the SDR line, which also tells whether there is a Reply-To. */
+    struct slice from_domain;
     /* Since level 4. Texts: the protocols of its deliveries, each once: "TLSv1.2", or
      * MESSAGE_WITHOUT_TLS. A delivery whose connection was not seen to begin adds none. */
     struct codec_list tls_out;

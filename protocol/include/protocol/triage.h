@@ -105,8 +105,8 @@ struct rpc_triage_member {
     struct slice serial;
     uint64_t mid;
     uint64_t at_ms;
-    /* The envelope sender, and two headers as far as they are logged. */
     struct slice sender;
+    /* Only of the reported mail: its headers or their domains, from the log or the file. */
     struct slice from;
     struct slice reply_to;
     struct slice subject;
@@ -134,7 +134,6 @@ struct rpc_triage {
     uint64_t reported;
     /* "message_id", "mid" or "subject". */
     struct slice identified_by;
-    /* If its From header is not logged, it has that of the file. */
     struct rpc_triage_member message;
     /* Of struct rpc_triage_feature. */
     struct codec_list features;

@@ -286,7 +286,7 @@ static const struct row rows[] = {
      {"!none"}, .mid = 5, .format = INPUT_CEF},
     {"the domain of Reply-To",
      BEGINS L("MID 5 SDR: Domains for which SDR is requested: header-from: a.test, reply-to: b.test"),
-     {"\"reply_to\":\"b.test\""}, .mid = 5},
+     {"\"reply_to\":\"b.test\"", "\"from_domain\":\"a.test\""}, .mid = 5},
     {"no Reply-To",
      BEGINS L("MID 5 SDR: Domains for which SDR is requested: header-from: a.test, reply-to: Not Present"),
      {"!Not Present"}, .mid = 5},
