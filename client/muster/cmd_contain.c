@@ -259,10 +259,11 @@ static void print_item(struct cli *cli, const struct item *item)
 static bool is_same_mail(const struct item *one, const struct item *other)
 {
     return one->copy != NULL && slice_equal(one->copy->sender, other->copy->sender) &&
-           slice_equal(one->copy->subject, other->copy->subject);
+           slice_equal(one->copy->subject, other->copy->subject) &&
+           slice_equal(one->copy->other_header, other->copy->other_header);
 }
 
-/* The copies with the sender and subject of this one, unless an earlier one has printed them. */
+/* The copies with the sender, subject and author of this one, unless an earlier one has printed them. */
 static void print_group(struct cli *cli, const struct codec_list *list, const struct item *first)
 {
     const struct item *items = list->items;
@@ -271,8 +272,10 @@ static void print_group(struct cli *cli, const struct codec_list *list, const st
             return;
         }
     }
-    (void)fprintf(stderr, "Held, from <%s> with the subject \"%s\":\n",
-                  safe(cli, first->copy->sender), safe(cli, first->copy->subject));
+    (void)fprintf(stderr, "Held, from <%s> with the subject \"%s\"%s%s:\n",
+                  safe(cli, first->copy->sender), safe(cli, first->copy->subject),
+                  first->copy->other_header.size > 0 ? " and another " : "",
+                  safe(cli, first->copy->other_header));
     for (const struct item *item = first; item < items + list->count; item++) {
         if (is_same_mail(item, first)) {
             print_item(cli, item);

@@ -225,7 +225,7 @@ static void print_guesses(const struct codec_list *guesses)
         {"no_links", "neither the file nor the log have a link, so clicks may be missing"},
         {"no_web", "no web request of the period is stored, so clicks are unknown"},
         {"wrapped", "who requested only a link's wrapper may have been warned off"},
-        {"reply_to", "the other messages are assumed to have this mail's Reply-To"},
+        {"reply_to", "messages without a logged Reply-To are assumed to have this mail's"},
         {"automatic", "a reply may be an automatic one"},
         {"cut", "the mail has more links, files or parts than were examined"},
         {0}};

@@ -116,6 +116,7 @@ static const struct codec_field copy_fields[] = {
     CODEC_OPTIONAL(struct rpc_held_copy, 12, unlike, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_held_copy, 13, further, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_held_copy, 14, also_in, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 15, other_header, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
 };
 const struct codec rpc_held_copy_codec = CODEC(struct rpc_held_copy, "held_copy", copy_fields);
 

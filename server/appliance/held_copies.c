@@ -560,6 +560,7 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
         .sender = held->message->sender,
         .subject = held->message->subject,
         .unlike = held->is_unlike,
+        .other_header = held->other_header,
     };
     if (best != NULL && (finding.state == COPY_UNREAD || finding.state == COPY_UNSURE)) {
         out->error = explain_unread(&lookup->call->arena, best, &finding);

@@ -41,6 +41,8 @@ struct held_message {
     bool is_central;
     /* See wave_likeness.h. Then its copy is at best a guess. */
     bool is_unlike;
+    /* As in struct rpc_held_copy. */
+    struct slice other_header;
 };
 
 bool held_message_is_spam(const struct held_message *held);

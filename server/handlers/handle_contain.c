@@ -328,7 +328,7 @@ static void add_held(struct holding *holding, struct held_message held, struct c
             held.recipients = (struct codec_list){&copies[i], per_copy};
         }
         holding->size += COPY_SIZE + 2 * held.recipient.size + 3 * held.message->sender.size +
-                         held.message->subject.size;
+                         held.message->subject.size + held.other_header.size;
         if (containing->held.count == WAVE_COPIES_MAX || holding->size > COPIES_SIZE_MAX) {
             containing->plan.more_copies = true;
             return;
@@ -373,6 +373,7 @@ static void add_member(struct holding *holding, const struct wave_member *member
         struct held_message held = {.message = message,
                                     .last_ms = member->last_ms,
                                     .is_unlike = member->is_unlike,
+                                    .other_header = copy_text(holding, member->other_header),
                                     .from = copy_text(holding, member->from),
                                     .quarantine = name_quarantine(holding, &holds[i])};
         /* An external spam quarantine answers "ok: Message 7 accepted". */

@@ -5,29 +5,9 @@
  */
 #include "wave_author.h"
 
-#include <strings.h>
+#include <ctype.h>
 
 #include "affected_links.h"
-
-static bool is_padding(char byte)
-{
-    return byte == ' ' || byte == '"' || byte == '(' || byte == ')';
-}
-
-/* A wave keeps only the beginning of a long text. */
-static struct slice trim(struct slice text)
-{
-    const char *bytes = text.data;
-    size_t size = slice_cut(text, WAVE_TEXT_SIZE_MAX).size;
-    while (size > 0 && is_padding(bytes[0])) {
-        bytes++;
-        size--;
-    }
-    while (size > 0 && is_padding(bytes[size - 1])) {
-        size--;
-    }
-    return (struct slice){bytes, size};
-}
 
 /* Each part can be empty. */
 struct author {
@@ -47,16 +27,29 @@ static struct author parse_header(struct slice header)
             (struct slice){comment, address.size - (size_t)(comment - (const char *)address.data)};
         address.size -= name.size;
     }
-    address = trim(address);
     const struct slice domain = record_address_domain(address);
-    return domain.size > 0 ? (struct author){trim(name), address, domain}
-                           : (struct author){.name = trim(name), .domain = address};
+    return domain.size > 0 ? (struct author){name, address, domain}
+                           : (struct author){.name = name, .domain = address};
+}
+
+/* In lower case, and without what folding and quoting add. */
+static struct slice squeeze(struct slice text, char out[WAVE_TEXT_SIZE_MAX])
+{
+    const unsigned char *bytes = text.data;
+    size_t size = 0;
+    for (size_t i = 0; i < text.size && size < WAVE_TEXT_SIZE_MAX; i++) {
+        if (bytes[i] > ' ' && strchr("\"\\()", bytes[i]) == NULL) {
+            out[size++] = (char)tolower(bytes[i]);
+        }
+    }
+    return (struct slice){out, size};
 }
 
 static bool differs(struct slice logged, struct slice reported)
 {
-    return logged.size > 0 && (logged.size != reported.size ||
-                               strncasecmp(logged.data, reported.data, logged.size) != 0);
+    char buffers[2][WAVE_TEXT_SIZE_MAX];
+    logged = squeeze(logged, buffers[0]);
+    return logged.size > 0 && !slice_equal(logged, squeeze(reported, buffers[1]));
 }
 
 static bool address_differs(struct author logged, struct author reported)
@@ -82,7 +75,22 @@ void wave_author_find(const struct message_record *record, const struct rpc_repo
         has_no_reply_to ? (struct slice){0} : choose_header(record->reply_to, file->reply_to);
 }
 
-void wave_author_mark(struct wave_reading *reading, const struct rpc_triage_member *reported)
+static struct slice print_header(struct report *report, const char *name, struct slice value)
+{
+    struct buffer text = {0};
+    struct slice kept = {0};
+    if (buffer_print(&text, "%s: %.*s", name, SLICE_ARG(value))) {
+        kept = arena_copy(&report->arena, slice_cut(buffer_slice(&text), WAVE_TEXT_SIZE_MAX));
+    }
+    if (kept.data == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "read a wave");
+    }
+    buffer_release(&text);
+    return kept;
+}
+
+void wave_author_mark(struct report *report, struct wave_reading *reading,
+                      const struct rpc_triage_member *reported)
 {
     const struct author from = parse_header(slice_cut(reported->from, WAVE_TEXT_SIZE_MAX));
     const struct author reply_to = parse_header(reported->reply_to);
@@ -94,13 +102,16 @@ void wave_author_mark(struct wave_reading *reading, const struct rpc_triage_memb
     for (size_t i = 0; i < reading->member_count; i++) {
         struct wave_member *member = &reading->members[i];
         const bool has_from = member->message.from.size > 0;
-        const struct author logged =
-            parse_header(has_from ? member->message.from : member->from_domain);
+        const struct slice header = has_from ? member->message.from : member->from_domain;
+        const struct author logged = parse_header(header);
         const bool has_no_reply_to =
             member->reply_to.size == 0 && (member->from_domain.size > 0 || (has_from && logs_both));
-        member->has_other_author = differs(logged.name, from.name) ||
-                                   address_differs(logged, from) ||
-                                   address_differs(parse_header(member->reply_to), reply_to) ||
-                                   (has_no_reply_to && reported->reply_to.size > 0);
+        if (differs(logged.name, from.name) || address_differs(logged, from)) {
+            member->other_header = print_header(report, "From", header);
+        } else if (address_differs(parse_header(member->reply_to), reply_to)) {
+            member->other_header = print_header(report, "Reply-To", member->reply_to);
+        } else if (has_no_reply_to && reported->reply_to.size > 0) {
+            member->other_header = print_header(report, "Reply-To", slice_of("<>"));
+        }
     }
 }

@@ -15,7 +15,8 @@
 void wave_author_find(const struct message_record *record, const struct rpc_reported_mail *file,
                       struct rpc_triage_member *out);
 
-/* Set `has_other_author` of each member. */
-void wave_author_mark(struct wave_reading *reading, const struct rpc_triage_member *reported);
+/* Set `other_header` of each member. A failure is the report's. */
+void wave_author_mark(struct report *report, struct wave_reading *reading,
+                      const struct rpc_triage_member *reported);
 
 #endif

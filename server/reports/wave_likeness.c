@@ -340,9 +340,11 @@ static void compare_with_reported(struct report *report, const struct candidate 
             one->is_named && !is_by_subject &&
             (fits || shares(one->traits[TRAIT_SENDER], model->traits[TRAIT_SENDER]));
         const bool is_like = is_of_sender || (fits && is_copy(one, model, is_bait_known));
-        const bool has_bait = fits && is_bait_known;
+        const bool is_same_text =
+            fits && is_bait_known &&
+            slice_equal(one->traits[TRAIT_SUBJECT], model->traits[TRAIT_SUBJECT]);
         one->member->is_unlike =
-            !has_model || !is_like || (one->member->has_other_author && !has_bait);
+            !has_model || !(one->member->other_header.size > 0 ? is_like && is_same_text : is_like);
     }
 }
 
@@ -382,7 +384,7 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
                                            reported != NULL ? &model.traits[TRAIT_SENDER] : NULL);
     }
     if (reported != NULL) {
-        wave_author_mark(reading, reported);
+        wave_author_mark(report, reading, reported);
         compare_with_reported(report, all, count, &model, search, observables);
     } else {
         compare_with_main_part(all, count);

@@ -14,8 +14,8 @@
  * But the reported mail may have forged the address, so such mail needs its envelope sender, or else its
  * subject, links and files.
  *
- * The customers of a bulk mailer share its envelope sender. So in every case, a message with another From or
- * Reply-To header needs the bait.
+ * The customers of a bulk mailer share its envelope sender and the host of its links. So in every case, a
+ * message with another From or Reply-To header needs the bait and the subject.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -31,8 +31,8 @@ struct wave_member {
     bool is_outgoing;
     /* It may have more links and files than its record or a triage holds. */
     bool is_crowded;
-    /* Set by wave_author_mark(). */
-    bool has_other_author;
+    /* As in struct rpc_held_copy. Set by wave_author_mark(). */
+    struct slice other_header;
     /* Set by wave_likeness_mark(). */
     bool is_unlike;
 };

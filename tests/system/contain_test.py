@@ -405,6 +405,25 @@ class Test:
             out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
             check_equal(subject, {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
                         {mid: "found" if mid < first + len(likes) else "guessed" for mid in wave})
+            contains(self.node.muster("triage", "-", "--contain", "--reason", "why", secret=source, expect=EXIT_USAGE),
+                     "another From: shop.example:", "another Reply-To: shop.example:", "another Reply-To: <>:")
+
+    def shared_tracker(self) -> None:
+        """A mailer that is new to the site leads the links of all its customers through one host."""
+        sender = "bounce@mailer3.example"
+        wave = {8980: ("crook", "Fine"), 8981: ("crook", "Urgent"), 8982: ("crook2", "Fine"), 8983: ("shop", "Order")}
+        end = ("MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} SDR: Domains for which SDR is requested: "
+               "header-from: %s.example, reply-to: Not Present\n" + HELD)
+        self.feed("MX2", "".join(lines(mid, "ned", end % author, sender, f"https://hop.example/{mid}", subject)
+                                 for mid, (author, subject) in wave.items()))
+        self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                    for mid, (_, subject) in wave.items()])
+        source = "Message-ID: <8980@mail.example>\nFrom: a@crook.example\nSubject: Fine\n\nhttps://hop.example/8980\n"
+        out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
+        plan = json.loads(out)["plan"]
+        check_equal("the copies", {one["mid"]: one["state"] for one in plan["copies"]},
+                    {8980: "found", 8981: "found", 8982: "found", 8983: "guessed"})
+        check_equal("preselected blocks", [one["value"] for one in plan["blocks"] if one["suggested"]], [])
 
     def no_subject(self) -> None:
         """Warnings that quote the bait outnumber its copies."""
@@ -710,7 +729,7 @@ def main() -> None:
         test = Test(world)
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers, test.reported_sender,
-                     test.forged_from, test.bulk_mailer, test.no_subject,
+                     test.forged_from, test.bulk_mailer, test.shared_tracker, test.no_subject,
                      test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
                      test.spam_in_another_zone, test.outgoing_sender, test.one_name,
                      test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,

@@ -121,6 +121,7 @@ test('contain: the plan names sender and subject, and a copy with others is a ch
     const text = await dialog.innerText();
     assert.match(text, /2 × billing@evil.example: <b>Confirm<\/b> your details/);
     assert.match(text, /sender, subject or content differs \(a guess\)\s+1 × books@partner.example: Invoice 7/);
+    assert.match(text, /Invoice 7 · From: shop.example/);
     await dialog.getByLabel('Include 1 whose sender, subject or content differs').check();
     await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
     await dialog.getByText(/of 4 actions completed/).waitFor();

@@ -140,6 +140,9 @@ struct rpc_held_copy {
     bool further;
     /* A quarantine that holds it too, of which the logs do not tell. A release leaves it there. */
     struct slice also_in;
+    /* What is logged of its author, if that differs from the reported mail: "From: shop.example",
+     * "Reply-To: ann@shop.example", or "Reply-To: <>" for none. */
+    struct slice other_header;
 };
 extern const struct codec rpc_held_copy_codec;
 

@@ -85,7 +85,13 @@ export function waveMethods(world: World) {
         copy('found', 504, 13),
         copy('guessed', 505, 22, 'spam'),
         copy('gone', 506, 0),
-        { ...copy('guessed', 507, 12), sender: 'books@partner.example', subject: 'Invoice 7', unlike: true },
+        {
+          ...copy('guessed', 507, 12),
+          sender: 'books@partner.example',
+          subject: 'Invoice 7',
+          other_header: 'From: shop.example',
+          unlike: true,
+        },
       ],
       blocks: [
         { type: 'email', value: SENDER, messages: 4, earlier: 0, suggested: true },

@@ -130,18 +130,19 @@ interface ChoiceProps {
   choose: (change: Partial<Choices>) => void;
 }
 
-/* How many copies have each sender and subject. */
+/* How many copies have each sender, subject and author. */
 function Groups({ of }: { of: HeldCopy[] }) {
   const groups = new Map<string, [HeldCopy, number]>();
   for (const one of of) {
-    const key = JSON.stringify([one.sender, one.subject]);
+    const key = JSON.stringify([one.sender, one.subject, one.other_header]);
     groups.set(key, [one, (groups.get(key)?.[1] ?? 0) + 1]);
   }
   return (
     <>
-      {[...groups.values()].map(([{ sender, subject }, n]) => (
+      {[...groups.values()].map(([{ sender, subject, other_header }, n]) => (
         <p>
           {number(n)} × <Foreign text={sender || '<>'} max={320} />: <Foreign text={subject} max={320} />
+          {other_header && [' · ', <Foreign text={other_header} max={320} />]}
         </p>
       ))}
     </>

@@ -917,6 +917,7 @@ export interface Wave {
 export interface HeldCopy {
   further?: boolean /* An earlier copy is the same message, in another quarantine. */;
   also_in?: string /* A quarantine that holds it too, of which the logs do not tell. */;
+  other_header?: string /* Its From or Reply-To, if the reported mail has another. */;
   state: 'found' | 'guessed' | 'unsure' | 'gone' | 'unread' | 'no_access';
   appliance: string;
   mid: number;

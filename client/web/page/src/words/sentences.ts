@@ -1384,8 +1384,8 @@ export const sentences = {
     'クリック {n} 件はラッパーへの接続しか確認できず、警告が表示された可能性があります。',
   ],
   guess_reply_to: [
-    'The other messages are assumed to have this mail’s Reply-To.',
-    'ほかのメッセージも同じ Reply-To を持つと仮定しています。',
+    'Messages without a logged Reply-To are assumed to have this mail’s.',
+    'ログにない Reply-To は、このメールと同じと仮定しています。',
   ],
   guess_automatic: ['A reply may be an automatic one.', '返信は自動応答の可能性があります。'],
   guess_cut: [
