@@ -4,7 +4,7 @@
  *
  * A command is one row in the table of its cmd_*.c and one function there that returns the exit
  * code: 0 ok, 1 error, 2 usage, 3 refused by the state, 4 not reachable or no quorum, 5 not
- * authorised, 6 outcome unknown, 7 warnings (doctor), 78 bad configuration. Results go to stdout, everything else to
+ * authorised, 6 outcome unknown, 7 warnings, 78 bad configuration. Results go to stdout, everything else to
  * stderr.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -71,7 +71,7 @@ enum cli_option {
     CLI_STATE_FILE,
     CLI_WEBHOOK_FILE,
     CLI_ALERTS_DONE,
-    CLI_WATCH_CASE,
+    CLI_CASE,
     CLI_WATCH_INDICATORS,
     CLI_KEEP,
     CLI_KEEP_IN,

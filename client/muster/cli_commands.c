@@ -57,7 +57,7 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
     [CLI_STATE_FILE] = {"state-file", "FILE", "Keep track of reported problems in FILE"},
     [CLI_WEBHOOK_FILE] = {"webhook-file", "FILE", "Post notices as JSON to the URL in FILE"},
     [CLI_ALERTS_DONE] = {"done", NULL, "List the alerts that are done, not the open ones"},
-    [CLI_WATCH_CASE] = {"case", "CASE", "Watch the observables of this case while it is open"},
+    [CLI_CASE] = {"case", "CASE", "The case to watch, or whose report gets the action"},
     [CLI_WATCH_INDICATORS] = {"indicators", "FILE",
                               "Watch the indicators in FILE, one on each line (- is stdin)"},
     [CLI_KEEP] = {"keep", "COUNT", "When saving to a folder, keep only the newest COUNT snapshots"},

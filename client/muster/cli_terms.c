@@ -72,7 +72,8 @@ struct slice terms_on_screen(const char *field, struct slice value)
         }
     }
     bool is_actor = strcmp(field, "actor") == 0 || strcmp(field, "by") == 0 ||
-                    strcmp(field, "created_by") == 0 || strcmp(field, "confirmed_by") == 0;
+                    strcmp(field, "created_by") == 0 || strcmp(field, "confirmed_by") == 0 ||
+                    strcmp(field, "done_by") == 0;
     return is_actor ? actor_name(value) : value;
 }
 

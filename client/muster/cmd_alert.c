@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "cli_output.h"
+#include "cli_terms.h"
 #include "cmd.h"
 #include "cmd_indicators.h"
 #include "cmd_records.h"
@@ -137,7 +138,7 @@ static void print_alert(struct cli *cli, const struct rpc_alert *alert)
     (void)printf("raised    %s\n", output_time(alert->raised_ms, time));
     if (alert->done_ms != 0) {
         (void)printf("done      %s, by %s\n", output_time(alert->done_ms, time),
-                     output_safe(&cli->arena, alert->done_by));
+                     output_safe(&cli->arena, terms_on_screen("done_by", alert->done_by)));
     }
     for (size_t i = 0; i < alert->people.count; i++) {
         (void)printf("%-10s%s\n", i == 0 ? "people" : "",
@@ -226,7 +227,7 @@ static bool read_search(struct cli *cli, struct slice *out)
 static int run_watch_add(struct cli *cli)
 {
     struct rpc_watch_add params = {.name = cli_argument(cli, 0)};
-    const char *casebook = cli->values[CLI_WATCH_CASE];
+    const char *casebook = cli->values[CLI_CASE];
     const char *path = cli->values[CLI_WATCH_INDICATORS];
     if ((cli->argument_count > 1) + (casebook != NULL) + (path != NULL) != 1) {
         return cli_usage(cli, "after the name, give one of a search, --indicators and --case");
@@ -285,7 +286,7 @@ const struct cli_command alert_commands[] = {
     {"alert done", "ALERT...", 1, CLI_ARGUMENTS_MAX, 0, NULL, "Mark alerts as done",
      run_alert_done},
     {"watch add", "NAME [SEARCH]...", 1, CLI_ARGUMENTS_MAX,
-     CLI_TAKES(CLI_WATCH_CASE) | CLI_TAKES(CLI_WATCH_INDICATORS), NULL,
+     CLI_TAKES(CLI_CASE) | CLI_TAKES(CLI_WATCH_INDICATORS), NULL,
      "Raise an alert when new mail or web requests match a search, indicators or a case",
      run_watch_add},
     {"watch list", NULL, 0, 0, 0, NULL, "List the watches", run_watch_list},

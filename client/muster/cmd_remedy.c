@@ -325,7 +325,8 @@ static int act_on_message(struct cli *cli, enum rpc_method method)
 {
     struct rpc_quarantine_act act = {
         .search = {.quarantine = cli_argument(cli, 0), .appliance = cli_argument(cli, 1)},
-        .reason = cli_value(cli, CLI_REASON)};
+        .reason = cli_value(cli, CLI_REASON),
+        .casebook = cli_value(cli, CLI_CASE)};
     struct rpc_quarantine_messages found = {0};
     if (act.reason.size == 0) {
         return cli_usage(cli, "a response action needs --reason, for the audit log");
@@ -372,7 +373,7 @@ static int run_quarantine_delete(struct cli *cli)
 #define SEARCHES                                                                                   \
     (CLI_TAKES(CLI_HELD_SENDER) | CLI_TAKES(CLI_HELD_RECIPIENT) | CLI_TAKES(CLI_SINCE) |           \
      CLI_TAKES(CLI_UNTIL))
-#define PICKS (SEARCHES | ACTS | CLI_TAKES(CLI_HELD_GENERATION))
+#define PICKS (SEARCHES | ACTS | CLI_TAKES(CLI_HELD_GENERATION) | CLI_TAKES(CLI_CASE))
 
 const struct cli_command remedy_commands[] = {
     {"dictionary add", "VALUE", 1, 1, LISTS, NULL,

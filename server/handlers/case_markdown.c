@@ -22,6 +22,8 @@
 /* Gateways whose errors one row names, and as many that have done their part. */
 #define OUTCOMES_MAX 12
 
+#define MINUTE_MS 60000U
+
 struct writer {
     struct buffer *out;
     size_t section_start;
@@ -215,9 +217,9 @@ static void put_summary(struct writer *writer, const struct rpc_case *casebook,
     }
     put(writer, "\n");
     put_count(writer, wave->message_count, "message", "messages");
-    put_time(writer, wave->message_count == 1 ? " arrived at " : " arrived between ",
-             wave->first_ms);
-    if (wave->message_count > 1) {
+    const bool is_one_minute = wave->first_ms / MINUTE_MS == wave->last_ms / MINUTE_MS;
+    put_time(writer, is_one_minute ? " arrived at " : " arrived between ", wave->first_ms);
+    if (!is_one_minute) {
         put_time(writer, " and ", wave->last_ms);
     }
     put(writer, ". ");

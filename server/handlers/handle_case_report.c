@@ -30,7 +30,7 @@ static int compare_newest_first(const void *left, const void *right)
     return slice_compare(other, one);
 }
 
-/* Keep each action once, and as many as fit. */
+/* Keep the newest actions that fit. */
 static struct status sift_actions(struct arena *arena, struct rpc_case_wave *view)
 {
     struct rpc_pivot_answer *rows = view->actions.items;
@@ -41,9 +41,6 @@ static struct status sift_actions(struct arena *arena, struct rpc_case_wave *vie
     view->actions.count = 0;
     for (size_t i = 0; i < count && !failed(status); i++) {
         size_t size = 0;
-        if (i + 1 < count && slice_equal(rows[i].id, rows[i + 1].id)) {
-            continue;
-        }
         status = codec_keep(&rpc_pivot_answer_codec, &rows[i], arena, &size);
         total += size;
         if (total > ACTIONS_SIZE_MAX) {
@@ -55,7 +52,24 @@ static struct status sift_actions(struct arena *arena, struct rpc_case_wave *vie
     return status;
 }
 
-static struct status list_actions(struct call *call, struct slice name, uint64_t id,
+static bool is_about_message(const struct rpc_pivot_answer *action)
+{
+    return action->outcomes.count > 0 && (slice_equal(action->action, slice_of("delete")) ||
+                                          slice_equal(action->action, slice_of("release")));
+}
+
+static bool is_among(const struct rpc_pivot_answer *action, const struct rpc_pivot_answer *rows,
+                     size_t count)
+{
+    bool found = false;
+    for (size_t i = 0; i < count && !found; i++) {
+        found = slice_equal(rows[i].id, action->id);
+    }
+    return found;
+}
+
+/* The history finds a deletion by its sender, so it may be of mail outside the wave. */
+static struct status list_actions(struct call *call, struct slice name, uint64_t id, bool has_wave,
                                   struct rpc_case_wave *view)
 {
     struct rpc_pivot_answers history = {0};
@@ -77,13 +91,21 @@ static struct status list_actions(struct call *call, struct slice name, uint64_t
     for (size_t i = 0; i < filed.count && !failed(status); i++) {
         status = action_show(&call->arena, &stored[i], &rows[i]);
     }
-    memcpy(rows + filed.count, history.actions.items, history.actions.count * sizeof *rows);
-    view->actions = (struct codec_list){rows, count};
+    const struct rpc_pivot_answer *found = history.actions.items;
+    size_t shared_count = 0;
+    view->actions = (struct codec_list){rows, filed.count};
+    for (size_t i = 0; i < history.actions.count; i++) {
+        if (is_among(&found[i], rows, filed.count)) {
+            shared_count++;
+        } else if (!has_wave || !is_about_message(&found[i])) {
+            rows[view->actions.count++] = found[i];
+        }
+    }
     if (!failed(status)) {
         status = sift_actions(&call->arena, view);
     }
     /* Where the history ends among the case's own actions, those go on. */
-    view->more_actions |= history.more && view->actions.count <= history.actions.count;
+    view->more_actions |= history.more && shared_count == filed.count;
     return status;
 }
 
@@ -94,10 +116,10 @@ static struct status read_case(struct call *call, struct slice name, uint64_t *i
     *out = (struct rpc_case_wave){.freshness = daemon_freshness(call->daemon, call->options.stale)};
     struct status status = case_find(call, name, id);
     if (!failed(status)) {
-        status = list_actions(call, name, *id, out);
+        status = store_case_wave(call->daemon->store, &call->arena, *id, &stored);
     }
     if (!failed(status)) {
-        status = store_case_wave(call->daemon->store, &call->arena, *id, &stored);
+        status = list_actions(call, name, *id, stored.size > 0, out);
     }
     if (failed(status) || stored.size == 0) {
         return status;

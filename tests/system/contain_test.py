@@ -142,6 +142,18 @@ class Test:
         outside_code = re.sub(r"(`+)(?!`).*?(?<!`)\1(?!`)", "", self.report)
         check(not re.search(r"<|evil\.|\*Ann|^> [#1=]", outside_code, re.M), f"text became markup: {outside_code}")
 
+    def later_deletions(self) -> None:
+        """Other mail of the wave's sender does not count as a copy."""
+        sender = "late@later.example"
+        self.feed("MX2", lines(8990, "ned", HELD, sender, "https://later.example/"))
+        self.two.state(quarantined=[held(mid, mid, "ned", sender=sender) for mid in (8990, 8991)])
+        case = self.contain(f"sender:{sender}", "--held", "keep", "--block", "none", *ACT)["case"]
+        for number, options in (("8991", ()), ("8990", ("--case", case))):
+            self.node.muster("quarantine", "delete", "Policy", "mx2", number, "--since", "9d", *options, *ACT)
+            report = self.node.muster("case", "report", case)
+            check_equal(report, ("1 held copy was deleted" in report, "1 of them was not deleted" in report),
+                        (bool(options), not options))
+
     def only_what_was_confirmed(self) -> None:
         """A message that comes after the plan stays out of the case, and a repeated request makes no second one."""
         query = {"search": {"key": "query", "value": SEARCH}}
@@ -729,7 +741,7 @@ def main() -> None:
         test = Test(world)
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers, test.reported_sender,
-                     test.forged_from, test.bulk_mailer, test.shared_tracker, test.no_subject,
+                     test.forged_from, test.bulk_mailer, test.shared_tracker, test.no_subject, test.later_deletions,
                      test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
                      test.spam_in_another_zone, test.outgoing_sender, test.one_name,
                      test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,

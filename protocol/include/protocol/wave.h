@@ -191,7 +191,8 @@ extern const struct codec rpc_wave_plan_codec;
 
 struct rpc_case_wave {
     struct rpc_wave wave;
-    /* Of struct rpc_pivot_answer, newest first: those filed with the case, and those of pivot.history. */
+    /* Of struct rpc_pivot_answer, newest first: those filed with the case, and those of pivot.history.
+     * With a wave, deletions and releases count only if they are filed. */
     struct codec_list actions;
     bool more_actions;
     struct rpc_freshness freshness;
