@@ -135,7 +135,7 @@ static struct slice explain_block(struct cli *cli, const struct rpc_wave_block *
                            : "",
                        block->outgoing ? "; it sent outgoing mail, so it may be your own" : "",
                        block->familiar_host ? "; its host was known before" : "",
-                       block->unlike ? "; mail that may be unrelated has it" : "");
+                       block->unlike ? "; mail that may be unrelated has it or its host" : "");
 }
 
 static struct item choose_block(struct cli *cli, const struct rpc_wave_block *block, unsigned kinds)
@@ -607,6 +607,12 @@ static int read_options(struct cli *cli, struct containment *containment, unsign
     return containment->reason.size <= RPC_TEXT_SIZE_MAX
                ? 0
                : cli_usage(cli, "--reason has at most %d bytes", RPC_TEXT_SIZE_MAX);
+}
+
+int cmd_contain_check_options(struct cli *cli)
+{
+    unsigned kinds = 0;
+    return read_options(cli, &(struct containment){0}, &kinds);
 }
 
 int cmd_contain(struct cli *cli, const struct rpc_search *search,

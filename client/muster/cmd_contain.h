@@ -14,6 +14,9 @@
     (CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK) | CLI_TAKES(CLI_REASON) | CLI_TAKES(CLI_TITLE) |    \
      CLI_TAKES(CLI_HELD) | CLI_TAKES(CLI_GUESSED) | CLI_TAKES(CLI_BLOCK))
 
+/* The exit code for wrong options, or 0. */
+int cmd_contain_check_options(struct cli *cli);
+
 /*
  * Show the plan, ask once, create the case, act, and print an outcome for each item. With -o json it prints
  * one object. The exit code: 0 only if every item was done, and no held copy may be left.

@@ -310,10 +310,11 @@ static int contain(struct cli *cli, const struct rpc_triage *triage)
 
 /* ---- The command ---- */
 
-static int check_options(const struct cli *cli)
+static int check_options(struct cli *cli)
 {
     if (cli_has(cli, CLI_CONTAIN)) {
-        return cli->csv ? cli_usage(cli, "--contain writes no CSV") : 0;
+        return cli->csv ? cli_usage(cli, "--contain writes no CSV")
+                        : cmd_contain_check_options(cli);
     }
     for (unsigned option = 0; option < CLI_OPTION_COUNT; option++) {
         if ((CMD_CONTAIN_OPTIONS & CLI_TAKES(option)) != 0 &&

@@ -1495,7 +1495,10 @@ export const sentences = {
     'It sent outgoing mail, so it may be your own.',
     '送信メールの送信元のため、自組織のものである可能性があります。',
   ],
-  contain_block_unlike: ['Mail that may be unrelated has it.', '無関係の可能性があるメールに含まれています。'],
+  contain_block_unlike: [
+    'Mail that may be unrelated has it or its host.',
+    'これかそのホストが、無関係の可能性があるメールに含まれています。',
+  ],
   contain_left: ['{n} other held {n:copy is|copies are} left alone', 'ほかの {n} 件は操作しません'],
   contain_more: [
     'More copies are held than one step takes.',
