@@ -128,12 +128,12 @@ static const struct codec request_codec =
                     &quarantine_event_codec),                                                      \
         RECORD_OPTIONAL(42, passed_on, CODEC_TEXTS, MESSAGE_VERDICTS_MAX),                         \
         RECORD_OPTIONAL(43, reply_to, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),                          \
-        RECORD_OPTIONAL(44, tls_out, CODEC_TEXTS, MESSAGE_PROTOCOLS_MAX)
+        RECORD_OPTIONAL(44, tls_out, CODEC_TEXTS, MESSAGE_PROTOCOLS_MAX),                          \
+        RECORD_OPTIONAL(46, from_domain, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX)
 
 static const struct codec_field message_fields[] = {
     MESSAGE_FIELDS,
     RECORD_OPTIONAL(45, roster, CODEC_TEXT, ROSTER_SIZE_MAX),
-    RECORD_OPTIONAL(46, from_domain, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
