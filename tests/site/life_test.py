@@ -19,7 +19,7 @@ from life_operations import end_quarantine, switch_export
 from life_pause import check_pause
 from life_site import Site
 from life_traffic import Item, message_of
-from life_triage import check_triage
+from life_triage import check_incomplete_triage, check_triage
 from life_withheld import OMISSIONS
 from registration_operations import forget, register
 from registration_site import Equipment
@@ -175,6 +175,8 @@ def check_waves(site: Site, checker: Checker) -> None:
     expect_failure("a deleted wave is found", lambda: require(check_triage(site, node, wave, ())), "exit code", "found")
     expect_failure("deleted copies are named", lambda: require(check_triage(site, node, wave, [wave.reported])),
                    "count", "messages", "received", "held")
+    told = {"members": [{"serial": wave.reported.key[0], "mid": 0}]}
+    expect_failure("other mail is in the wave", lambda: require(check_incomplete_triage(wave, told)), "takes in")
     model.state.stored = {wave.reported: kept.stored[wave.reported]}
     expect_failure("deleted copies are planned", lambda: contain(site, chance), "the held copies")
     for reports, words in (({}, ["the cases"]), (dict.fromkeys(kept.reports, {}), ["counts", "MIDs", "Received"])):

@@ -78,6 +78,13 @@ def mismatches(what: str, expected: Json, told: Json) -> Iterator[str]:
             yield f"{what}, {name}: {told.get(name)}, and not {expected.get(name)}"
 
 
+def check_incomplete_triage(wave: Wave, told: Json) -> Iterator[str]:
+    """Copies may be missing, but the supplier's footer must not look new."""
+    members = {(one["serial"], one["mid"]) for one in told.get("members", [])}
+    if honest := members - {item.key[:2] for item in wave.items}:
+        yield f"without the archive, the triage of {wave.file.name} takes in {sorted(honest)}"
+
+
 def check_triage(site: Site, node: Node, wave: Wave, kept: Container[Item]) -> Iterator[str]:
     items = [item for item in wave.items if item in kept and wave.reported in kept]
     code, out, err = site.world.muster(node, "triage", str(wave.file), "-o", "json")
@@ -86,10 +93,7 @@ def check_triage(site: Site, node: Node, wave: Wave, kept: Container[Item]) -> I
         return
     told = json.loads(out)
     if code == INCOMPLETE and site.model.archive is Outlet.FAILING:
-        # Copies may be missing, but the supplier's footer must not look new.
-        members = {(one["serial"], one["mid"]) for one in told.get("members", [])}
-        if honest := members - {item.key[:2] for item in wave.items}:
-            yield f"without the archive, the triage of {wave.file.name} takes in {sorted(honest)}"
+        yield from check_incomplete_triage(wave, told)
         return
     yield from mismatches(f"the triage of {wave.file.name}", {
         "exit code": 0 if items else NOT_FOUND, "found": bool(items), "count": len(items),
