@@ -222,7 +222,7 @@ static void print_guesses(const struct codec_list *guesses)
         {"content_only",
          "some messages share only a link or file with this mail, and may be harmless"},
         {"began_earlier", "a familiar feature is only days old; try an earlier --since"},
-        {"no_links", "neither the file nor the log have a link, so clicks may be missing"},
+        {"no_links", "no link is known that a proxy can tell apart, so clicks may be missing"},
         {"no_web", "no web request of the period is stored, so clicks are unknown"},
         {"wrapped", "who requested only a link's wrapper may have been warned off"},
         {"reply_to", "messages without a logged Reply-To are assumed to have this mail's"},

@@ -65,6 +65,7 @@ static const struct codec_field member_fields[] = {
     CODEC_OPTIONAL(struct rpc_triage_member, 9, because, CODEC_TEXTS, TRIAGE_FEATURES_MAX),
     CODEC_OPTIONAL(struct rpc_triage_member, 10, from, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_triage_member, 11, reply_to, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_triage_member, 12, from_domain, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
 };
 const struct codec rpc_triage_member_codec =
     CODEC(struct rpc_triage_member, "triage_member", member_fields);

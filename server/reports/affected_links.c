@@ -243,6 +243,11 @@ enum familiarity affected_probe_choices(struct report *report, struct search_cho
     return found;
 }
 
+enum familiarity affected_familiarity_of_telling(struct slice value)
+{
+    return memchr(value.data, '#', value.size) != NULL ? FAMILIARITY_UNKNOWN : FAMILIARITY_NEW;
+}
+
 struct search_choice affected_sender_of_site(struct slice host)
 {
     static const char front[] = "www.";

@@ -18,6 +18,9 @@
 /* A wave may begin so long before the message at hand. */
 #define AFFECTED_LEAD_MS REPORT_DAY_MS
 
+/* So long before the mail, the start of a wave is looked for. */
+#define AFFECTED_ONSET_MS (7 * REPORT_DAY_MS)
+
 /* How far back the site remembers: a quarter, so that quarterly mail is familiar. */
 #define AFFECTED_MEMORY_MS (90 * REPORT_DAY_MS)
 
@@ -93,6 +96,9 @@ struct search_choice affected_sender_of_site(struct slice host);
 
 /* Whether such mail came in this time. Beside a new host, the link is then taken for a footer. */
 bool affected_is_senders_page(struct report *report, struct slice url, struct period memory);
+
+/* Of what is requested for a telling link or host. Without its fragment, a link may be familiar. */
+enum familiarity affected_familiarity_of_telling(struct slice value);
 
 /* Whether it is a link of the warnings that Microsoft 365 puts into a mail, and that replies quote. */
 bool affected_is_banner(struct slice url);

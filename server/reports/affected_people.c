@@ -14,6 +14,7 @@
 #include "protocol/link.h"
 #include "protocol/record_result.h"
 #include "protocol/sender_tag.h"
+#include "triage_identify.h"
 
 /* The clocks of a gateway and a proxy differ, so a click may seem to come before its message. */
 #define CLOCK_SLACK_MS UINT64_C(900000)
@@ -48,6 +49,8 @@ struct gathering {
     /* Of struct mention. */
     struct buffer mentions;
     uint64_t message_count;
+    /* Of the member that is being added. */
+    bool is_unrelated;
     /* Of a wave: where replies would go, and the time of its first message. */
     struct affected_links addresses;
     uint64_t first_ms;
@@ -182,7 +185,15 @@ static struct search_choice url_choice(struct slice url)
 static bool url_tells(struct gathering *gathering, struct affected_link *url)
 {
     if (url->familiarity == FAMILIARITY_UNKNOWN && !url->is_judged) {
-        const enum familiarity found = probe(gathering, &gathering->urls, url_choice, url);
+        enum familiarity found = probe(gathering, &gathering->urls, url_choice, url);
+        if (found == FAMILIARITY_KNOWN && gathering->wave == NULL) {
+            /* A campaign's messages before the period must not make its link familiar. */
+            struct affected_link first = {
+                .value = url->value,
+                .first_ms = link_history_onset(gathering->report, gathering->plan, url)};
+            struct affected_links alone = {.items = &first, .count = 1};
+            found = first.first_ms != 0 ? probe(gathering, &alone, url_choice, &first) : found;
+        }
         url->familiarity = tells(found) && is_footer(gathering, url) ? FAMILIARITY_KNOWN : found;
         url->is_judged = true;
     }
@@ -338,12 +349,21 @@ static struct mention add_link(struct gathering *gathering, struct slice link, u
     return mention;
 }
 
+static bool leads_to_sender(struct slice link, struct slice sender)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    return triage_is_own_domain(record_url_host(affected_link_target(link, buffer)),
+                                &(struct codec_list){&sender, 1});
+}
+
+/* A warning that quotes the bait also links to its author's site. */
 static void add_links(struct gathering *gathering, const struct message_record *record)
 {
     const struct record_observable *observables = record->observables.items;
     gathering->message_count++;
     for (size_t i = 0; i < record->observables.count; i++) {
-        if (!slice_equal(observables[i].type, slice_of("url"))) {
+        if (!slice_equal(observables[i].type, slice_of("url")) ||
+            (gathering->is_unrelated && leads_to_sender(observables[i].value, record->sender))) {
             continue;
         }
         const struct mention mention = add_link(gathering, observables[i].value, record->start_ms);
@@ -369,9 +389,8 @@ static void add_member(struct gathering *gathering, const struct message_record 
     if (record->start_ms < gathering->first_ms) {
         gathering->first_ms = record->start_ms;
     }
-    if (gathering->wave->on_member != NULL) {
-        gathering->wave->on_member(gathering->wave->context, record);
-    }
+    gathering->is_unrelated = gathering->wave->on_member != NULL &&
+                              !gathering->wave->on_member(gathering->wave->context, record);
 }
 
 static enum affected_list list_of(enum message_disposition disposition)

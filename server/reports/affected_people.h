@@ -34,8 +34,8 @@ struct affected_wave {
     struct period link_memory;
 
     void *context;
-    /* For each message that the plan finds. It may be NULL. */
-    void (*on_member)(void *context, const struct message_record *member);
+    /* For each message that the plan finds; false if that may be a stranger's. It may be NULL. */
+    bool (*on_member)(void *context, const struct message_record *member);
 };
 
 void affected_people_of_wave(struct report *report, const struct search_plan *plan,

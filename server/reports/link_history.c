@@ -126,3 +126,59 @@ enum familiarity link_history_find(const struct link_history *history, struct af
     }
     return link->history;
 }
+
+struct onset {
+    const struct search_terms *terms;
+    /* Of the oldest message so far; 0 if that does not match. */
+    uint64_t at_ms;
+};
+
+static struct status visit_onset(void *context, const struct message_story *story)
+{
+    struct onset *onset = context;
+    if (!slice_equal(story->whole.direction, slice_of(RECORD_DIRECTION_WEB))) {
+        onset->at_ms = search_terms_match(onset->terms, &story->whole) ? story->whole.start_ms : 0;
+    }
+    return OK;
+}
+
+static uint64_t find_onset(struct report *report, const struct search_terms *terms,
+                           struct search_choice url, struct period period)
+{
+    struct arena arena = {0};
+    struct onset onset = {.terms = terms};
+    struct search_choice mail = {RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)};
+    struct search_plan plan = {.terms = {.items = {{.choices = &url, .count = 1}}, .count = 1},
+                               .period = period};
+    struct message_finder finder = {
+        .revision_max = AFFECTED_LINKS_MAX, .context = &onset, .visit = visit_onset};
+    if (affected_probe_choices(report, &url, 1, affected_memory_before(period.from_ms)) !=
+        FAMILIARITY_NEW) {
+        return 0;
+    }
+    report->status = search_plan_branch(&plan, &arena);
+    const bool is_found = affected_walk(report, &plan, &finder) && onset.at_ms > AFFECTED_LEAD_MS;
+    arena_release(&arena);
+    if (!is_found) {
+        return 0;
+    }
+    /* Where the logs begin, everything appears for the first time. */
+    const struct period earlier = affected_memory_before(onset.at_ms - AFFECTED_LEAD_MS);
+    return affected_probe_choices(report, &mail, 1, earlier) == FAMILIARITY_KNOWN ? onset.at_ms : 0;
+}
+
+uint64_t link_history_onset(struct report *report, const struct search_plan *plan,
+                            const struct affected_link *url)
+{
+    struct archive_reach *reach = report->reach;
+    if (url->first_ms <= AFFECTED_ONSET_MS ||
+        url->first_ms - AFFECTED_ONSET_MS >= plan->period.from_ms) {
+        return 0;
+    }
+    report->reach = NULL;
+    const uint64_t at_ms =
+        find_onset(report, &plan->terms, (struct search_choice){RECORD_KEY_URL, url->value},
+                   (struct period){url->first_ms - AFFECTED_ONSET_MS, plan->period.from_ms});
+    report->reach = reach;
+    return at_ms;
+}

@@ -24,4 +24,9 @@ struct link_history {
  * that it took is added to the report's, so that the cluster's clicks are still found. */
 enum familiarity link_history_find(const struct link_history *history, struct affected_link *link);
 
+/* When the URL first came, if that was within AFFECTED_ONSET_MS before its `first_ms`, in a message that the plan
+ * would find but for its period. Otherwise 0. Only the cluster is asked. */
+uint64_t link_history_onset(struct report *report, const struct search_plan *plan,
+                            const struct affected_link *url);
+
 #endif

@@ -869,7 +869,8 @@ size_t triage_features_count_aside(const struct triage_features *features)
 static enum familiarity familiarity_of(const struct rpc_triage_feature *feature)
 {
     if (feature->used) {
-        return FAMILIARITY_NEW;
+        return feature->switched ? FAMILIARITY_NEW
+                                 : affected_familiarity_of_telling(feature->value);
     }
     if (feature->switched || is_aside(feature)) {
         return FAMILIARITY_IGNORED;

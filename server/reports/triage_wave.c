@@ -22,9 +22,6 @@
  * message of the mail's sender. */
 #define SHORT_LEAD_MS (3 * REPORT_HOUR_MS)
 
-/* So long before the mail, the start of a wave is looked for. */
-#define ONSET_MS (7 * REPORT_DAY_MS)
-
 struct triage {
     struct report *report;
     struct triage_features features;
@@ -34,6 +31,8 @@ struct triage {
     struct record_observable observables[TRIAGE_OBSERVABLES_MAX];
     /* The log of some member has a link. */
     bool has_links;
+    /* A link tells only by its fragment, which no proxy sees. */
+    bool has_hidden_link;
     /* Members that share only links or files with the mail. */
     uint64_t content_only_count;
 };
@@ -133,12 +132,12 @@ static void choose_period(struct triage *triage, uint64_t asked_since_ms)
     if (at_ms == 0) {
         at_ms = clock_now_ms();
     }
-    const uint64_t limit_ms = found ? before(at_ms, ONSET_MS) : UINT64_MAX;
+    const uint64_t limit_ms = found ? before(at_ms, AFFECTED_ONSET_MS) : UINT64_MAX;
     uint64_t days = find_features(triage, at_ms, asked_since_ms);
     struct triage_onset onset = triage_features_onset(features, limit_ms);
     if (asked_since_ms == 0 && is_onset(triage->report, onset.copy_ms)) {
         days = find_features(triage, onset.copy_ms, 0);
-        onset = triage_features_onset(features, before(onset.copy_ms, ONSET_MS));
+        onset = triage_features_onset(features, before(onset.copy_ms, AFFECTED_ONSET_MS));
     }
     guess_if(triage, days < HISTORY_DAYS_MIN, "short_history", days);
     guess_if(triage, is_onset(triage->report, onset.any_ms), "began_earlier", 0);
@@ -168,7 +167,7 @@ static void view_member(struct triage *triage, const struct message_record *reco
     }
 }
 
-static void on_member(void *context, const struct message_record *member)
+static bool on_member(void *context, const struct message_record *member)
 {
     struct triage *triage = context;
     struct rpc_triage *out = triage->out;
@@ -182,10 +181,12 @@ static void on_member(void *context, const struct message_record *member)
     for (size_t i = 0; i < member->observables.count && !triage->has_links; i++) {
         triage->has_links = slice_equal(observables[i].type, slice_of("url"));
     }
-    triage->content_only_count += !triage_features_relate(&triage->features, member);
+    const bool is_related = triage_features_relate(&triage->features, member);
+    triage->content_only_count += !is_related;
     if (out->members.count < TRIAGE_MEMBERS_MAX) {
         view_member(triage, member, &triage->members[out->members.count++]);
     }
+    return is_related;
 }
 
 static void find_people(struct triage *triage, const struct rpc_triage_query *asked)
@@ -215,6 +216,10 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     if (!failed(report->status)) {
         report->status =
             search_note_gaps(report->reach, &plan, NULL, report->store, &out->freshness);
+    }
+    for (size_t i = 0; i < wave.urls.count; i++) {
+        const struct affected_link *url = &wave.urls.items[i];
+        triage->has_hidden_link |= url->is_judged && url->familiarity == FAMILIARITY_KNOWN;
     }
     out->lists = people.lists;
     out->links = people.links;
@@ -321,7 +326,8 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     guess_if(triage, aside > 0, "set_aside", aside);
     guess_if(triage, features->left_out_count > 0, "left_out", features->left_out_count);
     guess_if(triage, triage->content_only_count > 0, "content_only", triage->content_only_count);
-    guess_if(triage, mail->links.count == 0 && !triage->has_links, "no_links", 0);
+    guess_if(triage, (mail->links.count == 0 && !triage->has_links) || triage->has_hidden_link,
+             "no_links", 0);
     guess_if(triage,
              out->links.count > 0 && lacks_class(triage->report, RECORD_DIRECTION_WEB, period),
              "no_web", 0);

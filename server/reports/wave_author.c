@@ -69,6 +69,7 @@ void wave_author_find(const struct message_record *record, const struct rpc_repo
                       struct rpc_triage_member *out)
 {
     const bool has_no_reply_to = record->from_domain.size > 0 && record->reply_to.size == 0;
+    out->from_domain = record->from_domain;
     out->from =
         record->from.size > 0 ? record->from : choose_header(record->from_domain, file->from);
     out->reply_to =
@@ -89,10 +90,23 @@ static struct slice print_header(struct report *report, const char *name, struct
     return kept;
 }
 
+static bool from_differs(const struct wave_member *member, const struct rpc_triage_member *reported)
+{
+    const struct author from = parse_header(reported->from);
+    if (member->message.from.size == 0) {
+        /* The gateway may read another domain out of an odd header than we do. */
+        return differs(member->from_domain,
+                       reported->from_domain.size > 0 ? reported->from_domain : from.domain);
+    }
+    /* A member's header is cut, but its address was taken from the whole. */
+    return differs(parse_header(member->message.from).name,
+                   parse_header(slice_cut(reported->from, WAVE_TEXT_SIZE_MAX)).name) ||
+           address_differs(parse_header(member->from), from);
+}
+
 void wave_author_mark(struct report *report, struct wave_reading *reading,
                       const struct rpc_triage_member *reported)
 {
-    const struct author from = parse_header(slice_cut(reported->from, WAVE_TEXT_SIZE_MAX));
     const struct author reply_to = parse_header(reported->reply_to);
     /* Whether a CEF log has Reply-To beside From is a setting of the gateway. */
     bool logs_both = false;
@@ -103,10 +117,9 @@ void wave_author_mark(struct report *report, struct wave_reading *reading,
         struct wave_member *member = &reading->members[i];
         const bool has_from = member->message.from.size > 0;
         const struct slice header = has_from ? member->message.from : member->from_domain;
-        const struct author logged = parse_header(header);
         const bool has_no_reply_to =
             member->reply_to.size == 0 && (member->from_domain.size > 0 || (has_from && logs_both));
-        if (differs(logged.name, from.name) || address_differs(logged, from)) {
+        if (from_differs(member, reported)) {
             member->other_header = print_header(report, "From", header);
         } else if (address_differs(parse_header(member->reply_to), reply_to)) {
             member->other_header = print_header(report, "Reply-To", member->reply_to);

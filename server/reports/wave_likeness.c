@@ -217,12 +217,21 @@ static bool equals(const struct candidate *one, const struct candidate *model)
            slice_equal(one->traits[TRAIT_SUBJECT], model->traits[TRAIT_SUBJECT]);
 }
 
-/* The sender alone is not enough: what seems to be the bait may be its new signature. */
-static bool is_copy(const struct candidate *one, const struct candidate *reported,
-                    bool is_bait_known)
+static bool has_same_links(const struct wave_member *one, const struct wave_member *other)
 {
-    return equals(one, reported) ||
-           (is_bait_known && shares(one->traits[TRAIT_SUBJECT], reported->traits[TRAIT_SUBJECT]));
+    bool is_same = one->links.count == other->links.count;
+    for (size_t i = 0; i < one->links.count && is_same; i++) {
+        is_same = slice_equal(((const struct slice *)one->links.items)[i],
+                              ((const struct slice *)other->links.items)[i]);
+    }
+    return is_same;
+}
+
+static bool may_be_other_customer(const struct candidate *one, const struct candidate *reported)
+{
+    return slice_equal(record_address_domain(one->traits[TRAIT_SENDER]),
+                       record_address_domain(reported->traits[TRAIT_SENDER])) &&
+           !has_same_links(one->member, reported->member);
 }
 
 /* Where the logs show a link or file. */
@@ -318,33 +327,48 @@ static bool mark_by_content(struct report *report, const struct candidate *all, 
     return has_bait && !has_unlogged;
 }
 
+struct evidence {
+    const struct candidate *reported;
+    bool is_bait_known;
+    /* The search asks for the subject's words, so the sender is a familiar one. */
+    bool is_by_subject;
+};
+
+/* After mark_by_content(). */
+static bool is_like(const struct candidate *one, const struct evidence *evidence)
+{
+    const struct candidate *reported = evidence->reported;
+    const bool has_known_content = !one->member->is_unlike;
+    const bool has_bait = has_known_content && evidence->is_bait_known;
+    const bool has_subject = equals(one, reported) ||
+                             shares(one->traits[TRAIT_SUBJECT], reported->traits[TRAIT_SUBJECT]);
+    if (one->member->other_header.size > 0) {
+        return has_subject && has_bait && !may_be_other_customer(one, reported);
+    }
+    const bool is_new = one->is_named && !evidence->is_by_subject;
+    const bool has_new_sender =
+        is_new && shares(one->traits[TRAIT_SENDER], reported->traits[TRAIT_SENDER]);
+    return has_subject + has_bait + has_new_sender >= 2 ||
+           (has_subject && has_known_content && (is_new || equals(one, reported)));
+}
+
 /* If the wave lacks the reported mail, its bait is not known, and all are unlike. */
 static void compare_with_reported(struct report *report, const struct candidate *all, size_t count,
                                   const struct candidate *model, const struct search_terms *search,
                                   struct codec_list observables)
 {
-    const bool is_by_subject = model->traits[TRAIT_SUBJECT].size > 0 && asks_for_subject(search);
-    bool has_model = false;
+    struct evidence evidence = {
+        .is_bait_known = mark_by_content(report, all, count, model, search) &&
+                         !has_unsearched_content(report, all, count, model, search, observables),
+        .is_by_subject = model->traits[TRAIT_SUBJECT].size > 0 && asks_for_subject(search)};
     for (size_t i = 0; i < count; i++) {
-        has_model |= equals(&all[i], model);
-        all[i].member->is_unlike = !equals(&all[i], model) && !resembles(&all[i], model);
+        if (equals(&all[i], model) &&
+            (evidence.reported == NULL || all[i].member->other_header.size == 0)) {
+            evidence.reported = &all[i];
+        }
     }
-    const bool is_bait_known =
-        mark_by_content(report, all, count, model, search) &&
-        !has_unsearched_content(report, all, count, model, search, observables);
     for (size_t i = 0; i < count; i++) {
-        const struct candidate *one = &all[i];
-        const bool fits = !one->member->is_unlike;
-        /* Other named mail may be from the real owner of a forged From address. */
-        const bool is_of_sender =
-            one->is_named && !is_by_subject &&
-            (fits || shares(one->traits[TRAIT_SENDER], model->traits[TRAIT_SENDER]));
-        const bool is_like = is_of_sender || (fits && is_copy(one, model, is_bait_known));
-        const bool is_same_text =
-            fits && is_bait_known &&
-            slice_equal(one->traits[TRAIT_SUBJECT], model->traits[TRAIT_SUBJECT]);
-        one->member->is_unlike =
-            !has_model || !(one->member->other_header.size > 0 ? is_like && is_same_text : is_like);
+        all[i].member->is_unlike = evidence.reported == NULL || !is_like(&all[i], &evidence);
     }
 }
 
@@ -372,14 +396,14 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
     if (reported != NULL) {
         model.traits[TRAIT_SENDER] =
             normalise_sender(report, slice_cut(reported->sender, WAVE_TEXT_SIZE_MAX), ignores_tags);
-        model.traits[TRAIT_SUBJECT] = slice_cut(reported->subject, WAVE_TEXT_SIZE_MAX);
+        model.traits[TRAIT_SUBJECT] = reported->subject;
     }
     for (size_t i = 0; i < count; i++) {
         struct wave_member *member = &reading->members[i];
         all[i] = (struct candidate){
             .member = member,
             .traits = {normalise_sender(report, member->message.sender, ignores_tags),
-                       member->message.subject}};
+                       member->whole_subject}};
         all[i].is_named = has_named_sender(search, observables, &all[i],
                                            reported != NULL ? &model.traits[TRAIT_SENDER] : NULL);
     }

@@ -2,20 +2,18 @@
  * Which messages of a wave are unlike the rest. A harmless link or image can draw a stranger's mail into a
  * wave, and deleting is final, so containment takes such a message only if a person chooses it.
  *
- * The model is the reported mail, known by its envelope sender and subject. Without one, it is the message
- * that shares either with most others, if these are more than half of the wave. A message is unlike
- * if it shares neither with the model.
+ * A message needs two of three things that the reported mail has: its subject, its bait, and its envelope
+ * sender. Honest mail often has one. The sender counts only if it or the From address is new to the site.
  *
- * Any of the reported mail's telling links and files may be the bait, and the others a signature that honest
- * mail has, too. So a message needs them all, and the subject. If there is none, or the logs or the search
- * may lack one, it also needs the sender.
+ * Any of the reported mail's telling links and files may be the bait, and the others a signature. So a
+ * message has the bait only if it has them all. If there is none, or the logs or the search may lack one,
+ * those that are known suffice beside the subject and either the envelope sender or a new From address.
  *
- * Mail of a named sender or From address is never unlike, unless the search asks for a subject's words.
- * But the reported mail may have forged the address, so such mail needs its envelope sender, or else its
- * subject, links and files.
+ * The customers of a bulk mailer share its envelope's domain and the host of its links. So a message with
+ * another From or Reply-To header needs the subject and the bait, and behind that domain the very same links.
  *
- * The customers of a bulk mailer share its envelope sender and the host of its links. So in every case, a
- * message with another From or Reply-To header needs the bait and the subject.
+ * Without a reported mail, the model is the message that shares its sender or subject with most others, if
+ * these are more than half of the wave. A message needs one of the two, or a sender that the search names.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -70,10 +70,11 @@ static void add_telling(struct walk *walk, const struct observable *observable)
                                  observable->value, UINT64_MAX);
     } else if (record_key_kind_parse(observable->type, &kind) && kind != RECORD_KEY_SHA256) {
         link = affected_links_add(kind == RECORD_KEY_URL ? &told->urls : &told->hosts, walk->report,
-                                  kind, observable->value, UINT64_MAX);
+                                  kind, observable->value,
+                                  walk->plan->period.from_ms + AFFECTED_LEAD_MS);
     }
-    if (link != NULL) {
-        link->familiarity = FAMILIARITY_NEW;
+    if (link != NULL && link->familiarity != FAMILIARITY_NEW) {
+        link->familiarity = affected_familiarity_of_telling(observable->value);
     }
 }
 
@@ -165,6 +166,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
 {
     const struct message_record *record = &story->whole;
     const struct slice serial = keep(walk, record->serial, RECORD_SERIAL_SIZE_MAX);
+    const struct slice subject = keep(walk, record->subject, MESSAGE_SUBJECT_SIZE_MAX);
     const struct wave_member member = {
         .message = {.appliance = serial,
                     .serial = serial,
@@ -172,11 +174,12 @@ static void add_member(struct walk *walk, const struct message_story *story)
                     .at_ms = record->start_ms,
                     .sender = keep(walk, record->sender, WAVE_TEXT_SIZE_MAX),
                     .from = keep(walk, record->from, WAVE_TEXT_SIZE_MAX),
-                    .subject = keep(walk, record->subject, WAVE_TEXT_SIZE_MAX),
+                    .subject = slice_cut(subject, WAVE_TEXT_SIZE_MAX),
                     .recipients = keep_addresses(walk, record->recipients, WAVE_RECIPIENTS_MAX),
                     .recipient_count = record->recipient_count,
                     .disposition = keep(walk, record->disposition, RECORD_WORD_SIZE_MAX)},
         .last_ms = record->last_ms,
+        .whole_subject = subject,
         .from = keep(walk, affected_address_in(record->from), WAVE_TEXT_SIZE_MAX),
         .from_domain = keep(walk, record->from_domain, WAVE_TEXT_SIZE_MAX),
         .reply_to = keep(walk, record->reply_to, WAVE_TEXT_SIZE_MAX),

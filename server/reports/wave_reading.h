@@ -17,6 +17,7 @@ struct wave_member {
     /* Its `appliance` is the serial number. */
     struct rpc_wave_message message;
     uint64_t last_ms;
+    struct slice whole_subject;
     /* The address of its From header. */
     struct slice from;
     /* As in struct message_record. */

@@ -109,6 +109,8 @@ struct rpc_triage_member {
     /* Only of the reported mail: its headers or their domains, from the log or the file. */
     struct slice from;
     struct slice reply_to;
+    /* As in struct message_record. */
+    struct slice from_domain;
     struct slice subject;
     struct slice disposition;
     /* The first one. */
