@@ -321,6 +321,21 @@ static void warn_of_other_quarantines(struct cli *cli, enum rpc_method method, s
     }
 }
 
+/* 0, or the exit code. */
+static int read_act(struct cli *cli, struct rpc_quarantine_act *act)
+{
+    if (cli_has(cli, CLI_CASE) && act->casebook.size == 0) {
+        return cli_usage(cli, "--case needs the number of a case");
+    }
+    if (act->reason.size == 0) {
+        return cli_usage(cli, "a response action needs --reason, for the audit log");
+    }
+    if (!read_id(cli->arguments[2], &act->id)) {
+        return cli_usage(cli, "NUMBER must be one that `muster quarantine search` shows");
+    }
+    return cli_number(cli, CLI_HELD_GENERATION, 0, &act->generation) ? 0 : CLI_EXIT_USAGE;
+}
+
 static int act_on_message(struct cli *cli, enum rpc_method method)
 {
     struct rpc_quarantine_act act = {
@@ -328,16 +343,11 @@ static int act_on_message(struct cli *cli, enum rpc_method method)
         .reason = cli_value(cli, CLI_REASON),
         .casebook = cli_value(cli, CLI_CASE)};
     struct rpc_quarantine_messages found = {0};
-    if (act.reason.size == 0) {
-        return cli_usage(cli, "a response action needs --reason, for the audit log");
+    int exit_code = read_act(cli, &act);
+    if (exit_code != 0) {
+        return exit_code;
     }
-    if (!read_id(cli->arguments[2], &act.id)) {
-        return cli_usage(cli, "NUMBER must be one that `muster quarantine search` shows");
-    }
-    if (!cli_number(cli, CLI_HELD_GENERATION, 0, &act.generation)) {
-        return CLI_EXIT_USAGE;
-    }
-    int exit_code = search_quarantine(cli, &act.search, &found);
+    exit_code = search_quarantine(cli, &act.search, &found);
     exit_code = explain_faults(cli, &found.faults, exit_code);
     const struct rpc_quarantine_message *messages = found.messages.items;
     for (size_t i = 0; exit_code == 0 && i < found.messages.count; i++) {

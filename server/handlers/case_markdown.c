@@ -313,16 +313,17 @@ static size_t deed_of(const struct rpc_pivot_answer *action)
     return i;
 }
 
-/* A lower bound: a message in the spam quarantine may take an action for each recipient. */
-static uint64_t count_left(const struct rpc_case_wave *kept)
+/* A containment that is run again lists the same entries. */
+static bool is_repeated_entry(const struct rpc_pivot_answer *actions, size_t index)
 {
-    const struct rpc_pivot_answer *actions = kept->actions.items;
-    uint64_t count = kept->more_actions ? 0 : kept->wave.held_count;
-    for (size_t i = 0; i < kept->actions.count && count > 0; i++) {
-        count -= is(actions[i].state, "done") &&
-                 (is(actions[i].action, "delete") || is(actions[i].action, "release"));
+    const struct rpc_pivot_answer *one = &actions[index];
+    bool found = false;
+    for (size_t i = 0; i < index && is(one->action, "list") && !found; i++) {
+        found = is(actions[i].action, "list") && is(actions[i].state, "done") &&
+                slice_equal(actions[i].title, one->title) &&
+                slice_equal(actions[i].value, one->value);
     }
-    return count;
+    return found;
 }
 
 static void put_totals(struct writer *writer, const struct rpc_case_wave *kept)
@@ -331,7 +332,8 @@ static void put_totals(struct writer *writer, const struct rpc_case_wave *kept)
     uint64_t counts[DEED_COUNT] = {0};
     uint64_t open_count = 0;
     for (size_t i = 0; i < kept->actions.count; i++) {
-        counts[deed_of(&actions[i])] += is(actions[i].state, "done");
+        counts[deed_of(&actions[i])] +=
+            is(actions[i].state, "done") && !is_repeated_entry(actions, i);
         open_count += !is(actions[i].state, "done");
     }
     put(writer, kept->actions.count == 0 ? "\nNo response action was requested.\n" : "\n");
@@ -352,9 +354,9 @@ static void put_totals(struct writer *writer, const struct rpc_case_wave *kept)
         put_count(writer, kept->wave.held_count, "message", "messages");
         put(writer, " as held.\n");
     }
-    if (count_left(kept) > 0) {
+    if (kept->left_count > 0) {
         put(writer, "**At least ");
-        put_count(writer, count_left(kept), "of them was", "of them were");
+        put_count(writer, kept->left_count, "of them was", "of them were");
         put(writer, " not deleted or released in this case.**\n");
     }
     if (wave_people(&kept->wave, "received") > 0) {

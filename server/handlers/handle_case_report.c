@@ -4,6 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "action_request.h"
@@ -58,6 +59,57 @@ static bool is_about_message(const struct rpc_pivot_answer *action)
                                           slice_equal(action->action, slice_of("release")));
 }
 
+/* An action keeps the gateway's MID only in its title: "(MID 12)", or centrally "(MID 12 of mx1)".
+ * 0 for the spam quarantine. */
+static uint64_t mid_of(const struct rpc_pivot_answer *action)
+{
+    static const char mark[] = " (MID ";
+    char title[128];
+    (void)snprintf(title, sizeof title, "%.*s", SLICE_ARG(action->title));
+    const char *at = strstr(title, mark);
+    return at != NULL ? strtoull(at + strlen(mark), NULL, 10) : 0;
+}
+
+enum { MESSAGE_OTHER = WAVE_MESSAGES_MAX, MESSAGE_UNKNOWN };
+
+/* The index of the wave's message that the action is about. */
+static size_t find_message(const struct rpc_wave *wave, const struct rpc_pivot_answer *action)
+{
+    const struct rpc_wave_message *messages = wave->messages.items;
+    const uint64_t mid = mid_of(action);
+    bool may_be_member = mid == 0 || wave->messages.count < wave->message_count;
+    for (size_t i = 0; i < wave->messages.count; i++) {
+        if (messages[i].mid == mid && slice_equal(messages[i].appliance, action->module)) {
+            return i;
+        }
+        may_be_member |= messages[i].mid == mid;
+    }
+    return may_be_member ? MESSAGE_UNKNOWN : MESSAGE_OTHER;
+}
+
+/* A lower bound, as an action counts if it may be about a held message. */
+static uint64_t count_left(const struct rpc_case_wave *view)
+{
+    const struct rpc_pivot_answer *actions = view->actions.items;
+    bool is_counted[MESSAGE_UNKNOWN + 1] = {[MESSAGE_OTHER] = true};
+    uint64_t count = view->more_actions ? 0 : view->wave.held_count;
+    for (size_t i = 0; i < view->actions.count && count > 0; i++) {
+        if (is_about_message(&actions[i]) && slice_equal(actions[i].state, slice_of("done"))) {
+            const size_t at = find_message(&view->wave, &actions[i]);
+            count -= !is_counted[at];
+            is_counted[at] = at != MESSAGE_UNKNOWN;
+        }
+    }
+    return count;
+}
+
+/* The history finds a deletion by its sender, so it may be of mail outside the wave. */
+static bool concerns(const struct rpc_pivot_answer *action, const struct rpc_wave *wave)
+{
+    return wave->at_ms == 0 || !is_about_message(action) ||
+           (action->at_ms >= wave->at_ms && find_message(wave, action) < MESSAGE_OTHER);
+}
+
 static bool is_among(const struct rpc_pivot_answer *action, const struct rpc_pivot_answer *rows,
                      size_t count)
 {
@@ -68,8 +120,7 @@ static bool is_among(const struct rpc_pivot_answer *action, const struct rpc_piv
     return found;
 }
 
-/* The history finds a deletion by its sender, so it may be of mail outside the wave. */
-static struct status list_actions(struct call *call, struct slice name, uint64_t id, bool has_wave,
+static struct status list_actions(struct call *call, struct slice name, uint64_t id,
                                   struct rpc_case_wave *view)
 {
     struct rpc_pivot_answers history = {0};
@@ -97,7 +148,7 @@ static struct status list_actions(struct call *call, struct slice name, uint64_t
     for (size_t i = 0; i < history.actions.count; i++) {
         if (is_among(&found[i], rows, filed.count)) {
             shared_count++;
-        } else if (!has_wave || !is_about_message(&found[i])) {
+        } else if (concerns(&found[i], &view->wave)) {
             rows[view->actions.count++] = found[i];
         }
     }
@@ -106,6 +157,7 @@ static struct status list_actions(struct call *call, struct slice name, uint64_t
     }
     /* Where the history ends among the case's own actions, those go on. */
     view->more_actions |= history.more && shared_count == filed.count;
+    view->left_count = failed(status) ? 0 : count_left(view);
     return status;
 }
 
@@ -118,13 +170,10 @@ static struct status read_case(struct call *call, struct slice name, uint64_t *i
     if (!failed(status)) {
         status = store_case_wave(call->daemon->store, &call->arena, *id, &stored);
     }
-    if (!failed(status)) {
-        status = list_actions(call, name, *id, stored.size > 0, out);
+    if (!failed(status) && stored.size > 0) {
+        status = codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &call->arena, &out->wave);
     }
-    if (failed(status) || stored.size == 0) {
-        return status;
-    }
-    return codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &call->arena, &out->wave);
+    return failed(status) ? status : list_actions(call, name, *id, out);
 }
 
 void handle_case_wave(struct call *call)

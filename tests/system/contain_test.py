@@ -44,8 +44,8 @@ Message finished MID {mid} done
 """
 
 
-def request(link: str, name: str) -> str:
-    return (f'{START_S + 300}.000 97 10.0.0.7 TCP_MISS/200 8187 GET {link} "CORP\\{name}@AD" DIRECT/192.0.2.9 '
+def request(link: str, name: str, at_s: int = START_S + 300) -> str:
+    return (f'{at_s}.000 97 10.0.0.7 TCP_MISS/200 8187 GET {link} "CORP\\{name}@AD" DIRECT/192.0.2.9 '
             'text/plain DEFAULT_CASE_12-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,"-",-,-,-,-> -\n')
 
 
@@ -146,13 +146,16 @@ class Test:
         """Other mail of the wave's sender does not count as a copy."""
         sender = "late@later.example"
         self.feed("MX2", lines(8990, "ned", HELD, sender, "https://later.example/"))
-        self.two.state(quarantined=[held(mid, mid, "ned", sender=sender) for mid in (8990, 8991)])
-        case = self.contain(f"sender:{sender}", "--held", "keep", "--block", "none", *ACT)["case"]
-        for number, options in (("8991", ()), ("8990", ("--case", case))):
-            self.node.muster("quarantine", "delete", "Policy", "mx2", number, "--since", "9d", *options, *ACT)
+        self.two.state(quarantined=[held(mid, mid, "ned", sender=sender) for mid in (8990, 8991, 8992)])
+        for _ in range(2):
+            case = self.contain(f"sender:{sender}", "--held", "keep", "--block", "sender", *ACT)["case"]
+        self.node.muster("quarantine", "delete", "Policy", "mx2", "8990", "--case", "", *ACT, expect=EXIT_USAGE)
+        for mid, options, is_shown in ((8991, (), False), (8992, ("--case", case), True), (8990, (), True)):
+            self.node.muster("quarantine", "delete", "Policy", "mx2", str(mid), "--since", "9d", *options, *ACT)
             report = self.node.muster("case", "report", case)
-            check_equal(report, ("1 held copy was deleted" in report, "1 of them was not deleted" in report),
-                        (bool(options), not options))
+            check_equal(report, (f"Delete message {mid}" in report, "1 of them was not deleted" in report),
+                        (is_shown, mid != 8990))
+        contains(report, "1 entry was added")
 
     def only_what_was_confirmed(self) -> None:
         """A message that comes after the plan stays out of the case, and a repeated request makes no second one."""
@@ -303,7 +306,11 @@ class Test:
             8600: [(abused, signature(8600, count), subject)
                    for count, subject in ((1, "Raise"), (1, "Raise"), (2, "Your raise"), (1, "Notes"))],
             # A new sender is the same under each tag, and a known one is no stranger to its own wave.
-            8160: [(f"prvs=012{n}abcdef=new@partner.example", known, f"Tax{n}") for n in range(4)],
+            8160: [(f"prvs=012{n}abcdef=new@partner.example", "https://tax.example/", f"Tax{n}") for n in range(4)],
+            # A new sender alone is not enough, nor is the beginning of a subject.
+            8130: [("tom@partner.example", "https://voice.example/", "Voicemail")] * 2
+            + [("tom@partner.example", known, "Contract")] * 2,
+            8140: [("sue@partner.example", known, "長" * 110 + end) for end in "AABB"],
             8165: [("real@partner.example", known, "Bank")] * 2
             + [("prvs=0123abcdef=real@partner.example", known, "Agenda")] * 2,
             8170: [(f"prvs=0123abcdef={abused}", "https://trap.example/", "Fine")] * 2
@@ -361,8 +368,8 @@ class Test:
         check_equal("the copies", dict(states),
                     dict.fromkeys((7101, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
                     | dict.fromkeys((7761, 7771, 7781, 7791, 7796, 7951, 8201, 8301, 8401, 8501, 8601), "found")
-                    | dict.fromkeys((8151, 8153, 8161, 8163, 8166, 8171, 8181, 8191, 8196), "found")
-                    | dict.fromkeys((7201, 8168, 8173, 8203, 8303, 8403, 8503, 8603), "guessed")
+                    | dict.fromkeys((8131, 8141, 8151, 8153, 8161, 8163, 8166, 8171, 8181, 8191, 8196), "found")
+                    | dict.fromkeys((7201, 8133, 8143, 8168, 8173, 8203, 8303, 8403, 8503, 8603), "guessed")
                     | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 7953, 8003, 8103),
                                     "guessed"))
 
@@ -434,8 +441,22 @@ class Test:
         out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
         plan = json.loads(out)["plan"]
         check_equal("the copies", {one["mid"]: one["state"] for one in plan["copies"]},
-                    {8980: "found", 8981: "found", 8982: "found", 8983: "guessed"})
+                    {8980: "found", 8981: "found", 8982: "guessed", 8983: "guessed"})
         check_equal("preselected blocks", [one["value"] for one in plan["blocks"] if one["suggested"]], [])
+
+    def harmless_visits(self) -> None:
+        """The SOC follows the advice of a CERT that quotes the bait. Zoe opens an app's front page as before."""
+        app, advice, bait = "https://app.example/", "https://isac.example/advice", "https://bait8880.example/"
+        end = f"MID {{mid}} Message-ID '<{{mid}}@mail.example>'\n{DELIVERED}"
+        waves = {8880: bait, 8881: f"{app}#/doc/evil"}
+        copies = "".join(lines(mid, "ned", end, f"a@{mid}.example", link, "Sign") for mid, link in waves.items())
+        self.feed("MX2", copies + lines(8882, "soc", end, "cert@isac.example", f"{bait} {advice}", "Warning"))
+        self.feed("WEB", request(app, "zoe", START_S - 2 * 86400) + request(app, "zoe") + request(advice, "soc"))
+        for mid, link in waves.items():
+            source = f"Message-ID: <{mid}@mail.example>\nFrom: a@{mid}.example\nSubject: Sign\n\n{link}\n"
+            _, out, err = self.world.muster(self.node, "triage", "-", "--contain", "--check", secret=source)
+            check("reached the site: 0" in out and "reached the site: 1" not in out + err, out + err)
+            check_equal(err, "clicks may be missing" in err, "#" in link)
 
     def no_subject(self) -> None:
         """Warnings that quote the bait outnumber its copies."""
@@ -743,7 +764,7 @@ def main() -> None:
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers, test.reported_sender,
                      test.forged_from, test.bulk_mailer, test.shared_tracker, test.no_subject, test.later_deletions,
                      test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
-                     test.spam_in_another_zone, test.outgoing_sender, test.one_name,
+                     test.harmless_visits, test.spam_in_another_zone, test.outgoing_sender, test.one_name,
                      test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,
                      test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):
             print(step.__name__, flush=True)

@@ -192,9 +192,11 @@ extern const struct codec rpc_wave_plan_codec;
 struct rpc_case_wave {
     struct rpc_wave wave;
     /* Of struct rpc_pivot_answer, newest first: those filed with the case, and those of pivot.history.
-     * With a wave, deletions and releases count only if they are filed. */
+     * With a wave, deletions and releases count only if they are filed or name one of its MIDs. */
     struct codec_list actions;
     bool more_actions;
+    /* At least so many of the wave's held messages have no completed deletion or release among them. */
+    uint64_t left_count;
     struct rpc_freshness freshness;
 };
 extern const struct codec rpc_case_wave_codec;

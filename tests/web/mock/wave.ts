@@ -108,6 +108,7 @@ export function waveMethods(world: World) {
     'case.wave': (params: Params<'case.wave'>, who: Person): Result<'case.wave'> => ({
       wave: kept.get(params.case) ?? { search: '', message_count: 0, complete: false },
       actions: makeMethods(world)['pivot.history'](params, who).actions,
+      left_count: kept.has(params.case) ? 1 : 0,
     }),
     'case.report': (params: Params<'case.report'>) => ({ markdown: `# Case ${params.case}\n` }),
     'report.indicators': lookUp,

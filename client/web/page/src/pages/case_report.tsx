@@ -87,14 +87,14 @@ function People({ of: { list, people, rows = [] } }: { of: WaveList }) {
   );
 }
 
-function Done({ actions, more, wave }: { actions: Answer[]; more: boolean | undefined; wave: Wave }) {
+type DoneProps = { actions: Answer[]; more: boolean | undefined; left: number; wave: Wave };
+
+function Done({ actions, more, left, wave }: DoneProps) {
   const totals = new Map<string, Answer[]>();
   for (const one of actions) {
     const name = isAboutMessage(one) ? word('remedy', one.action) : actionName(one);
     totals.set(name, [...(totals.get(name) ?? []), one]);
   }
-  const gone = actions.filter(one => isAboutMessage(one) && one.state === 'done').length;
-  const left = more ? 0 : (wave.held_count ?? 0) - gone;
   return (
     <Section title={t('case_report_done')}>
       <div class="body">
@@ -156,7 +156,7 @@ async function save(id: string): Promise<void> {
 
 export function CaseReport({
   of,
-  kept: { wave, actions = [], more_actions },
+  kept: { wave, actions = [], more_actions, left_count = 0 },
 }: {
   of: Case;
   kept: Result<'case.wave'>;
@@ -199,7 +199,7 @@ export function CaseReport({
       {wave.lists?.map(one => (
         <People of={one} />
       ))}
-      <Done actions={[...actions].reverse()} more={more_actions} wave={wave} />
+      <Done actions={[...actions].reverse()} more={more_actions} left={left_count} wave={wave} />
       {of.notes.length > 0 && (
         <Section title={t('notes')}>
           <div class="body grid tighter">

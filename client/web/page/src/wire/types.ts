@@ -1102,7 +1102,7 @@ export interface Methods {
   'case.new': [{ title?: string; observables?: Observable[]; current?: boolean }, CaseChange];
   'case.plan': [WaveQuery, WavePlan];
   'case.contain': [WaveQuery, CaseChange];
-  'case.wave': [InCase, { wave: Wave; actions?: Answer[]; more_actions?: boolean }];
+  'case.wave': [InCase, { wave: Wave; actions?: Answer[]; more_actions?: boolean; left_count?: number }];
   'case.report': [InCase, { markdown: string }];
   'report.indicators': [{ text: string; more?: boolean; layout?: number; since?: Time; until?: Time }, IndicatorHits];
   'case.add': [InCase & { observables: Observable[] }, CaseChange];
