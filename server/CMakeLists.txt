@@ -200,6 +200,7 @@ add_room(server
         alerts/alert_look.c
         alerts/alert_text.c
         alerts/alerter.c
+        alerts/convicted_files.c
         alerts/watch_set.c
         health/appliance_list.c
         health/arrivals.c

@@ -257,7 +257,7 @@ static int show_watches(struct cli *cli, const void *result, bool compact)
         const unsigned long long count = watch->indicators;
         if (watch->case_id != 0) {
             watch->search = record_text(cli, "case %llu%s", (unsigned long long)watch->case_id,
-                                        watch->idle ? " (closed, so not watched)" : "");
+                                        watch->idle ? " (not open, so not watched)" : "");
         } else if (count > 0) {
             watch->search = record_text(cli, "%llu indicator%s", count, count == 1 ? "" : "s");
         }

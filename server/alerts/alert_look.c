@@ -9,17 +9,18 @@
 
 #include "account_habit.h"
 #include "base/clock.h"
+#include "convicted_files.h"
+#include "merge/message_inherit.h"
 #include "merge/message_story.h"
 #include "protocol/alert_messages.h"
-#include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
 #include "watch_set.h"
 
 #define LOOK_MS 250U
 #define PAGE_COUNT 256U
 
-/* Each watch, malware and the account. */
-#define RECORD_FINDINGS_COUNT (STORE_WATCHES_MAX + 2)
+/* Each watch, each file and the account. */
+#define RECORD_FINDINGS_COUNT (STORE_WATCHES_MAX + MESSAGE_ATTACHMENTS_MAX + 1)
 _Static_assert(STORE_FINDINGS_MAX >= 2 * RECORD_FINDINGS_COUNT, "a look has space for a record");
 
 struct looker {
@@ -131,7 +132,7 @@ static struct status add_finding(struct alert_look *look, struct alert_finding *
     while (sum < look->findings + look->finding_count && !alert_finding_is_same(sum, finding)) {
         sum++;
     }
-    bool done = true;
+    bool done = keep_text(arena, &finding->detail, STORE_ALERT_TEXT_SIZE_MAX);
     for (size_t i = 0; done && i < finding->people.count; i++) {
         done = keep_text(arena, (struct slice *)finding->people.items + i, SIZE_MAX);
     }
@@ -141,8 +142,7 @@ static struct status add_finding(struct alert_look *look, struct alert_finding *
         sum->count = 0;
         sum->people = (struct codec_list){0};
         done = done && keep_text(arena, &sum->search, STORE_ALERT_SEARCH_SIZE_MAX) &&
-               keep_text(arena, &sum->value, STORE_ALERT_TEXT_SIZE_MAX) &&
-               keep_text(arena, &sum->detail, STORE_ALERT_TEXT_SIZE_MAX);
+               keep_text(arena, &sum->value, STORE_ALERT_TEXT_SIZE_MAX);
     }
     return done && alert_finding_add(sum, finding, arena) ? OK : no_memory();
 }
@@ -197,89 +197,48 @@ static bool has_delivered_malware(const struct message_record *message)
            count_reached(message) > 0;
 }
 
-/* When the newest verdict on this file was logged; 0 if there is none. */
-static struct status find_conviction(struct store *store, struct slice sha256, struct arena *arena,
-                                     uint64_t *at_ms)
+static struct status add_malware(struct alert_look *look, const struct change *change,
+                                 const struct convicted_file *one, bool was_found)
 {
-    const struct record_query query = {
-        .keys = {{RECORD_KEY_SHA256, sha256},
-                 {RECORD_KEY_VERDICT, slice_of("malware")},
-                 {RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(MESSAGE_FINISHED))}},
-        .key_count = 3,
-        .kind = RECORD_MESSAGE,
-    };
-    struct codec_list page = {0};
-    struct record_position position = {0};
-    struct status status = store_find_newest(store, arena, &query, 16, &page, &position);
-    *at_ms = 0;
-    for (size_t i = 0; !failed(status) && *at_ms == 0 && i < page.count; i++) {
-        struct message_record record;
-        status = codec_decode(&message_record_codec, CODEC_SHORT,
-                              ((const struct record_view *)page.items)[i].body, arena, &record);
-        *at_ms = !failed(status) && record_is_file_verdict(&record) ? record.last_ms : 0;
-    }
-    return status;
-}
-
-struct conviction {
-    /* The file with the newest verdict, or else the only one. NULL: it is not known which is meant. */
-    const struct message_attachment *file;
-    /* 0: the message had its verdict from the start. */
-    uint64_t at_ms;
-};
-
-static struct status find_file(struct store *store, const struct message_record *message,
-                               struct arena *arena, struct conviction *out)
-{
-    const struct message_attachment *files = message->attachments.items;
-    *out = (struct conviction){.file = message->attachments.count == 1 ? files : NULL};
-    for (size_t i = 0; i < message->attachments.count; i++) {
-        uint64_t at_ms = 0;
-        const struct status status =
-            files[i].sha256.size > 0 ? find_conviction(store, files[i].sha256, arena, &at_ms) : OK;
-        if (failed(status)) {
-            return status;
-        }
-        if (at_ms > out->at_ms) {
-            *out = (struct conviction){&files[i], at_ms};
-        }
-    }
-    return OK;
-}
-
-static struct status look_for_malware(struct alert_look *look, const struct change *change)
-{
-    struct conviction conviction;
-    struct slice threats[RECORD_NAMES_MAX] = {0};
-    if (!has_delivered_malware(change->after)) {
-        return OK;
-    }
-    struct status status = find_file(look->store, change->after, change->scratch, &conviction);
-    if (failed(status)) {
-        return status;
-    }
-    (void)record_names(change->after, RECORD_NAME_THREAT, threats);
-    const struct message_attachment file =
-        conviction.file != NULL ? *conviction.file : (struct message_attachment){0};
     struct buffer search = {0};
+    struct status status = no_memory();
     bool done = false;
-    if (file.sha256.size > 0) {
-        done = search_value_print(&search, slice_of("sha256"), file.sha256);
-    } else if (threats[0].size > 0) {
-        done = search_value_print(&search, slice_of("threat"), threats[0]);
+    if (one->file.sha256.size > 0) {
+        done = search_value_print(&search, slice_of("sha256"), one->file.sha256);
+    } else if (one->threat.size > 0) {
+        done = search_value_print(&search, slice_of("threat"), one->threat);
     } else {
         done = buffer_print(&search, "verdict:%s", infection_of(change->after));
     }
     if (done && buffer_print(&search, " class:mail")) {
         const struct alert_finding finding = {.kind = ALERT_MALWARE,
                                               .search = buffer_slice(&search),
-                                              .value = file.name,
-                                              .detail = threats[0]};
-        status = add_message(look, finding, change, has_delivered_malware(change->before));
-    } else {
-        status = no_memory();
+                                              .value = one->file.name,
+                                              .detail = one->threat};
+        status = add_message(look, finding, change, was_found);
     }
     buffer_release(&search);
+    return status;
+}
+
+static struct status look_for_malware(struct alert_look *look, const struct change *change)
+{
+    if (!has_delivered_malware(change->after)) {
+        return OK;
+    }
+    struct convicted_files before = {0};
+    struct convicted_files after;
+    struct status status =
+        convicted_files_find(look->store, change->after, change->scratch, &after);
+    if (!failed(status) && has_delivered_malware(change->before)) {
+        status = convicted_files_find(look->store, change->before, change->scratch, &before);
+    }
+    for (size_t i = 0; !failed(status) && i < after.count; i++) {
+        /* A single file is the one that was meant before, even if only now a log names it. */
+        const bool was_found = (before.count == 1 && after.count == 1) ||
+                               convicted_files_have(&before, after.items[i].file.sha256);
+        status = add_malware(look, change, &after.items[i], was_found);
+    }
     return status;
 }
 
@@ -403,7 +362,6 @@ static struct status is_news(const struct alert_look *look, const struct record_
                              struct arena *arena, bool *out)
 {
     struct message_record record;
-    struct conviction conviction = {0};
     *out = false;
     if (view->kind != RECORD_MESSAGE && view->observed_at_ms + ALERT_NEWS_MS < look->now_ms) {
         return OK;
@@ -415,8 +373,9 @@ static struct status is_news(const struct alert_look *look, const struct record_
     }
     *out = record.last_ms + ALERT_NEWS_MS >= look->now_ms;
     if (!*out && record_verdicts_have(record.verdicts.items, record.verdicts.count, "malware")) {
-        status = find_file(look->store, &record, arena, &conviction);
-        *out = conviction.at_ms + ALERT_NEWS_MS >= look->now_ms;
+        struct convicted_files files;
+        status = convicted_files_find(look->store, &record, arena, &files);
+        *out = files.newest_ms + ALERT_NEWS_MS >= look->now_ms;
     }
     return status;
 }
@@ -442,6 +401,34 @@ static struct status stories_at(const struct codec_list *revisions, uint64_t seq
 static const struct message_record *counted(const struct message_record *message)
 {
     return is_web(message) || record_is_counted(message) ? message : NULL;
+}
+
+/* A gateway may rewrite a message when it is released. The copy then continues the held message. */
+static struct status read_held_original(struct store *store, struct change *change)
+{
+    const struct record_view *view = change->view;
+    const struct message_record original = {.mid = message_original(change->after)};
+    char id[RECORD_ID_SIZE];
+    const struct story_query query = {.kind = view->kind,
+                                      .serial = view->serial,
+                                      .id = slice_of(message_record_id(&original, id)),
+                                      .below = UINT64_MAX};
+    struct codec_list revisions = {0};
+    struct message_record *held = arena_alloc(change->scratch, 1, sizeof *held);
+    struct status status =
+        held == NULL ? no_memory()
+                     : store_story(store, change->scratch, &query, STORY_REVISIONS_MAX, &revisions);
+    const struct record_view *all = revisions.items;
+    for (size_t i = 0; !failed(status) && change->before == NULL && i < revisions.count; i++) {
+        status =
+            codec_decode(&message_record_codec, CODEC_SHORT, all[i].body, change->scratch, held);
+        if (!failed(status) && all[i].sequence < view->sequence &&
+            message_disposition_is(held->disposition, MESSAGE_QUARANTINED) &&
+            slice_equal(held->sender, change->after->sender)) {
+            change->before = counted(held);
+        }
+    }
+    return status;
 }
 
 /* An appliance may have used the MID for several messages. */
@@ -470,7 +457,10 @@ static struct status read_change(struct store *store, struct change *change)
     }
     change->after = counted(&story[at].whole);
     if (story[at].revision_count == 1) {
-        return OK;
+        const bool is_delivered_copy = change->after != NULL &&
+                                       message_original(change->after) != 0 &&
+                                       count_reached(change->after) > 0;
+        return is_delivered_copy ? read_held_original(store, change) : OK;
     }
     status = stories_at(&revisions, view->sequence - 1, change->scratch, &list);
     if (!failed(status) && at < list.count) {

@@ -55,7 +55,8 @@ static bool print_malware(struct buffer *out, const struct alert_finding *findin
 
 static bool print_mail(struct buffer *out, const struct alert_finding *finding)
 {
-    return buffer_print(out, "mail") && print_part(out, " \"", finding->detail, "\"") &&
+    return buffer_print(out, "mail") &&
+           print_part(out, finding->count > 1 ? " such as \"" : " \"", finding->detail, "\"") &&
            print_part(out, ", which matches the watch \"", finding->watch, "\",") &&
            buffer_print(out, finding->has_reached
                                  ? " was delivered to "

@@ -97,6 +97,7 @@ bool alert_finding_add(struct alert_finding *sum, const struct alert_finding *mo
     }
     if (more->has_reached && !sum->has_reached) {
         sum->has_reached = true;
+        sum->detail = more->detail;
         sum->has_more_people = false;
         sum->people = (struct codec_list){0};
     }

@@ -10,6 +10,7 @@ import shlex
 import time
 from typing import Any
 
+from contain_test import DELIVERED, HELD, feed, lines, request
 from muster_cluster import PASSING, Cluster, Node, World
 from muster_ledger import check_replicas
 from muster_wait import check, check_equal, wait_for
@@ -98,6 +99,37 @@ def test_malware(cluster: Cluster) -> None:
     check("alert_close" in str(cluster.call("audit.list", {"limit": 1000})), "the audit log has it")
 
 
+def test_two_files(cluster: Cluster) -> None:
+    files = {name: name * 64 for name in "12"}
+    submit(cluster, [mail("ann@example.com", 3 * DAY_MS,
+                          attachments=[{"name": f"{name}.doc", "sha256": digest} for name, digest in files.items()],
+                          observables=[{"type": "sha256", "value": digest} for digest in files.values()])])
+    for name, digest in files.items():
+        submit(cluster, [{**verdict(MINUTE_MS, digest), "verdicts": [f"MALICIOUS W32.{name} (retrospective verdict)"]}])
+        check_equal("each file", wait_for("an alert", lambda: sentences(cluster)),
+                    [f"malware W32.{name} in {name}.doc was delivered to ann@example.com (1 message)"])
+        close_all(cluster)
+
+
+def test_campaign(cluster: Cluster) -> None:
+    """It began two days ago. Today's message is held, rewritten at its release, and clicked."""
+    node, sender, link, now_s = cluster.leader(), "a@gift.example", "https://gift.example/a", NOW_MS // 1000
+    feed(cluster.world, node, "MX", lines(1, "ann", DELIVERED, sender, link), now_s - 2 * 86400)
+    node.muster("watch", "add", "gift", f"sender:{sender}")
+    feed(cluster.world, node, "MX", lines(2, "fay", HELD, sender, link), now_s - 600)
+    feed(cluster.world, node, "MX", "MID 2 released from all quarantines\n"
+         "MID 2 rewritten to MID 3 by url-threat-protection filter 'Threat Protection'\nMessage finished MID 2 done\n"
+         f"{DELIVERED.format(mid=3)}\nMessage finished MID 3 done", now_s - 300)
+    feed(cluster.world, node, "WEB", request(link, "fay", now_s), now_s)
+    (alert,) = alerts(cluster)
+    check_equal("one message", (alert["count"], alert["reached"]), (1, True))
+    command = node.muster("alert", "show", str(alert["number"])).splitlines()[-1]
+    shown = node.muster(*shlex.split(command)[2:])
+    check("reached the site: 1" in shown, f"{command}: {shown}")
+    node.muster("watch", "remove", "gift")
+    close_all(cluster)
+
+
 def test_roles(cluster: Cluster) -> None:
     node = cluster.leader()
     browser = begin(cluster.world, node)
@@ -116,6 +148,7 @@ def test_search(cluster: Cluster) -> None:
     submit(cluster, [earlier])
     node.muster("watch", "add", "evil", "domain:evil.example")
     held = [mail(f"p{i}@example.com", result="quarantined", domain="evil.example") for i in range(40)]
+    held[7]["subject"] = "Bonus"
     submit(cluster, [*held, earlier, mail("old@example.com", 2 * DAY_MS, domain="evil.example"), mail("x@example.com")])
     (alert,) = alerts(cluster)
     check_equal("a wave", (alert["count"], alert.get("reached", False), alert["more_people"]), (40, False, True))
@@ -123,7 +156,8 @@ def test_search(cluster: Cluster) -> None:
                 "outcomes": [{**held[7]["outcomes"][0], "disposition": "delivered", "at_ms": NOW_MS}]}
     submit(cluster, [released])
     check_equal("a release", sentences(cluster),
-                ['mail "給与の確認", which matches the watch "evil", was delivered to p7@example.com (40 messages)'])
+                ['mail such as "Bonus", which matches the watch "evil", '
+                 'was delivered to p7@example.com (40 messages)'])
     close_all(cluster)
     submit(cluster, [*held, {**released, "revision": NOW_MS + 5000, "last_ms": NOW_MS + 5000, "size": 9}])
     check_equal("the same log again, and a detail", sentences(cluster), [])
@@ -184,7 +218,7 @@ def test_indicators_and_case(cluster: Cluster) -> None:
     check("boss@lure.example 2 " in " ".join(seen.split()), seen)
     close_all(cluster)
     node.muster("case", "close", number)
-    check("closed, so not watched" in node.muster("watch", "list"), "the list says so")
+    check("not open, so not watched" in node.muster("watch", "list"), "the list says so")
     submit(cluster, [mail("d@example.com", domain="case.example")])
     check_equal("a closed case", sentences(cluster), [])
     submit(cluster, [mail("a@example.com", domain=f"d{i}.example") for i in range(1000)])
@@ -196,9 +230,11 @@ def test_indicators_and_case(cluster: Cluster) -> None:
     node.muster("watch", "remove", "list")
 
 
+def sent(who: str, count: int, ago_ms: int) -> list[Record]:
+    return [mail("x@far.example", ago_ms - 1000 * i, direction="outgoing", sender=who) for i in range(count)]
+
+
 def test_account(cluster: Cluster) -> None:
-    def sent(who: str, count: int, ago_ms: int) -> list[Record]:
-        return [mail("x@far.example", ago_ms - 1000 * i, direction="outgoing", sender=who) for i in range(count)]
     submit(cluster, sent("ann@example.com", 2, 9 * DAY_MS) + sent("news@example.com", 30, 31 * DAY_MS))
     submit(cluster, sent("ann@example.com", 19, 9 * MINUTE_MS) + sent("news@example.com", 90, 9 * MINUTE_MS)
            + sent("first-issue@example.com", 90, 9 * MINUTE_MS))
@@ -207,6 +243,18 @@ def test_account(cluster: Cluster) -> None:
         submit(cluster, sent("ann@example.com", 1, MINUTE_MS))
         check_equal("beyond it", sentences(cluster),
                     [f'the account ann@example.com sends far more than usual: "給与の確認" ({count} messages)'])
+    close_all(cluster)
+
+
+def test_account_after_retention(cluster: Cluster) -> None:
+    """The last issue of a monthly newsletter is deleted."""
+    who = "monthly@example.com"
+    submit(cluster, sent(who, 30, 31 * DAY_MS) + sent(who, 1, 2 * DAY_MS))
+    cluster.leader().muster("retention", "set", "mail", "20", "--yes")
+    search = {"key": "query", "value": f"sender:{who}"}
+    wait_for("the issue is deleted", lambda: cluster.call("report.count", search)["count"] == 1, 90)
+    submit(cluster, sent(who, 30, MINUTE_MS))
+    check_equal("a guess", [(alert["value"], alert.get("guess")) for alert in alerts(cluster)], [(who, True)])
     close_all(cluster)
 
 
@@ -242,8 +290,9 @@ def main() -> None:
     with World("alert") as world:
         cluster = Cluster(world, 3, web_user="nobody")
         cluster.form()
-        for test in (test_malware, test_roles, test_search, test_account, test_leader_change, test_restore,
-                     test_table, test_indicators_and_case):
+        for test in (test_malware, test_roles, test_two_files, test_campaign, test_search, test_account,
+                     test_account_after_retention, test_leader_change, test_restore, test_table,
+                     test_indicators_and_case):
             test(cluster)
 
 

@@ -54,7 +54,7 @@ struct alert_finding {
     bool has_reached;
     /* The file's name, the indicator or the account. */
     struct slice value;
-    /* Of the first message: the threat, the subject or the host. */
+    /* Of the first message that reached somebody, or else the first: the threat, the subject or the host. */
     struct slice detail;
     /* The case that the watch follows; 0: none. */
     uint64_t casebook;

@@ -42,6 +42,7 @@ function invented(): { alerts: Alert[]; watches: Watch[] } {
         value: 'printer07',
         detail: 'Our bank details have changed',
         count: 40,
+        guess: true,
         people: ['printer07'],
       }),
       alert(1, 20, {

@@ -331,7 +331,7 @@ export const sentences = {
   watch_search: ['Search', '検索条件'],
   watch_list: ['Indicators, one on each line', 'インジケータ（1 行に 1 件）'],
   watch_indicators: ['{n} {n:indicator|indicators}', 'インジケータ {n} 件'],
-  watch_idle: ['closed, so not watched', 'クローズ済みのため対象外'],
+  watch_idle: ['not open, so not watched', 'オープンではないため対象外'],
   watch_added: ['The watch was added.', 'ウォッチを追加しました。'],
   watch_remove_about: ['Its alerts stay.', 'このウォッチのアラートは残ります。'],
 
@@ -1372,8 +1372,8 @@ export const sentences = {
     '既知の特徴の初出が数日前です。もっと前から始まっていた可能性があります。',
   ],
   guess_no_links: [
-    'Neither the file nor the log has a link, so clicks may be missing.',
-    'ファイルにもログにもリンクがないため、クリックが漏れている可能性があります。',
+    'No link is known that a proxy can tell apart, so clicks may be missing.',
+    'プロキシで識別できるリンクがないため、クリックが漏れている可能性があります。',
   ],
   guess_no_web: [
     'No web request of this period is stored, so clicks are unknown.',

@@ -1,0 +1,85 @@
+/*
+ * Looking up the verdicts on each file of a message.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "convicted_files.h"
+
+#include "protocol/record_names.h"
+
+/* Read for each file, the newest first. */
+#define VERDICTS_MAX 16
+
+static struct slice first_threat(const struct message_record *record)
+{
+    struct slice threats[RECORD_NAMES_MAX] = {0};
+    (void)record_names(record, RECORD_NAME_THREAT, threats);
+    return threats[0];
+}
+
+static bool has_verdict(const struct message_record *message, const struct message_record *verdict)
+{
+    const struct slice *all = message->verdicts.items;
+    bool found = false;
+    for (size_t i = 0; i < message->verdicts.count && verdict->verdicts.count > 0; i++) {
+        found |= slice_equal(all[i], *(const struct slice *)verdict->verdicts.items);
+    }
+    return found;
+}
+
+bool convicted_files_have(const struct convicted_files *files, struct slice sha256)
+{
+    bool found = false;
+    for (size_t i = 0; i < files->count; i++) {
+        found |= slice_equal(files->items[i].file.sha256, sha256);
+    }
+    return found;
+}
+
+static struct status examine_file(struct store *store, const struct message_record *message,
+                                  struct message_attachment file, struct arena *arena,
+                                  struct convicted_files *out)
+{
+    const struct record_query query = {
+        .keys = {{RECORD_KEY_SHA256, file.sha256},
+                 {RECORD_KEY_VERDICT, slice_of("malware")},
+                 {RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(MESSAGE_FINISHED))}},
+        .key_count = 3,
+        .kind = RECORD_MESSAGE,
+    };
+    struct codec_list page = {0};
+    struct record_position position = {0};
+    struct status status = store_find_newest(store, arena, &query, VERDICTS_MAX, &page, &position);
+    for (size_t i = 0; !failed(status) && i < page.count; i++) {
+        struct message_record record;
+        status = codec_decode(&message_record_codec, CODEC_SHORT,
+                              ((const struct record_view *)page.items)[i].body, arena, &record);
+        if (failed(status) || !record_is_file_verdict(&record)) {
+            continue;
+        }
+        out->newest_ms = record.last_ms > out->newest_ms ? record.last_ms : out->newest_ms;
+        if (has_verdict(message, &record) && !convicted_files_have(out, file.sha256)) {
+            out->items[out->count++] = (struct convicted_file){file, first_threat(&record)};
+        }
+    }
+    return status;
+}
+
+struct status convicted_files_find(struct store *store, const struct message_record *message,
+                                   struct arena *arena, struct convicted_files *out)
+{
+    const struct message_attachment *files = message->attachments.items;
+    const size_t count = message->attachments.count;
+    struct message_attachment likeliest = count == 1 ? files[0] : (struct message_attachment){0};
+    struct status status = OK;
+    *out = (struct convicted_files){0};
+    for (size_t i = 0; i < count && i < MESSAGE_ATTACHMENTS_MAX && !failed(status); i++) {
+        const uint64_t newest_ms = out->newest_ms;
+        status = files[i].sha256.size > 0 ? examine_file(store, message, files[i], arena, out) : OK;
+        likeliest = out->newest_ms > newest_ms ? files[i] : likeliest;
+    }
+    if (out->count == 0) {
+        out->items[out->count++] = (struct convicted_file){likeliest, first_threat(message)};
+    }
+    return status;
+}

@@ -1,0 +1,36 @@
+/*
+ * Which files of a message are malware. A message's verdicts do not name their file, but the records of
+ * verdicts after delivery do.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_CONVICTED_FILES_H
+#define SERVER_CONVICTED_FILES_H
+
+#include "protocol/record.h"
+#include "store/store.h"
+
+struct convicted_file {
+    /* Empty if it is not known which file is meant. */
+    struct message_attachment file;
+    /* Can be empty. */
+    struct slice threat;
+};
+
+struct convicted_files {
+    struct convicted_file items[MESSAGE_ATTACHMENTS_MAX];
+    /* At least 1. */
+    size_t count;
+    /* When the newest verdict on one of the message's files was logged; 0 if there is none. */
+    uint64_t newest_ms;
+};
+
+/* Of an infected message: each file whose later verdict it has. If there is none, the file with the newest
+ * verdict, or else the only one. They borrow from the message and the arena. */
+MUST_USE struct status convicted_files_find(struct store *store,
+                                            const struct message_record *message,
+                                            struct arena *arena, struct convicted_files *out);
+
+bool convicted_files_have(const struct convicted_files *files, struct slice sha256);
+
+#endif
