@@ -35,6 +35,8 @@ const assets = {
   'main.js': await bundled('src/main.tsx', {
     format: 'esm',
     legalComments: 'none',
+    /* Frequent properties of our own components, which no browser or library reads. */
+    mangleProps: /^on(Press|Value|Ok|Done)$/,
     jsxFactory: 'h',
     jsxFragment: 'Fragment',
     inject: [join(here, 'src/show/jsx.ts')],
