@@ -19,6 +19,9 @@
 #define LOOK_MS 250U
 #define PAGE_COUNT 256U
 
+/* Of one message, one after the other. */
+#define REWRITES_MAX 4
+
 /* Each watch, each file and the account. */
 #define RECORD_FINDINGS_COUNT (STORE_WATCHES_MAX + MESSAGE_ATTACHMENTS_MAX + 1)
 _Static_assert(STORE_FINDINGS_MAX >= 2 * RECORD_FINDINGS_COUNT, "a look has space for a record");
@@ -42,6 +45,8 @@ struct change {
     /* NULL: nothing was known of the message that counts. */
     const struct message_record *before;
     const struct message_record *after;
+    /* Of the newest record of `before`. */
+    uint64_t before_sequence;
     /* Lives until the next record. */
     struct arena *scratch;
 };
@@ -147,8 +152,34 @@ static struct status add_finding(struct alert_look *look, struct alert_finding *
     return done && alert_finding_add(sum, finding, arena) ? OK : no_memory();
 }
 
+/* NULL if there is none. */
+static const struct alert_finding *find_growing_alert(const struct looker *looker,
+                                                      const struct alert_finding *finding)
+{
+    const struct alert_view *alerts = looker->alerts.items;
+    for (size_t i = 0; i < looker->alerts.count; i++) {
+        if (alert_grows(&alerts[i], looker->look->now_ms) &&
+            alert_finding_is_same(&alerts[i].finding, finding)) {
+            return &alerts[i].finding;
+        }
+    }
+    return NULL;
+}
+
+/* Whether the alert that takes in the finding had begun when this record was stored. */
+static bool has_counted(const struct looker *looker, const struct alert_finding *finding,
+                        uint64_t sequence)
+{
+    const struct alert_look *look = looker->look;
+    const struct alert_finding *sum = find_growing_alert(looker, finding);
+    for (size_t i = 0; i < look->finding_count && sum == NULL; i++) {
+        sum = alert_finding_is_same(&look->findings[i], finding) ? &look->findings[i] : NULL;
+    }
+    return sum != NULL && sum->sequence <= sequence;
+}
+
 /* `was_found`: the message had this finding before, and so is news only if it has reached more people. */
-static struct status add_message(struct alert_look *look, struct alert_finding finding,
+static struct status add_message(struct looker *looker, struct alert_finding finding,
                                  const struct change *change, bool was_found)
 {
     struct slice people[STORE_ALERT_PEOPLE_MAX];
@@ -156,10 +187,11 @@ static struct status add_message(struct alert_look *look, struct alert_finding f
         return OK;
     }
     finding.first_ms = finding.last_ms = change->after->start_ms;
-    finding.count = !was_found;
+    finding.count = !was_found || !has_counted(looker, &finding, change->before_sequence);
+    finding.sequence = change->view->sequence;
     finding.people.items = people;
     add_people(&finding, change->after);
-    return add_finding(look, &finding);
+    return add_finding(looker->look, &finding);
 }
 
 /* ---- Malware ---- */
@@ -197,7 +229,7 @@ static bool has_delivered_malware(const struct message_record *message)
            count_reached(message) > 0;
 }
 
-static struct status add_malware(struct alert_look *look, const struct change *change,
+static struct status add_malware(struct looker *looker, const struct change *change,
                                  const struct convicted_file *one, bool was_found)
 {
     struct buffer search = {0};
@@ -215,13 +247,13 @@ static struct status add_malware(struct alert_look *look, const struct change *c
                                               .search = buffer_slice(&search),
                                               .value = one->file.name,
                                               .detail = one->threat};
-        status = add_message(look, finding, change, was_found);
+        status = add_message(looker, finding, change, was_found);
     }
     buffer_release(&search);
     return status;
 }
 
-static struct status look_for_malware(struct alert_look *look, const struct change *change)
+static struct status look_for_malware(struct looker *looker, const struct change *change)
 {
     if (!has_delivered_malware(change->after)) {
         return OK;
@@ -229,22 +261,21 @@ static struct status look_for_malware(struct alert_look *look, const struct chan
     struct convicted_files before = {0};
     struct convicted_files after;
     struct status status =
-        convicted_files_find(look->store, change->after, change->scratch, &after);
+        convicted_files_find(looker->look->store, change->after, change->scratch, &after);
     if (!failed(status) && has_delivered_malware(change->before)) {
-        status = convicted_files_find(look->store, change->before, change->scratch, &before);
+        status =
+            convicted_files_find(looker->look->store, change->before, change->scratch, &before);
     }
     for (size_t i = 0; !failed(status) && i < after.count; i++) {
-        /* A single file is the one that was meant before, even if only now a log names it. */
-        const bool was_found = (before.count == 1 && after.count == 1) ||
-                               convicted_files_have(&before, after.items[i].file.sha256);
-        status = add_malware(look, change, &after.items[i], was_found);
+        const bool was_found = convicted_files_include(&before, &after.items[i]);
+        status = add_malware(looker, change, &after.items[i], was_found);
     }
     return status;
 }
 
 /* ---- Watches ---- */
 
-static struct status add_hit(struct alert_look *look, const struct watch_view *watch,
+static struct status add_hit(struct looker *looker, const struct watch_view *watch,
                              const struct watch_hit *hit, const struct change *change,
                              bool was_found)
 {
@@ -261,7 +292,7 @@ static struct status add_hit(struct alert_look *look, const struct watch_view *w
                 is_request ? record_url_host(change->after->request.url) : change->after->subject,
             .casebook = watch->casebook,
         };
-        status = add_message(look, finding, change, was_found);
+        status = add_message(looker, finding, change, was_found);
     }
     buffer_release(&search);
     return status;
@@ -279,8 +310,7 @@ static struct status look_for_watched(struct looker *looker, const struct change
     }
     for (size_t i = 0; !failed(status) && i < set->count; i++) {
         if (after[i].matches) {
-            status =
-                add_hit(looker->look, &set->watches[i].watch, &after[i], change, before[i].matches);
+            status = add_hit(looker, &set->watches[i].watch, &after[i], change, before[i].matches);
         }
     }
     return status;
@@ -316,18 +346,6 @@ static struct status note_account(struct looker *looker, const struct change *ch
     return OK;
 }
 
-static bool has_growing_alert(const struct looker *looker, const struct alert_finding *finding)
-{
-    const struct alert_view *alerts = looker->alerts.items;
-    for (size_t i = 0; i < looker->alerts.count; i++) {
-        if (alert_grows(&alerts[i], looker->look->now_ms) &&
-            alert_finding_is_same(&alerts[i].finding, finding)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* While the account's alert is open, it takes in all that the account sends. */
 static struct status judge_account(struct looker *looker, struct account_activity *activity)
 {
@@ -341,7 +359,7 @@ static struct status judge_account(struct looker *looker, struct account_activit
                                     .value = person,
                                     .detail = activity->subject};
     bool is_unusual = false;
-    finding.only_adds = has_growing_alert(looker, &finding);
+    finding.only_adds = find_growing_alert(looker, &finding) != NULL;
     if (!failed(status) && !finding.only_adds) {
         status = account_judge(look->store, &look->reach, look->through, activity, &is_unusual);
     }
@@ -403,11 +421,12 @@ static const struct message_record *counted(const struct message_record *message
     return is_web(message) || record_is_counted(message) ? message : NULL;
 }
 
-/* A gateway may rewrite a message when it is released. The copy then continues the held message. */
-static struct status read_held_original(struct store *store, struct change *change)
+/* Set `before` if the message `*mid` was held, and `*mid` to its own original, or 0. */
+static struct status read_held(struct store *store, struct change *change, uint64_t *mid)
 {
     const struct record_view *view = change->view;
-    const struct message_record original = {.mid = message_original(change->after)};
+    const struct message_record original = {.mid = *mid};
+    *mid = 0;
     char id[RECORD_ID_SIZE];
     const struct story_query query = {.kind = view->kind,
                                       .serial = view->serial,
@@ -422,11 +441,26 @@ static struct status read_held_original(struct store *store, struct change *chan
     for (size_t i = 0; !failed(status) && change->before == NULL && i < revisions.count; i++) {
         status =
             codec_decode(&message_record_codec, CODEC_SHORT, all[i].body, change->scratch, held);
+        *mid = failed(status) || *mid != 0 ? *mid : message_original(held);
         if (!failed(status) && all[i].sequence < view->sequence &&
             message_disposition_is(held->disposition, MESSAGE_QUARANTINED) &&
             slice_equal(held->sender, change->after->sender)) {
             change->before = counted(held);
+            change->before_sequence = all[i].sequence;
         }
+    }
+    return status;
+}
+
+/* A gateway may rewrite a message when it is released. The copy then continues the held message. */
+static struct status read_held_original(struct store *store, struct change *change)
+{
+    struct status status = OK;
+    const bool is_delivered = change->after != NULL && count_reached(change->after) > 0;
+    uint64_t mid = is_delivered ? message_original(change->after) : 0;
+    for (int i = 0; i < REWRITES_MAX && mid != 0 && change->before == NULL && !failed(status);
+         i++) {
+        status = read_held(store, change, &mid);
     }
     return status;
 }
@@ -457,14 +491,13 @@ static struct status read_change(struct store *store, struct change *change)
     }
     change->after = counted(&story[at].whole);
     if (story[at].revision_count == 1) {
-        const bool is_delivered_copy = change->after != NULL &&
-                                       message_original(change->after) != 0 &&
-                                       count_reached(change->after) > 0;
-        return is_delivered_copy ? read_held_original(store, change) : OK;
+        return read_held_original(store, change);
     }
     status = stories_at(&revisions, view->sequence - 1, change->scratch, &list);
     if (!failed(status) && at < list.count) {
-        change->before = counted(&((const struct message_story *)list.items)[at].whole);
+        story = list.items;
+        change->before = counted(&story[at].whole);
+        change->before_sequence = story[at].newest.sequence;
     }
     return status;
 }
@@ -497,7 +530,7 @@ static struct status look_at_record(struct looker *looker, const struct record_v
         /* A body that does not decode must not hold up the records after it. */
         return status.code == STATUS_INVALID ? OK : status;
     }
-    status = look_for_malware(looker->look, &change);
+    status = look_for_malware(looker, &change);
     if (!failed(status)) {
         status = look_for_watched(looker, &change);
     }

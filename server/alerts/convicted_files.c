@@ -27,13 +27,23 @@ static bool has_verdict(const struct message_record *message, const struct messa
     return found;
 }
 
-bool convicted_files_have(const struct convicted_files *files, struct slice sha256)
+static bool has_file(const struct convicted_files *files, struct slice sha256)
 {
     bool found = false;
     for (size_t i = 0; i < files->count; i++) {
         found |= slice_equal(files->items[i].file.sha256, sha256);
     }
     return found;
+}
+
+bool convicted_files_include(const struct convicted_files *earlier,
+                             const struct convicted_file *one)
+{
+    if (earlier->is_guess) {
+        return slice_equal(earlier->items[0].threat, one->threat);
+    }
+    /* A later line may be the first to give the only file's digest. */
+    return has_file(earlier, one->file.sha256) || has_file(earlier, (struct slice){0});
 }
 
 static struct status examine_file(struct store *store, const struct message_record *message,
@@ -58,7 +68,7 @@ static struct status examine_file(struct store *store, const struct message_reco
             continue;
         }
         out->newest_ms = record.last_ms > out->newest_ms ? record.last_ms : out->newest_ms;
-        if (has_verdict(message, &record) && !convicted_files_have(out, file.sha256)) {
+        if (has_verdict(message, &record) && !has_file(out, file.sha256)) {
             out->items[out->count++] = (struct convicted_file){file, first_threat(&record)};
         }
     }
@@ -79,6 +89,7 @@ struct status convicted_files_find(struct store *store, const struct message_rec
         likeliest = out->newest_ms > newest_ms ? files[i] : likeliest;
     }
     if (out->count == 0) {
+        out->is_guess = count > 1;
         out->items[out->count++] = (struct convicted_file){likeliest, first_threat(message)};
     }
     return status;

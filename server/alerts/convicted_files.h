@@ -21,6 +21,8 @@ struct convicted_files {
     struct convicted_file items[MESSAGE_ATTACHMENTS_MAX];
     /* At least 1. */
     size_t count;
+    /* The message has several files, and no verdict that tells which is meant. */
+    bool is_guess;
     /* When the newest verdict on one of the message's files was logged; 0 if there is none. */
     uint64_t newest_ms;
 };
@@ -31,6 +33,8 @@ MUST_USE struct status convicted_files_find(struct store *store,
                                             const struct message_record *message,
                                             struct arena *arena, struct convicted_files *out);
 
-bool convicted_files_have(const struct convicted_files *files, struct slice sha256);
+/* Whether what was found in an earlier revision includes this file. */
+bool convicted_files_include(const struct convicted_files *earlier,
+                             const struct convicted_file *one);
 
 #endif

@@ -26,6 +26,7 @@ static const struct codec_field finding_fields[] = {
     CODEC_OPTIONAL(struct alert_finding, 12, casebook, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct alert_finding, 13, only_adds, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct alert_finding, 14, is_guess, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct alert_finding, 15, sequence, CODEC_U64, UINT64_MAX),
 };
 const struct codec alert_finding_codec = CODEC(struct alert_finding, "finding", finding_fields);
 

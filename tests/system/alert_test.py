@@ -46,6 +46,11 @@ def verdict(ago_ms: int, sha256: str = DIGEST) -> Record:
             "observables": [{"type": "sha256", "value": sha256}]}
 
 
+def release(held: Record) -> Record:
+    return {**held, "revision": NOW_MS, "last_ms": NOW_MS, "disposition": "delivered",
+            "outcomes": [{**held["outcomes"][0], "disposition": "delivered", "at_ms": NOW_MS}]}
+
+
 def submit(cluster: Cluster, records: list[Record]) -> None:
     cluster.call("records.submit", {"records": records})
 
@@ -101,7 +106,7 @@ def test_malware(cluster: Cluster) -> None:
 
 def test_two_files(cluster: Cluster) -> None:
     files = {name: name * 64 for name in "12"}
-    submit(cluster, [mail("ann@example.com", 3 * DAY_MS,
+    submit(cluster, [mail("ann@example.com", 3 * DAY_MS, verdicts=["antivirus positive 'Troj/A'"],
                           attachments=[{"name": f"{name}.doc", "sha256": digest} for name, digest in files.items()],
                           observables=[{"type": "sha256", "value": digest} for digest in files.values()])])
     for name, digest in files.items():
@@ -119,13 +124,20 @@ def test_campaign(cluster: Cluster) -> None:
     feed(cluster.world, node, "MX", lines(2, "fay", HELD, sender, link), now_s - 600)
     feed(cluster.world, node, "MX", "MID 2 released from all quarantines\n"
          "MID 2 rewritten to MID 3 by url-threat-protection filter 'Threat Protection'\nMessage finished MID 2 done\n"
-         f"{DELIVERED.format(mid=3)}\nMessage finished MID 3 done", now_s - 300)
+         "MID 3 rewritten to MID 4 by add-footer filter 'Footer Stamping'\nMessage finished MID 3 done\n"
+         f"{DELIVERED.format(mid=4)}\nMessage finished MID 4 done", now_s - 300)
     feed(cluster.world, node, "WEB", request(link, "fay", now_s), now_s)
     (alert,) = alerts(cluster)
     check_equal("one message", (alert["count"], alert["reached"]), (1, True))
     command = node.muster("alert", "show", str(alert["number"])).splitlines()[-1]
     shown = node.muster(*shlex.split(command)[2:])
     check("reached the site: 1" in shown, f"{command}: {shown}")
+    node.muster("watch", "remove", "gift")
+    close_all(cluster)
+    node.muster("watch", "add", "gift", "--indicators", "-", secret=link)
+    feed(cluster.world, node, "WEB", request(link, "ann", now_s), now_s)
+    command = node.muster("alert", "show", str(alerts(cluster)[0]["number"])).splitlines()[-1]
+    check("Received it: 2" in node.muster(*shlex.split(command)[2:]), f"{command} leads from a click to its mail")
     node.muster("watch", "remove", "gift")
     close_all(cluster)
 
@@ -152,8 +164,7 @@ def test_search(cluster: Cluster) -> None:
     submit(cluster, [*held, earlier, mail("old@example.com", 2 * DAY_MS, domain="evil.example"), mail("x@example.com")])
     (alert,) = alerts(cluster)
     check_equal("a wave", (alert["count"], alert.get("reached", False), alert["more_people"]), (40, False, True))
-    released = {**held[7], "revision": NOW_MS, "last_ms": NOW_MS, "disposition": "delivered",
-                "outcomes": [{**held[7]["outcomes"][0], "disposition": "delivered", "at_ms": NOW_MS}]}
+    released = release(held[7])
     submit(cluster, [released])
     check_equal("a release", sentences(cluster),
                 ['mail such as "Bonus", which matches the watch "evil", '
@@ -163,6 +174,8 @@ def test_search(cluster: Cluster) -> None:
     check_equal("the same log again, and a detail", sentences(cluster), [])
     submit(cluster, [mail("late@example.com", domain="evil.example")])
     check_equal("after it was done", [alert["people"] for alert in alerts(cluster)], [["late@example.com"]])
+    submit(cluster, [release(one) for one in held[:3]])
+    check_equal("releases of what the last alert counted", [alert["count"] for alert in alerts(cluster)], [4])
     node.muster("watch", "add", "evil", "class:threat", expect=EXIT_REFUSED)
     for wrong in (["x"], ["x", "since:1d", "class:threat"], ["x", "sendr:ann"], ["x", "--case", "one"],
                   ["x", "class:threat", "--case", "1"], ["a\nb", "class:threat"]):

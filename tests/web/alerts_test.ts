@@ -28,6 +28,8 @@ test('alerts: a row leads to its people, and is marked as done with a name', asy
     await page
       .getByRole('row', { name: /not delivered so far 9 messages · 給与明細の確認 <b>now<\/b>.* and others/ })
       .waitFor();
+    const click = page.getByRole('row', { name: /login.pay-roll/ }).getByRole('link', { name: 'Who is affected?' });
+    assert.doesNotMatch((await click.getAttribute('href')) ?? '', /class|from=/);
     await page.getByRole('row', { name: /40 messages · Guess/ }).waitFor();
     const row = page.getByRole('row', { name: /Malware was delivered 2 messages · terms.docm/ });
     await row.getByRole('link', { name: 'Who is affected?' }).click();

@@ -62,6 +62,8 @@ struct alert_finding {
     bool only_adds;
     /* The account was judged by a part of its earlier mail. */
     bool is_guess;
+    /* Of the first record that it was found in. */
+    uint64_t sequence;
 };
 
 /* The records after `after`, up to `through`, have these findings. Refused unless the mark is at `after`. */

@@ -332,9 +332,9 @@
     "0aa16f0ba1760c3c0202"},
 {{.type = COMMAND_ALERTS_RAISE,
   .body.alerts_raise = {1, 2, {(struct alert_finding[]){{3, TEXT("w"), TEXT("s"), 4, 5, 6, {(struct slice[]){TEXT("p")}, 1},
-                                                         true, true, TEXT("v"), TEXT("d"), 7, true, true}}, 1}}},
-    "01be84010102a26d6503a56c6f63616c04a3776879830101020203918e010302a17703a1730404050506060791a17008c309c3"
-    "0aa1760ba1640c070dc30ec3"},
+                                                         true, true, TEXT("v"), TEXT("d"), 7, true, true, 8}}, 1}}},
+    "01be84010102a26d6503a56c6f63616c04a3776879830101020203918f010302a17703a1730404050506060791a17008c309c3"
+    "0aa1760ba1640c070dc30ec30f08"},
 {{.type = COMMAND_ALERT_CLOSE, .body.alert_close = {7}},
     "01bf84010102a26d6503a56c6f63616c04a3776879810107"},
 {{.type = COMMAND_WATCH_ADD,

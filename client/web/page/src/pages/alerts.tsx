@@ -21,13 +21,17 @@ const PEOPLE_SHOWN = 3;
 const MINUTE_MS = 60_000;
 
 /* The end of a period is not part of it. */
-function messagesOf({ search, since, until }: Alert, view?: string): string {
+function messagesOf({ search, since, until }: Alert, view?: string, page: 'messages' | 'triage' = 'messages'): string {
   const minute = (at: string | null, after: number) =>
     new Date((Math.floor(Date.parse(at ?? '1970') / MINUTE_MS) + after) * MINUTE_MS).toISOString();
-  return address('messages', '', { q: search, from: minute(since, 0), until: minute(until, 1), view });
+  return address(page, '', { q: search, from: minute(since, 0), until: minute(until, 1), view });
 }
 
-const triageOf = (alert: Alert) => messagesOf(alert).replace(address('messages'), address('triage'));
+/* Visitors of an indicator came by a mail, which the alert's own search and period leave out. */
+const affectedOf = (alert: Alert) =>
+  alert.kind === 'web' && alert.value
+    ? address('messages', '', { q: alert.search.replace(' class:web', ''), view: 'affected' })
+    : messagesOf(alert, 'affected');
 
 function What({ alert }: { alert: Alert }) {
   const { kind, count: n, watch } = alert;
@@ -45,7 +49,7 @@ function What({ alert }: { alert: Alert }) {
       <div class="dim">
         {kind === 'web' ? t('n_web_requests', { n }) : t('n_messages', { n })}
         {facts.filter(Boolean).map(fact => [' · ', fact])}
-        {kind !== 'web' && kind !== 'account' && [' · ', <a href={triageOf(alert)}>{t('triage_this')}</a>]}
+        {kind !== 'web' && kind !== 'account' && [' · ', <a href={messagesOf(alert, undefined, 'triage')}>{t('triage_this')}</a>]}
       </div>
     </td>
   );
@@ -73,7 +77,7 @@ function AlertRow({ alert }: { alert: Alert }) {
         {(people.length > PEOPLE_SHOWN || alert.more_people) && <span class="dim">{t('alert_others')}</span>}
       </td>
       <td class="nowrap">
-        <a href={messagesOf(alert, 'affected')}>{t('who_affected')}</a>
+        <a href={affectedOf(alert)}>{t('who_affected')}</a>
         {alert.case_id ? (
           <div>
             <a href={address('cases', `${alert.case_id}`)}>{`${t('case')} ${alert.case_id}`}</a>
