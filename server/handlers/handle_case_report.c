@@ -44,7 +44,7 @@ static struct status sift_actions(struct arena *arena, struct rpc_case_wave *vie
         size_t size = 0;
         status = codec_keep(&rpc_pivot_answer_codec, &rows[i], arena, &size);
         total += size;
-        if (total > ACTIONS_SIZE_MAX) {
+        if (total > ACTIONS_SIZE_MAX || i == WAVE_ACTIONS_MAX) {
             view->more_actions = true;
             break;
         }
@@ -72,42 +72,58 @@ static uint64_t mid_of(const struct rpc_pivot_answer *action)
 
 enum { MESSAGE_OTHER = WAVE_MESSAGES_MAX, MESSAGE_UNKNOWN };
 
-/* The index of the wave's message that the action is about. */
+static bool has_sender(const struct rpc_wave_message *message, struct slice sender)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice key;
+    return record_key_normalise(RECORD_KEY_SENDER, message->sender, buffer, &key) &&
+           slice_equal(key, sender);
+}
+
+/* The index of the wave's message that the action is about. A management appliance acts under its own name. */
 static size_t find_message(const struct rpc_wave *wave, const struct rpc_pivot_answer *action)
 {
     const struct rpc_wave_message *messages = wave->messages.items;
     const uint64_t mid = mid_of(action);
-    bool may_be_member = mid == 0 || wave->messages.count < wave->message_count;
+    size_t found =
+        mid == 0 || wave->messages.count < wave->message_count ? MESSAGE_UNKNOWN : MESSAGE_OTHER;
     for (size_t i = 0; i < wave->messages.count; i++) {
-        if (messages[i].mid == mid && slice_equal(messages[i].appliance, action->module)) {
-            return i;
+        if (messages[i].mid != mid) {
+            continue;
         }
-        may_be_member |= messages[i].mid == mid;
+        if (!has_sender(&messages[i], action->value)) {
+            found = found == MESSAGE_OTHER ? MESSAGE_UNKNOWN : found;
+        } else if (slice_equal(messages[i].appliance, action->module)) {
+            return i;
+        } else {
+            found = found < MESSAGE_OTHER ? MESSAGE_UNKNOWN : i;
+        }
     }
-    return may_be_member ? MESSAGE_UNKNOWN : MESSAGE_OTHER;
+    return found;
 }
 
 /* A lower bound, as an action counts if it may be about a held message. */
 static uint64_t count_left(const struct rpc_case_wave *view)
 {
+    const struct rpc_wave_message *messages = view->wave.messages.items;
     const struct rpc_pivot_answer *actions = view->actions.items;
-    bool is_counted[MESSAGE_UNKNOWN + 1] = {[MESSAGE_OTHER] = true};
-    uint64_t count = view->more_actions ? 0 : view->wave.held_count;
-    for (size_t i = 0; i < view->actions.count && count > 0; i++) {
-        if (is_about_message(&actions[i]) && slice_equal(actions[i].state, slice_of("done"))) {
-            const size_t at = find_message(&view->wave, &actions[i]);
-            count -= !is_counted[at];
-            is_counted[at] = at != MESSAGE_UNKNOWN;
+    /* The quarantines that each message has left. A deletion takes it out of all. */
+    uint64_t exits[WAVE_MESSAGES_MAX] = {0};
+    uint64_t gone = 0;
+    for (size_t i = 0; i < view->actions.count; i++) {
+        const bool is_done =
+            is_about_message(&actions[i]) && slice_equal(actions[i].state, slice_of("done"));
+        const size_t at = is_done ? find_message(&view->wave, &actions[i]) : MESSAGE_OTHER;
+        gone += at == MESSAGE_UNKNOWN;
+        if (at < MESSAGE_OTHER) {
+            const bool is_deletion = slice_equal(actions[i].action, slice_of("delete"));
+            exits[at] += is_deletion ? messages[at].quarantine_count : 1;
         }
     }
-    return count;
-}
-
-/* The history finds a deletion by its sender, so it may be of mail outside the wave. */
-static bool concerns(const struct rpc_pivot_answer *action, const struct rpc_wave *wave)
-{
-    return wave->at_ms == 0 || !is_about_message(action) ||
-           (action->at_ms >= wave->at_ms && find_message(wave, action) < MESSAGE_OTHER);
+    for (size_t i = 0; i < view->wave.messages.count; i++) {
+        gone += messages[i].quarantine_count > 0 && exits[i] >= messages[i].quarantine_count;
+    }
+    return view->more_actions || gone > view->wave.held_count ? 0 : view->wave.held_count - gone;
 }
 
 static bool is_among(const struct rpc_pivot_answer *action, const struct rpc_pivot_answer *rows,
@@ -118,6 +134,24 @@ static bool is_among(const struct rpc_pivot_answer *action, const struct rpc_piv
         found = slice_equal(rows[i].id, action->id);
     }
     return found;
+}
+
+/* Deletions and releases of the wave's messages that were asked for outside the case. */
+static struct status add_unfiled(struct call *call, struct rpc_case_wave *view)
+{
+    struct rpc_pivot_answer *rows = view->actions.items;
+    struct codec_list recent = {0};
+    struct status status =
+        store_actions(call->daemon->store, &call->arena, 0, STORE_ACTIONS_MAX, &recent);
+    for (size_t i = 0; i < recent.count && !failed(status); i++) {
+        struct rpc_pivot_answer *row = &rows[view->actions.count];
+        status = action_show(&call->arena, (const struct action_view *)recent.items + i, row);
+        view->actions.count += !failed(status) && is_about_message(row) &&
+                               row->at_ms >= view->wave.at_ms &&
+                               find_message(&view->wave, row) < MESSAGE_OTHER &&
+                               !is_among(row, rows, view->actions.count);
+    }
+    return status;
 }
 
 static struct status list_actions(struct call *call, struct slice name, uint64_t id,
@@ -134,7 +168,7 @@ static struct status list_actions(struct call *call, struct slice name, uint64_t
         return status;
     }
     const struct action_view *stored = filed.items;
-    const size_t count = filed.count + history.actions.count;
+    const size_t count = filed.count + history.actions.count + STORE_ACTIONS_MAX;
     struct rpc_pivot_answer *rows = arena_alloc(&call->arena, count, sizeof *rows);
     if (rows == NULL) {
         return fail(STATUS_NO_MEMORY, "list the actions of a case");
@@ -148,16 +182,16 @@ static struct status list_actions(struct call *call, struct slice name, uint64_t
     for (size_t i = 0; i < history.actions.count; i++) {
         if (is_among(&found[i], rows, filed.count)) {
             shared_count++;
-        } else if (concerns(&found[i], &view->wave)) {
+        } else if (view->wave.at_ms == 0 || !is_about_message(&found[i])) {
+            /* The history finds a deletion by its sender, so it may be of mail outside the wave. */
             rows[view->actions.count++] = found[i];
         }
     }
     if (!failed(status)) {
-        status = sift_actions(&call->arena, view);
+        status = add_unfiled(call, view);
     }
     /* Where the history ends among the case's own actions, those go on. */
     view->more_actions |= history.more && shared_count == filed.count;
-    view->left_count = failed(status) ? 0 : count_left(view);
     return status;
 }
 
@@ -173,7 +207,14 @@ static struct status read_case(struct call *call, struct slice name, uint64_t *i
     if (!failed(status) && stored.size > 0) {
         status = codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &call->arena, &out->wave);
     }
-    return failed(status) ? status : list_actions(call, name, *id, out);
+    if (!failed(status)) {
+        status = list_actions(call, name, *id, out);
+    }
+    if (!failed(status)) {
+        status = sift_actions(&call->arena, out);
+        out->left_count = count_left(out);
+    }
+    return status;
 }
 
 void handle_case_wave(struct call *call)

@@ -243,9 +243,18 @@ enum familiarity affected_probe_choices(struct report *report, struct search_cho
     return found;
 }
 
-enum familiarity affected_familiarity_of_telling(struct slice value)
+enum familiarity affected_familiarity_of_telling(struct report *report, struct slice value,
+                                                 uint64_t since_ms)
 {
-    return memchr(value.data, '#', value.size) != NULL ? FAMILIARITY_UNKNOWN : FAMILIARITY_NEW;
+    const char *fragment = memchr(value.data, '#', value.size);
+    if (fragment == NULL || since_ms <= AFFECTED_ONSET_MS) {
+        return FAMILIARITY_NEW;
+    }
+    struct search_choice page = {RECORD_KEY_URL,
+                                 {value.data, (size_t)(fragment - (const char *)value.data)}};
+    const struct period memory = affected_memory_before(since_ms - AFFECTED_ONSET_MS);
+    const enum familiarity found = affected_probe_choices(report, &page, 1, memory);
+    return found == FAMILIARITY_KNOWN ? found : FAMILIARITY_NEW;
 }
 
 struct search_choice affected_sender_of_site(struct slice host)

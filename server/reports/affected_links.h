@@ -97,8 +97,10 @@ struct search_choice affected_sender_of_site(struct slice host);
 /* Whether such mail came in this time. Beside a new host, the link is then taken for a footer. */
 bool affected_is_senders_page(struct report *report, struct slice url, struct period memory);
 
-/* Of what is requested for a telling link or host. Without its fragment, a link may be familiar. */
-enum familiarity affected_familiarity_of_telling(struct slice value);
+/* Of what is requested for a telling link or host. Without its fragment, a link may be familiar, but not
+ * by the clicks of earlier victims. */
+enum familiarity affected_familiarity_of_telling(struct report *report, struct slice value,
+                                                 uint64_t since_ms);
 
 /* Whether it is a link of the warnings that Microsoft 365 puts into a mail, and that replies quote. */
 bool affected_is_banner(struct slice url);

@@ -50,7 +50,7 @@ struct gathering {
     struct buffer mentions;
     uint64_t message_count;
     /* Of the member that is being added. */
-    bool is_unrelated;
+    bool may_quote_bait;
     /* Of a wave: where replies would go, and the time of its first message. */
     struct affected_links addresses;
     uint64_t first_ms;
@@ -363,7 +363,7 @@ static void add_links(struct gathering *gathering, const struct message_record *
     gathering->message_count++;
     for (size_t i = 0; i < record->observables.count; i++) {
         if (!slice_equal(observables[i].type, slice_of("url")) ||
-            (gathering->is_unrelated && leads_to_sender(observables[i].value, record->sender))) {
+            (gathering->may_quote_bait && leads_to_sender(observables[i].value, record->sender))) {
             continue;
         }
         const struct mention mention = add_link(gathering, observables[i].value, record->start_ms);
@@ -389,8 +389,8 @@ static void add_member(struct gathering *gathering, const struct message_record 
     if (record->start_ms < gathering->first_ms) {
         gathering->first_ms = record->start_ms;
     }
-    gathering->is_unrelated = gathering->wave->on_member != NULL &&
-                              !gathering->wave->on_member(gathering->wave->context, record);
+    gathering->may_quote_bait = gathering->wave->on_member != NULL &&
+                                !gathering->wave->on_member(gathering->wave->context, record);
 }
 
 static enum affected_list list_of(enum message_disposition disposition)

@@ -26,6 +26,8 @@ struct affected_wave {
     /* Those of the reported mail, which are judged already. The members' are added. */
     struct affected_links hosts;
     struct affected_links urls;
+    /* One of them tells only by its fragment, which no proxy sees. */
+    bool has_hidden_link;
     /* Texts: all links of the reported mail. */
     struct codec_list links;
     /* To which people may have replied, beside those that the log has; added at UINT64_MAX. */
@@ -34,7 +36,7 @@ struct affected_wave {
     struct period link_memory;
 
     void *context;
-    /* For each message that the plan finds; false if that may be a stranger's. It may be NULL. */
+    /* For each message that the plan finds; false if that may only quote the bait. It may be NULL. */
     bool (*on_member)(void *context, const struct message_record *member);
 };
 

@@ -866,11 +866,12 @@ size_t triage_features_count_aside(const struct triage_features *features)
     return count;
 }
 
-static enum familiarity familiarity_of(const struct rpc_triage_feature *feature)
+static enum familiarity familiarity_of(const struct triage_features *features,
+                                       const struct rpc_triage_feature *feature)
 {
     if (feature->used) {
-        return feature->switched ? FAMILIARITY_NEW
-                                 : affected_familiarity_of_telling(feature->value);
+        return affected_familiarity_of_telling(features->report, feature->value,
+                                               features->since_ms);
     }
     if (feature->switched || is_aside(feature)) {
         return FAMILIARITY_IGNORED;
@@ -891,7 +892,8 @@ void triage_features_links(const struct triage_features *features, struct affect
                                is_host ? affected_host_choice(feature->value).kind : RECORD_KEY_URL,
                                feature->value, features->since_ms);
         if (link != NULL) {
-            link->familiarity = familiarity_of(feature);
+            link->familiarity = familiarity_of(features, feature);
+            wave->has_hidden_link |= feature->used && link->familiarity == FAMILIARITY_KNOWN;
         }
     }
 }
@@ -978,6 +980,18 @@ uint64_t triage_features_count_same_subject(const struct triage_features *featur
         }
     }
     return 0;
+}
+
+bool triage_features_have_bait(const struct triage_features *features,
+                               const struct message_record *message)
+{
+    bool has_all = true;
+    for (size_t i = 0; i < features->count && has_all; i++) {
+        const struct rpc_triage_feature *feature = &features->items[i];
+        has_all = !feature->used || !is_content(feature) ||
+                  search_terms_match(&features->terms[i], message);
+    }
+    return has_all;
 }
 
 bool triage_features_relate(const struct triage_features *features,

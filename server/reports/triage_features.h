@@ -103,6 +103,10 @@ uint64_t triage_features_count_doubtful(const struct triage_features *features);
  * subject, if that is new. */
 uint64_t triage_features_count_same_subject(const struct triage_features *features);
 
+/* Whether it has all links and files that are used. */
+bool triage_features_have_bait(const struct triage_features *features,
+                               const struct message_record *message);
+
 /* Whether it shares more than links and files: the sender, the subject, or an address that is used. */
 bool triage_features_relate(const struct triage_features *features,
                             const struct message_record *message);

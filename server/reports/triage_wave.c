@@ -31,7 +31,6 @@ struct triage {
     struct record_observable observables[TRIAGE_OBSERVABLES_MAX];
     /* The log of some member has a link. */
     bool has_links;
-    /* A link tells only by its fragment, which no proxy sees. */
     bool has_hidden_link;
     /* Members that share only links or files with the mail. */
     uint64_t content_only_count;
@@ -186,7 +185,7 @@ static bool on_member(void *context, const struct message_record *member)
     if (out->members.count < TRIAGE_MEMBERS_MAX) {
         view_member(triage, member, &triage->members[out->members.count++]);
     }
-    return is_related;
+    return is_related || !triage_features_have_bait(&triage->features, member);
 }
 
 static void find_people(struct triage *triage, const struct rpc_triage_query *asked)
@@ -217,10 +216,7 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
         report->status =
             search_note_gaps(report->reach, &plan, NULL, report->store, &out->freshness);
     }
-    for (size_t i = 0; i < wave.urls.count; i++) {
-        const struct affected_link *url = &wave.urls.items[i];
-        triage->has_hidden_link |= url->is_judged && url->familiarity == FAMILIARITY_KNOWN;
-    }
+    triage->has_hidden_link = wave.has_hidden_link;
     out->lists = people.lists;
     out->links = people.links;
     out->messages = people.messages;

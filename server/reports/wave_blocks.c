@@ -148,7 +148,10 @@ static bool is_in_unlike_mail(const struct wave_reading *reading, enum block_kin
                               struct slice value)
 {
     for (size_t i = 0; i < reading->member_count; i++) {
-        if (reading->members[i].is_unlike && has_block(&reading->members[i], kind, value)) {
+        const struct wave_member *member = &reading->members[i];
+        /* Whoever sent the reported mail is blocked whatever else they sent: that can be undone. */
+        const bool counts = member->is_unlike && !(kind == BLOCK_SENDER && member->is_of_sender);
+        if (counts && has_block(member, kind, value)) {
             return true;
         }
     }

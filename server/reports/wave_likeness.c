@@ -334,6 +334,12 @@ struct evidence {
     bool is_by_subject;
 };
 
+static bool is_of_sender(const struct candidate *one, const struct evidence *evidence)
+{
+    return one->is_named && !evidence->is_by_subject && one->member->other_header.size == 0 &&
+           shares(one->traits[TRAIT_SENDER], evidence->reported->traits[TRAIT_SENDER]);
+}
+
 /* After mark_by_content(). */
 static bool is_like(const struct candidate *one, const struct evidence *evidence)
 {
@@ -346,9 +352,7 @@ static bool is_like(const struct candidate *one, const struct evidence *evidence
         return has_subject && has_bait && !may_be_other_customer(one, reported);
     }
     const bool is_new = one->is_named && !evidence->is_by_subject;
-    const bool has_new_sender =
-        is_new && shares(one->traits[TRAIT_SENDER], reported->traits[TRAIT_SENDER]);
-    return has_subject + has_bait + has_new_sender >= 2 ||
+    return has_subject + has_bait + is_of_sender(one, evidence) >= 2 ||
            (has_subject && has_known_content && (is_new || equals(one, reported)));
 }
 
@@ -369,6 +373,7 @@ static void compare_with_reported(struct report *report, const struct candidate 
     }
     for (size_t i = 0; i < count; i++) {
         all[i].member->is_unlike = evidence.reported == NULL || !is_like(&all[i], &evidence);
+        all[i].member->is_of_sender = evidence.reported != NULL && is_of_sender(&all[i], &evidence);
     }
 }
 

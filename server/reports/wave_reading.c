@@ -70,11 +70,11 @@ static void add_telling(struct walk *walk, const struct observable *observable)
                                  observable->value, UINT64_MAX);
     } else if (record_key_kind_parse(observable->type, &kind) && kind != RECORD_KEY_SHA256) {
         link = affected_links_add(kind == RECORD_KEY_URL ? &told->urls : &told->hosts, walk->report,
-                                  kind, observable->value,
-                                  walk->plan->period.from_ms + AFFECTED_LEAD_MS);
+                                  kind, observable->value, UINT64_MAX);
     }
     if (link != NULL && link->familiarity != FAMILIARITY_NEW) {
-        link->familiarity = affected_familiarity_of_telling(observable->value);
+        link->familiarity = affected_familiarity_of_telling(walk->report, observable->value,
+                                                            walk->plan->period.from_ms);
     }
 }
 
@@ -162,11 +162,28 @@ static struct codec_list holds_of(struct walk *walk, const struct message_record
     return (struct codec_list){holds, count};
 }
 
+static uint64_t count_quarantines(struct codec_list holds)
+{
+    const struct record_result *all = holds.items;
+    uint64_t count = 0;
+    for (size_t i = 0; i < holds.count; i++) {
+        const struct slice name = all[i].quarantine;
+        bool is_new = name.size > 0;
+        for (size_t k = 0; k < i && is_new; k++) {
+            is_new = all[k].quarantine.size != name.size ||
+                     strncasecmp(all[k].quarantine.data, name.data, name.size) != 0;
+        }
+        count += is_new;
+    }
+    return count > 0 ? count : holds.count > 0;
+}
+
 static void add_member(struct walk *walk, const struct message_story *story)
 {
     const struct message_record *record = &story->whole;
     const struct slice serial = keep(walk, record->serial, RECORD_SERIAL_SIZE_MAX);
     const struct slice subject = keep(walk, record->subject, MESSAGE_SUBJECT_SIZE_MAX);
+    const struct codec_list holds = holds_of(walk, record);
     const struct wave_member member = {
         .message = {.appliance = serial,
                     .serial = serial,
@@ -177,7 +194,8 @@ static void add_member(struct walk *walk, const struct message_story *story)
                     .subject = slice_cut(subject, WAVE_TEXT_SIZE_MAX),
                     .recipients = keep_addresses(walk, record->recipients, WAVE_RECIPIENTS_MAX),
                     .recipient_count = record->recipient_count,
-                    .disposition = keep(walk, record->disposition, RECORD_WORD_SIZE_MAX)},
+                    .disposition = keep(walk, record->disposition, RECORD_WORD_SIZE_MAX),
+                    .quarantine_count = count_quarantines(holds)},
         .last_ms = record->last_ms,
         .whole_subject = subject,
         .from = keep(walk, affected_address_in(record->from), WAVE_TEXT_SIZE_MAX),
@@ -186,7 +204,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
         .links = values_of(walk, record, "url"),
         .files = values_of(walk, record, "sha256"),
         .is_crowded = record->cut || record->observables.count > TRIAGE_CONTENT_MIN,
-        .holds = holds_of(walk, record),
+        .holds = holds,
         .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
     };
     walk->has_no_memory |= !buffer_append(&walk->members, &member, sizeof member);

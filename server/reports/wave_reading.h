@@ -36,6 +36,8 @@ struct wave_member {
     struct slice other_header;
     /* Set by wave_likeness_mark(). */
     bool is_unlike;
+    /* It has the reported mail's new envelope sender, and no other author. */
+    bool is_of_sender;
 };
 
 struct wave_reading {

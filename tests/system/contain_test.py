@@ -363,6 +363,7 @@ class Test:
             check_equal(f"by a search for {name}@", {one["mid"]: one["state"] for one in copies}, expected)
         check_equal("waves whose subject other mail has", warned, [7790, 8190, 8195])
         check_equal("blocks with and without a tag", (suggested[7780], suggested[7790]), ([], ["x@7790-0.example"]))
+        check("tom@partner.example" in suggested[8130], f"the reported sender is not in {suggested[8130]}")
         check_equal("blocked links", [one for one in suggested[8180] if "/" in one], ["https://web.example/"])
         check("https://net.example/" in suggested[8150], f"the bait is not in {suggested[8150]}")
         check_equal("the copies", dict(states),
@@ -445,18 +446,24 @@ class Test:
         check_equal("preselected blocks", [one["value"] for one in plan["blocks"] if one["suggested"]], [])
 
     def harmless_visits(self) -> None:
-        """The SOC follows the advice of a CERT that quotes the bait. Zoe opens an app's front page as before."""
+        """The SOC follows the advice of a CERT that quotes the bait, and Zoe opens an app's front page as ever.
+        But Ned clicks a page that had a victim two days ago, and Ben a copy's link at another domain."""
         app, advice, bait = "https://app.example/", "https://isac.example/advice", "https://bait8880.example/"
+        kit, rotated = "https://kit.example/", "https://r2.example/"
         end = f"MID {{mid}} Message-ID '<{{mid}}@mail.example>'\n{DELIVERED}"
-        waves = {8880: bait, 8881: f"{app}#/doc/evil"}
-        copies = "".join(lines(mid, "ned", end, f"a@{mid}.example", link, "Sign") for mid, link in waves.items())
-        self.feed("MX2", copies + lines(8882, "soc", end, "cert@isac.example", f"{bait} {advice}", "Warning"))
-        self.feed("WEB", request(app, "zoe", START_S - 2 * 86400) + request(app, "zoe") + request(advice, "soc"))
-        for mid, link in waves.items():
+        waves = {8880: (bait, 0), 8881: (f"{app}#/doc/evil", 0), 8882: (f"{app}login#ned", 1),
+                 8883: (f"https://r1.example/ {kit}", 1)}
+        copies = "".join(lines(mid, "ned", end, f"a@{mid}.example", link, "Sign") for mid, (link, _) in waves.items())
+        self.feed("MX2", copies + lines(8884, "soc", end, "cert@isac.example", f"{bait} {advice}", "Warning")
+                  + lines(8885, "ben", end, "a@r2.example", f"{rotated} {kit}", "Sign now"))
+        self.feed("WEB", request(app, "zoe", START_S - 9 * 86400) + request(f"{app}login", "oda", START_S - 2 * 86400)
+                  + request(app, "zoe") + request(advice, "soc") + request(f"{app}login", "ned")
+                  + request(rotated, "ben"))
+        for mid, (link, clicks) in waves.items():
             source = f"Message-ID: <{mid}@mail.example>\nFrom: a@{mid}.example\nSubject: Sign\n\n{link}\n"
             _, out, err = self.world.muster(self.node, "triage", "-", "--contain", "--check", secret=source)
-            check("reached the site: 0" in out and "reached the site: 1" not in out + err, out + err)
-            check_equal(err, "clicks may be missing" in err, "#" in link)
+            check_equal(f"in the triage and the plan: {out}{err}", (out + err).count("reached the site: 1"), 2 * clicks)
+            check_equal(err, "clicks may be missing" in err, mid == 8881)
 
     def no_subject(self) -> None:
         """Warnings that quote the bait outnumber its copies."""
@@ -646,8 +653,12 @@ class Test:
             check_equal(f"{act} from {count}", len(self.two.state()["quarantined"]), left)
         contains(str(done["items"]), "the quarantine Unlogged has it too")
         self.two.state(quarantined=rows[:2])
+        case = self.contain("url:https://b.example/", "--held", "keep", "--block", "none", *ACT)["case"]
         contains(self.world.muster(self.node, "quarantine", "release", "Policy", "mx2", "7", *ACT)[2],
                  "until the quarantine Virus releases it")
+        contains(self.node.muster("case", "report", case), "Release message 7", "1 of them was not deleted")
+        self.node.muster("quarantine", "release", "Virus", "mx2", "7", *ACT)
+        check("of them" not in self.node.muster("case", "report", case), "both have released it")
 
     def many_blocks(self) -> None:
         """Own addresses are refused, so that no time goes into listing them."""

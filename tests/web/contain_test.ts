@@ -63,6 +63,7 @@ for (const { name: by, press } of hands) {
       await press(dialog.getByRole('button', { name: 'Contain', exact: true }));
       await dialog.getByText('2 of 3 actions completed. 1 completed on some gateways only.').waitFor();
       assert.match(await dialog.innerText(), /billing@evil.example\s+failed\s+down\s+failed\s+it does not answer/);
+      await dialog.getByText(/^\d other cop\w+ \w+ left alone/).waitFor();
       assert.deepEqual([sent('dictionary.add'), sent('quarantine.delete')], [['billing@evil.example'], [11, 13]]);
       assert.equal(stage.calls('case.plan').length, 1);
       const id = stage.mock.world.current.get('analyst');

@@ -46,6 +46,8 @@ struct rpc_wave_message {
     struct codec_list recipients;
     uint64_t recipient_count;
     struct slice disposition;
+    /* That held it. */
+    uint64_t quarantine_count;
 };
 
 /* As struct rpc_affected_row. Only a user of the proxy has a `detail`. */

@@ -304,6 +304,7 @@ function Containing(props: ContainProps & { onClose: () => void }) {
     const { id } = took(await persist(() => call('case.contain', query, { request_id })));
     await act(id, items);
   };
+  const left = plan?.copies?.filter(one => !isTaken(one, choices) && one.state !== 'gone') ?? [];
   const isAsking = Boolean(plan && !made);
   return (
     <Dialog
@@ -322,6 +323,7 @@ function Containing(props: ContainProps & { onClose: () => void }) {
       {plan && !made && <Plan plan={plan} choices={choices} choose={change => setChoices({ ...choices, ...change })} />}
       {plan && <Remainder plan={plan} choices={choices} />}
       {!made && items.length > 0 && <ReasonField value={reason} onValue={setReason} />}
+      {made && left.length > 0 && <p class="danger">{t('contain_left', { n: left.length })}</p>}
       {made && <Results {...made} again={() => act(made.id, made.items)} />}
     </Dialog>
   );

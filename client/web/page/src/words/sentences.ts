@@ -1499,7 +1499,7 @@ export const sentences = {
     'Mail that may be unrelated has it or its host.',
     'これかそのホストが、無関係の可能性があるメールに含まれています。',
   ],
-  contain_left: ['{n} other held {n:copy is|copies are} left alone', 'ほかの {n} 件は操作しません'],
+  contain_left: ['{n} other {n:copy is|copies are} left alone', 'ほかの {n} 件は操作しません'],
   contain_more: [
     'More copies are held than one step takes.',
     '隔離中のコピーが多いため、一度にすべては操作できません。',
