@@ -267,7 +267,8 @@ static struct status look_for_malware(struct looker *looker, const struct change
             convicted_files_find(looker->look->store, change->before, change->scratch, &before);
     }
     for (size_t i = 0; !failed(status) && i < after.count; i++) {
-        const bool was_found = convicted_files_include(&before, &after.items[i]);
+        const bool was_found =
+            after.is_guess ? before.count > 0 : convicted_files_include(&before, &after.items[i]);
         status = add_malware(looker, change, &after.items[i], was_found);
     }
     return status;

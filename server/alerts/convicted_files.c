@@ -40,7 +40,8 @@ bool convicted_files_include(const struct convicted_files *earlier,
                              const struct convicted_file *one)
 {
     if (earlier->is_guess) {
-        return slice_equal(earlier->items[0].threat, one->threat);
+        const struct slice threat = earlier->items[0].threat;
+        return threat.size == 0 || slice_equal(threat, one->threat);
     }
     /* A later line may be the first to give the only file's digest. */
     return has_file(earlier, one->file.sha256) || has_file(earlier, (struct slice){0});

@@ -116,6 +116,17 @@ def test_two_files(cluster: Cluster) -> None:
         close_all(cluster)
 
 
+def test_later_details(cluster: Cluster) -> None:
+    """A second file and the threat's name are no news."""
+    first = with_file("ann@example.com", MINUTE_MS, "3" * 64, verdicts=["AMP file reputation verdict : MALWARE"])
+    more = {"attachments": [*first["attachments"], {"name": "logo.png", "sha256": "4" * 64}]}
+    named = {**more, "verdicts": [*first["verdicts"], "antivirus positive 'Troj/B'"]}
+    for step, details in enumerate(({}, more, named)):
+        submit(cluster, [{**first, **details, "revision": NOW_MS + step, "last_ms": NOW_MS + step}])
+        check_equal(f"with {details}", [alert["count"] for alert in alerts(cluster)], [1])
+    close_all(cluster)
+
+
 def test_campaign(cluster: Cluster) -> None:
     """It began two days ago. Today's message is held, rewritten at its release, and clicked."""
     node, sender, link, now_s = cluster.leader(), "a@gift.example", "https://gift.example/a", NOW_MS // 1000
@@ -303,8 +314,8 @@ def main() -> None:
     with World("alert") as world:
         cluster = Cluster(world, 3, web_user="nobody")
         cluster.form()
-        for test in (test_malware, test_roles, test_two_files, test_campaign, test_search, test_account,
-                     test_account_after_retention, test_leader_change, test_restore, test_table,
+        for test in (test_malware, test_roles, test_two_files, test_later_details, test_campaign, test_search,
+                     test_account, test_account_after_retention, test_leader_change, test_restore, test_table,
                      test_indicators_and_case):
             test(cluster)
 

@@ -33,6 +33,8 @@ const affectedOf = (alert: Alert) =>
     ? address('messages', '', { q: alert.search.replace(' class:web', ''), view: 'affected' })
     : messagesOf(alert, 'affected');
 
+const triageOf = (alert: Alert) => messagesOf(alert, undefined, 'triage');
+
 function What({ alert }: { alert: Alert }) {
   const { kind, count: n, watch } = alert;
   const title = sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : kind);
@@ -49,7 +51,7 @@ function What({ alert }: { alert: Alert }) {
       <div class="dim">
         {kind === 'web' ? t('n_web_requests', { n }) : t('n_messages', { n })}
         {facts.filter(Boolean).map(fact => [' · ', fact])}
-        {kind !== 'web' && kind !== 'account' && [' · ', <a href={messagesOf(alert, undefined, 'triage')}>{t('triage_this')}</a>]}
+        {kind !== 'web' && kind !== 'account' && [' · ', <a href={triageOf(alert)}>{t('triage_this')}</a>]}
       </div>
     </td>
   );
