@@ -59,15 +59,23 @@ static bool is_about_message(const struct rpc_pivot_answer *action)
                                           slice_equal(action->action, slice_of("release")));
 }
 
-/* An action keeps the gateway's MID only in its title: "(MID 12)", or centrally "(MID 12 of mx1)".
- * 0 for the spam quarantine. */
-static uint64_t mid_of(const struct rpc_pivot_answer *action)
+struct target {
+    /* The gateway's; 0 in the spam quarantine. */
+    uint64_t mid;
+    /* Then the action has the management appliance's name, not the gateway's. */
+    bool is_central;
+};
+
+/* An action keeps this only in its title: "(MID 12)", or centrally "(MID 12 of mx1.example.com)". */
+static struct target target_of(const struct rpc_pivot_answer *action)
 {
     static const char mark[] = " (MID ";
     char title[128];
+    char *end = NULL;
     (void)snprintf(title, sizeof title, "%.*s", SLICE_ARG(action->title));
     const char *at = strstr(title, mark);
-    return at != NULL ? strtoull(at + strlen(mark), NULL, 10) : 0;
+    const uint64_t mid = at != NULL ? strtoull(at + strlen(mark), &end, 10) : 0;
+    return (struct target){mid, end != NULL && *end != ')'};
 }
 
 enum { MESSAGE_OTHER = WAVE_MESSAGES_MAX, MESSAGE_UNKNOWN };
@@ -76,30 +84,33 @@ static bool has_sender(const struct rpc_wave_message *message, struct slice send
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice key;
-    return record_key_normalise(RECORD_KEY_SENDER, message->sender, buffer, &key) &&
-           slice_equal(key, sender);
+    if (!record_key_normalise(RECORD_KEY_SENDER, message->sender, buffer, &key)) {
+        key = message->sender.size > 0 ? message->sender : slice_of("<>");
+    }
+    return slice_equal(key, sender);
 }
 
-/* The index of the wave's message that the action is about. A management appliance acts under its own name. */
+/* The index of the wave's message that the action is about. */
 static size_t find_message(const struct rpc_wave *wave, const struct rpc_pivot_answer *action)
 {
     const struct rpc_wave_message *messages = wave->messages.items;
-    const uint64_t mid = mid_of(action);
-    size_t found =
-        mid == 0 || wave->messages.count < wave->message_count ? MESSAGE_UNKNOWN : MESSAGE_OTHER;
+    const struct target target = target_of(action);
+    bool may_be_member = target.mid == 0 || wave->messages.count < wave->message_count;
+    size_t found = 0;
+    size_t count = 0;
     for (size_t i = 0; i < wave->messages.count; i++) {
-        if (messages[i].mid != mid) {
-            continue;
-        }
-        if (!has_sender(&messages[i], action->value)) {
-            found = found == MESSAGE_OTHER ? MESSAGE_UNKNOWN : found;
-        } else if (slice_equal(messages[i].appliance, action->module)) {
-            return i;
-        } else {
-            found = found < MESSAGE_OTHER ? MESSAGE_UNKNOWN : i;
+        const struct rpc_wave_message *one = &messages[i];
+        may_be_member |= one->mid == target.mid;
+        if (one->mid == target.mid && has_sender(one, action->value) &&
+            (target.is_central || slice_equal(one->appliance, action->module))) {
+            found = i;
+            count++;
         }
     }
-    return found;
+    if (count == 1) {
+        return found;
+    }
+    return may_be_member ? MESSAGE_UNKNOWN : MESSAGE_OTHER;
 }
 
 /* A lower bound, as an action counts if it may be about a held message. */

@@ -243,7 +243,7 @@ static void ask_for_act(struct held_search *search, const struct quarantine_row 
     }
     const struct slice gateway =
         search->visits[0].is_manager ? slice_cut(row->esa_host, STORE_NAME_SIZE_MAX) : slice_of("");
-    /* A case's report reads this back: see mid_of() in handle_case_report.c. */
+    /* A case's report reads this back: see target_of() in handle_case_report.c. */
     const struct slice mid =
         row->esa_mid == 0
             ? slice_of("")

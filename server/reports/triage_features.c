@@ -870,8 +870,10 @@ static enum familiarity familiarity_of(const struct triage_features *features,
                                        const struct rpc_triage_feature *feature)
 {
     if (feature->used) {
-        return affected_familiarity_of_telling(features->report, feature->value,
-                                               features->since_ms);
+        const bool is_asked = (features->asked >> (size_t)(feature - features->items) & 1U) != 0;
+        return is_asked ? FAMILIARITY_NEW
+                        : affected_familiarity_of_telling(features->report, feature->value,
+                                                          features->since_ms);
     }
     if (feature->switched || is_aside(feature)) {
         return FAMILIARITY_IGNORED;

@@ -144,18 +144,17 @@ static bool has_block(const struct wave_member *member, enum block_kind kind, st
     return found;
 }
 
-static bool is_in_unlike_mail(const struct wave_reading *reading, enum block_kind kind,
-                              struct slice value)
+/* Whoever sent the reported mail stays suggested whatever else they sent: a block can be undone. */
+static void mark_unlike(const struct wave_reading *reading, enum block_kind kind,
+                        struct rpc_wave_block *block)
 {
-    for (size_t i = 0; i < reading->member_count; i++) {
+    for (size_t i = 0; i < reading->member_count && (block->suggested || !block->unlike); i++) {
         const struct wave_member *member = &reading->members[i];
-        /* Whoever sent the reported mail is blocked whatever else they sent: that can be undone. */
-        const bool counts = member->is_unlike && !(kind == BLOCK_SENDER && member->is_of_sender);
-        if (counts && has_block(member, kind, value)) {
-            return true;
+        if (member->is_unlike && has_block(member, kind, block->value)) {
+            block->unlike = true;
+            block->suggested = block->suggested && kind == BLOCK_SENDER && member->is_of_sender;
         }
     }
-    return false;
 }
 
 static uint64_t count_earlier(struct report *report, struct search_choice choice,
@@ -188,8 +187,8 @@ static void judge(struct report *report, enum block_kind kind, uint64_t first_ms
         host = affected_probe_choices(report, &choice, 1, affected_memory_before(lead_ms));
     }
     block->familiar_host = host == FAMILIARITY_KNOWN;
-    block->suggested = block->suggested && !block->unlike && !block->outgoing &&
-                       block->earlier == 0 && host == FAMILIARITY_NEW;
+    block->suggested =
+        block->suggested && !block->outgoing && block->earlier == 0 && host == FAMILIARITY_NEW;
 }
 
 static void add_named_links(struct choosing *choosing)
@@ -233,8 +232,7 @@ struct wave_blocks wave_blocks(struct report *report, const struct wave_reading 
         }
         for (size_t i = 0; i < choosing.counts[kind]; i++) {
             blocks[count] = choosing.blocks[kind][i];
-            blocks[count].unlike =
-                is_in_unlike_mail(reading, (enum block_kind)kind, blocks[count].value);
+            mark_unlike(reading, (enum block_kind)kind, &blocks[count]);
             judge(report, (enum block_kind)kind, reading->wave.first_ms, &blocks[count++]);
         }
     }

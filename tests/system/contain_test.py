@@ -150,6 +150,8 @@ class Test:
         for _ in range(2):
             case = self.contain(f"sender:{sender}", "--held", "keep", "--block", "sender", *ACT)["case"]
         self.node.muster("quarantine", "delete", "Policy", "mx2", "8990", "--case", "", *ACT, expect=EXIT_USAGE)
+        self.one.state(quarantined=[held(8990, 8990, "oda", sender=sender)])
+        self.node.muster("quarantine", "delete", "Policy", "mx1", "8990", "--since", "9d", *ACT)
         for mid, options, is_shown in ((8991, (), False), (8992, ("--case", case), True), (8990, (), True)):
             self.node.muster("quarantine", "delete", "Policy", "mx2", str(mid), "--since", "9d", *options, *ACT)
             report = self.node.muster("case", "report", case)
@@ -464,6 +466,8 @@ class Test:
             _, out, err = self.world.muster(self.node, "triage", "-", "--contain", "--check", secret=source)
             check_equal(f"in the triage and the plan: {out}{err}", (out + err).count("reached the site: 1"), 2 * clicks)
             check_equal(err, "clicks may be missing" in err, mid == 8881)
+            if mid == 8881:
+                contains(self.node.muster("triage", "-", "--use", link, secret=source), "reached the site: 1")
 
     def no_subject(self) -> None:
         """Warnings that quote the bait outnumber its copies."""

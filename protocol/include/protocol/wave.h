@@ -157,7 +157,8 @@ struct rpc_wave_block {
     uint64_t messages;
     /* Stored mail from before the wave that has it, too. UINT64_MAX: not counted. */
     uint64_t earlier;
-    /* It tells the wave, no earlier or unlike mail has it, and it has no familiar host. */
+    /* It tells the wave, no earlier or unlike mail has it, and it has no familiar host. Unlike mail
+     * does not count against the reported mail's sender. */
     bool suggested;
     /* Of a link: mail or web requests had its host before. A sender can put any link into a mail. */
     bool familiar_host;
