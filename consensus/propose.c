@@ -30,6 +30,16 @@ struct entry {
     struct entry *next;
 };
 
+/* The log's thread may fail before the loop hears of it. This node is then about to stop, and another
+ * can take the command. */
+static struct status check_log(struct consensus *node, size_t size)
+{
+    const struct status status = wal_can_append(node->wal, size, 1);
+    return failed(status) && failed(wal_failure(node->wal))
+               ? fail(STATUS_NOT_LEADER, "this node is stopping: %s", status.message)
+               : status;
+}
+
 static struct status may_propose(struct consensus *node, size_t size)
 {
     const struct proposals *proposals = &node->proposals;
@@ -51,7 +61,7 @@ static struct status may_propose(struct consensus *node, size_t size)
                     proposals->pending_size);
     }
     struct status status = node_room(node, false);
-    return failed(status) ? status : wal_can_append(node->wal, batch_size(1, size), 1);
+    return failed(status) ? status : check_log(node, batch_size(1, size));
 }
 
 struct status consensus_propose(struct consensus *consensus, struct proposal *proposal,
@@ -157,7 +167,7 @@ static void submit(struct consensus *node, struct entry *entry, size_t size)
 {
     struct proposals *proposals = &node->proposals;
     struct raft_buffer buffer = {.len = batch_size(entry->count, size)};
-    struct status status = wal_can_append(node->wal, buffer.len, 1);
+    struct status status = check_log(node, buffer.len);
     if (failed(status)) {
         finish(entry, wrap(status, "propose"));
         return;

@@ -198,7 +198,7 @@ struct proposal {
  * On success `done` is called exactly once:
  *   STATUS_OK       on disk on a quorum and applied on this replica, with its outcome;
  *   STATUS_UNKNOWN  leadership or the process was lost on the way: it may or may not be applied;
- *   STATUS_NOT_LEADER, STATUS_FULL, STATUS_NO_MEMORY  in the same turn of the loop, before it became
+ *   STATUS_NOT_LEADER, STATUS_BUSY, STATUS_FULL, STATUS_NO_MEMORY  before it became
  *                   an entry: it will never be applied.
  * On failure `done` is never called, and the command will never be applied:
  *   STATUS_NOT_LEADER, STATUS_NO_QUORUM (this leader has not heard from a quorum within an election

@@ -401,7 +401,8 @@ static void proposal_on_done(struct proposal *proposal, struct status status,
     flood->good += !failed(status);
     if (!failed(status)) {
         CHECK_U64(outcome.code, flood->size);
-    } else if (status.code != STATUS_NO_MEMORY) { /* Which is "not done". */
+    } else if (status.code != STATUS_NO_MEMORY && status.code != STATUS_NOT_LEADER) {
+        /* Those two mean "not done". */
         CHECK_CODE(status, STATUS_UNKNOWN);
     }
     free(proposal);

@@ -681,6 +681,19 @@ static void test_disk_fails_in_snapshot(void **state)
     CHECK(fault_reset() > 0);
 }
 
+/* The loop does not run between the failure and the proposal. */
+static void test_proposal_after_disk_failed(void **state)
+{
+    (void)state;
+    cluster_make(&cluster, 1);
+    cluster_start(&cluster, 1);
+    struct consensus *node = cluster.nodes[0].consensus;
+    struct proposal proposal;
+    fault_arm(FAULT_WAL_WRITE, 0, -1);
+    CHECK_CODE(wal_set_term(node->wal, node->raft.current_term + 1), STATUS_IO);
+    CHECK_CODE(consensus_propose(node, &proposal, slice_of("x"), NULL), STATUS_NOT_LEADER);
+}
+
 static void test_machine_fails(void **state)
 {
     (void)state;
@@ -910,6 +923,7 @@ int main(void)
         cmocka_unit_test_teardown(test_store_behind_log, remove_cluster),
         cmocka_unit_test_teardown(test_disk_fails, remove_cluster),
         cmocka_unit_test_teardown(test_disk_fails_in_snapshot, remove_cluster),
+        cmocka_unit_test_teardown(test_proposal_after_disk_failed, remove_cluster),
         cmocka_unit_test_teardown(test_machine_fails, remove_cluster),
         cmocka_unit_test_teardown(test_full_leader, remove_cluster),
         cmocka_unit_test_teardown(test_full_follower, remove_cluster),
