@@ -28,7 +28,7 @@ def wait_alerter(site: Site) -> None:
 def watch_wave(site: Site, chance: random.Random) -> str:
     """An old log matches the watch, too. The leader is replaced between the logs of the two gateways."""
     old, old_logs = make_wave(site, chance, site.model.now - DAY - HOUR)
-    wave, (first, second) = make_wave(site, chance, site.model.now)
+    wave, (first, *later) = make_wave(site, chance, site.model.now)
     name, senders = wave.file.stem, {message_of(item).mail.sender for item in old.items + wave.items}
     site.muster("watch", "add", name, " or ".join(f"sender:{sender}" for sender in sorted(senders)))
     site.model.state.alerts[name] = Alert(len(wave.items), people_of(wave.items, "received"))
@@ -40,7 +40,7 @@ def watch_wave(site: Site, chance: random.Random) -> str:
     else:
         site.cluster.kill_together(site.nodes)
         site.cluster.restart_dead()
-    site.feed_new([second])
+    site.feed_new(later)
     wait_alerter(site)
     return f"{name}, with a new leader {'after the alert' if is_raised else 'at once'}"
 

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from installation import check
 from life_site import Site
 from life_traffic import Wave
-from life_triage import Json, mismatches, people_of
+from life_triage import Json, clicker_of, mismatches, people_of
 from muster_cluster import Node
 
 HEADINGS = {"received": "Received it", "held": "Held for", "stopped": "Not delivered to"}
@@ -22,7 +22,7 @@ def containable(site: Site) -> list[Wave]:
     """Those that are found, and of which nothing may be deleted just now."""
     stored = site.model.state.stored
     return [wave for wave in site.waves if site.model.has(wave.reported)
-            and not any(stored[item].may_expire for item in wave.items if item in stored)]
+            and not any(stored[item].may_expire for item in (*wave.items, wave.click) if item in stored)]
 
 
 def contain(site: Site, chance: random.Random) -> str:
@@ -37,6 +37,7 @@ def contain(site: Site, chance: random.Random) -> str:
     site.model.state.reports[case] = {
         "counts": [len(items), len(people_of(items, "received")), len(held)],
         "MIDs": sorted(item.key[1] for item in items),
+        "Clicked, and reached the site": [clicker_of(wave)] if site.model.has(wave.click) else [],
         **{heading: people_of(items, name) for name, heading in HEADINGS.items()}}
     return f"{len(items)} messages of {wave.file.stem} in case {case}"
 

@@ -174,7 +174,7 @@ def check_waves(site: Site, checker: Checker) -> None:
     wave, kept = site.waves[-1], model.state.clone()
     expect_failure("a deleted wave is found", lambda: require(check_triage(site, node, wave, ())), "exit code", "found")
     expect_failure("deleted copies are named", lambda: require(check_triage(site, node, wave, [wave.reported])),
-                   "count", "messages", "received", "held")
+                   "count", "messages", "received", "held", "clicked")
     told = {"members": [{"serial": wave.reported.key[0], "mid": 0}]}
     expect_failure("other mail is in the wave", lambda: require(check_incomplete_triage(wave, told)), "takes in")
     model.state.stored = {wave.reported: kept.stored[wave.reported]}

@@ -18,7 +18,7 @@ import fates
 import mail_log
 import outside
 from company import MX1, MX2, PROXY1
-from events import Action, Answer, Appliance, Conviction, File, Mail, Message, Request, Step
+from events import Action, Answer, Appliance, Conviction, File, Mail, Message, Person, Request, Step
 from fates import DAY, FATES, HOUR
 from log_files import Line, LogFiles
 from traffic import Plan, Traffic
@@ -78,6 +78,7 @@ class Wave:
     """The copies of one phishing mail."""
     items: list[Item]
     reported: Item
+    click: Item  # By its recipient, on the bait.
     file: pathlib.Path  # The reported one, as an .eml.
 
 
@@ -226,16 +227,22 @@ class Appliances:
 
     # ---- The web ----
 
+    def browse(self, at: int, person: Person, url: str, answer: Answer = Answer.PASSED) -> Item:
+        request = dataclasses.replace(self.traffic.request(at, person, url, answer), proxy=PROXY1)
+        return Item((PROXY1.serial, 0, at * 1000), "web" if answer is Answer.PASSED else "blocked", request)
+
+    def write_requests(self, items: list[Item]) -> Log:
+        lines = [line for item in items for line in access_log.request_lines(item.event)]
+        return self.write(PROXY1, "access", "whole", items, lines)
+
     def access_log(self, begin: int, end: int, count: float) -> Log:
         items = []
         for at in self.moments(begin, end, count):
             answer = self.traffic.pick(ANSWERS)
             url = (SUPPLIER_LINK if self.chance.random() < 0.1 else
                    outside.link(self.chance, outside.firm_domain(outside.zipf(self.chance, outside.FIRMS))))
-            request = dataclasses.replace(self.traffic.request(at, self.traffic.person(), url, answer), proxy=PROXY1)
-            items.append(Item((PROXY1.serial, 0, at * 1000), "web" if answer is Answer.PASSED else "blocked", request))
-        lines = [line for item in items for line in access_log.request_lines(item.event)]
-        return self.write(PROXY1, "access", "whole", items, lines)
+            items.append(self.browse(at, self.traffic.person(), url, answer))
+        return self.write_requests(items)
 
     # ---- All of them ----
 

@@ -8,7 +8,8 @@ import random
 from collections.abc import Container, Iterator
 from typing import Any
 
-from company import DOMAINS, PEOPLE
+from access_log import logged_user
+from company import BY_ADDRESS, DOMAINS, PEOPLE
 from daily_test import LISTS
 from events import Action, Host, Mail
 from fates import HOUR
@@ -37,9 +38,10 @@ def eml_of(mail: Mail) -> str:
 
 
 def make_wave(site: Site, chance: random.Random, end: int) -> tuple[Wave, list[Log]]:
-    """Two senders share the bait. The footer is the link of the supplier, who writes before and after them."""
+    """Two senders share the bait. The footer is the link of the supplier, who writes before and after them.
+    The last log has a click on the bait, and a colleague's visit to the footer."""
     appliances, number = site.appliances, len(site.waves)
-    first, *moments, last = appliances.moments(end - LENGTH_S, end, len(FATES) + 2)
+    first, *moments, last, clicked, visited = appliances.moments(end - LENGTH_S, end, len(FATES) + 4)
     mails = [Mail(at, fate, Host("203.0.113.66"), f"desk@mailer{number}-{i % 2}.example", "Payroll", FORGED,
                   [person.address], f"Confirm payslip {number}", f"{at}@mailer.example", 18_000,
                   [SUPPLIER_LINK, f"https://login.payslip{number}.example/sso?u={i}"])
@@ -53,8 +55,13 @@ def make_wave(site: Site, chance: random.Random, end: int) -> tuple[Wave, list[L
         logs.append(appliances.write(gateway, "mail_logs", "whole", own, lines))
         items += (item for item in own if message_of(item).mail.sender != SUPPLIER)
     reported = max((item for item in items if message_of(item).did(Action.DELIVER)), key=lambda item: item.at)
-    wave = Wave(items, reported, appliances.folder / f"wave{number}.eml")
-    wave.file.write_text(eml_of(message_of(reported).mail))
+    mail = message_of(reported).mail
+    victim = BY_ADDRESS[mail.recipients[0]]
+    click = appliances.browse(clicked, victim, mail.links[-1])
+    visit = appliances.browse(visited, next(one for one in VICTIMS if one != victim), SUPPLIER_LINK)
+    logs.append(appliances.write_requests([click, visit]))
+    wave = Wave(items, reported, click, appliances.folder / f"wave{number}.eml")
+    wave.file.write_text(eml_of(mail))
     site.waves.append(wave)
     return wave, logs
 
@@ -70,6 +77,10 @@ def people_of(items: list[Item], name: str) -> list[str]:
     """In a list of docs/affected.md."""
     return sorted(address for item in items for address, result in results_of(message_of(item)).items()
                   if LISTS[result] == name)
+
+
+def clicker_of(wave: Wave) -> str:
+    return logged_user(wave.click.event)
 
 
 def mismatches(what: str, expected: Json, told: Json) -> Iterator[str]:
@@ -99,6 +110,7 @@ def check_triage(site: Site, node: Node, wave: Wave, kept: Container[Item]) -> I
         "exit code": 0 if items else NOT_FOUND, "found": bool(items), "count": len(items),
         "messages": sorted(item.key[:2] for item in items),
         **{name: people_of(items, name) for name in LISTS.values()},
+        "clicked": [clicker_of(wave)] if items and wave.click in kept else [],
     }, {
         "exit code": code, "found": told.get("found"), "count": told.get("messages"),
         "messages": sorted((one["serial"], one["mid"]) for one in told.get("members", [])),
