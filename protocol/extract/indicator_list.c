@@ -35,7 +35,7 @@ static const char general_names[] =
 
 static const char remark_names[] =
     " reference references ref link urlhauslink source reporter comment comments note notes"
-    " referenceurl referenceurls referencelink refurl sourceurl sourcelink reporturl advisoryurl"
+    " referenceurl referenceurls referencelink refurl reporturl advisoryurl"
     " description context tags file filename name kommentar bemerkung beschreibung quelle"
     " dateiname 備考 コメント 説明 出典 参考 参考url ファイル名 ";
 

@@ -26,6 +26,7 @@ FORMS = [
      f'md5,{MD5},\ndomain,"b.example","see\nc.example"\nonly one cell\n,,\n', "a b", 3),
     ('sep=;\n"Comment";"Domain name"\n"x; c.example";"a.example"\n5" disk;b.example', "a b", 0),
     ("Domain,Reference URL\na.example,https://reference.example/", "a", 0),
+    ("Domain,Source URL\na.example,b.example", "a b", 0),
     ("# id,url,link\n# a comment\n1,a.example,https://reference.example/", "a", 0),
     ("C2 server,Domain,MD5,File name\n" f"a.example,b.example,{MD5},invoice.zip", "a b", 0),
     ("\ufeff備考,ドメイン,参考URL\nb.example,a.example,https://reference.example/", "a", 0),
