@@ -41,7 +41,7 @@ bool convicted_files_include(const struct convicted_files *earlier,
 {
     if (earlier->is_guess) {
         const struct slice threat = earlier->items[0].threat;
-        return threat.size == 0 || slice_equal(threat, one->threat);
+        return threat.size > 0 && slice_equal(threat, one->threat);
     }
     /* A later line may be the first to give the only file's digest. */
     return has_file(earlier, one->file.sha256) || has_file(earlier, (struct slice){0});

@@ -104,16 +104,22 @@ def test_malware(cluster: Cluster) -> None:
     check("alert_close" in str(cluster.call("audit.list", {"limit": 1000})), "the audit log has it")
 
 
-def test_two_files(cluster: Cluster) -> None:
-    files = {name: name * 64 for name in "12"}
-    submit(cluster, [mail("ann@example.com", 3 * DAY_MS, verdicts=["antivirus positive 'Troj/A'"],
+def check_two_files(cluster: Cluster, names: str, first_verdict: str) -> None:
+    files = {name: name * 64 for name in names}
+    submit(cluster, [mail("ann@example.com", 3 * DAY_MS, verdicts=[first_verdict],
                           attachments=[{"name": f"{name}.doc", "sha256": digest} for name, digest in files.items()],
                           observables=[{"type": "sha256", "value": digest} for digest in files.values()])])
+    check_equal("old mail", sentences(cluster), [])
     for name, digest in files.items():
         submit(cluster, [{**verdict(MINUTE_MS, digest), "verdicts": [f"MALICIOUS W32.{name} (retrospective verdict)"]}])
         check_equal("each file", wait_for("an alert", lambda: sentences(cluster)),
                     [f"malware W32.{name} in {name}.doc was delivered to ann@example.com (1 message)"])
         close_all(cluster)
+
+
+def test_two_files(cluster: Cluster) -> None:
+    check_two_files(cluster, "12", "antivirus positive 'Troj/A'")
+    check_two_files(cluster, "56", "AMP file reputation verdict : MALWARE")
 
 
 def test_later_details(cluster: Cluster) -> None:
