@@ -176,6 +176,7 @@ add_room(server
         reports/affected_tally.c
         reports/case_trend.c
         reports/link_history.c
+        reports/malware.c
         reports/wave_author.c
         reports/wave_blocks.c
         reports/wave_likeness.c

@@ -117,17 +117,6 @@ static void print_utc(const char *option, uint64_t at_s)
 }
 
 /* The search may hold a sender's words, so it is quoted for the shell. */
-/* Visitors of an indicator came by a mail, which the alert's own search and period leave out. */
-static struct rpc_alert include_mail(const struct rpc_alert *alert)
-{
-    const size_t size = strlen(" class:web");
-    if (!slice_equal(alert->kind, slice_of("web")) || alert->value.size == 0 ||
-        alert->search.size <= size) {
-        return *alert;
-    }
-    return (struct rpc_alert){.search = {alert->search.data, alert->search.size - size}};
-}
-
 static void print_command(struct cli *cli, const char *title, const char *command,
                           const struct rpc_alert *alert)
 {
@@ -160,9 +149,9 @@ static void print_alert(struct cli *cli, const struct rpc_alert *alert)
     if (alert->more_people) {
         (void)printf("%-10sand others\n", alert->people.count == 0 ? "people" : "");
     }
-    const struct rpc_alert wide = include_mail(alert);
+    const struct rpc_alert wide = {.search = alert->indicator_search};
     print_command(cli, "messages", "records search", alert);
-    print_command(cli, "affected", "report affected", &wide);
+    print_command(cli, "affected", "report affected", wide.search.size > 0 ? &wide : alert);
     if (alert->case_id != 0) {
         (void)printf("case      muster case show %llu\n", (unsigned long long)alert->case_id);
     }

@@ -169,6 +169,16 @@ struct member_row {
     struct slice same;
 };
 
+static void print_malware(struct cli *cli, struct codec_list names)
+{
+    for (size_t i = 0; i < names.count; i++) {
+        const struct slice name = ((const struct slice *)names.items)[i];
+        (void)printf("%s%s%s", i == 0 ? "Malware in the wave: " : "; ",
+                     i + 1 < TRIAGE_MALWARE_MAX ? output_safe(&cli->arena, name) : "and others",
+                     i + 1 == names.count ? "\n\n" : "");
+    }
+}
+
 static int print_members(struct cli *cli, const struct rpc_triage *triage)
 {
     static const struct column columns[] = {
@@ -197,6 +207,7 @@ static int print_members(struct cli *cli, const struct rpc_triage *triage)
                  clock_format(triage->search.since_ms, since));
     const int exit_code = output_list(cli, &codec, &list, columns, COUNT(columns), "");
     (void)puts(triage->messages > list.count ? "... and more: that search lists all\n" : "");
+    print_malware(cli, triage->malware);
     return exit_code;
 }
 
@@ -222,7 +233,7 @@ static void print_guesses(const struct codec_list *guesses)
         {"content_only",
          "some messages share only a link or file with this mail, and may be harmless"},
         {"began_earlier", "a familiar feature is only days old; try an earlier --since"},
-        {"no_links", "no link is known that a proxy can tell apart, so clicks may be missing"},
+        {"no_links", "the logs have no link that a proxy can tell apart, so clicks may be missing"},
         {"no_web", "no web request of the period is stored, so clicks are unknown"},
         {"wrapped", "who requested only a link's wrapper may have been warned off"},
         {"reply_to", "messages without a logged Reply-To are assumed to have this mail's"},

@@ -38,6 +38,7 @@ static const struct codec_field alert_fields[] = {
     CODEC_OPTIONAL(struct rpc_alert, 17, done_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_alert, 18, done_by, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_alert, 19, guess, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_alert, 20, indicator_search, CODEC_TEXT, RPC_ALERT_SEARCH_SIZE_MAX),
 };
 const struct codec rpc_alert_codec = CODEC(struct rpc_alert, "alert", alert_fields);
 

@@ -106,5 +106,6 @@ static const struct codec_field triage_fields[] = {
     CODEC_NESTED(struct rpc_triage, 19, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
     CODEC_NESTED_OPTIONAL(struct rpc_triage, 20, observables, CODEC_LIST, TRIAGE_OBSERVABLES_MAX,
                           &record_observable_codec),
+    CODEC_OPTIONAL(struct rpc_triage, 21, malware, CODEC_TEXTS, TRIAGE_MALWARE_MAX),
 };
 const struct codec rpc_triage_codec = CODEC(struct rpc_triage, "triage", triage_fields);

@@ -56,6 +56,8 @@ static const struct codec_field wave_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave, 11, has_web, CODEC_BOOL, 1),
     CODEC_FIELD(struct rpc_wave, 12, complete, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct rpc_wave, 13, gaps, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_OPTIONAL(struct rpc_wave, 14, no_links, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave, 15, malware, CODEC_TEXTS, TRIAGE_MALWARE_MAX),
 };
 const struct codec rpc_wave_codec = CODEC(struct rpc_wave, "wave", wave_fields);
 

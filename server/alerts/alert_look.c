@@ -5,8 +5,6 @@
  */
 #include "alert_look.h"
 
-#include <string.h>
-
 #include "account_habit.h"
 #include "base/clock.h"
 #include "convicted_files.h"
@@ -14,6 +12,7 @@
 #include "merge/message_story.h"
 #include "protocol/alert_messages.h"
 #include "protocol/record_outcome.h"
+#include "reports/malware.h"
 #include "watch_set.h"
 
 #define LOOK_MS 250U
@@ -196,36 +195,9 @@ static struct status add_message(struct looker *looker, struct alert_finding fin
 
 /* ---- Malware ---- */
 
-static bool says(struct slice verdict, const char *words)
-{
-    char text[MESSAGE_TEXT_SIZE_MAX + 1];
-    return slice_to_text(verdict, text, sizeof text) && strcasestr(text, words) != NULL;
-}
-
-/* "malware", "virus" or NULL. A virus that the scanner has removed is none, nor is a link or a domain
- * that a threat feed lists. */
-static const char *infection_of(const struct message_record *message)
-{
-    const struct slice *verdicts = message->verdicts.items;
-    bool has_virus = false;
-    bool is_repaired = false;
-    for (size_t i = 0; i < message->verdicts.count; i++) {
-        if (record_verdicts_have(&verdicts[i], 1, "malware") &&
-            !says(verdicts[i], "detected malicious URL") &&
-            !says(verdicts[i], "detected malicious domain")) {
-            return "malware";
-        }
-        if (record_verdicts_have(&verdicts[i], 1, "virus")) {
-            has_virus = true;
-            is_repaired |= says(verdicts[i], " repaired");
-        }
-    }
-    return has_virus && !is_repaired ? "virus" : NULL;
-}
-
 static bool has_delivered_malware(const struct message_record *message)
 {
-    return message != NULL && !is_web(message) && infection_of(message) != NULL &&
+    return message != NULL && !is_web(message) && malware_finding_of(message) != NULL &&
            count_reached(message) > 0;
 }
 
@@ -240,7 +212,7 @@ static struct status add_malware(struct looker *looker, const struct change *cha
     } else if (one->threat.size > 0) {
         done = search_value_print(&search, slice_of("threat"), one->threat);
     } else {
-        done = buffer_print(&search, "verdict:%s", infection_of(change->after));
+        done = buffer_print(&search, "verdict:%s", malware_finding_of(change->after));
     }
     if (done && buffer_print(&search, " class:mail")) {
         const struct alert_finding finding = {.kind = ALERT_MALWARE,

@@ -89,6 +89,15 @@ static const struct {
     [ALERT_ACCOUNT] = {"account", print_account},
 };
 
+/* watch_hit_print() ends a search with its class. */
+static struct slice indicator_search_of(const struct alert_finding *finding)
+{
+    const size_t size = strlen(" class:" RECORD_DIRECTION_WEB);
+    return finding->kind == ALERT_WEB && finding->value.size > 0 && finding->search.size > size
+               ? (struct slice){finding->search.data, finding->search.size - size}
+               : (struct slice){0};
+}
+
 bool alert_describe(const struct alert_view *alert, struct arena *arena, struct rpc_alert *out)
 {
     struct alert_finding finding = alert->finding;
@@ -119,6 +128,7 @@ bool alert_describe(const struct alert_view *alert, struct arena *arena, struct 
         .search = finding.search,
         .since_ms = finding.first_ms,
         .until_ms = finding.last_ms,
+        .indicator_search = indicator_search_of(&finding),
         .done_ms = alert->done_ms,
         .done_by = alert->done_by,
     };

@@ -141,6 +141,18 @@ static void put_head(struct writer *writer, const struct rpc_case *casebook, uin
 
 /* ---- What happened ---- */
 
+static void put_first(struct writer *writer, const char *name, const struct slice *texts,
+                      size_t count)
+{
+    for (size_t i = 0; i < count && i < EXAMPLES_MAX; i++) {
+        put(writer, i == 0 ? name : "; ");
+        put_text(writer, texts[i]);
+    }
+    if (count > 0) {
+        put(writer, count > EXAMPLES_MAX ? "; and others\n" : "\n");
+    }
+}
+
 /* `offset` is that of a text in struct rpc_wave_message. */
 static void put_examples(struct writer *writer, const struct rpc_wave *wave, const char *name,
                          size_t offset)
@@ -156,13 +168,7 @@ static void put_examples(struct writer *writer, const struct rpc_wave *wave, con
         }
         count += at == count && seen[count].size > 0;
     }
-    for (size_t i = 0; i < count && i < EXAMPLES_MAX; i++) {
-        put(writer, i == 0 ? name : "; ");
-        put_text(writer, seen[i]);
-    }
-    if (count > 0) {
-        put(writer, count > EXAMPLES_MAX ? "; and others\n" : "\n");
-    }
+    put_first(writer, name, seen, count);
 }
 
 static void put_people(struct writer *writer, const struct rpc_wave *wave)
@@ -176,6 +182,9 @@ static void put_people(struct writer *writer, const struct rpc_wave *wave)
         put_number(writer, " clicked a link and reached the site, and ",
                    wave_people(wave, "blocked"));
         put(writer, " clicked and did not get through.");
+        put(writer, wave->no_links ? " **Clicks may be missing:** the logs have no link that a "
+                                     "proxy can tell apart."
+                                   : "");
     } else {
         put(writer, "No proxy log of that time is stored, so clicks are unknown.");
     }
@@ -231,6 +240,7 @@ static void put_summary(struct writer *writer, const struct rpc_case *casebook,
     put_examples(writer, wave, "- Subject: ", offsetof(struct rpc_wave_message, subject));
     put_examples(writer, wave, "- From header: ", offsetof(struct rpc_wave_message, from));
     put_examples(writer, wave, "- Envelope sender: ", offsetof(struct rpc_wave_message, sender));
+    put_first(writer, "- Malware in the wave: ", wave->malware.items, wave->malware.count);
     put(writer, "- Found by the search: ");
     put_text(writer, slice_cut(wave->search, RPC_OBSERVABLE_SIZE_MAX));
     put_time(writer, "\n\nThis is what the logs said at ", wave->at_ms);

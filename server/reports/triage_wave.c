@@ -7,6 +7,7 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "malware.h"
 #include "protocol/sender_tag.h"
 #include "search/search_archive.h"
 #include "triage_features.h"
@@ -32,7 +33,7 @@ struct triage {
     /* The log of some member has a link. */
     bool has_links;
     bool has_hidden_link;
-    /* Members that share only links or files with the mail. */
+    /* Members that share only links or files with the mail, and have no malware. */
     uint64_t content_only_count;
 };
 
@@ -181,7 +182,8 @@ static bool on_member(void *context, const struct message_record *member)
         triage->has_links = slice_equal(observables[i].type, slice_of("url"));
     }
     const bool is_related = triage_features_relate(&triage->features, member);
-    triage->content_only_count += !is_related;
+    const bool has_malware = malware_names_add(&out->malware, triage->report, member);
+    triage->content_only_count += !is_related && !has_malware;
     if (out->members.count < TRIAGE_MEMBERS_MAX) {
         view_member(triage, member, &triage->members[out->members.count++]);
     }

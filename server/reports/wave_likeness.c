@@ -18,6 +18,8 @@ struct candidate {
     struct wave_member *member;
     struct slice traits[TRAIT_COUNT];
     bool is_named;
+    /* It has the reported mail's serial number and MID. */
+    bool is_reported;
     /* The messages with its sender, plus those with its subject. */
     size_t shared_count;
 };
@@ -366,8 +368,11 @@ static void compare_with_reported(struct report *report, const struct candidate 
                          !has_unsearched_content(report, all, count, model, search, observables),
         .is_by_subject = model->traits[TRAIT_SUBJECT].size > 0 && asks_for_subject(search)};
     for (size_t i = 0; i < count; i++) {
+        /* A rewritten mail is in the wave only as its copy, with another MID. */
+        const struct candidate *best = evidence.reported;
         if (equals(&all[i], model) &&
-            (evidence.reported == NULL || all[i].member->other_header.size == 0)) {
+            (best == NULL || all[i].is_reported ||
+             (!best->is_reported && all[i].member->other_header.size == 0))) {
             evidence.reported = &all[i];
         }
     }
@@ -407,6 +412,8 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
         struct wave_member *member = &reading->members[i];
         all[i] = (struct candidate){
             .member = member,
+            .is_reported = reported != NULL && member->message.mid == reported->mid &&
+                           slice_equal(member->message.serial, reported->serial),
             .traits = {normalise_sender(report, member->message.sender, ignores_tags),
                        member->whole_subject}};
         all[i].is_named = has_named_sender(search, observables, &all[i],

@@ -157,7 +157,7 @@ class Test:
             report = self.node.muster("case", "report", case)
             check_equal(report, (f"Delete message {mid}" in report, "1 of them was not deleted" in report),
                         (is_shown, mid != 8990))
-        contains(report, "1 entry was added")
+        contains(report, "1 entry was added", "2 held copies were deleted")
 
     def only_what_was_confirmed(self) -> None:
         """A message that comes after the plan stays out of the case, and a repeated request makes no second one."""
@@ -433,10 +433,12 @@ class Test:
     def shared_tracker(self) -> None:
         """A mailer that is new to the site leads the links of all its customers through one host."""
         sender = "bounce@mailer3.example"
-        wave = {8980: ("crook", "Fine"), 8981: ("crook", "Urgent"), 8982: ("crook2", "Fine"), 8983: ("shop", "Order")}
+        wave = {8980: ("crook", "Fine"), 8981: ("crook", "Urgent"), 8982: ("crook2", "Fine"), 8983: ("shop", "Order"),
+                8984: ("crook", "Fine"), 8985: ("crook3", "Fine")}
+        links = {mid: f"https://hop.example/{8980 if mid == 8985 else mid}" for mid in wave}
         end = ("MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} SDR: Domains for which SDR is requested: "
                "header-from: %s.example, reply-to: Not Present\n" + HELD)
-        self.feed("MX2", "".join(lines(mid, "ned", end % author, sender, f"https://hop.example/{mid}", subject)
+        self.feed("MX2", "".join(lines(mid, "ned", end % author, sender, links[mid], subject)
                                  for mid, (author, subject) in wave.items()))
         self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
                                     for mid, (_, subject) in wave.items()])
@@ -444,7 +446,7 @@ class Test:
         out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
         plan = json.loads(out)["plan"]
         check_equal("the copies", {one["mid"]: one["state"] for one in plan["copies"]},
-                    {8980: "found", 8981: "found", 8982: "guessed", 8983: "guessed"})
+                    {8980: "found", 8981: "found", 8982: "guessed", 8983: "guessed", 8984: "found", 8985: "found"})
         check_equal("preselected blocks", [one["value"] for one in plan["blocks"] if one["suggested"]], [])
 
     def harmless_visits(self) -> None:
@@ -466,8 +468,33 @@ class Test:
             _, out, err = self.world.muster(self.node, "triage", "-", "--contain", "--check", secret=source)
             check_equal(f"in the triage and the plan: {out}{err}", (out + err).count("reached the site: 1"), 2 * clicks)
             check_equal(err, "clicks may be missing" in err, mid == 8881)
+            report = self.report_of(source)
+            check_equal(report, "Clicks may be missing" in report, mid == 8881)
             if mid == 8881:
                 contains(self.node.muster("triage", "-", "--use", link, secret=source), "reached the site: 1")
+                contains(self.report_of(source, "--use", link), "1 user clicked")
+
+    def report_of(self, source: str, *options: str) -> str:
+        self.node.muster("triage", "-", "--contain", "--block", "none", "--held", "keep", *options, *ACT, secret=source)
+        return self.node.muster("case", "report")
+
+    def malware(self) -> None:
+        """The reported mail passed as clean. A copy that shares only its file was convicted, and has no sender."""
+        scan = ("MID {mid} Message-ID '<{mid}@mail.example>'\nResponse received for file reputation query from Cloud. "
+                "File Name = 'a.doc', MID = {mid}, Disposition = FILE UNKNOWN, Malware = None, Analysis Score = 0, "
+                f"sha256 = {'c' * 64}, upload_action = 1\n")
+        text = (lines(8870, "ned", scan + DELIVERED, "a@8870.example", subject="Scan")
+                + lines(8871, "oda", scan + "MID {mid} antivirus positive 'Troj/Doc-A'\n" + HELD, "", subject="Fax"))
+        self.feed("MX2", re.sub(r".* URL .*\n", "", text))
+        self.two.state(quarantined=[held(8871, 8871, "oda", sender="", subject="Fax")])
+        source = "Message-ID: <8870@mail.example>\nFrom: a@8870.example\nSubject: Scan\n"
+        _, out, err = self.world.muster(self.node, "triage", "-", secret=source)
+        check("Malware in the wave: Troj/Doc-A\n" in out and "may be harmless" not in err, out + err)
+        contains(self.report_of(source).replace("`", ""), "- Malware in the wave: Troj/Doc-A\n",
+                 "Clicks may be missing", "1 of them was not deleted")
+        self.node.muster("quarantine", "delete", "Policy", "mx2", "8871", "--since", "9d", *ACT)
+        report = self.node.muster("case", "report")
+        check("1 held copy was deleted" in report and "not deleted" not in report, report)
 
     def no_subject(self) -> None:
         """Warnings that quote the bait outnumber its copies."""
@@ -778,7 +805,7 @@ def main() -> None:
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers, test.reported_sender,
                      test.forged_from, test.bulk_mailer, test.shared_tracker, test.no_subject, test.later_deletions,
-                     test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins,
+                     test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins, test.malware,
                      test.harmless_visits, test.spam_in_another_zone, test.outgoing_sender, test.one_name,
                      test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,
                      test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):

@@ -73,6 +73,10 @@ for (const { name: by, press } of hands) {
       await page.getByRole('region', { name: 'Clicked, and reached the site' }).getByText('CORP\\bob').waitFor();
       await page.getByRole('region', { name: 'What happened' }).getByText('<b>Confirm</b> your details').waitFor();
       await page.getByText(/^At least \d held messages? w\w+ not deleted or released/).waitFor();
+      assert.match(
+        await page.getByRole('region', { name: 'What happened' }).innerText(),
+        /Malware in the wave\s+Troj\/Doc-A.*clicks may be missing/s,
+      );
       const download = page.waitForEvent('download');
       await press(page.getByRole('button', { name: 'Download as Markdown' }));
       assert.equal(readFileSync(await (await download).path(), 'utf8'), `# Case ${id}\n`);

@@ -59,6 +59,8 @@ struct rpc_alert {
     struct slice search;
     uint64_t since_ms;
     uint64_t until_ms;
+    /* For requests of an indicator: a search that also finds the mail that led there, at any time. */
+    struct slice indicator_search;
     uint64_t done_ms;
     struct slice done_by;
 };

@@ -60,6 +60,8 @@ extern const struct codec rpc_reported_mail_codec;
 #define TRIAGE_FEATURES_MAX 64
 #define TRIAGE_MEMBERS_MAX 100
 #define TRIAGE_GUESSES_MAX 16
+/* Three are shown, and a fourth tells that there are others. */
+#define TRIAGE_MALWARE_MAX 4
 /* As many as case.contain takes. */
 #define TRIAGE_OBSERVABLES_MAX 100
 
@@ -146,6 +148,8 @@ struct rpc_triage {
     uint64_t last_ms;
     /* Of struct rpc_triage_member: the newest. */
     struct codec_list members;
+    /* Texts: threats that the gateways found in its messages; "malware" or "virus" for one without a name. */
+    struct codec_list malware;
     /* Of struct rpc_triage_guess. */
     struct codec_list guesses;
     /* Of struct record_observable: with these and `search`, case.contain finds the same people.

@@ -85,6 +85,10 @@ struct rpc_wave {
     struct codec_list lists;    /* struct rpc_wave_list; none is empty. */
     /* Web requests since its first message are stored, or a list has some. Otherwise nothing is known of clicks. */
     bool has_web;
+    /* Clicks may be missing: the logs have no link of its messages, or one tells only by its fragment. */
+    bool no_links;
+    /* As in struct rpc_triage. */
+    struct codec_list malware;
     /* If false, the counts are too low. */
     bool complete;
     /* What the logs lacked when it was read: see answer_gaps.h. */

@@ -21,6 +21,7 @@ function invented(): { alerts: Alert[]; watches: Watch[] } {
       alert(4, 1, {
         kind: 'web',
         search: 'domain:pay-roll.example class:web',
+        indicator_search: 'domain:pay-roll.example',
         watch: 'Payroll',
         case_id: 1,
         value: 'pay-roll.example',

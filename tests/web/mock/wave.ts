@@ -42,7 +42,9 @@ const wave = (search = ''): Wave => ({
       rows: [{ person: 'CORP\\bob', count: 2, last: minutesAgo(20), detail: 'https://evil.example/pay' }],
     },
   ],
+  malware: ['Troj/Doc-A'],
   has_web: true,
+  no_links: true,
   complete: true,
 });
 

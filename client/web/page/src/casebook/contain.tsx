@@ -161,6 +161,7 @@ function Copies({ plan: { copies = [] }, choices, choose }: ChoiceProps) {
   return (
     <fieldset class="choice">
       <legend>{t('contain_copies')}</legend>
+      <Groups of={copies.filter(one => one.state === 'found' && (held === 'release' || !one.further))} />
       {(n > 0 ? (['delete', 'release', 'keep'] as const) : []).map(one => (
         <label class="tick">
           <input
@@ -172,7 +173,6 @@ function Copies({ plan: { copies = [] }, choices, choose }: ChoiceProps) {
           {names[one]}
         </label>
       ))}
-      <Groups of={copies.filter(one => one.state === 'found' && (held === 'release' || !one.further))} />
       {(['guessed', 'unlike'] as const).map(guess => {
         const all = copies.filter(one => guessOf(one) === guess);
         return (

@@ -11,21 +11,25 @@ import { number, t, word } from '../words/words';
 
 const EXAMPLES_MAX = 3;
 
-export function WaveFacts({ of: { messages = [], lists = [], has_web, complete, gaps } }: { of: Wave }) {
-  const examples = (name: string, field: 'subject' | 'from' | 'sender') => {
-    const all = [...new Set(messages.flatMap(one => one[field] || []))];
-    return (
-      all.length > 0 && (
-        <>
-          <dt>{name}</dt>
-          <dd>
-            {all.slice(0, EXAMPLES_MAX).map((text, at) => [at > 0 && '; ', <Foreign text={text} max={200} />])}
-            {all.length > EXAMPLES_MAX && ' …'}
-          </dd>
-        </>
-      )
-    );
-  };
+/* A term of a description list, with the first of its values. */
+export const examplesOf = (name: string, all: string[] = []) =>
+  all.length > 0 && (
+    <>
+      <dt>{name}</dt>
+      <dd>
+        {all.slice(0, EXAMPLES_MAX).map((text, at) => [at > 0 && '; ', <Foreign text={text} max={200} />])}
+        {all.length > EXAMPLES_MAX && ' …'}
+      </dd>
+    </>
+  );
+
+export function WaveFacts({
+  of: { messages = [], lists = [], malware, has_web, no_links, complete, gaps },
+}: {
+  of: Wave;
+}) {
+  const examples = (name: string, field: 'subject' | 'from' | 'sender') =>
+    examplesOf(name, [...new Set(messages.flatMap(one => one[field] || []))]);
   const names = new Set(['received', 'held', ...(has_web ? ['clicked'] : []), ...lists.map(one => one.list)]);
   return (
     <>
@@ -33,6 +37,7 @@ export function WaveFacts({ of: { messages = [], lists = [], has_web, complete, 
         {examples(t('subject'), 'subject')}
         {examples(t('key_header_from'), 'from')}
         {examples(t('remedy_envelope'), 'sender')}
+        {examplesOf(t('wave_malware'), malware)}
         {[...names].map(name => (
           <>
             <dt>{word('affected', name)}</dt>
@@ -43,7 +48,7 @@ export function WaveFacts({ of: { messages = [], lists = [], has_web, complete, 
           </>
         ))}
       </dl>
-      {!has_web && <p class="dim">{t('affected_no_web')}</p>}
+      {(!has_web || no_links) && <p class="dim">{has_web ? t('guess_no_links') : t('affected_no_web')}</p>}
       {(['mail', 'web'] as const).map(kind => {
         const time = gaps?.deleted?.[`${kind}_before`];
         return time && <p class="danger">{t(`deleted_${kind}`, { time: moment(time) })}</p>;

@@ -27,10 +27,9 @@ function messagesOf({ search, since, until }: Alert, view?: string, page: 'messa
   return address(page, '', { q: search, from: minute(since, 0), until: minute(until, 1), view });
 }
 
-/* Visitors of an indicator came by a mail, which the alert's own search and period leave out. */
 const affectedOf = (alert: Alert) =>
-  alert.kind === 'web' && alert.value
-    ? address('messages', '', { q: alert.search.replace(' class:web', ''), view: 'affected' })
+  alert.indicator_search
+    ? address('messages', '', { q: alert.indicator_search, view: 'affected' })
     : messagesOf(alert, 'affected');
 
 const triageOf = (alert: Alert) => messagesOf(alert, undefined, 'triage');

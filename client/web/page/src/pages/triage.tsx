@@ -6,6 +6,7 @@
  */
 import { useState } from 'preact/hooks';
 import { Contain } from '../casebook/contain';
+import { examplesOf } from '../casebook/wave_facts';
 import { applianceName } from '../live/cluster';
 import { noteMissing } from '../live/missing';
 import { read, useAnswer } from '../live/reply';
@@ -140,6 +141,7 @@ function Mail({ of }: { of: Triage }) {
                 </dd>,
               ],
           )}
+          {examplesOf(t('wave_malware'), of.malware)}
         </dl>
         <Guesses of={of} />
       </div>

@@ -231,6 +231,7 @@ export interface Alert {
   search: string;
   since: Time;
   until: Time;
+  indicator_search?: string;
   done?: Time;
   done_by?: string;
 }
@@ -546,6 +547,7 @@ export interface Triage extends Affected {
   features?: TriageFeature[];
   search?: Search;
   members?: TriageMember[];
+  malware?: string[];
   guesses?: { code: string; count?: number }[];
   observables?: Observable[];
 }
@@ -910,6 +912,8 @@ export interface Wave {
   last?: Time;
   messages?: WaveMessage[];
   lists?: WaveList[];
+  malware?: string[];
+  no_links?: boolean;
   has_web?: boolean;
   complete: boolean;
 }

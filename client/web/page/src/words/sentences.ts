@@ -1372,8 +1372,8 @@ export const sentences = {
     '既知の特徴の初出が数日前です。もっと前から始まっていた可能性があります。',
   ],
   guess_no_links: [
-    'No link is known that a proxy can tell apart, so clicks may be missing.',
-    'プロキシで識別できるリンクがないため、クリックが漏れている可能性があります。',
+    'The logs have no link that a proxy can tell apart, so clicks may be missing.',
+    'プロキシで識別できるリンクがログにないため、クリックが漏れている可能性があります。',
   ],
   guess_no_web: [
     'No web request of this period is stored, so clicks are unknown.',
@@ -1565,6 +1565,7 @@ export const sentences = {
     'This is what the logs said when the case was created. Later clicks are not in it.',
     'ケース作成時点のログの内容です。その後のクリックは含まれません。',
   ],
+  wave_malware: ['Malware in the wave', '一連のメールのマルウェア'],
   wave_cut: ['The case keeps only the first {n} rows.', 'ケースには最初の {n} 行のみ保存されています。'],
   indicators: ['Look up indicators', 'インジケーターを照合'],
   indicators_about: [
