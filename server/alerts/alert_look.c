@@ -207,7 +207,8 @@ static struct status add_malware(struct looker *looker, const struct change *cha
     struct buffer search = {0};
     struct status status = no_memory();
     bool done = false;
-    if (one->file.sha256.size > 0) {
+    /* The threat is the same whether the file comes alone, with others, or with a new digest. */
+    if (one->file.sha256.size > 0 && (one->is_named || one->threat.size == 0)) {
         done = search_value_print(&search, slice_of("sha256"), one->file.sha256);
     } else if (one->threat.size > 0) {
         done = search_value_print(&search, slice_of("threat"), one->threat);
@@ -438,9 +439,27 @@ static struct status read_held_original(struct store *store, struct change *chan
     return status;
 }
 
-/* An appliance may have used the MID for several messages. */
-static struct status read_change(struct store *store, struct change *change)
+/* A release can come after retention has left the message's beginning only in the archive. */
+static struct status read_archived(struct alert_look *look, const struct story_query *query,
+                                   struct change *change)
 {
+    struct codec_list list = {0};
+    const struct status status =
+        archive_reach_stories(&look->reach, look->store, change->scratch, query, &list);
+    const struct message_story *stories = list.items;
+    for (size_t i = 0; !failed(status) && i < list.count; i++) {
+        if (stories[i].newest.revision >= change->view->revision) {
+            change->after = counted(&stories[i].whole);
+            break;
+        }
+    }
+    return status;
+}
+
+/* An appliance may have used the MID for several messages. */
+static struct status read_change(struct alert_look *look, struct change *change)
+{
+    struct store *store = look->store;
     const struct record_view *view = change->view;
     const struct story_query query = {.kind = view->kind,
                                       .serial = view->serial,
@@ -462,17 +481,45 @@ static struct status read_change(struct store *store, struct change *change)
     if (failed(status) || at == list.count) {
         return status;
     }
-    change->after = counted(&story[at].whole);
+    const struct message_record *after = &story[at].whole;
+    size_t reached_before = 0;
+    change->after = counted(after);
     if (story[at].revision_count == 1) {
-        return read_held_original(store, change);
+        status = read_held_original(store, change);
+    } else {
+        status = stories_at(&revisions, view->sequence - 1, change->scratch, &list);
+        if (!failed(status) && at < list.count) {
+            story = list.items;
+            change->before = counted(&story[at].whole);
+            change->before_sequence = story[at].newest.sequence;
+            reached_before = count_reached(&story[at].whole);
+        }
     }
-    status = stories_at(&revisions, view->sequence - 1, change->scratch, &list);
-    if (!failed(status) && at < list.count) {
-        story = list.items;
-        change->before = counted(&story[at].whole);
-        change->before_sequence = story[at].newest.sequence;
+    const bool is_bare_release = !after->started && after->quarantine_events.count > 0 &&
+                                 count_reached(after) > reached_before;
+    return !failed(status) && is_bare_release &&
+                   archive_reach_cut_ms(&look->reach, ARCHIVE_MAIL) > 0
+               ? read_archived(look, &query, change)
+               : status;
+}
+
+/* Old mail that a verdict has brought back from the archive is new to the cluster. Only the verdict is news. */
+static void imply_before(const struct alert_look *look, struct change *change,
+                         struct message_record *out, struct slice verdicts[MESSAGE_VERDICTS_MAX])
+{
+    const struct message_record *after = change->after;
+    const struct slice *all = after->verdicts.items;
+    if (change->before != NULL || after->last_ms + ALERT_NEWS_MS >= look->now_ms) {
+        return;
     }
-    return status;
+    *out = *after;
+    out->verdicts = (struct codec_list){.items = verdicts};
+    for (size_t i = 0; i < after->verdicts.count && i < MESSAGE_VERDICTS_MAX; i++) {
+        if (!record_verdicts_have(&all[i], 1, "malware")) {
+            verdicts[out->verdicts.count++] = all[i];
+        }
+    }
+    change->before = out;
 }
 
 static struct status prepare(struct looker *looker)
@@ -497,13 +544,16 @@ static struct status look_at_record(struct looker *looker, const struct record_v
         status = prepare(looker);
     }
     if (!failed(status) && is_new && (view->kind == RECORD_MESSAGE || looker->watches.count > 0)) {
-        status = read_change(looker->look->store, &change);
+        status = read_change(looker->look, &change);
     }
     if (failed(status) || change.after == NULL) {
         /* A body that does not decode must not hold up the records after it. */
         return status.code == STATUS_INVALID ? OK : status;
     }
+    struct message_record earlier;
+    struct slice verdicts[MESSAGE_VERDICTS_MAX];
     status = look_for_malware(looker, &change);
+    imply_before(looker->look, &change, &earlier, verdicts);
     if (!failed(status)) {
         status = look_for_watched(looker, &change);
     }

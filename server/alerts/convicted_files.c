@@ -70,7 +70,7 @@ static struct status examine_file(struct store *store, const struct message_reco
         }
         out->newest_ms = record.last_ms > out->newest_ms ? record.last_ms : out->newest_ms;
         if (has_verdict(message, &record) && !has_file(out, file.sha256)) {
-            out->items[out->count++] = (struct convicted_file){file, first_threat(&record)};
+            out->items[out->count++] = (struct convicted_file){file, first_threat(&record), true};
         }
     }
     return status;
@@ -91,7 +91,8 @@ struct status convicted_files_find(struct store *store, const struct message_rec
     }
     if (out->count == 0) {
         out->is_guess = count > 1;
-        out->items[out->count++] = (struct convicted_file){likeliest, first_threat(message)};
+        out->items[out->count++] =
+            (struct convicted_file){likeliest, first_threat(message), out->newest_ms != 0};
     }
     return status;
 }

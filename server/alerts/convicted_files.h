@@ -15,6 +15,8 @@ struct convicted_file {
     struct message_attachment file;
     /* Can be empty. */
     struct slice threat;
+    /* A verdict after delivery names the file. */
+    bool is_named;
 };
 
 struct convicted_files {

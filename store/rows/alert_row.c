@@ -91,6 +91,9 @@ bool alert_finding_add(struct alert_finding *sum, const struct alert_finding *mo
                        struct arena *arena)
 {
     sum->count += more->count;
+    if (sum->kind == ALERT_MALWARE && !slice_equal(sum->value, more->value)) {
+        sum->value = (struct slice){0}; /* Not everybody got a file of that name. */
+    }
     sum->first_ms = more->first_ms < sum->first_ms ? more->first_ms : sum->first_ms;
     sum->last_ms = more->last_ms > sum->last_ms ? more->last_ms : sum->last_ms;
     if (sum->has_reached && !more->has_reached) {

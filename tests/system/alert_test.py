@@ -133,6 +133,18 @@ def test_later_details(cluster: Cluster) -> None:
     close_all(cluster)
 
 
+def test_one_threat(cluster: Cluster) -> None:
+    """It comes alone, beside a logo, and with another name and digest."""
+    ann, ben, cat = (with_file(f"{name}@example.com", MINUTE_MS, digit * 64, verdicts=["MALICIOUS W32.K"])
+                     for name, digit in (("ann", "7"), ("ben", "7"), ("cat", "8")))
+    ben["attachments"].append({"name": "logo.png", "sha256": "4" * 64})
+    cat["attachments"][0]["name"] = "other.xls"
+    submit(cluster, [ann, ben, cat])
+    check_equal("one alert, without a file's name",
+                [(one["count"], one["detail"], one.get("value", "")) for one in alerts(cluster)], [(3, "W32.K", "")])
+    close_all(cluster)
+
+
 def test_campaign(cluster: Cluster) -> None:
     """It began two days ago. Today's message is held, rewritten at its release, and clicked."""
     node, sender, link, now_s = cluster.leader(), "a@gift.example", "https://gift.example/a", NOW_MS // 1000
@@ -322,7 +334,7 @@ def main() -> None:
         cluster.form()
         for test in (test_malware, test_roles, test_two_files, test_later_details, test_campaign, test_search,
                      test_account, test_account_after_retention, test_leader_change, test_restore, test_table,
-                     test_indicators_and_case):
+                     test_one_threat, test_indicators_and_case):
             test(cluster)
 
 
