@@ -51,6 +51,7 @@ add_room(protocol
         rpc/protocol_report.c
         rpc/protocol_search.c
         rpc/protocol_triage.c
+        rpc/triage_guess.c
         rpc/protocol_resume.c
         rpc/protocol_retention.c
         rpc/protocol_service.c

@@ -296,6 +296,16 @@ static void print_refusal(struct cli *cli, struct slice refusal)
     }
 }
 
+void cmd_contain_print_malware(struct cli *cli, FILE *stream, struct codec_list names)
+{
+    for (size_t i = 0; i < names.count; i++) {
+        const struct slice name = ((const struct slice *)names.items)[i];
+        (void)fprintf(stream, "%s%s%s", i == 0 ? "Threats found: " : "; ",
+                      i + 1 < TRIAGE_MALWARE_MAX ? output_safe(&cli->arena, name) : "and others",
+                      i + 1 == names.count ? "\n" : "");
+    }
+}
+
 /* On stderr, as the question that follows it. */
 static void print_plan(struct cli *cli, const struct containment *containment)
 {
@@ -309,6 +319,7 @@ static void print_plan(struct cli *cli, const struct containment *containment)
     (void)fprintf(stderr, "Messages: %llu%s, from %s to %s\n",
                   (unsigned long long)wave->message_count, wave->complete ? "" : " or more",
                   output_time(wave->first_ms, first), output_time(wave->last_ms, last));
+    cmd_contain_print_malware(cli, stderr, wave->malware);
     for (size_t i = 0; i < wave->lists.count; i++) {
         (void)fprintf(stderr, "%s: %llu\n", safe(cli, wave_list_title(lists[i].list)),
                       (unsigned long long)lists[i].people);
@@ -615,16 +626,10 @@ int cmd_contain_check_options(struct cli *cli)
     return read_options(cli, &(struct containment){0}, &kinds);
 }
 
-int cmd_contain(struct cli *cli, const struct rpc_search *search,
-                const struct rpc_triage_member *reported, struct codec_list observables)
+int cmd_contain(struct cli *cli, struct rpc_wave_query query)
 {
     struct containment containment = {0};
-    struct rpc_wave_query query = {
-        .search = *search,
-        .title = cli_value(cli, CLI_TITLE),
-        .message = *reported,
-        .observables = observables,
-    };
+    query.title = cli_value(cli, CLI_TITLE);
     struct rpc_case_change change = {0};
     unsigned kinds = 0;
     int exit_code = read_options(cli, &containment, &kinds);
@@ -669,7 +674,7 @@ static int run_case_contain(struct cli *cli)
 {
     struct rpc_search search;
     return record_search_read(cli, &search)
-               ? cmd_contain(cli, &search, &(struct rpc_triage_member){0}, (struct codec_list){0})
+               ? cmd_contain(cli, (struct rpc_wave_query){.search = search})
                : CLI_EXIT_USAGE;
 }
 

@@ -6,8 +6,10 @@
 #ifndef CMD_CONTAIN_H
 #define CMD_CONTAIN_H
 
+#include <stdio.h>
+
 #include "cli.h"
-#include "protocol/triage.h"
+#include "protocol/wave.h"
 
 /* The options that cmd_contain() reads. */
 #define CMD_CONTAIN_OPTIONS                                                                        \
@@ -20,12 +22,10 @@ int cmd_contain_check_options(struct cli *cli);
 /*
  * Show the plan, ask once, create the case, act, and print an outcome for each item. With -o json it prints
  * one object. The exit code: 0 only if every item was done, and no held copy may be left.
- *
- * `reported` is zeroed without a reported mail. `observables` is a list of up to 100 struct
- * record_observable (email, domain, url, sha256, ip) that tell the wave from other mail; if it is empty,
- * those of the search count.
  */
-int cmd_contain(struct cli *cli, const struct rpc_search *search,
-                const struct rpc_triage_member *reported, struct codec_list observables);
+int cmd_contain(struct cli *cli, struct rpc_wave_query query);
+
+/* One line for the `malware` of a wave, unless that is empty. */
+void cmd_contain_print_malware(struct cli *cli, FILE *stream, struct codec_list names);
 
 #endif

@@ -169,16 +169,6 @@ struct member_row {
     struct slice same;
 };
 
-static void print_malware(struct cli *cli, struct codec_list names)
-{
-    for (size_t i = 0; i < names.count; i++) {
-        const struct slice name = ((const struct slice *)names.items)[i];
-        (void)printf("%s%s%s", i == 0 ? "Malware in the wave: " : "; ",
-                     i + 1 < TRIAGE_MALWARE_MAX ? output_safe(&cli->arena, name) : "and others",
-                     i + 1 == names.count ? "\n\n" : "");
-    }
-}
-
 static int print_members(struct cli *cli, const struct rpc_triage *triage)
 {
     static const struct column columns[] = {
@@ -207,44 +197,21 @@ static int print_members(struct cli *cli, const struct rpc_triage *triage)
                  clock_format(triage->search.since_ms, since));
     const int exit_code = output_list(cli, &codec, &list, columns, COUNT(columns), "");
     (void)puts(triage->messages > list.count ? "... and more: that search lists all\n" : "");
-    print_malware(cli, triage->malware);
+    cmd_contain_print_malware(cli, stdout, triage->malware);
     return exit_code;
 }
 
 static void print_guesses(const struct codec_list *guesses)
 {
-    static const struct wording sentences[] = {
-        {"by_subject", "the mail was identified without its Message-ID or MID"},
-        {"quoted", "the quoted mail was examined; for the one around it, give its headers alone"},
-        {"several", "several messages fit equally; the nearest in time was taken"},
-        {"holds_another", "the mail quotes or holds another, which was not examined"},
-        {"own_sender", "the sender is one of yours. If this is a report or a victim's answer, the "
-                       "mail in it was not examined: give that mail's .eml file or headers"},
-        {"short_history", "the logs begin less than a week earlier, so common things may seem new"},
-        {"same_subject", "the wave rests on the subject of a familiar sender"},
-        {"same_sender", "other mail of its sender or domain may belong to the wave; "
-                        "--use sender or sender_subject takes that in"},
-        {"subject_outside",
-         "other mail with this subject may belong to the wave; --use subject takes that in"},
-        {"unlogged", "the log lacks this mail's link or file, so copies from other senders may be "
-                     "missing; try --use subject, or --ignore the link if it is your own banner's"},
-        {"set_aside", "a new link or file seems harmless and is not used; --use takes it in"},
-        {"left_out", "known senders' other mail with the same link or file is left out"},
-        {"content_only",
-         "some messages share only a link or file with this mail, and may be harmless"},
-        {"began_earlier", "a familiar feature is only days old; try an earlier --since"},
-        {"no_links", "the logs have no link that a proxy can tell apart, so clicks may be missing"},
-        {"no_web", "no web request of the period is stored, so clicks are unknown"},
-        {"wrapped", "who requested only a link's wrapper may have been warned off"},
-        {"reply_to", "messages without a logged Reply-To are assumed to have this mail's"},
-        {"automatic", "a reply may be an automatic one"},
-        {"cut", "the mail has more links, files or parts than were examined"},
-        {0}};
     const struct rpc_triage_guess *items = guesses->items;
     struct arena arena = {0};
     (void)fflush(stdout);
     for (size_t i = 0; i < guesses->count; i++) {
-        (void)fprintf(stderr, "guess: %s\n", output_safe(&arena, word(sentences, items[i].code)));
+        const struct triage_guess_words *words = triage_guess_words_find(items[i].code);
+        const bool has_remedy = words != NULL && words->remedy != NULL;
+        (void)fprintf(stderr, "guess: %s%s%s\n",
+                      words != NULL ? words->sentence : output_safe(&arena, items[i].code),
+                      has_remedy ? "; " : "", has_remedy ? words->remedy : "");
     }
     arena_release(&arena);
 }
@@ -316,7 +283,10 @@ static int contain(struct cli *cli, const struct rpc_triage *triage)
                                                 : "Use fewer features"));
     }
     (void)fputs(cli->json ? "" : "\n", stdout);
-    return cmd_contain(cli, &triage->search, &triage->message, triage->observables);
+    return cmd_contain(cli, (struct rpc_wave_query){.search = triage->search,
+                                                    .message = triage->message,
+                                                    .observables = triage->observables,
+                                                    .guesses = triage->guesses});
 }
 
 /* ---- The command ---- */

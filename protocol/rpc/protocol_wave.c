@@ -56,7 +56,8 @@ static const struct codec_field wave_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave, 11, has_web, CODEC_BOOL, 1),
     CODEC_FIELD(struct rpc_wave, 12, complete, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct rpc_wave, 13, gaps, CODEC_MESSAGE, 0, &rpc_freshness_codec),
-    CODEC_OPTIONAL(struct rpc_wave, 14, no_links, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave, 14, guesses, CODEC_LIST, TRIAGE_GUESSES_MAX,
+                          &rpc_triage_guess_codec),
     CODEC_OPTIONAL(struct rpc_wave, 15, malware, CODEC_TEXTS, TRIAGE_MALWARE_MAX),
 };
 const struct codec rpc_wave_codec = CODEC(struct rpc_wave, "wave", wave_fields);
@@ -101,6 +102,8 @@ static const struct codec_field query_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_wave_query, 4, observables, CODEC_LIST, RPC_CASE_CHANGE_MAX,
                           &record_observable_codec),
     CODEC_OPTIONAL(struct rpc_wave_query, 5, request_id, CODEC_BYTES, RPC_REQUEST_ID_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_query, 6, guesses, CODEC_LIST, TRIAGE_GUESSES_MAX,
+                          &rpc_triage_guess_codec),
 };
 const struct codec rpc_wave_query_codec = CODEC(struct rpc_wave_query, "wave_query", query_fields);
 

@@ -182,16 +182,13 @@ static void put_people(struct writer *writer, const struct rpc_wave *wave)
         put_number(writer, " clicked a link and reached the site, and ",
                    wave_people(wave, "blocked"));
         put(writer, " clicked and did not get through.");
-        put(writer, wave->no_links ? " **Clicks may be missing:** the logs have no link that a "
-                                     "proxy can tell apart."
-                                   : "");
+        put(writer, " Links that are familiar here or were not logged may have had more visitors.");
     } else {
         put(writer, "No proxy log of that time is stored, so clicks are unknown.");
     }
     if (wave_people(wave, "same_host") > 0) {
-        put_number(writer,
-                   " Encrypted connections to a link's host, which may be clicks, came from ",
-                   wave_people(wave, "same_host"));
+        put(writer, " Encrypted connections to a link's host, which may be clicks, came from ");
+        put_count(writer, wave_people(wave, "same_host"), "user", "users");
         put(writer, ".");
     }
     if (wave_people(wave, "replied") > 0) {
@@ -211,6 +208,21 @@ static void put_gaps(struct writer *writer, const struct rpc_wave *wave)
             put(writer, text);
             put(writer, ".\n\n");
         }
+    }
+}
+
+static void put_guesses(struct writer *writer, const struct rpc_wave *wave)
+{
+    const struct rpc_triage_guess *guesses = wave->guesses.items;
+    for (size_t i = 0; i < wave->guesses.count; i++) {
+        const struct triage_guess_words *words = triage_guess_words_find(guesses[i].code);
+        put(writer, i == 0 ? "\n**What the triage could not be sure of:**\n\n- " : "- ");
+        if (words != NULL) {
+            put(writer, words->sentence);
+        } else {
+            put_text(writer, guesses[i].code);
+        }
+        put(writer, "\n");
     }
 }
 
@@ -240,13 +252,14 @@ static void put_summary(struct writer *writer, const struct rpc_case *casebook,
     put_examples(writer, wave, "- Subject: ", offsetof(struct rpc_wave_message, subject));
     put_examples(writer, wave, "- From header: ", offsetof(struct rpc_wave_message, from));
     put_examples(writer, wave, "- Envelope sender: ", offsetof(struct rpc_wave_message, sender));
-    put_first(writer, "- Malware in the wave: ", wave->malware.items, wave->malware.count);
+    put_first(writer, "- Threats found: ", wave->malware.items, wave->malware.count);
     put(writer, "- Found by the search: ");
     put_text(writer, slice_cut(wave->search, RPC_OBSERVABLE_SIZE_MAX));
     put_time(writer, "\n\nThis is what the logs said at ", wave->at_ms);
     put(writer,
-        ", before the case's actions. Later clicks are not in it. "
+        ", before the case's actions. Later clicks and verdicts are not in it. "
         "The numbers count all that the search found, including any mail that may be unrelated.\n");
+    put_guesses(writer, wave);
 }
 
 /* ---- Who ---- */

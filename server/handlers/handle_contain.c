@@ -215,6 +215,7 @@ static void open_case(struct call *call, struct rpc_wave *wave)
     const struct containing *containing = call->state;
     struct rpc_case_new opening = containing->opening;
     struct buffer stored = {0};
+    wave->guesses = containing->query.guesses;
     opening.title = choose_title(call, wave);
     for (size_t i = 0; i < wave->messages.count; i++) {
         name_gateway(containing, (struct rpc_wave_message *)wave->messages.items + i);

@@ -46,8 +46,11 @@ struct newest {
 static struct status visit_newest(void *context, const struct message_story *story)
 {
     struct newest *newest = context;
-    newest->at_ms = story->whole.start_ms;
-    newest->finder.is_full = true;
+    /* A later verdict on a file counts only if no message has that file. */
+    newest->finder.is_full = !record_is_file_verdict(&story->whole);
+    if (newest->finder.is_full || newest->at_ms == 0) {
+        newest->at_ms = story->whole.start_ms;
+    }
     return OK;
 }
 

@@ -8,6 +8,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "malware.h"
 #include "protocol/sender_tag.h"
 #include "search_count.h"
 #include "triage_identify.h"
@@ -28,6 +29,9 @@
 #define CLASSES_SIZE 32
 #define PAIR_SIZE_MAX 700
 #define EXCLUSIONS_SIZE_MAX 600
+
+/* A link or file with more earlier mail is not taken for that of an older wave. */
+#define OLDER_WAVE_COUNT_MAX 200
 
 enum feature_kind {
     FEATURE_SENDER,
@@ -80,6 +84,11 @@ static bool is_content(const struct rpc_triage_feature *feature)
         found = kinds[kind].is_content && is_kind(feature, (enum feature_kind)kind);
     }
     return found;
+}
+
+static bool is_malware(const struct rpc_triage_feature *feature)
+{
+    return says(feature->why, "malware");
 }
 
 /* ---- Texts of searches ---- */
@@ -419,6 +428,11 @@ static void add_header(struct triage_features *features, enum feature_kind kind,
     }
     add(features, &header);
     if (kind == FEATURE_REPLY_TO && header.view.used) {
+        /* Whoever gets the replies may write again from there. */
+        struct candidate sender = candidate_of(report, FEATURE_SENDER, address);
+        if (judge_new(features, &sender) && sender.view.used && sender.view.messages > 0) {
+            add(features, &sender);
+        }
         /* Mail logs name only the domain of that header. */
         struct candidate domain = candidate_of(report, kind, after(address, '@'));
         domain.earlier = format_text(report, "domain:%.*s or %.*s", SLICE_ARG(domain.view.value),
@@ -438,7 +452,15 @@ static void add_files(struct triage_features *features, const struct codec_list 
         struct candidate file = candidate_of(report, FEATURE_FILE,
                                              one_form(report, RECORD_KEY_SHA256, items[i].sha256));
         file.view.label = items[i].name;
-        judge_and_add(features, file);
+        if (!judge_new(features, &file)) {
+            continue;
+        }
+        if (malware_find_file(&features->malware, report, file.view.value,
+                              features->link_memory.from_ms)) {
+            file.view.why = slice_of("malware");
+            file.view.used = true;
+        }
+        add(features, &file);
     }
 }
 
@@ -521,7 +543,8 @@ static void set_aside_shared(struct triage_features *features)
     for (size_t i = 0; i < features->count; i++) {
         const struct rpc_triage_feature *feature = &features->items[i];
         if (feature->used && is_content(feature)) {
-            is_shared[i] = is_vouched_for(features, feature, UINT64_C(1) << i);
+            is_shared[i] =
+                !is_malware(feature) && is_vouched_for(features, feature, UINT64_C(1) << i);
             has_bait = has_bait || !is_shared[i];
         }
     }
@@ -618,29 +641,43 @@ static void lower(uint64_t *first_ms, uint64_t at_ms)
     }
 }
 
-struct triage_onset triage_features_onset(const struct triage_features *features, uint64_t limit_ms)
+static void find_onset(const struct triage_features *features,
+                       const struct rpc_triage_feature *feature, uint64_t limit_ms,
+                       struct triage_onset *onset)
 {
     struct report *report = features->report;
+    struct search_plan plan;
+    if (!plan_text(report, feature->query, affected_memory_before(limit_ms), &plan)) {
+        return;
+    }
+    const bool is_recent = affected_probe(report, &plan) == FAMILIARITY_NEW;
+    const bool is_rare = is_content(feature) && feature->earlier_messages <= OLDER_WAVE_COUNT_MAX;
+    if (!(is_recent || is_rare || is_malware(feature)) ||
+        !plan_mail(features, feature->query, affected_memory_before(features->since_ms), &plan)) {
+        return;
+    }
+    const struct triage_others earlier = triage_others_compare(features, &plan);
+    if (is_recent || !earlier.has_other_subject || is_malware(feature)) {
+        lower(&onset->any_ms, earlier.first_ms);
+    }
+    if (is_recent && !earlier.has_other_subject) {
+        lower(&onset->copy_ms, earlier.first_ms);
+    }
+}
+
+struct triage_onset triage_features_onset(const struct triage_features *features, uint64_t limit_ms)
+{
     struct triage_onset onset = {0};
-    report->end_at_ms -= PEOPLE_MS;
+    features->report->end_at_ms -= PEOPLE_MS;
     for (size_t i = 0; i < features->count && limit_ms < features->since_ms; i++) {
         const struct rpc_triage_feature *feature = &features->items[i];
-        struct search_plan plan;
         /* A familiar sender may have a subject twice. */
-        if (!says(feature->why, "familiar") || is_kind(feature, FEATURE_SENDER_SUBJECT) ||
-            !plan_text(report, feature->query, affected_memory_before(limit_ms), &plan) ||
-            affected_probe(report, &plan) != FAMILIARITY_NEW ||
-            !plan_mail(features, feature->query, (struct period){limit_ms, features->since_ms},
-                       &plan)) {
-            continue;
-        }
-        const struct triage_others earlier = triage_others_compare(features, &plan);
-        lower(&onset.any_ms, earlier.first_ms);
-        if (!earlier.has_other_subject) {
-            lower(&onset.copy_ms, earlier.first_ms);
+        if ((says(feature->why, "familiar") || is_malware(feature)) &&
+            !is_kind(feature, FEATURE_SENDER_SUBJECT)) {
+            find_onset(features, feature, limit_ms, &onset);
         }
     }
-    report->end_at_ms += PEOPLE_MS;
+    features->report->end_at_ms += PEOPLE_MS;
     return onset;
 }
 
@@ -656,7 +693,7 @@ static bool switch_exactly(struct triage_features *features, struct slice name, 
             is_known = true;
             features->asked |= (uint64_t)used << i;
             feature->used = used;
-            feature->switched = used != says(feature->why, "new");
+            feature->switched = used != (says(feature->why, "new") || is_malware(feature));
         }
     }
     return is_known;
@@ -1003,7 +1040,8 @@ bool triage_features_relate(const struct triage_features *features,
                  triage_features_is_reported(features, message);
     for (size_t i = 0; i < features->count && !found; i++) {
         const struct rpc_triage_feature *feature = &features->items[i];
-        found = (is_kind(feature, FEATURE_SENDER) || (feature->used && !is_content(feature))) &&
+        const bool is_strong = !is_content(feature) || is_malware(feature);
+        found = (is_kind(feature, FEATURE_SENDER) || (feature->used && is_strong)) &&
                 search_terms_match(&features->terms[i], message);
     }
     return found;

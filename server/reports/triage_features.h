@@ -16,8 +16,8 @@
 /* Each takes a term of the wave's search. The mail of further ones stays in the wave. */
 #define TRIAGE_OUTSIDERS_MAX 10
 
-/* So many hosts, links and files always fit, beside five features of addresses and three weak ones. */
-#define TRIAGE_CONTENT_MIN (TRIAGE_FEATURES_MAX - 8)
+/* So many hosts, links and files always fit, beside six features of addresses and three weak ones. */
+#define TRIAGE_CONTENT_MIN (TRIAGE_FEATURES_MAX - 9)
 
 /* A known sender whose mail shares only links or files with the reported one. */
 struct triage_outsider {
@@ -41,6 +41,8 @@ struct triage_features {
 
     struct rpc_triage_feature items[TRIAGE_FEATURES_MAX];
     size_t count;
+    /* As in struct rpc_triage. */
+    struct codec_list malware;
     /* Some had no space. */
     bool is_cut;
     /* Some could not be judged, or the search of the wave lacks some. */
@@ -60,7 +62,8 @@ struct triage_features {
 void triage_features_find(struct triage_features *features);
 
 /* Of the familiar features that the site has known only since `limit_ms`: when one first came, and
- * when one first came that all earlier mail had with the reported subject. 0 for none. */
+ * when one first came that all earlier mail had with the reported subject. 0 for none. `any_ms` also
+ * counts older malware, and older links and files that had only that subject. */
 struct triage_onset {
     uint64_t any_ms;
     uint64_t copy_ms;
@@ -107,7 +110,7 @@ uint64_t triage_features_count_same_subject(const struct triage_features *featur
 bool triage_features_have_bait(const struct triage_features *features,
                                const struct message_record *message);
 
-/* Whether it shares more than links and files: the sender, the subject, or an address that is used. */
+/* Whether it shares more than links and files: the sender, the subject, or an address or malware that is used. */
 bool triage_features_relate(const struct triage_features *features,
                             const struct message_record *message);
 

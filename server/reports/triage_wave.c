@@ -30,10 +30,8 @@ struct triage {
     struct rpc_triage_member members[TRIAGE_MEMBERS_MAX];
     struct rpc_triage_guess guesses[TRIAGE_GUESSES_MAX];
     struct record_observable observables[TRIAGE_OBSERVABLES_MAX];
-    /* The log of some member has a link. */
-    bool has_links;
     bool has_hidden_link;
-    /* Members that share only links or files with the mail, and have no malware. */
+    /* Members that share only links or files with the mail. */
     uint64_t content_only_count;
 };
 
@@ -171,19 +169,15 @@ static bool on_member(void *context, const struct message_record *member)
 {
     struct triage *triage = context;
     struct rpc_triage *out = triage->out;
-    const struct record_observable *observables = member->observables.items;
     if (out->first_ms == 0 || member->start_ms < out->first_ms) {
         out->first_ms = member->start_ms;
     }
     if (member->start_ms > out->last_ms) {
         out->last_ms = member->start_ms;
     }
-    for (size_t i = 0; i < member->observables.count && !triage->has_links; i++) {
-        triage->has_links = slice_equal(observables[i].type, slice_of("url"));
-    }
     const bool is_related = triage_features_relate(&triage->features, member);
-    const bool has_malware = malware_names_add(&out->malware, triage->report, member);
-    triage->content_only_count += !is_related && !has_malware;
+    malware_names_add(&triage->features.malware, triage->report, member);
+    triage->content_only_count += !is_related;
     if (out->members.count < TRIAGE_MEMBERS_MAX) {
         view_member(triage, member, &triage->members[out->members.count++]);
     }
@@ -324,8 +318,7 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     guess_if(triage, aside > 0, "set_aside", aside);
     guess_if(triage, features->left_out_count > 0, "left_out", features->left_out_count);
     guess_if(triage, triage->content_only_count > 0, "content_only", triage->content_only_count);
-    guess_if(triage, (mail->links.count == 0 && !triage->has_links) || triage->has_hidden_link,
-             "no_links", 0);
+    guess_if(triage, out->links.count == 0 || triage->has_hidden_link, "no_links", 0);
     guess_if(triage,
              out->links.count > 0 && lacks_class(triage->report, RECORD_DIRECTION_WEB, period),
              "no_web", 0);
@@ -416,6 +409,7 @@ void triage_mail(struct report *report, const struct rpc_triage_query *asked,
     triage->features.mail = (const struct rpc_reported_mail *)asked->mails.items + identity.index;
     triage->features.record = &identity.record;
     examine(triage, asked, &identity);
+    out->malware = triage->features.malware;
     out->limited = out->limited || !identity.is_complete || triage->features.is_limited;
     out->complete = !out->limited && out->unnamed == 0;
     if (out->found && !out->limited && !failed(report->status)) {

@@ -31,8 +31,6 @@ struct walk {
     /* Of struct wave_member. One may be there several times. */
     struct buffer members;
     struct codec_list malware;
-    /* The log of some message has a link. */
-    bool has_links;
     bool has_no_memory;
     bool is_complete;
 };
@@ -255,8 +253,7 @@ static struct status add_with_copies(struct walk *walk, const struct message_sto
             family->members[family->count++] = copy;
         }
     }
-    walk->has_links = walk->has_links || values_of(walk, &story->whole, "url").count > 0;
-    (void)malware_names_add(&walk->malware, walk->report, &story->whole);
+    malware_names_add(&walk->malware, walk->report, &story->whole);
     if (walk->is_told) {
         ignore_other_hosts(walk, &story->whole);
     }
@@ -419,9 +416,6 @@ void wave_read(struct report *report, const struct search_plan *plan,
         add_telling(&walk, (const struct observable *)telling->items + i);
     }
     *out = (struct wave_reading){.wave.at_ms = clock_now_ms()};
-    for (size_t i = 0; i < walk.told.urls.count; i++) {
-        out->wave.no_links |= walk.told.urls.items[i].familiarity == FAMILIARITY_KNOWN;
-    }
     walk.finder = (struct message_finder){
         .end_at_ms = end_of_step(report->end_at_ms), .context = &walk, .visit = visit_message};
     if (!affected_walk(report, plan, &walk.finder)) {
@@ -436,7 +430,6 @@ void wave_read(struct report *report, const struct search_plan *plan,
     if (walk.has_no_memory) {
         report->status = fail(STATUS_NO_MEMORY, "read a wave");
     }
-    out->wave.no_links |= !walk.has_links;
     out->wave.malware = walk.malware;
     out->wave.complete = walk.is_complete;
 }

@@ -15,6 +15,7 @@ from front import Answer, Request
 from opensearch import ask
 from writing import message, submit
 from alert_test import alerts, close_all
+from contain_test import DELIVERED, HELD, feed, lines, scan_lines, verdict_line
 from muster_cluster import Cluster, Node, World
 from muster_wait import check, check_equal, wait_for
 from simulated_appliance import Appliance
@@ -26,6 +27,7 @@ PARTNER, STRANGER = "rare@partner.example", "new@stranger.example"
 FOOTER, NEW_PAGE, BAIT = "https://partner.example/terms", "https://partner.example/fair", "https://bait.example/"
 MANY = [f"https://host{i}.example/page" for i in range(600)]  # More than two requests to the archive hold.
 SOURCE = f"Message-ID: <1@partner.example>\nFrom: {PARTNER}\nSubject: Bill\n\nPay.\n"
+INFECTED, DIGEST = "a@infected.example", "ab" * 32
 EXIT_REFUSED, EXIT_INCOMPLETE = 3, 4
 STATES = ("whole", "away", "lost")
 NUMBERS = itertools.count(1)
@@ -54,6 +56,8 @@ def write_logs(cluster: Cluster) -> None:
                      mail(NOW_MS, FOOTER, NEW_PAGE, BAIT, sender=PARTNER, subject="Bill",
                           message_id="<1@partner.example>"),
                      visit("ann", FOOTER), visit("ben", NEW_PAGE), visit("cat", BAIT)])
+    feed(cluster.world, cluster.leader(), "MX", lines(1, "dan", scan_lines(DIGEST) + DELIVERED, INFECTED)
+         + lines(2, "eve", "MID {mid} antivirus positive 'Troj/A'\n" + HELD, INFECTED), OLD_MS // 1000)
     for state in STATES:
         submit(cluster, sent(f"news-{state}", 60, OLD_MS))
     submit(cluster, sent("news-whole", 1, NOW_MS - 2 * DAY_MS) + sent("steady", 60, OLD_MS, 60_000))
@@ -127,6 +131,20 @@ def check_burst(cluster: Cluster, account: str, guesses: list[bool]) -> None:
     close_all(cluster)
 
 
+def check_archived_malware(cluster: Cluster) -> None:
+    """A late verdict does not make old mail news for a watch. A release does."""
+    node, now_s = cluster.leader(), NOW_MS // 1000
+    release = ('MID 2 released from quarantine "Policy" (manual) t=9\nMID 2 released from all quarantines\n'
+               f"{DELIVERED.format(mid=2)}\nMessage finished MID 2 done")
+    node.muster("watch", "add", "infected", f"sender:{INFECTED}")
+    for text, name, kinds in ((verdict_line(DIGEST, now_s), "dan", ["malware"]), (release, "eve", ["mail", "malware"])):
+        feed(cluster.world, node, "MX", text, now_s)
+        found = wait_for("an alert", lambda: alerts(cluster), 60)
+        check_equal(text, sorted((one["kind"], one["count"], one["people"]) for one in found),
+                    [(kind, 1, [f"{name}@corp.example"]) for kind in kinds])
+        close_all(cluster)
+
+
 def test(ports: list[int]) -> None:
     with World("archive") as world:
         cluster = Cluster(world, 1)
@@ -141,6 +159,7 @@ def test(ports: list[int]) -> None:
         keep(cluster, ("mail",), 3, NOW_MS // 1000)
         check_many_links(node)
         check_burst(cluster, "steady", [False])
+        check_archived_malware(cluster)
         check_hang(node, archive)
         for state in STATES:
             print(f"the archive is {state}", flush=True)

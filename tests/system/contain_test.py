@@ -44,6 +44,18 @@ Message finished MID {mid} done
 """
 
 
+def scan_lines(sha256: str) -> str:
+    """To stand before the `end` of lines(): a Message-ID, and a file that passes."""
+    return ("MID {mid} Message-ID '<{mid}@mail.example>'\nResponse received for file reputation query from Cloud. "
+            "File Name = 'a.doc', MID = {mid}, Disposition = FILE UNKNOWN, Malware = None, Analysis Score = 0, "
+            f"sha256 = {sha256}, upload_action = 1\n")
+
+
+def verdict_line(sha256: str, at_s: int) -> str:
+    return (f"Retrospective verdict received. SHA256: {sha256}, Timestamp: {at_s}.1, Verdict: MALICIOUS, "
+            "Reputation Score: 1, Spyname: W32.Late")
+
+
 def request(link: str, name: str, at_s: int = START_S + 300) -> str:
     return (f'{at_s}.000 97 10.0.0.7 TCP_MISS/200 8187 GET {link} "CORP\\{name}@AD" DIRECT/192.0.2.9 '
             'text/plain DEFAULT_CASE_12-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,"-",-,-,-,-> -\n')
@@ -469,7 +481,7 @@ class Test:
             check_equal(f"in the triage and the plan: {out}{err}", (out + err).count("reached the site: 1"), 2 * clicks)
             check_equal(err, "clicks may be missing" in err, mid == 8881)
             report = self.report_of(source)
-            check_equal(report, "Clicks may be missing" in report, mid == 8881)
+            check_equal(report, "clicks may be missing" in report, mid == 8881)
             if mid == 8881:
                 contains(self.node.muster("triage", "-", "--use", link, secret=source), "reached the site: 1")
                 contains(self.report_of(source, "--use", link), "1 user clicked")
@@ -480,21 +492,45 @@ class Test:
 
     def malware(self) -> None:
         """The reported mail passed as clean. A copy that shares only its file was convicted, and has no sender."""
-        scan = ("MID {mid} Message-ID '<{mid}@mail.example>'\nResponse received for file reputation query from Cloud. "
-                "File Name = 'a.doc', MID = {mid}, Disposition = FILE UNKNOWN, Malware = None, Analysis Score = 0, "
-                f"sha256 = {'c' * 64}, upload_action = 1\n")
+        scan = scan_lines("c" * 64)
         text = (lines(8870, "ned", scan + DELIVERED, "a@8870.example", subject="Scan")
                 + lines(8871, "oda", scan + "MID {mid} antivirus positive 'Troj/Doc-A'\n" + HELD, "", subject="Fax"))
         self.feed("MX2", re.sub(r".* URL .*\n", "", text))
         self.two.state(quarantined=[held(8871, 8871, "oda", sender="", subject="Fax")])
         source = "Message-ID: <8870@mail.example>\nFrom: a@8870.example\nSubject: Scan\n"
         _, out, err = self.world.muster(self.node, "triage", "-", secret=source)
-        check("Malware in the wave: Troj/Doc-A\n" in out and "may be harmless" not in err, out + err)
-        contains(self.report_of(source).replace("`", ""), "- Malware in the wave: Troj/Doc-A\n",
-                 "Clicks may be missing", "1 of them was not deleted")
+        check("Threats found: Troj/Doc-A\n" in out and "may be unrelated" in err, out + err)
+        contains(self.report_of(source).replace("`", ""), "- Threats found: Troj/Doc-A\n",
+                 "clicks may be missing", "1 of them was not deleted")
         self.node.muster("quarantine", "delete", "Policy", "mx2", "8871", "--since", "9d", *ACT)
         report = self.node.muster("case", "report")
         check("1 held copy was deleted" in report and "not deleted" not in report, report)
+
+    def familiar_malware(self) -> None:
+        """A partner sent the file ten days ago, and again today. It tells once it is convicted."""
+        digest, partner = "d" * 64, "pal@partner8860.example"
+        end = scan_lines(digest) + DELIVERED
+        self.feed("MX2", lines(8860, "old", DELIVERED, partner, "https://8860.example/"), START_S - 20 * 86400)
+        self.feed("MX2", lines(8861, "old", end, partner, "https://8860.example/", "Old"), START_S - 10 * 86400)
+        self.feed("MX2", lines(8862, "ned", end, "a@8862.example", "https://8862.example/", "Fax")
+                  + lines(8863, "oda", end, partner, "https://8860.example/", "Parcel"))
+        source = "Message-ID: <8862@mail.example>\nFrom: a@8862.example\nSubject: Fax\n"
+        contains(self.report_of(source), "1 person received")
+        self.feed("MX2", verdict_line(digest, START_S + 3600), START_S + 3600)
+        contains(self.report_of(source), "2 people received", digest, "may have begun earlier")
+        contains(self.node.muster("triage", "-", secret=source), "Threats found: W32.Late")
+        (row,) = self.node.call("report.indicators", {"text": digest})["rows"]
+        check_equal("the verdict is no sighting", (row["messages"], row["last_seen_ms"]), (3, START_S * 1000))
+
+    def older_bait(self) -> None:
+        """One copy came ten days ago, so the bait is familiar. The crook also writes from his Reply-To."""
+        bait, other = "https://bait8850.example/a", "boss@other8850.example"
+        end = f"MID {{mid}} Message-ID '<{{mid}}@mail.example>'\n{DELIVERED}"
+        self.feed("MX2", lines(8850, "old", end, "a@8850.example", bait, "Mailbox"), START_S - 10 * 86400)
+        self.feed("MX2", lines(8851, "ned", end, "a@8851.example", bait, "Mailbox")
+                  + lines(8852, "oda", end, other, bait, "Bank details"))
+        source = f"Message-ID: <8851@mail.example>\nFrom: a@8851.example\nReply-To: {other}\nSubject: Mailbox\n"
+        contains(self.report_of(source), "2 people received", "may have begun earlier", "no new link is known")
 
     def no_subject(self) -> None:
         """Warnings that quote the bait outnumber its copies."""
@@ -806,6 +842,7 @@ def main() -> None:
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers, test.reported_sender,
                      test.forged_from, test.bulk_mailer, test.shared_tracker, test.no_subject, test.later_deletions,
                      test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins, test.malware,
+                     test.familiar_malware, test.older_bait,
                      test.harmless_visits, test.spam_in_another_zone, test.outgoing_sender, test.one_name,
                      test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,
                      test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):

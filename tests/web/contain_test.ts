@@ -75,7 +75,7 @@ for (const { name: by, press } of hands) {
       await page.getByText(/^At least \d held messages? w\w+ not deleted or released/).waitFor();
       assert.match(
         await page.getByRole('region', { name: 'What happened' }).innerText(),
-        /Malware in the wave\s+Troj\/Doc-A.*clicks may be missing/s,
+        /Threats found\s+Troj\/Doc-A.*The logs begin only 5 days earlier/s,
       );
       const download = page.waitForEvent('download');
       await press(page.getByRole('button', { name: 'Download as Markdown' }));

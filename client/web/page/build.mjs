@@ -36,7 +36,7 @@ const assets = {
     format: 'esm',
     legalComments: 'none',
     /* Frequent properties of our own components, which no browser or library reads. */
-    mangleProps: /^on(Press|Value|Ok|Done)$/,
+    mangleProps: /^(on(Press|Value|Ok|Done|Forget)|hasWeb|readOn|showKeys|goBack|isUsed|isCurrent|setChoices)$/,
     jsxFactory: 'h',
     jsxFragment: 'Fragment',
     inject: [join(here, 'src/show/jsx.ts')],

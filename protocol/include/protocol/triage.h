@@ -88,9 +88,9 @@ struct rpc_triage_feature {
     struct slice label;
     /* The text of a search for it. It also names the feature. */
     struct slice query;
-    /* "new" tells. "familiar", "own", "shared", "footer", "weak" and "unknown" do not. */
+    /* "new" and "malware" tell. "familiar", "own", "shared", "footer", "weak" and "unknown" do not. */
     struct slice why;
-    /* It makes the wave: because it is new, or because it was `switched`. */
+    /* It makes the wave: because it tells, or because it was `switched`. */
     bool used;
     bool switched;
     /* In the wave's period, and before it. */
@@ -129,6 +129,16 @@ struct rpc_triage_guess {
     uint64_t count;
 };
 extern const struct codec rpc_triage_guess_codec;
+
+struct triage_guess_words {
+    const char *code;
+    const char *sentence;
+    /* In the terminal; NULL if there is none. */
+    const char *remedy;
+};
+
+/* NULL for a code of a newer release. */
+const struct triage_guess_words *triage_guess_words_find(struct slice code);
 
 struct rpc_triage {
     /* If false, there are only `mails`, `reported` and `features`. */

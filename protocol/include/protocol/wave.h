@@ -85,9 +85,8 @@ struct rpc_wave {
     struct codec_list lists;    /* struct rpc_wave_list; none is empty. */
     /* Web requests since its first message are stored, or a list has some. Otherwise nothing is known of clicks. */
     bool has_web;
-    /* Clicks may be missing: the logs have no link of its messages, or one tells only by its fragment. */
-    bool no_links;
     /* As in struct rpc_triage. */
+    struct codec_list guesses;
     struct codec_list malware;
     /* If false, the counts are too low. */
     bool complete;
@@ -113,6 +112,8 @@ struct rpc_wave_query {
     /* Of struct record_observable: what tells the wave from other mail. No other link counts as a click.
      * None: those of the search. */
     struct codec_list observables;
+    /* Of struct rpc_triage_guess. The case keeps them for its report. */
+    struct codec_list guesses;
     struct slice request_id;
 };
 extern const struct codec rpc_wave_query_codec;

@@ -44,7 +44,6 @@ const wave = (search = ''): Wave => ({
   ],
   malware: ['Troj/Doc-A'],
   has_web: true,
-  no_links: true,
   complete: true,
 });
 
@@ -102,9 +101,9 @@ export function waveMethods(world: World) {
       ],
       gateways: world.entries.filter(entry => entry.rest).map(entry => entry.name),
     }),
-    'case.contain': ({ search, title = TITLE, observables = [] }: Params<'case.contain'>, who: Person) => {
+    'case.contain': ({ search, title = TITLE, observables = [], guesses }: Params<'case.contain'>, who: Person) => {
       const change: Result<'case.new'> = makeMethods(world)['case.new']({ title, observables, current: true }, who);
-      kept.set(change.case.id, wave(search.value));
+      kept.set(change.case.id, { ...wave(search.value), guesses });
       return change;
     },
     'case.wave': (params: Params<'case.wave'>, who: Person): Result<'case.wave'> => ({

@@ -11,7 +11,7 @@ import { failure, type Notice, tell } from '../show/notice';
 import { address } from '../show/route';
 import { CallError, call, randomId } from '../wire/call';
 import { exists } from '../wire/session';
-import { code, type HeldCopy, type Observable, type TriageMember, type WaveBlock, type WavePlan } from '../wire/types';
+import { code, type Guess, HeldCopy, type Observable, type TriageMember, type WaveBlock, type WavePlan } from '../wire/types';
 import { outcomeText } from '../words/trouble';
 import { number, t, word } from '../words/words';
 import { carryOut, type Item, persist } from './contain_items';
@@ -28,6 +28,7 @@ interface ContainProps {
   message: TriageMember;
   /* What tells the wave from other mail: of the types email, domain, url, sha256 and ip. */
   observables: Observable[];
+  guesses?: Guess[];
 }
 
 type Held = 'delete' | 'release' | 'keep';
@@ -257,7 +258,7 @@ function Plan(props: ChoiceProps) {
 const titleOf = (plan: WavePlan) => plan.title.replace('Wave of mail, ', t('contain_title'));
 
 function Containing(props: ContainProps & { onClose: () => void }) {
-  const { search, since, until, message, observables, onClose } = props;
+  const { search, since, until, message, guesses, observables, onClose } = props;
   const [plan, setPlan] = useState<WavePlan>();
   const [problem, setProblem] = useState<Notice | null>(null);
   const [choices, setChoices] = useState<Choices>({ held: 'delete', guessed: false, unlike: false, blocks: [] });
@@ -269,6 +270,7 @@ function Containing(props: ContainProps & { onClose: () => void }) {
   const [queryUntil] = useState(() => (end: string | null | undefined) => ({
     search: { key: 'query', value: search, ...(since ? { since } : {}), ...(end ? { until: end } : {}) },
     message,
+    guesses,
     observables: observables.slice(0, 100).map(({ type, value }) => ({ type, value })),
   }));
   useEffect(() => {

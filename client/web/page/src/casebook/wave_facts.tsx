@@ -23,11 +23,7 @@ export const examplesOf = (name: string, all: string[] = []) =>
     </>
   );
 
-export function WaveFacts({
-  of: { messages = [], lists = [], malware, has_web, no_links, complete, gaps },
-}: {
-  of: Wave;
-}) {
+export function WaveFacts({ of: { messages = [], lists = [], malware, has_web, complete, gaps } }: { of: Wave }) {
   const examples = (name: string, field: 'subject' | 'from' | 'sender') =>
     examplesOf(name, [...new Set(messages.flatMap(one => one[field] || []))]);
   const names = new Set(['received', 'held', ...(has_web ? ['clicked'] : []), ...lists.map(one => one.list)]);
@@ -48,7 +44,7 @@ export function WaveFacts({
           </>
         ))}
       </dl>
-      {(!has_web || no_links) && <p class="dim">{has_web ? t('guess_no_links') : t('affected_no_web')}</p>}
+      {!has_web && <p class="dim">{t('affected_no_web')}</p>}
       {(['mail', 'web'] as const).map(kind => {
         const time = gaps?.deleted?.[`${kind}_before`];
         return time && <p class="danger">{t(`deleted_${kind}`, { time: moment(time) })}</p>;

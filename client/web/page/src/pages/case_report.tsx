@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { ComponentChildren } from 'preact';
+import { Guesses } from '../casebook/guesses';
 import { actionName, actionSummary, isAboutMessage, Outcomes, StateTag } from '../casebook/remedy';
 import { WaveFacts } from '../casebook/wave_facts';
 import { read } from '../live/reply';
@@ -194,6 +195,7 @@ export function CaseReport({
           <p>{wave.at ? arrival(wave) : t('case_report_no_wave')}</p>
           {wave.at && <WaveFacts of={wave} />}
           {wave.at && <p class="dim">{t('wave_as_of')}</p>}
+          <Guesses of={wave} />
         </div>
       </Section>
       {wave.lists?.map(one => (

@@ -6,6 +6,7 @@
  */
 import { useState } from 'preact/hooks';
 import { Contain } from '../casebook/contain';
+import { Guesses } from '../casebook/guesses';
 import { examplesOf } from '../casebook/wave_facts';
 import { applianceName } from '../live/cluster';
 import { noteMissing } from '../live/missing';
@@ -19,7 +20,7 @@ import { Moment } from '../show/time';
 import { CallError, sendMail, triageLists } from '../wire/call';
 import { saveFile } from '../wire/files';
 import { code, type ReportedMail, type Search, type Triage, type TriageMember, type TriageQuery } from '../wire/types';
-import { number, sentenceFor, t, word } from '../words/words';
+import { number, t, word } from '../words/words';
 import { AffectedLists } from './affected';
 import { Failed } from './freshness';
 import { ChooseMail, reported } from './reported_mail';
@@ -75,34 +76,6 @@ function questionOf(first: Triage, { switched, days }: Choices): TriageQuery {
 }
 
 const messageAddress = ({ mid, serial }: TriageMember) => address('messages', '', { mid: String(mid), serial });
-
-/* These say what is missing; the others, what was assumed. */
-const gaps = [
-  'holds_another',
-  'began_earlier',
-  'same_sender',
-  'subject_outside',
-  'unlogged',
-  'no_links',
-  'no_web',
-  'cut',
-];
-
-function Guesses({ of: { guesses = [] } }: { of: Triage }) {
-  return (
-    <>
-      {guesses.map(({ code, count = 0 }) => {
-        const sentence = sentenceFor('guess', code) as 'guess_several' | undefined;
-        return (
-          <p>
-            <span class="tag warn">{t(gaps.includes(code) ? 'triage_gap' : 'triage_guess')}</span>{' '}
-            {sentence ? t(sentence, { n: count }) : word('guess', code)}
-          </p>
-        );
-      })}
-    </>
-  );
-}
 
 function Mail({ of }: { of: Triage }) {
   const mail: ReportedMail = of.mails?.[of.reported ?? 0] ?? {};
@@ -250,6 +223,7 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
             search={triage.search.value}
             since={triage.search.since}
             message={triage.message}
+            guesses={triage.guesses ?? []}
             observables={triage.observables ?? []}
           />
         )}

@@ -538,6 +538,11 @@ export interface TriageMember {
   because?: string[];
 }
 
+export interface Guess {
+  code: string;
+  count?: number;
+}
+
 export interface Triage extends Affected {
   found: boolean;
   mails?: ReportedMail[];
@@ -548,7 +553,7 @@ export interface Triage extends Affected {
   search?: Search;
   members?: TriageMember[];
   malware?: string[];
-  guesses?: { code: string; count?: number }[];
+  guesses?: Guess[];
   observables?: Observable[];
 }
 
@@ -913,7 +918,7 @@ export interface Wave {
   messages?: WaveMessage[];
   lists?: WaveList[];
   malware?: string[];
-  no_links?: boolean;
+  guesses?: Guess[];
   has_web?: boolean;
   complete: boolean;
 }
@@ -952,6 +957,7 @@ export interface WaveQuery {
   search: Search;
   title?: string;
   message?: TriageMember;
+  guesses?: Guess[];
   observables?: Observable[];
 }
 

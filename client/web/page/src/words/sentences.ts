@@ -1306,6 +1306,7 @@ export const sentences = {
   feature_sender_subject: ['sender and subject', '送信者と件名'],
   feature_subject: ['subject', '件名'],
   feature_ip: ['IP address', 'IP アドレス'],
+  rarity_malware: ['malware', 'マルウェア'],
   rarity_new: ['new here', '初めて確認'],
   rarity_own: ['your own domain, which anybody can forge', '自組織のドメイン (誰でも詐称可能)'],
   rarity_weak: ['too weak a sign by itself', '単独では判断材料にならない'],
@@ -1364,16 +1365,16 @@ export const sentences = {
     '同じリンクやファイルを含む別のメールを送った既知の送信者 {n} 件は除外しています。',
   ],
   guess_content_only: [
-    'Messages that share only a link or file with this mail may be harmless: {n}.',
-    'リンクやファイルだけが共通するメール {n} 通は、無害の可能性があります。',
+    'Messages that share only a link or file with this mail may be unrelated: {n}.',
+    'リンクやファイルだけが共通するメール {n} 通は、無関係の可能性があります。',
   ],
   guess_began_earlier: [
-    'A familiar feature first appeared only days before. The wave may have begun earlier.',
-    '既知の特徴の初出が数日前です。もっと前から始まっていた可能性があります。',
+    'The wave may have begun earlier, so mail and clicks may be missing.',
+    'もっと前から始まっていて、メールやクリックが漏れている可能性があります。',
   ],
   guess_no_links: [
-    'The logs have no link that a proxy can tell apart, so clicks may be missing.',
-    'プロキシで識別できるリンクがログにないため、クリックが漏れている可能性があります。',
+    'No new link is known that a proxy can tell apart, so clicks may be missing.',
+    'プロキシで識別できる新規のリンクがないため、クリックが漏れている可能性があります。',
   ],
   guess_no_web: [
     'No web request of this period is stored, so clicks are unknown.',
@@ -1387,7 +1388,7 @@ export const sentences = {
     'Messages without a logged Reply-To are assumed to have this mail’s.',
     'ログにない Reply-To は、このメールと同じと仮定しています。',
   ],
-  guess_automatic: ['A reply may be an automatic one.', '返信は自動応答の可能性があります。'],
+  guess_automatic: ['A reply may be automatic, or not delivered.', '返信は自動応答や未配信の可能性があります。'],
   guess_cut: [
     'The mail has more links, files or parts than were examined.',
     'リンク、ファイル、パートの一部は調べていません。',
@@ -1562,10 +1563,10 @@ export const sentences = {
   case_report_older: ['Older actions are only in the audit log.', 'これより古い操作は監査ログにのみ記録されています。'],
   wave_arrived: ['{n} {n:message|messages} arrived: {period}.', 'メッセージ {n} 件を受信しました（{period}）。'],
   wave_as_of: [
-    'This is what the logs said when the case was created. Later clicks are not in it.',
-    'ケース作成時点のログの内容です。その後のクリックは含まれません。',
+    'This is what the logs said when the case was created. Later clicks and verdicts are not in it, nor visits to familiar or unlogged links.',
+    'ケース作成時点のログの内容です。その後のクリックと判定、既知のリンクやログにないリンクへのアクセスは含まれません。',
   ],
-  wave_malware: ['Malware in the wave', '一連のメールのマルウェア'],
+  wave_malware: ['Threats found', '検出された脅威'],
   wave_cut: ['The case keeps only the first {n} rows.', 'ケースには最初の {n} 行のみ保存されています。'],
   indicators: ['Look up indicators', 'インジケーターを照合'],
   indicators_about: [

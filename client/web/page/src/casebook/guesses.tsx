@@ -1,0 +1,35 @@
+/*
+ * What a triage could not be sure of, beside its answer and in the report of its case.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import type { Guess } from '../wire/types';
+import { sentenceFor, t, word } from '../words/words';
+
+/* These say what is missing; the others, what was assumed. */
+const gaps = [
+  'holds_another',
+  'began_earlier',
+  'same_sender',
+  'subject_outside',
+  'unlogged',
+  'no_links',
+  'no_web',
+  'cut',
+];
+
+export function Guesses({ of: { guesses = [] } }: { of: { guesses?: Guess[] } }) {
+  return (
+    <>
+      {guesses.map(({ code, count = 0 }) => {
+        const sentence = sentenceFor('guess', code) as 'guess_several' | undefined;
+        return (
+          <p>
+            <span class="tag warn">{t(gaps.includes(code) ? 'triage_gap' : 'triage_guess')}</span>{' '}
+            {sentence ? t(sentence, { n: count }) : word('guess', code)}
+          </p>
+        );
+      })}
+    </>
+  );
+}
