@@ -5,6 +5,8 @@
  */
 #include "alert_look.h"
 
+#include <string.h>
+
 #include "account_habit.h"
 #include "base/clock.h"
 #include "convicted_files.h"
@@ -201,25 +203,47 @@ static bool has_delivered_malware(const struct message_record *message)
            count_reached(message) > 0;
 }
 
+/* Logs may give a file's digest, its threat's name or both, and senders vary the digest. So either is enough. */
+static bool is_about(const struct alert_finding *sum, const struct convicted_file *one)
+{
+    const struct slice digest = one->file.sha256;
+    return sum->kind == ALERT_MALWARE &&
+           ((one->threat.size > 0 && slice_equal(sum->detail, one->threat)) ||
+            (digest.size > 0 &&
+             memmem(sum->search.data, sum->search.size, digest.data, digest.size) != NULL));
+}
+
+/* The growing alert or the finding that takes in this file; NULL if there is none. */
+static const struct alert_finding *find_malware(const struct looker *looker,
+                                                const struct convicted_file *one)
+{
+    const struct alert_look *look = looker->look;
+    const struct alert_view *alerts = looker->alerts.items;
+    for (size_t i = 0; i < looker->alerts.count; i++) {
+        if (alert_grows(&alerts[i], look->now_ms) && is_about(&alerts[i].finding, one)) {
+            return &alerts[i].finding;
+        }
+    }
+    for (size_t i = 0; i < look->finding_count; i++) {
+        if (is_about(&look->findings[i], one)) {
+            return &look->findings[i];
+        }
+    }
+    return NULL;
+}
+
 static struct status add_malware(struct looker *looker, const struct change *change,
                                  const struct convicted_file *one, bool was_found)
 {
+    const struct alert_finding *sum = find_malware(looker, one);
     struct buffer search = {0};
     struct status status = no_memory();
-    bool done = false;
-    /* The threat is the same whether the file comes alone, with others, or with a new digest. */
-    if (one->file.sha256.size > 0 && (one->is_named || one->threat.size == 0)) {
-        done = search_value_print(&search, slice_of("sha256"), one->file.sha256);
-    } else if (one->threat.size > 0) {
-        done = search_value_print(&search, slice_of("threat"), one->threat);
-    } else {
-        done = buffer_print(&search, "verdict:%s", malware_finding_of(change->after));
-    }
-    if (done && buffer_print(&search, " class:mail")) {
+    if (sum != NULL || convicted_file_print(one, malware_finding_of(change->after), &search)) {
         const struct alert_finding finding = {.kind = ALERT_MALWARE,
-                                              .search = buffer_slice(&search),
+                                              .search =
+                                                  sum != NULL ? sum->search : buffer_slice(&search),
                                               .value = one->file.name,
-                                              .detail = one->threat};
+                                              .detail = sum != NULL ? sum->detail : one->threat};
         status = add_message(looker, finding, change, was_found);
     }
     buffer_release(&search);

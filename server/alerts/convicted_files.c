@@ -6,6 +6,7 @@
 #include "convicted_files.h"
 
 #include "protocol/record_names.h"
+#include "protocol/search_terms.h"
 
 /* Read for each file, the newest first. */
 #define VERDICTS_MAX 16
@@ -36,15 +37,24 @@ static bool has_file(const struct convicted_files *files, struct slice sha256)
     return found;
 }
 
+static bool has_threat(const struct convicted_files *files, struct slice threat)
+{
+    bool found = false;
+    for (size_t i = 0; i < files->count && threat.size > 0; i++) {
+        found |= slice_equal(files->items[i].threat, threat);
+    }
+    return found;
+}
+
 bool convicted_files_include(const struct convicted_files *earlier,
                              const struct convicted_file *one)
 {
-    if (earlier->is_guess) {
-        const struct slice threat = earlier->items[0].threat;
-        return threat.size > 0 && slice_equal(threat, one->threat);
+    if (has_threat(earlier, one->threat)) {
+        return true;
     }
     /* A later line may be the first to give the only file's digest. */
-    return has_file(earlier, one->file.sha256) || has_file(earlier, (struct slice){0});
+    return !earlier->is_guess &&
+           (has_file(earlier, one->file.sha256) || has_file(earlier, (struct slice){0}));
 }
 
 static struct status examine_file(struct store *store, const struct message_record *message,
@@ -69,8 +79,9 @@ static struct status examine_file(struct store *store, const struct message_reco
             continue;
         }
         out->newest_ms = record.last_ms > out->newest_ms ? record.last_ms : out->newest_ms;
-        if (has_verdict(message, &record) && !has_file(out, file.sha256)) {
-            out->items[out->count++] = (struct convicted_file){file, first_threat(&record), true};
+        if (has_verdict(message, &record) && !has_file(out, file.sha256) &&
+            !has_threat(out, first_threat(&record))) {
+            out->items[out->count++] = (struct convicted_file){file, first_threat(&record)};
         }
     }
     return status;
@@ -91,8 +102,20 @@ struct status convicted_files_find(struct store *store, const struct message_rec
     }
     if (out->count == 0) {
         out->is_guess = count > 1;
-        out->items[out->count++] =
-            (struct convicted_file){likeliest, first_threat(message), out->newest_ms != 0};
+        out->items[out->count++] = (struct convicted_file){likeliest, first_threat(message)};
     }
     return status;
+}
+
+bool convicted_file_print(const struct convicted_file *one, const char *finding, struct buffer *out)
+{
+    const bool has_digest = one->file.sha256.size > 0;
+    bool done = !has_digest || search_value_print(out, slice_of("sha256"), one->file.sha256);
+    if (one->threat.size > 0) {
+        done = done && (!has_digest || buffer_print(out, " or ")) &&
+               search_value_print(out, slice_of("threat"), one->threat);
+    } else if (!has_digest) {
+        done = buffer_print(out, "verdict:%s", finding);
+    }
+    return done && buffer_print(out, " class:mail");
 }

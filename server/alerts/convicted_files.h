@@ -15,8 +15,6 @@ struct convicted_file {
     struct message_attachment file;
     /* Can be empty. */
     struct slice threat;
-    /* A verdict after delivery names the file. */
-    bool is_named;
 };
 
 struct convicted_files {
@@ -29,7 +27,7 @@ struct convicted_files {
     uint64_t newest_ms;
 };
 
-/* Of an infected message: each file whose later verdict it has. If there is none, the file with the newest
+/* Of an infected message: each file whose later verdict it has, one for each threat. If there is none, the file with the newest
  * verdict, or else the only one. They borrow from the message and the arena. */
 MUST_USE struct status convicted_files_find(struct store *store,
                                             const struct message_record *message,
@@ -38,5 +36,9 @@ MUST_USE struct status convicted_files_find(struct store *store,
 /* Whether what was found in an earlier revision includes this file. */
 bool convicted_files_include(const struct convicted_files *earlier,
                              const struct convicted_file *one);
+
+/* The search for mail with its digest or its threat, or without both for `finding`. False when memory runs out. */
+bool convicted_file_print(const struct convicted_file *one, const char *finding,
+                          struct buffer *out);
 
 #endif

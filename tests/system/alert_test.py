@@ -134,14 +134,19 @@ def test_later_details(cluster: Cluster) -> None:
 
 
 def test_one_threat(cluster: Cluster) -> None:
-    """It comes alone, beside a logo, and with another name and digest."""
+    """It comes alone, beside a logo, with another digest, under another threat's name, and is convicted later."""
     ann, ben, cat = (with_file(f"{name}@example.com", MINUTE_MS, digit * 64, verdicts=["MALICIOUS W32.K"])
                      for name, digit in (("ann", "7"), ("ben", "7"), ("cat", "8")))
     ben["attachments"].append({"name": "logo.png", "sha256": "4" * 64})
     cat["attachments"][0]["name"] = "other.xls"
-    submit(cluster, [ann, ben, cat])
+    submit(cluster, [ann, ben, cat, with_file("eve@example.com", MINUTE_MS, "9" * 64)])
+    alerts(cluster)
+    submit(cluster, [with_file("dan@example.com", MINUTE_MS, "7" * 64, verdicts=["antivirus positive 'Troj/K'"])])
+    convict(cluster, {**verdict(MINUTE_MS, "9" * 64), "verdicts": ["MALICIOUS W32.K (retrospective verdict)"]}, 1)
     check_equal("one alert, without a file's name",
-                [(one["count"], one["detail"], one.get("value", "")) for one in alerts(cluster)], [(3, "W32.K", "")])
+                [(one["count"], one["detail"], one.get("value", "")) for one in alerts(cluster)], [(5, "W32.K", "")])
+    check_equal("its search",
+                cluster.call("report.count", {"key": "query", "value": alerts(cluster)[0]["search"]})["count"], 5)
     close_all(cluster)
 
 
