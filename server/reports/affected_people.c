@@ -659,7 +659,8 @@ static void walk_replies(struct gathering *gathering)
 {
     for (size_t i = 0; i < gathering->addresses.count; i++) {
         struct affected_link *address = &gathering->addresses.items[i];
-        if (address->first_ms == UINT64_MAX) {
+        /* Those of the reported mail get replies even before they write themselves. */
+        if (i < gathering->wave->addresses.count) {
             address->first_ms = gathering->first_ms;
         }
         walk_link(gathering, address, RECORD_KEY_RECIPIENT, visit_reply);

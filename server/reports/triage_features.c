@@ -8,7 +8,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "malware.h"
 #include "protocol/sender_tag.h"
 #include "search_count.h"
 #include "triage_identify.h"
@@ -84,11 +83,6 @@ static bool is_content(const struct rpc_triage_feature *feature)
         found = kinds[kind].is_content && is_kind(feature, (enum feature_kind)kind);
     }
     return found;
-}
-
-static bool is_malware(const struct rpc_triage_feature *feature)
-{
-    return says(feature->why, "malware");
 }
 
 /* ---- Texts of searches ---- */
@@ -428,9 +422,10 @@ static void add_header(struct triage_features *features, enum feature_kind kind,
     }
     add(features, &header);
     if (kind == FEATURE_REPLY_TO && header.view.used) {
-        /* Whoever gets the replies may write again from there. */
+        /* Whoever gets the replies may write again from there. But the address may be an honest one. */
         struct candidate sender = candidate_of(report, FEATURE_SENDER, address);
         if (judge_new(features, &sender) && sender.view.used && sender.view.messages > 0) {
+            set_aside(&sender.view, "weak");
             add(features, &sender);
         }
         /* Mail logs name only the domain of that header. */
@@ -452,15 +447,7 @@ static void add_files(struct triage_features *features, const struct codec_list 
         struct candidate file = candidate_of(report, FEATURE_FILE,
                                              one_form(report, RECORD_KEY_SHA256, items[i].sha256));
         file.view.label = items[i].name;
-        if (!judge_new(features, &file)) {
-            continue;
-        }
-        if (malware_find_file(&features->malware, report, file.view.value,
-                              features->link_memory.from_ms)) {
-            file.view.why = slice_of("malware");
-            file.view.used = true;
-        }
-        add(features, &file);
+        judge_and_add(features, file);
     }
 }
 
@@ -543,8 +530,7 @@ static void set_aside_shared(struct triage_features *features)
     for (size_t i = 0; i < features->count; i++) {
         const struct rpc_triage_feature *feature = &features->items[i];
         if (feature->used && is_content(feature)) {
-            is_shared[i] =
-                !is_malware(feature) && is_vouched_for(features, feature, UINT64_C(1) << i);
+            is_shared[i] = is_vouched_for(features, feature, UINT64_C(1) << i);
             has_bait = has_bait || !is_shared[i];
         }
     }
@@ -652,12 +638,12 @@ static void find_onset(const struct triage_features *features,
     }
     const bool is_recent = affected_probe(report, &plan) == FAMILIARITY_NEW;
     const bool is_rare = is_content(feature) && feature->earlier_messages <= OLDER_WAVE_COUNT_MAX;
-    if (!(is_recent || is_rare || is_malware(feature)) ||
+    if (!(is_recent || is_rare) ||
         !plan_mail(features, feature->query, affected_memory_before(features->since_ms), &plan)) {
         return;
     }
     const struct triage_others earlier = triage_others_compare(features, &plan);
-    if (is_recent || !earlier.has_other_subject || is_malware(feature)) {
+    if (is_recent || !earlier.has_other_subject) {
         lower(&onset->any_ms, earlier.first_ms);
     }
     if (is_recent && !earlier.has_other_subject) {
@@ -672,8 +658,7 @@ struct triage_onset triage_features_onset(const struct triage_features *features
     for (size_t i = 0; i < features->count && limit_ms < features->since_ms; i++) {
         const struct rpc_triage_feature *feature = &features->items[i];
         /* A familiar sender may have a subject twice. */
-        if ((says(feature->why, "familiar") || is_malware(feature)) &&
-            !is_kind(feature, FEATURE_SENDER_SUBJECT)) {
+        if (says(feature->why, "familiar") && !is_kind(feature, FEATURE_SENDER_SUBJECT)) {
             find_onset(features, feature, limit_ms, &onset);
         }
     }
@@ -693,7 +678,7 @@ static bool switch_exactly(struct triage_features *features, struct slice name, 
             is_known = true;
             features->asked |= (uint64_t)used << i;
             feature->used = used;
-            feature->switched = used != (says(feature->why, "new") || is_malware(feature));
+            feature->switched = used != says(feature->why, "new");
         }
     }
     return is_known;
@@ -988,23 +973,41 @@ bool triage_features_are_unlogged(const struct triage_features *features)
     return found;
 }
 
+/* The messages of the period that the query finds, and none of the used features. */
+static uint64_t count_outside(const struct triage_features *features, struct slice query)
+{
+    struct search_plan plan;
+    return plan_mail(features, query, (struct period){.from_ms = features->since_ms}, &plan)
+               ? triage_others_compare(features, &plan).unmatched_count
+               : 0;
+}
+
 uint64_t triage_features_count_doubtful(const struct triage_features *features)
 {
-    const struct rpc_triage_feature *sender = NULL;
-    struct search_plan plan;
-    for (size_t i = 0; i < features->count && sender == NULL; i++) {
+    uint64_t count = 0;
+    for (size_t i = 0; i < features->count; i++) {
         const struct rpc_triage_feature *feature = &features->items[i];
         /* A bulk mailer's address is new in each copy, so its domain and subject stand for it. */
-        if ((is_kind(feature, FEATURE_SENDER) || is_kind(feature, FEATURE_SENDER_SUBJECT)) &&
+        if ((is_kind(feature, FEATURE_SENDER) ||
+             (is_kind(feature, FEATURE_SENDER_SUBJECT) && count == 0)) &&
             !feature->used && !feature->switched) {
-            sender = feature;
+            count += count_outside(features, feature->query);
         }
     }
-    if (sender == NULL || !plan_mail(features, sender->query,
-                                     (struct period){.from_ms = features->since_ms}, &plan)) {
-        return 0;
+    return count;
+}
+
+bool triage_features_miss_malware(const struct triage_features *features)
+{
+    bool found = false;
+    for (size_t i = 0; i < features->count && !found; i++) {
+        const struct rpc_triage_feature *file = &features->items[i];
+        found = is_kind(file, FEATURE_FILE) && !file->used &&
+                count_outside(features,
+                              format_text(features->report, "%.*s verdict:malware or verdict:virus",
+                                          SLICE_ARG(file->query))) > 0;
     }
-    return triage_others_compare(features, &plan).unmatched_count;
+    return found;
 }
 
 uint64_t triage_features_count_same_subject(const struct triage_features *features)
@@ -1040,8 +1043,7 @@ bool triage_features_relate(const struct triage_features *features,
                  triage_features_is_reported(features, message);
     for (size_t i = 0; i < features->count && !found; i++) {
         const struct rpc_triage_feature *feature = &features->items[i];
-        const bool is_strong = !is_content(feature) || is_malware(feature);
-        found = (is_kind(feature, FEATURE_SENDER) || (feature->used && is_strong)) &&
+        found = (is_kind(feature, FEATURE_SENDER) || (feature->used && !is_content(feature))) &&
                 search_terms_match(&features->terms[i], message);
     }
     return found;

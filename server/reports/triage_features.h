@@ -41,8 +41,6 @@ struct triage_features {
 
     struct rpc_triage_feature items[TRIAGE_FEATURES_MAX];
     size_t count;
-    /* As in struct rpc_triage. */
-    struct codec_list malware;
     /* Some had no space. */
     bool is_cut;
     /* Some could not be judged, or the search of the wave lacks some. */
@@ -63,7 +61,7 @@ void triage_features_find(struct triage_features *features);
 
 /* Of the familiar features that the site has known only since `limit_ms`: when one first came, and
  * when one first came that all earlier mail had with the reported subject. 0 for none. `any_ms` also
- * counts older malware, and older links and files that had only that subject. */
+ * counts older links and files that had only that subject. */
 struct triage_onset {
     uint64_t any_ms;
     uint64_t copy_ms;
@@ -102,6 +100,10 @@ bool triage_features_are_unlogged(const struct triage_features *features);
  * then tells them from honest mail: count the sender's messages outside the wave. */
 uint64_t triage_features_count_doubtful(const struct triage_features *features);
 
+/* Whether infected mail outside the wave has one of its files. That file is not simply used: it may be
+ * the logo beside the malware, or its verdict may have been withdrawn. */
+bool triage_features_miss_malware(const struct triage_features *features);
+
 /* Copies may differ in sender, link and file: count the messages outside the wave that have its
  * subject, if that is new. */
 uint64_t triage_features_count_same_subject(const struct triage_features *features);
@@ -110,7 +112,7 @@ uint64_t triage_features_count_same_subject(const struct triage_features *featur
 bool triage_features_have_bait(const struct triage_features *features,
                                const struct message_record *message);
 
-/* Whether it shares more than links and files: the sender, the subject, or an address or malware that is used. */
+/* Whether it shares more than links and files: the sender, the subject, or an address that is used. */
 bool triage_features_relate(const struct triage_features *features,
                             const struct message_record *message);
 

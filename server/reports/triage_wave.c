@@ -176,7 +176,7 @@ static bool on_member(void *context, const struct message_record *member)
         out->last_ms = member->start_ms;
     }
     const bool is_related = triage_features_relate(&triage->features, member);
-    malware_names_add(&triage->features.malware, triage->report, member);
+    malware_names_add(&out->malware, triage->report, member);
     triage->content_only_count += !is_related;
     if (out->members.count < TRIAGE_MEMBERS_MAX) {
         view_member(triage, member, &triage->members[out->members.count++]);
@@ -313,6 +313,7 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     guess_if(triage, identity->index + 1 < out->mails.count, "holds_another", 0);
     guess_if(triage, triage_features_use(features, "sender_subject"), "same_subject", 0);
     guess_if(triage, doubtful > 0, "same_sender", doubtful);
+    guess_if(triage, triage_features_miss_malware(features), "malware_outside", 0);
     guess_if(triage, outside > 0, "subject_outside", outside);
     guess_if(triage, triage_features_are_unlogged(features), "unlogged", 0);
     guess_if(triage, aside > 0, "set_aside", aside);
@@ -409,7 +410,6 @@ void triage_mail(struct report *report, const struct rpc_triage_query *asked,
     triage->features.mail = (const struct rpc_reported_mail *)asked->mails.items + identity.index;
     triage->features.record = &identity.record;
     examine(triage, asked, &identity);
-    out->malware = triage->features.malware;
     out->limited = out->limited || !identity.is_complete || triage->features.is_limited;
     out->complete = !out->limited && out->unnamed == 0;
     if (out->found && !out->limited && !failed(report->status)) {

@@ -507,7 +507,7 @@ class Test:
         check("1 held copy was deleted" in report and "not deleted" not in report, report)
 
     def familiar_malware(self) -> None:
-        """A partner sent the file ten days ago, and again today. It tells once it is convicted."""
+        """A partner sent the file ten days ago, and again today. Then it is convicted."""
         digest, partner = "d" * 64, "pal@partner8860.example"
         end = scan_lines(digest) + DELIVERED
         self.feed("MX2", lines(8860, "old", DELIVERED, partner, "https://8860.example/"), START_S - 20 * 86400)
@@ -517,8 +517,11 @@ class Test:
         source = "Message-ID: <8862@mail.example>\nFrom: a@8862.example\nSubject: Fax\n"
         contains(self.report_of(source), "1 person received")
         self.feed("MX2", verdict_line(digest, START_S + 3600), START_S + 3600)
-        contains(self.report_of(source), "2 people received", digest, "may have begun earlier")
-        contains(self.node.muster("triage", "-", secret=source), "Threats found: W32.Late")
+        search = {"key": "query", "value": f"sha256:{digest} verdict:malware result:delivered"}
+        wait_for("the verdict reaches the mail", lambda: self.node.call("report.count", search)["count"] == 3)
+        contains(self.report_of(source), "1 person received", "W32.Late", "infected mail outside the wave")
+        report = self.report_of(source, "--use", digest)
+        check("2 people received" in report and "infected mail outside" not in report, report)
         (row,) = self.node.call("report.indicators", {"text": digest})["rows"]
         check_equal("the verdict is no sighting", (row["messages"], row["last_seen_ms"]), (3, START_S * 1000))
 
@@ -527,10 +530,15 @@ class Test:
         bait, other = "https://bait8850.example/a", "boss@other8850.example"
         end = f"MID {{mid}} Message-ID '<{{mid}}@mail.example>'\n{DELIVERED}"
         self.feed("MX2", lines(8850, "old", end, "a@8850.example", bait, "Mailbox"), START_S - 10 * 86400)
-        self.feed("MX2", lines(8851, "ned", end, "a@8851.example", bait, "Mailbox")
-                  + lines(8852, "oda", end, other, bait, "Bank details"))
+        self.feed("MX2", lines(8851, "ned", end, "a@8851.example", bait, "Mailbox"))
+        reply = lines(8853, "boss", end, "ned@corp.example", bait, "Re: Mailbox").replace("boss@corp.example", other)
+        self.feed("MX2", reply.replace("MID 8853 Subject", "MID 8853 matched all recipients for per-recipient policy "
+                                       "DEFAULT in the outbound table\nMID 8853 Subject"), START_S + 600)
+        self.feed("MX2", lines(8852, "oda", end, other, bait, "Bank details"), START_S + 1200)
         source = f"Message-ID: <8851@mail.example>\nFrom: a@8851.example\nReply-To: {other}\nSubject: Mailbox\n"
-        contains(self.report_of(source), "2 people received", "may have begun earlier", "no new link is known")
+        contains(self.report_of(source), "1 person received", "may have begun earlier", "is known to be new",
+                 "Reply-To may belong")
+        contains(self.report_of(source, "--use", "sender"), "2 people received", "1 person replied")
 
     def no_subject(self) -> None:
         """Warnings that quote the bait outnumber its copies."""

@@ -35,8 +35,8 @@ const assets = {
   'main.js': await bundled('src/main.tsx', {
     format: 'esm',
     legalComments: 'none',
-    /* Frequent properties of our own components, which no browser or library reads. */
-    mangleProps: /^(on(Press|Value|Ok|Done|Forget)|hasWeb|readOn|showKeys|goBack|isUsed|isCurrent|setChoices)$/,
+    /* Frequent properties of our own components, which no browser or library reads. So <dialog> gets `onclose`. */
+    mangleProps: /^(on(Press|Value|Ok|Done|Close|Forget)|hasWeb|readOn|showKeys|goBack|isUsed|isCurrent|setChoices)$/,
     jsxFactory: 'h',
     jsxFragment: 'Fragment',
     inject: [join(here, 'src/show/jsx.ts')],

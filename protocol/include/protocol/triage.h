@@ -59,7 +59,7 @@ extern const struct codec rpc_reported_mail_codec;
 
 #define TRIAGE_FEATURES_MAX 64
 #define TRIAGE_MEMBERS_MAX 100
-#define TRIAGE_GUESSES_MAX 16
+#define TRIAGE_GUESSES_MAX 32
 /* Three are shown, and a fourth tells that there are others. */
 #define TRIAGE_MALWARE_MAX 4
 /* As many as case.contain takes. */
@@ -88,9 +88,9 @@ struct rpc_triage_feature {
     struct slice label;
     /* The text of a search for it. It also names the feature. */
     struct slice query;
-    /* "new" and "malware" tell. "familiar", "own", "shared", "footer", "weak" and "unknown" do not. */
+    /* "new" tells. "familiar", "own", "shared", "footer", "weak" and "unknown" do not. */
     struct slice why;
-    /* It makes the wave: because it tells, or because it was `switched`. */
+    /* It makes the wave: because it is new, or because it was `switched`. */
     bool used;
     bool switched;
     /* In the wave's period, and before it. */

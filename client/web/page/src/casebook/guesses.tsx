@@ -12,6 +12,7 @@ const gaps = [
   'began_earlier',
   'same_sender',
   'subject_outside',
+  'malware_outside',
   'unlogged',
   'no_links',
   'no_web',

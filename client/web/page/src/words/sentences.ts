@@ -1306,7 +1306,6 @@ export const sentences = {
   feature_sender_subject: ['sender and subject', '送信者と件名'],
   feature_subject: ['subject', '件名'],
   feature_ip: ['IP address', 'IP アドレス'],
-  rarity_malware: ['malware', 'マルウェア'],
   rarity_new: ['new here', '初めて確認'],
   rarity_own: ['your own domain, which anybody can forge', '自組織のドメイン (誰でも詐称可能)'],
   rarity_weak: ['too weak a sign by itself', '単独では判断材料にならない'],
@@ -1349,12 +1348,16 @@ export const sentences = {
     '既知の送信者の件名だけを根拠にまとめています。',
   ],
   guess_same_sender: [
-    '{n} other {n:message|messages} of its sender or domain may belong to the wave. Tick the sender, or its subject, to include {n:it|them}.',
-    '同じ送信者またはドメインのほかの {n} 通も同じ攻撃のメールである可能性があります。対象にするには送信者か、その件名を選択してください。',
+    '{n} other {n:message|messages} of its sender, domain or Reply-To may belong to the wave. Tick the sender, or its subject, to include {n:it|them}.',
+    '同じ送信者、ドメイン、Reply-To のほかの {n} 通も同じ攻撃のメールである可能性があります。対象にするには送信者か、その件名を選択してください。',
   ],
   guess_subject_outside: [
     '{n} other {n:message|messages} with this subject may belong to the wave. Tick the subject to include {n:it|them}.',
     '同じ件名のほかの {n} 通も同じ攻撃のメールである可能性があります。対象にするには件名を選択してください。',
+  ],
+  guess_malware_outside: [
+    'Other mail with the same file has malware. Tick the file to include it.',
+    '同じファイルを含む別のメールでマルウェアを検出しました。対象にするにはファイルを選択してください。',
   ],
   guess_set_aside: [
     'New links or files that seem harmless are not used: {n}.',
@@ -1373,8 +1376,8 @@ export const sentences = {
     'もっと前から始まっていて、メールやクリックが漏れている可能性があります。',
   ],
   guess_no_links: [
-    'No new link is known that a proxy can tell apart, so clicks may be missing.',
-    'プロキシで識別できる新規のリンクがないため、クリックが漏れている可能性があります。',
+    'No link of the mail is known to be new, so clicks may be missing.',
+    '新規のリンクがないため、クリックが漏れている可能性があります。',
   ],
   guess_no_web: [
     'No web request of this period is stored, so clicks are unknown.',
