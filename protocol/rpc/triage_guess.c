@@ -21,7 +21,7 @@ static const struct triage_guess_words rows[] = {
      "--use sender or sender_subject takes that in"},
     {"subject_outside", "other mail with this subject may belong to the wave",
      "--use subject takes that in"},
-    {"malware_outside", "infected mail outside the wave has a file of this mail",
+    {"malware_outside", "mail outside the wave shares a file that may be malware",
      "--use with that file's SHA-256 takes it in"},
     {"unlogged",
      "the log lacks this mail's link or file, so copies from other senders may be missing",

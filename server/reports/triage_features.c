@@ -8,6 +8,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "malware.h"
 #include "protocol/sender_tag.h"
 #include "search_count.h"
 #include "triage_identify.h"
@@ -999,13 +1000,14 @@ uint64_t triage_features_count_doubtful(const struct triage_features *features)
 
 bool triage_features_miss_malware(const struct triage_features *features)
 {
+    const char *infected =
+        malware_finding_of(features->record) != NULL ? "" : " verdict:malware or verdict:virus";
     bool found = false;
     for (size_t i = 0; i < features->count && !found; i++) {
         const struct rpc_triage_feature *file = &features->items[i];
         found = is_kind(file, FEATURE_FILE) && !file->used &&
-                count_outside(features,
-                              format_text(features->report, "%.*s verdict:malware or verdict:virus",
-                                          SLICE_ARG(file->query))) > 0;
+                count_outside(features, format_text(features->report, "%.*s%s",
+                                                    SLICE_ARG(file->query), infected)) > 0;
     }
     return found;
 }

@@ -100,8 +100,8 @@ bool triage_features_are_unlogged(const struct triage_features *features);
  * then tells them from honest mail: count the sender's messages outside the wave. */
 uint64_t triage_features_count_doubtful(const struct triage_features *features);
 
-/* Whether infected mail outside the wave has one of its files. That file is not simply used: it may be
- * the logo beside the malware, or its verdict may have been withdrawn. */
+/* Whether mail outside the wave shares a file with the reported one, and either is infected. That file is
+ * not simply used: it may be the logo beside the malware, or its verdict may have been withdrawn. */
 bool triage_features_miss_malware(const struct triage_features *features);
 
 /* Copies may differ in sender, link and file: count the messages outside the wave that have its

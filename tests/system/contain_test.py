@@ -516,14 +516,17 @@ class Test:
                   + lines(8863, "oda", end, partner, "https://8860.example/", "Parcel"))
         source = "Message-ID: <8862@mail.example>\nFrom: a@8862.example\nSubject: Fax\n"
         contains(self.report_of(source), "1 person received")
+        self.feed("MX2", lines(8864, "pia", "MID {mid} antivirus positive 'Troj/Z'\n" + end, "a@8864.example",
+                               "https://8864.example/", "Note"))
+        contains(self.report_of(source.replace("8862", "8864")), "1 person received", "may be malware")
         self.feed("MX2", verdict_line(digest, START_S + 3600), START_S + 3600)
         search = {"key": "query", "value": f"sha256:{digest} verdict:malware result:delivered"}
-        wait_for("the verdict reaches the mail", lambda: self.node.call("report.count", search)["count"] == 3)
-        contains(self.report_of(source), "1 person received", "W32.Late", "infected mail outside the wave")
+        wait_for("the verdict reaches the mail", lambda: self.node.call("report.count", search)["count"] == 4)
+        contains(self.report_of(source), "1 person received", "W32.Late", "may be malware")
         report = self.report_of(source, "--use", digest)
-        check("2 people received" in report and "infected mail outside" not in report, report)
+        check("3 people received" in report and "may be malware" not in report, report)
         (row,) = self.node.call("report.indicators", {"text": digest})["rows"]
-        check_equal("the verdict is no sighting", (row["messages"], row["last_seen_ms"]), (3, START_S * 1000))
+        check_equal("the verdict is no sighting", (row["messages"], row["last_seen_ms"]), (4, START_S * 1000))
 
     def older_bait(self) -> None:
         """One copy came ten days ago, so the bait is familiar. The crook also writes from his Reply-To."""

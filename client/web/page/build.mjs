@@ -36,7 +36,8 @@ const assets = {
     format: 'esm',
     legalComments: 'none',
     /* Frequent properties of our own components, which no browser or library reads. So <dialog> gets `onclose`. */
-    mangleProps: /^(on(Press|Value|Ok|Done|Close|Forget)|hasWeb|readOn|showKeys|goBack|isUsed|isCurrent|setChoices)$/,
+    mangleProps:
+      /^(on(Press|Value|Ok|Done|Close|Forget)|is(Used|Current|Done|Sure|Final|Unseen|Tagged|OnlyHeader)|hasWeb|readOn|showKeys|goBack|setChoices|unreadCount|maySend|patienceMs|areNone|askedAt)$/,
     jsxFactory: 'h',
     jsxFragment: 'Fragment',
     inject: [join(here, 'src/show/jsx.ts')],

@@ -19,15 +19,17 @@ const gaps = [
   'cut',
 ];
 
-export function Guesses({ of: { guesses = [] } }: { of: { guesses?: Guess[] } }) {
+/* A sentence's second line is the remedy, which is of no use once the triage is done. */
+export function Guesses({ of: { guesses = [] }, isDone }: { of: { guesses?: Guess[] }; isDone?: boolean }) {
   return (
     <>
       {guesses.map(({ code, count = 0 }) => {
         const sentence = sentenceFor('guess', code) as 'guess_several' | undefined;
+        const text = sentence ? t(sentence, { n: count }) : word('guess', code);
         return (
           <p>
             <span class="tag warn">{t(gaps.includes(code) ? 'triage_gap' : 'triage_guess')}</span>{' '}
-            {sentence ? t(sentence, { n: count }) : word('guess', code)}
+            {isDone ? text.split('\n')[0] : text}
           </p>
         );
       })}

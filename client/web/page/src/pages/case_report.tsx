@@ -195,7 +195,7 @@ export function CaseReport({
           <p>{wave.at ? arrival(wave) : t('case_report_no_wave')}</p>
           {wave.at && <WaveFacts of={wave} />}
           {wave.at && <p class="dim">{t('wave_as_of')}</p>}
-          <Guesses of={wave} />
+          <Guesses of={wave} isDone />
         </div>
       </Section>
       {wave.lists?.map(one => (

@@ -1328,16 +1328,16 @@ export const sentences = {
     'このメールに引用または添付された別のメールは調べていません。',
   ],
   guess_quoted: [
-    'The quoted mail was examined. For the one around it, paste its headers.',
-    '引用されたメールを調べました。外側のメールを調べるには、そのヘッダーを貼り付けてください。',
+    'The quoted mail was examined.\nFor the one around it, paste its headers.',
+    '引用されたメールを調べました。\n外側のメールを調べるには、そのヘッダーを貼り付けてください。',
   ],
   guess_unlogged: [
-    'The log lacks this mail’s link or file, so copies from other senders may be missing. Ignore the link if it is your own banner’s.',
-    'このメールのリンクやファイルがログにないため、ほかの送信者からのメールが漏れている可能性があります。自社のバナーのリンクは除外してください。',
+    'The log lacks this mail’s link or file, so copies from other senders may be missing.\nIgnore the link if it is your own banner’s.',
+    'このメールのリンクやファイルがログにないため、ほかの送信者からのメールが漏れている可能性があります。\n自社のバナーのリンクは除外してください。',
   ],
   guess_own_sender: [
-    'The sender is one of yours. If this is a report or a victim’s answer, the mail in it was not examined: drop that mail’s .eml file, or paste its headers.',
-    '送信者は組織内のアドレスです。これが報告メールや被害者の返信の場合、元のメールは調べていません。元のメールの .eml ファイルをドロップするか、ヘッダーを貼り付けてください。',
+    'The sender is one of yours. If this is a report or a victim’s answer, the mail in it was not examined.\nDrop that mail’s .eml file, or paste its headers.',
+    '送信者は組織内のアドレスです。これが報告メールや被害者の返信の場合、元のメールは調べていません。\n元のメールの .eml ファイルをドロップするか、ヘッダーを貼り付けてください。',
   ],
   guess_short_history: [
     'The logs begin only {n} {n:day|days} earlier, so common things may seem new.',
@@ -1348,16 +1348,16 @@ export const sentences = {
     '既知の送信者の件名だけを根拠にまとめています。',
   ],
   guess_same_sender: [
-    '{n} other {n:message|messages} of its sender, domain or Reply-To may belong to the wave. Tick the sender, or its subject, to include {n:it|them}.',
-    '同じ送信者、ドメイン、Reply-To のほかの {n} 通も同じ攻撃のメールである可能性があります。対象にするには送信者か、その件名を選択してください。',
+    '{n} other {n:message|messages} of its sender, domain or Reply-To may belong to the wave.\nTick the sender, or its subject, to include {n:it|them}.',
+    '同じ送信者、ドメイン、Reply-To のほかの {n} 通も同じ攻撃のメールである可能性があります。\n対象にするには送信者か、その件名を選択してください。',
   ],
   guess_subject_outside: [
-    '{n} other {n:message|messages} with this subject may belong to the wave. Tick the subject to include {n:it|them}.',
-    '同じ件名のほかの {n} 通も同じ攻撃のメールである可能性があります。対象にするには件名を選択してください。',
+    '{n} other {n:message|messages} with this subject may belong to the wave.\nTick the subject to include {n:it|them}.',
+    '同じ件名のほかの {n} 通も同じ攻撃のメールである可能性があります。\n対象にするには件名を選択してください。',
   ],
   guess_malware_outside: [
-    'Other mail with the same file has malware. Tick the file to include it.',
-    '同じファイルを含む別のメールでマルウェアを検出しました。対象にするにはファイルを選択してください。',
+    'Other mail has the same file, which may be malware.\nTick the file to include it.',
+    '別のメールにも同じファイルがあり、マルウェアの可能性があります。\n対象にするにはファイルを選択してください。',
   ],
   guess_set_aside: [
     'New links or files that seem harmless are not used: {n}.',
