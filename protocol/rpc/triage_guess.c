@@ -33,7 +33,7 @@ static const struct triage_guess_words rows[] = {
      NULL},
     {"began_earlier", "the wave may have begun earlier, so mail and clicks may be missing",
      "try an earlier --since"},
-    {"no_links", "no link of the mail is known to be new, so clicks may be missing", NULL},
+    {"no_links", "the bait may be a familiar or unlogged link, so clicks may be missing", NULL},
     {"no_web", "no web request of the period is stored, so clicks are unknown", NULL},
     {"wrapped", "who requested only a link's wrapper may have been warned off", NULL},
     {"reply_to", "messages without a logged Reply-To are assumed to have this mail's", NULL},

@@ -644,8 +644,8 @@ static void find_onset(const struct triage_features *features,
         return;
     }
     const struct triage_others earlier = triage_others_compare(features, &plan);
-    if (is_recent || !earlier.has_other_subject) {
-        lower(&onset->any_ms, earlier.first_ms);
+    if ((is_recent || !earlier.has_other_subject) && earlier.first_ms > onset->any_ms) {
+        onset->any_ms = earlier.first_ms;
     }
     if (is_recent && !earlier.has_other_subject) {
         lower(&onset->copy_ms, earlier.first_ms);
@@ -1000,8 +1000,9 @@ uint64_t triage_features_count_doubtful(const struct triage_features *features)
 
 bool triage_features_miss_malware(const struct triage_features *features)
 {
-    const char *infected =
-        malware_finding_of(features->record) != NULL ? "" : " verdict:malware or verdict:virus";
+    const bool is_suspect = malware_finding_of(features->record) != NULL &&
+                            !triage_features_use(features, kinds[FEATURE_FILE].name);
+    const char *infected = is_suspect ? "" : " verdict:malware or verdict:virus";
     bool found = false;
     for (size_t i = 0; i < features->count && !found; i++) {
         const struct rpc_triage_feature *file = &features->items[i];

@@ -59,11 +59,11 @@ struct triage_features {
 /* List, judge and count them. A failure becomes the report's. */
 void triage_features_find(struct triage_features *features);
 
-/* Of the familiar features that the site has known only since `limit_ms`: when one first came, and
- * when one first came that all earlier mail had with the reported subject. 0 for none. `any_ms` also
- * counts older links and files that had only that subject. */
+/* When familiar features first came; 0 for none. */
 struct triage_onset {
+    /* The latest of those known only since `limit_ms`, and of links and files seen only with the reported subject. */
     uint64_t any_ms;
+    /* The earliest of those known only since `limit_ms`, and only with that subject. */
     uint64_t copy_ms;
 };
 struct triage_onset triage_features_onset(const struct triage_features *features,
@@ -100,8 +100,8 @@ bool triage_features_are_unlogged(const struct triage_features *features);
  * then tells them from honest mail: count the sender's messages outside the wave. */
 uint64_t triage_features_count_doubtful(const struct triage_features *features);
 
-/* Whether mail outside the wave shares a file with the reported one, and either is infected. That file is
- * not simply used: it may be the logo beside the malware, or its verdict may have been withdrawn. */
+/* Whether mail outside the wave shares a file and is infected, or the reported mail is and has no telling file.
+ * The file is not simply used: it may be the logo beside the malware, or its verdict may have been withdrawn. */
 bool triage_features_miss_malware(const struct triage_features *features);
 
 /* Copies may differ in sender, link and file: count the messages outside the wave that have its

@@ -539,7 +539,7 @@ class Test:
                                        "DEFAULT in the outbound table\nMID 8853 Subject"), START_S + 600)
         self.feed("MX2", lines(8852, "oda", end, other, bait, "Bank details"), START_S + 1200)
         source = f"Message-ID: <8851@mail.example>\nFrom: a@8851.example\nReply-To: {other}\nSubject: Mailbox\n"
-        contains(self.report_of(source), "1 person received", "may have begun earlier", "is known to be new",
+        contains(self.report_of(source), "1 person received", "may have begun earlier", "or unlogged link",
                  "Reply-To may belong")
         contains(self.report_of(source, "--use", "sender"), "2 people received", "1 person replied")
 

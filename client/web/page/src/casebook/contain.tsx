@@ -11,7 +11,15 @@ import { failure, type Notice, tell } from '../show/notice';
 import { address } from '../show/route';
 import { CallError, call, randomId } from '../wire/call';
 import { exists } from '../wire/session';
-import { code, type Guess, HeldCopy, type Observable, type TriageMember, type WaveBlock, type WavePlan } from '../wire/types';
+import {
+  code,
+  type Guess,
+  type HeldCopy,
+  type Observable,
+  type TriageMember,
+  type WaveBlock,
+  type WavePlan,
+} from '../wire/types';
 import { outcomeText } from '../words/trouble';
 import { number, t, word } from '../words/words';
 import { carryOut, type Item, persist } from './contain_items';

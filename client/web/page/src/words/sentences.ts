@@ -1376,8 +1376,8 @@ export const sentences = {
     'もっと前から始まっていて、メールやクリックが漏れている可能性があります。',
   ],
   guess_no_links: [
-    'No link of the mail is known to be new, so clicks may be missing.',
-    '新規のリンクがないため、クリックが漏れている可能性があります。',
+    'The bait may be a familiar or unlogged link, so clicks may be missing.',
+    '既知のリンクやログにないリンクへのクリックが漏れている可能性があります。',
   ],
   guess_no_web: [
     'No web request of this period is stored, so clicks are unknown.',
