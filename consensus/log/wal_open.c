@@ -32,6 +32,7 @@ static void *thread_main(void *context)
         }
         (void)wal_run_queue(wal);
         (void)uv_async_send(wal->async);
+        wal_fill_if_idle(wal);
     }
 }
 

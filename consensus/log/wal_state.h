@@ -119,7 +119,8 @@ struct wal {
     size_t staged;            /* Offset after the last record in the batch. */
     size_t written;           /* Offset after the last record written. */
     size_t synced;            /* Offset up to which all is on the disk. */
-    size_t closed_at;         /* Offset after a CLOSE that was found, or 0. */
+    size_t last_batch_size;
+    size_t closed_at; /* Offset after a CLOSE that was found, or 0. */
     raft_term written_term;
     raft_id written_vote;
     raft_index written_next;
@@ -163,6 +164,9 @@ void wal_files_free(struct wal_file *file);
 
 /* Write, sync and finish everything that is queued. Returns false if there was nothing. */
 bool wal_run_queue(struct wal *wal);
+
+/* For the writer, once it has answered: write the zeros for which the next batches would wait. */
+void wal_fill_if_idle(struct wal *wal);
 
 /* Put a record into the batch; the payload must stay until it is written. */
 MUST_USE struct status wal_stage(struct wal *wal, struct wal_record *record);

@@ -22,24 +22,26 @@
 #define FILL_PIECE_MIN ((size_t)4 << 10U)
 #define FILL_PIECE_MAX ((size_t)64 << 10U)
 
+/* Between batches: the bytes that are filled at once, and the least batch after which that is worth a sync. */
+#define IDLE_FILL_SIZE ((size_t)128 << 10U)
+#define IDLE_BATCH_SIZE_MIN ((size_t)16 << 10U)
+
 /* The first write to allocated space also changes the file's extents, which doubles the time of its
  * sync. So write zeros beyond the batch: one sync then does that for many. The pieces are as large
  * as the batch, because Linux may cache a piece as one unit, which each later write dirties whole. */
-static struct status fill_ahead(struct wal *wal)
+static struct status fill_to(struct wal *wal, size_t end)
 {
     /* Not const, which would put it into the program's file. */
     static uint8_t zeros[FILL_PIECE_MAX];
-    if (wal->staged <= wal->current->filled) {
-        return OK;
-    }
-    const size_t end = MIN(wal->staged + wal->segment_size / FILL_STEPS, wal->segment_size);
     size_t piece = FILL_PIECE_MIN;
-    while (piece < FILL_PIECE_MAX && piece < wal->staged - wal->written) {
+    while (piece < FILL_PIECE_MAX && piece < wal->last_batch_size) {
         piece *= 2;
     }
     struct status status = OK;
+    size_t at = MAX(wal->staged, wal->current->filled);
+    end = MIN(end, wal->segment_size);
     wal->current->filled = end;
-    for (size_t at = wal->staged; at < end && !failed(status); at += piece - at % piece) {
+    for (; at < end && !failed(status); at += piece - at % piece) {
         struct iovec part = {.iov_base = zeros, .iov_len = MIN(piece - at % piece, end - at)};
         status = wal->disk->write(wal->disk->context, wal->file, &part, 1, at);
     }
@@ -54,8 +56,9 @@ struct status wal_flush(struct wal *wal)
     }
     struct status status = wal->disk->write(wal->disk->context, wal->file, batch->parts,
                                             batch->part_count, wal->written);
-    if (!failed(status)) {
-        status = fill_ahead(wal);
+    wal->last_batch_size = wal->staged - wal->written;
+    if (!failed(status) && wal->staged > wal->current->filled) {
+        status = fill_to(wal, wal->staged + wal->segment_size / FILL_STEPS);
     }
     if (failed(status)) {
         return wrap(status, "write %016llx.wal", (unsigned long long)wal->header.sequence);
@@ -311,6 +314,29 @@ static void finish_all(struct wal *wal, struct wal_request *list, struct status 
         (void)filled;
     }
     (void)pthread_mutex_unlock(&wal->mutex);
+}
+
+void wal_fill_if_idle(struct wal *wal)
+{
+    const size_t size = wal->last_batch_size;
+    if (size < IDLE_BATCH_SIZE_MIN || size > IDLE_FILL_SIZE) {
+        return;
+    }
+    (void)pthread_mutex_lock(&wal->mutex);
+    const bool is_idle = wal->queue == NULL && !wal->closing && !failed(wal->failure);
+    (void)pthread_mutex_unlock(&wal->mutex);
+    if (!is_idle || wal->current->filled >= MIN(wal->staged + 2 * size, wal->segment_size)) {
+        return;
+    }
+    const size_t end = wal->current->filled + IDLE_FILL_SIZE;
+    struct status status = fill_to(wal, end - end % FILL_PIECE_MAX);
+    if (!failed(status)) {
+        status = wal->disk->sync(wal->disk->context, wal->file);
+    }
+    if (failed(status)) {
+        set_failure(wal,
+                    wrap(status, "fill %016llx.wal", (unsigned long long)wal->header.sequence));
+    }
 }
 
 bool wal_run_queue(struct wal *wal)

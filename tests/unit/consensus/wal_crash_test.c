@@ -15,6 +15,7 @@
 
 #include "sim_disk.h"
 #include "wal_harness.h"
+#include "wal_state.h"
 
 #define INDEX_MAX 4096
 #define PENDING_MAX 64
@@ -545,6 +546,46 @@ static void test_file_is_filled_once(void **state)
     sim_disk_release(&filled.sim);
 }
 
+/* Append large batches until the disk fails, with zeros between them. Returns the last index confirmed. */
+static uint64_t append_with_pauses(struct wal *wal, const struct sim_disk *sim,
+                                   unsigned *fill_count)
+{
+    uint64_t last = 0;
+    while (!failed(harness_append_now(wal, last + 1, 1, 1, 40000))) {
+        const unsigned syncs = sim->syncs;
+        last++;
+        wal_fill_if_idle(wal);
+        *fill_count += sim->syncs - syncs;
+    }
+    return last;
+}
+
+/* The power fails in each call in turn. */
+static void test_crash_in_idle_fill(void **state)
+{
+    (void)state;
+    static struct sim_disk sim;
+    const struct wal_options options = {.disk = &sim.disk, .segment_size = 512U << 10U, .salt = 7};
+    unsigned fill_count = 0;
+    for (long calls = 0; calls < 80; calls++) {
+        struct wal *wal = NULL;
+        sim_disk_init(&sim, (uint64_t)calls + 1);
+        CHECK_OK(wal_open(&options, &wal));
+        CHECK_OK(wal_set_term(wal, 1));
+        sim.operations_left = calls;
+        const uint64_t confirmed = append_with_pauses(wal, &sim, &fill_count);
+        harness_close(wal);
+        sim_disk_crash(&sim);
+        CHECK_OK(wal_open(&options, &wal));
+        const uint64_t last = wal->written_next - 1;
+        CHECK(last == confirmed || last == confirmed + 1);
+        harness_expect(wal, 1, 0, 1, last);
+        harness_close(wal);
+        sim_disk_release(&sim);
+    }
+    CHECK(fill_count > 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -552,6 +593,7 @@ int main(void)
         cmocka_unit_test(test_checker_fails_without_sync),
         cmocka_unit_test(test_failed_sync),
         cmocka_unit_test(test_file_is_filled_once),
+        cmocka_unit_test(test_crash_in_idle_fill),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
