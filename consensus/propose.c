@@ -17,8 +17,9 @@
 #include "base/fault.h"
 #include "node.h"
 
-/* Bytes of an entry that takes clearly longer to apply than a heartbeat takes to send and answer. */
-#define ANNOUNCED_SIZE_MIN ((size_t)16 << 10U)
+/* Bytes of an entry that takes clearly longer to apply than a heartbeat takes to send and answer.
+ * So few can stand for hundreds of records, if they are compressed. */
+#define ANNOUNCED_SIZE_MIN ((size_t)4 << 10U)
 
 struct entry {
     struct raft_apply request;
