@@ -1000,9 +1000,8 @@ uint64_t triage_features_count_doubtful(const struct triage_features *features)
 
 bool triage_features_miss_malware(const struct triage_features *features)
 {
-    const bool is_suspect = malware_finding_of(features->record) != NULL &&
-                            !triage_features_use(features, kinds[FEATURE_FILE].name);
-    const char *infected = is_suspect ? "" : " verdict:malware or verdict:virus";
+    const char *infected =
+        malware_finding_of(features->record) != NULL ? "" : " verdict:malware or verdict:virus";
     bool found = false;
     for (size_t i = 0; i < features->count && !found; i++) {
         const struct rpc_triage_feature *file = &features->items[i];

@@ -100,7 +100,7 @@ bool triage_features_are_unlogged(const struct triage_features *features);
  * then tells them from honest mail: count the sender's messages outside the wave. */
 uint64_t triage_features_count_doubtful(const struct triage_features *features);
 
-/* Whether mail outside the wave shares a file and is infected, or the reported mail is and has no telling file.
+/* Whether mail outside the wave shares an unused file with the reported one, and either is infected.
  * The file is not simply used: it may be the logo beside the malware, or its verdict may have been withdrawn. */
 bool triage_features_miss_malware(const struct triage_features *features);
 

@@ -516,7 +516,8 @@ class Test:
                   + lines(8863, "oda", end, partner, "https://8860.example/", "Parcel"))
         source = "Message-ID: <8862@mail.example>\nFrom: a@8862.example\nSubject: Fax\n"
         contains(self.report_of(source), "1 person received")
-        self.feed("MX2", lines(8864, "pia", "MID {mid} antivirus positive 'Troj/Z'\n" + end, "a@8864.example",
+        logo = scan_lines("e" * 64).replace("a.doc", "new.png")
+        self.feed("MX2", lines(8864, "pia", "MID {mid} antivirus positive 'Troj/Z'\n" + logo + end, "a@8864.example",
                                "https://8864.example/", "Note"))
         contains(self.report_of(source.replace("8862", "8864")), "1 person received", "may be malware")
         self.feed("MX2", verdict_line(digest, START_S + 3600), START_S + 3600)
