@@ -21,25 +21,21 @@ struct arena_chunk {
     alignas(max_align_t) char bytes[];
 };
 
-static struct arena_chunk *chunk_with_room(struct arena *arena, size_t size)
+static NEVER_INLINE bool add_chunk(struct arena *arena, size_t size)
 {
-    if (arena->newest != NULL && size <= arena->newest->size - arena->used) {
-        return arena->newest;
-    }
     size_t chunk_size = size > CHUNK_SIZE_MIN ? size : CHUNK_SIZE_MIN;
     struct arena_chunk *chunk = alloc_bytes(sizeof *chunk + chunk_size);
     if (chunk == NULL) {
-        return NULL;
+        return false;
     }
     chunk->older = arena->newest;
     chunk->size = chunk_size;
     arena->newest = chunk;
     arena->used = 0;
-    return chunk;
+    return true;
 }
 
-/* Bytes that are not zeroed: chunks are not, for few of them are used up. */
-static void *take(struct arena *arena, size_t count, size_t size)
+void *arena_reserve(struct arena *arena, size_t count, size_t size)
 {
     size_t bytes;
     if (__builtin_mul_overflow(count, size, &bytes) || bytes > SIZE_MAX / 2) {
@@ -49,18 +45,18 @@ static void *take(struct arena *arena, size_t count, size_t size)
     if (bytes == 0) {
         bytes = alignof(max_align_t);
     }
-    struct arena_chunk *chunk = chunk_with_room(arena, bytes);
-    if (chunk == NULL) {
+    const bool fits = arena->newest != NULL && bytes <= arena->newest->size - arena->used;
+    if (!fits && !add_chunk(arena, bytes)) {
         return NULL;
     }
-    void *memory = chunk->bytes + arena->used;
+    void *memory = arena->newest->bytes + arena->used;
     arena->used += bytes;
     return memory;
 }
 
 void *arena_alloc(struct arena *arena, size_t count, size_t size)
 {
-    void *memory = take(arena, count, size);
+    void *memory = arena_reserve(arena, count, size);
     if (memory != NULL) {
         memset(memory, 0, count * size);
     }
@@ -69,7 +65,7 @@ void *arena_alloc(struct arena *arena, size_t count, size_t size)
 
 struct slice arena_copy(struct arena *arena, struct slice bytes)
 {
-    char *copy = bytes.size == SIZE_MAX ? NULL : take(arena, bytes.size + 1, 1);
+    char *copy = bytes.size == SIZE_MAX ? NULL : arena_reserve(arena, bytes.size + 1, 1);
     if (copy == NULL) {
         return (struct slice){0};
     }

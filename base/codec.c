@@ -12,13 +12,13 @@
 #include <stdbool.h>
 #include <string.h>
 
-static int append_to_buffer(void *data, const char *bytes, size_t size)
+static inline int append_to_buffer(void *data, const char *bytes, size_t size)
 {
-    if (size == 1) { /* Most are: tags, headers, small numbers. These need no memcpy(). */
-        return buffer_append(data, bytes, 1) ? 0 : -1;
-    }
     return buffer_append(data, bytes, size) ? 0 : -1;
 }
+
+/* A new packer for each value: the compiler then knows its callback, and makes no call. */
+#define PACKER(encoder) (&(msgpack_packer){.data = (encoder)->out, .callback = append_to_buffer})
 
 static bool has_values(const struct codec *codec, const void *value);
 
@@ -107,8 +107,6 @@ struct status codec_bad_field(const struct codec *codec, const struct codec_fiel
 
 #define REPEAT_SIZE_MIN 5 /* A reference takes up to 3 bytes. */
 #define REPEATS_MAX 64
-#define FIXSTR 0xA0U /* The header of a short text, with its size in the low bits. */
-#define FIXSTR_SIZE_MAX 31U
 
 /* CODEC_SHORT: where the values stand that a later one may refer to. */
 struct repeats {
@@ -120,7 +118,6 @@ struct repeats {
 };
 
 struct encoder {
-    msgpack_packer packer;
     struct buffer *out;
     struct repeats *repeats;
     enum codec_dialect dialect;
@@ -147,7 +144,7 @@ static int shorten(struct encoder *encoder, size_t place)
             memcmp(bytes + repeats->places[i], bytes + place, size) == 0) {
             repeats->gain += size;
             encoder->out->size = place;
-            return msgpack_pack_int(&encoder->packer, -(int)distance);
+            return msgpack_pack_int(PACKER(encoder), -(int)distance);
         }
     }
     if (repeats->count < REPEATS_MAX) {
@@ -160,27 +157,21 @@ static int shorten(struct encoder *encoder, size_t place)
 static int pack_number(struct encoder *encoder, uint64_t number)
 {
     size_t place = encoder->out->size;
-    int rv = msgpack_pack_uint64(&encoder->packer, number);
+    int rv = msgpack_pack_uint64(PACKER(encoder), number);
     return rv == 0 && encoder->dialect == CODEC_SHORT ? shorten(encoder, place) : rv;
 }
 
 static int pack_text(struct encoder *encoder, struct slice text)
 {
     size_t place = encoder->out->size;
-    int rv = -1;
-    if (text.size > FIXSTR_SIZE_MAX) {
-        rv = msgpack_pack_str_with_body(&encoder->packer, text.data, text.size);
-    } else if (buffer_append(encoder->out, &(uint8_t){(uint8_t)(FIXSTR | text.size)}, 1) &&
-               buffer_append(encoder->out, text.data, text.size)) {
-        rv = 0; /* Most texts and all names: the packer would make two indirect calls. */
-    }
+    int rv = msgpack_pack_str_with_body(PACKER(encoder), text.data, text.size);
     return rv == 0 && encoder->dialect == CODEC_SHORT ? shorten(encoder, place) : rv;
 }
 
 static int pack_texts(struct encoder *encoder, const struct codec_list *list)
 {
     const struct slice *items = list->items;
-    int rv = msgpack_pack_array(&encoder->packer, list->count);
+    int rv = msgpack_pack_array(PACKER(encoder), list->count);
     for (size_t i = 0; rv == 0 && i < list->count; i++) {
         rv = pack_text(encoder, items[i]);
     }
@@ -191,7 +182,7 @@ static int pack_texts(struct encoder *encoder, const struct codec_list *list)
 static int pack_list(struct encoder *encoder, const struct codec_field *field,
                      const struct codec_list *list)
 {
-    int rv = msgpack_pack_array(&encoder->packer, list->count);
+    int rv = msgpack_pack_array(PACKER(encoder), list->count);
     for (size_t i = 0; rv == 0 && i < list->count; i++) {
         encode_message(encoder, field->of, (const char *)list->items + i * field->of->size);
     }
@@ -201,15 +192,15 @@ static int pack_list(struct encoder *encoder, const struct codec_field *field,
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static int pack_member(struct encoder *encoder, const struct codec_field *field, const void *member)
 {
-    msgpack_packer *packer = &encoder->packer;
     switch (field->kind) {
     case CODEC_U64: return pack_number(encoder, *(const uint64_t *)member);
     case CODEC_BOOL:
-        return *(const bool *)member ? msgpack_pack_true(packer) : msgpack_pack_false(packer);
+        return *(const bool *)member ? msgpack_pack_true(PACKER(encoder))
+                                     : msgpack_pack_false(PACKER(encoder));
     case CODEC_TEXT: return pack_text(encoder, *(const struct slice *)member);
     case CODEC_BYTES: {
         const struct slice *bytes = member;
-        return msgpack_pack_bin_with_body(packer, bytes->data, bytes->size);
+        return msgpack_pack_bin_with_body(PACKER(encoder), bytes->data, bytes->size);
     }
     case CODEC_MESSAGE: encode_message(encoder, field->of, member); return 0;
     case CODEC_LIST: return pack_list(encoder, field, member);
@@ -221,7 +212,7 @@ static int pack_member(struct encoder *encoder, const struct codec_field *field,
 static int pack_key(struct encoder *encoder, const struct codec_field *field)
 {
     if (encoder->dialect != CODEC_NAMES) {
-        return msgpack_pack_uint8(&encoder->packer, field->tag);
+        return msgpack_pack_uint8(PACKER(encoder), field->tag);
     }
     return pack_text(encoder, slice_of(field->name));
 }
@@ -240,13 +231,14 @@ static uint64_t present_fields(const struct codec *codec, const void *value)
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
-static void encode_message(struct encoder *encoder, const struct codec *codec, const void *value)
+__attribute__((flatten)) static void encode_message(struct encoder *encoder,
+                                                    const struct codec *codec, const void *value)
 {
     if (failed(encoder->status)) {
         return;
     }
     uint64_t left = present_fields(codec, value);
-    int rv = msgpack_pack_map(&encoder->packer, (size_t)__builtin_popcountll(left));
+    int rv = msgpack_pack_map(PACKER(encoder), (size_t)__builtin_popcountll(left));
     for (; rv == 0 && left != 0; left &= left - 1) {
         const struct codec_field *field = &codec->fields[__builtin_ctzll(left)];
         const void *member = (const char *)value + field->offset;
@@ -275,7 +267,6 @@ struct status codec_encode(const struct codec *codec, enum codec_dialect dialect
     repeats.size_bits = 0;
     struct encoder encoder = {.out = out, .repeats = &repeats, .dialect = dialect, .status = OK};
     size_t size_before = out->size;
-    msgpack_packer_init(&encoder.packer, out, append_to_buffer);
     encode_message(&encoder, codec, value);
     if (failed(encoder.status)) {
         out->size = size_before;

@@ -10,6 +10,7 @@
 #include "base/codec.h"
 
 #include <assert.h>
+#include <endian.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -60,15 +61,21 @@ static bool read_number(struct decoder *decoder, size_t size, uint64_t *out)
     if (size > (size_t)(decoder->end - decoder->at)) {
         return false;
     }
-    for (size_t i = 0; i < size; i++) {
-        number = number << 8U | decoder->at[i];
+    if (size == sizeof number) { /* Each time is such a number. */
+        memcpy(&number, decoder->at, sizeof number);
+        number = be64toh(number);
+    } else {
+        for (size_t i = 0; i < size; i++) {
+            number = number << 8U | decoder->at[i];
+        }
     }
     decoder->at += size;
     *out = number;
     return true;
 }
 
-static struct value value_of_bytes(struct decoder *decoder, enum value_kind kind, uint64_t size)
+static ALWAYS_INLINE struct value value_of_bytes(struct decoder *decoder, enum value_kind kind,
+                                                 uint64_t size)
 {
     struct value value = {.kind = kind, .bytes = {.data = decoder->at, .size = (size_t)size}};
     if (size > (uint64_t)(decoder->end - decoder->at)) {
@@ -79,7 +86,7 @@ static struct value value_of_bytes(struct decoder *decoder, enum value_kind kind
 }
 
 /* A number whose first byte says how many more bytes it has: 1, 2, 4 or 8. */
-static struct value value_of_number(struct decoder *decoder, uint8_t first)
+static ALWAYS_INLINE struct value value_of_number(struct decoder *decoder, uint8_t first)
 {
     size_t size = (size_t)1 << (first & 3U);
     struct value value = {.kind = VALUE_NUMBER};
@@ -95,8 +102,8 @@ static struct value value_of_number(struct decoder *decoder, uint8_t first)
 }
 
 /* Text, bytes or a container whose length stands in `length_size` bytes. */
-static struct value value_of_length(struct decoder *decoder, enum value_kind kind,
-                                    size_t length_size)
+static ALWAYS_INLINE struct value value_of_length(struct decoder *decoder, enum value_kind kind,
+                                                  size_t length_size)
 {
     struct value value = {.kind = kind};
     if (!read_number(decoder, length_size, &value.number)) {
@@ -109,7 +116,7 @@ static struct value value_of_length(struct decoder *decoder, enum value_kind kin
 }
 
 /* The kinds from 0xC0 to 0xDF, one byte each. */
-static struct value next_typed(struct decoder *decoder, uint8_t first)
+static ALWAYS_INLINE struct value next_typed(struct decoder *decoder, uint8_t first)
 {
     switch (first) {
     case 0xC2:
@@ -140,7 +147,7 @@ static struct value next_typed(struct decoder *decoder, uint8_t first)
 }
 
 /* Pass the next value, or the header of a container; what is in it comes next. */
-static inline struct value next_value(struct decoder *decoder)
+static ALWAYS_INLINE struct value next_value(struct decoder *decoder)
 {
     if (decoder->at == decoder->end) {
         return (struct value){.kind = VALUE_END};
@@ -175,7 +182,7 @@ static struct value earlier_value(const uint8_t *place, uint64_t distance)
 }
 
 /* The same as next_value(), but a reference of CODEC_SHORT is followed. */
-static inline struct value next_member(struct decoder *decoder)
+static ALWAYS_INLINE struct value next_member(struct decoder *decoder)
 {
     const uint8_t *place = decoder->at;
     struct value value = next_value(decoder);
@@ -204,13 +211,13 @@ static bool refuse(struct decoder *decoder, struct status failure)
     return false;
 }
 
-static bool decode_message(struct decoder *decoder, const struct codec *codec,
-                           const struct value *value, void *out);
+static bool decode_message(struct decoder *decoder, const struct codec *codec, struct value value,
+                           void *out);
 
-static bool text_of(const struct value *value, uint64_t size_max, struct slice *out)
+static bool text_of(struct value value, uint64_t size_max, struct slice *out)
 {
-    *out = value->bytes;
-    return value->kind == VALUE_TEXT && out->size <= size_max && slice_is_text(*out);
+    *out = value.bytes;
+    return value.kind == VALUE_TEXT && out->size <= size_max && slice_is_text(*out);
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
@@ -219,26 +226,25 @@ static bool decode_item(struct decoder *decoder, const struct codec *codec,
 {
     struct value item = next_member(decoder);
     if (field->kind == CODEC_TEXTS) {
-        return text_of(&item, CODEC_TEXTS_SIZE_MAX, slot) ||
+        return text_of(item, CODEC_TEXTS_SIZE_MAX, slot) ||
                refuse(decoder, codec_bad_field(codec, field));
     }
-    return decode_message(decoder, field->of, &item, slot) ||
+    return decode_message(decoder, field->of, item, slot) ||
            refuse(decoder, wrap(*decoder->failure, "%s.%s", codec->name, field->name));
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static bool decode_list(struct decoder *decoder, const struct codec *codec,
-                        const struct codec_field *field, const struct value *value,
-                        struct codec_list *out)
+                        const struct codec_field *field, struct value value, struct codec_list *out)
 {
     bool texts = field->kind == CODEC_TEXTS;
-    if (value->kind != VALUE_ARRAY || value->number > field->limit ||
-        value->number > (uint64_t)(decoder->end - decoder->at) ||
-        (!texts && !field->optional && value->number == 0)) {
+    if (value.kind != VALUE_ARRAY || value.number > field->limit ||
+        value.number > (uint64_t)(decoder->end - decoder->at) ||
+        (!texts && !field->optional && value.number == 0)) {
         return refuse(decoder, codec_bad_field(codec, field));
     }
     size_t item_size = texts ? sizeof(struct slice) : field->of->size;
-    out->count = (size_t)value->number;
+    out->count = (size_t)value.number;
     out->items = arena_alloc(decoder->arena, out->count, item_size);
     if (out->items == NULL) {
         return refuse(decoder, fail(STATUS_NO_MEMORY, "decode %s.%s", codec->name, field->name));
@@ -253,27 +259,27 @@ static bool decode_list(struct decoder *decoder, const struct codec *codec,
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static bool decode_field(struct decoder *decoder, const struct codec *codec,
-                         const struct codec_field *field, const struct value *value, void *member)
+                         const struct codec_field *field, struct value value, void *member)
 {
     bool good = false;
     switch (field->kind) {
     case CODEC_U64:
-        good = value->kind == VALUE_NUMBER && value->number <= field->limit;
+        good = value.kind == VALUE_NUMBER && value.number <= field->limit;
         if (good) {
-            *(uint64_t *)member = value->number;
+            *(uint64_t *)member = value.number;
         }
         break;
     case CODEC_BOOL:
-        good = value->kind == VALUE_BOOL;
+        good = value.kind == VALUE_BOOL;
         if (good) {
-            *(bool *)member = value->number != 0;
+            *(bool *)member = value.number != 0;
         }
         break;
     case CODEC_TEXT: good = text_of(value, field->limit, member); break;
     case CODEC_BYTES:
-        good = value->kind == VALUE_BYTES && value->bytes.size <= field->limit;
+        good = value.kind == VALUE_BYTES && value.bytes.size <= field->limit;
         if (good) {
-            *(struct slice *)member = value->bytes;
+            *(struct slice *)member = value.bytes;
         }
         break;
     case CODEC_MESSAGE: return decode_message(decoder, field->of, value, member);
@@ -283,30 +289,39 @@ static bool decode_field(struct decoder *decoder, const struct codec *codec,
     return good || refuse(decoder, codec_bad_field(codec, field));
 }
 
-static bool key_names(const struct decoder *decoder, const struct codec_field *field,
-                      const struct value *key)
+/* The first field from `field` on that has this key; `end` if there is none before that. */
+static ALWAYS_INLINE const struct codec_field *
+seek_field(const struct codec_field *field, const struct codec_field *end, struct value key)
 {
-    if (decoder->dialect != CODEC_NAMES) {
-        return key->kind == VALUE_NUMBER && key->number == field->tag;
+    if (key.kind == VALUE_NUMBER) {
+        while (field < end && field->tag != key.number) {
+            field++;
+        }
+    } else {
+        while (field < end && (*(const char *)key.bytes.data != field->name[0] ||
+                               !slice_equal(key.bytes, slice_of(field->name)))) {
+            field++;
+        }
     }
-    return key->kind == VALUE_TEXT && key->bytes.size > 0 &&
-           *(const char *)key->bytes.data == field->name[0] &&
-           slice_equal(key->bytes, slice_of(field->name));
+    return field;
 }
 
 /* `hint` is where the field would stand if the sender wrote every field in order: it mostly did. */
-static const struct codec_field *find_field(const struct decoder *decoder,
-                                            const struct codec *codec, const struct value *key,
-                                            size_t hint)
+static const struct codec_field *
+find_field(const struct decoder *decoder, const struct codec *codec, struct value key, size_t hint)
 {
-    const size_t count = codec->field_count;
-    for (size_t i = hint; i < hint + count; i++) {
-        const struct codec_field *field = &codec->fields[i < count ? i : i - count];
-        if (key_names(decoder, field, key)) {
-            return field;
-        }
+    const bool is_key = decoder->dialect == CODEC_NAMES
+                            ? key.kind == VALUE_TEXT && key.bytes.size > 0
+                            : key.kind == VALUE_NUMBER;
+    if (!is_key || codec->field_count == 0) {
+        return NULL;
     }
-    return NULL;
+    const struct codec_field *end = codec->fields + codec->field_count;
+    const struct codec_field *field = seek_field(codec->fields + hint, end, key);
+    if (field == end) {
+        field = seek_field(codec->fields, end, key);
+    }
+    return field == end ? NULL : field;
 }
 
 static bool check_complete(struct decoder *decoder, const struct codec *codec, uint64_t seen)
@@ -343,7 +358,7 @@ static bool decode_pair(struct decoder *decoder, const struct codec *codec,
 {
     const uint8_t *place = decoder->at;
     struct value key = next_value(decoder);
-    const struct codec_field *field = find_field(decoder, codec, &key, progress->hint);
+    const struct codec_field *field = find_field(decoder, codec, key, progress->hint);
     if (field == NULL) {
         decoder->at = place;
         return pass_unknown(decoder, codec);
@@ -356,21 +371,21 @@ static bool decode_pair(struct decoder *decoder, const struct codec *codec,
     }
     progress->seen |= bit;
     struct value value = next_member(decoder);
-    return decode_field(decoder, codec, field, &value, (char *)out + field->offset);
+    return decode_field(decoder, codec, field, value, (char *)out + field->offset);
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
-static bool decode_message(struct decoder *decoder, const struct codec *codec,
-                           const struct value *value, void *out)
+static bool decode_message(struct decoder *decoder, const struct codec *codec, struct value value,
+                           void *out)
 {
     assert(codec->field_count <= CODEC_FIELDS_MAX);
-    if (value->kind != VALUE_MAP) {
+    if (value.kind != VALUE_MAP) {
         return refuse(decoder, fail(STATUS_INVALID, "%s is not a map", codec->name));
     }
     memset(out, 0, codec->size);
 
     struct progress progress = {0};
-    for (uint64_t i = 0; i < value->number; i++) {
+    for (uint64_t i = 0; i < value.number; i++) {
         if (!decode_pair(decoder, codec, &progress, out)) {
             return false;
         }
@@ -401,7 +416,7 @@ struct status codec_decode_next(const struct codec *codec, enum codec_dialect di
     }
     decoder.end = decoder.at + input->size;
     struct value value = next_value(&decoder);
-    if (decode_message(&decoder, codec, &value, out)) {
+    if (decode_message(&decoder, codec, value, out)) {
         *input = (struct slice){.data = decoder.at, .size = (size_t)(decoder.end - decoder.at)};
     } else {
         (void)check_form(&decoder, codec, *input); /* If it fails, too, it has the better reason. */

@@ -102,15 +102,8 @@ static size_t character_size(const uint8_t *at, size_t left)
     return (size_t)tail + 1;
 }
 
-bool slice_is_text(struct slice bytes)
+static NEVER_INLINE bool are_characters(const uint8_t *at, size_t left)
 {
-    const uint8_t *at = bytes.data;
-    size_t left = bytes.size;
-    if (left > 0) {
-        size_t plain = plain_size(at, left);
-        at += plain;
-        left -= plain;
-    }
     while (left > 0) {
         size_t size = character_size(at, left);
         if (size == 0) {
@@ -120,6 +113,13 @@ bool slice_is_text(struct slice bytes)
         left -= size;
     }
     return true;
+}
+
+bool slice_is_text(struct slice bytes)
+{
+    const size_t plain = plain_size(bytes.data, bytes.size);
+    return plain == bytes.size ||
+           are_characters((const uint8_t *)bytes.data + plain, bytes.size - plain);
 }
 
 static bool turns_direction(unsigned code)
@@ -176,14 +176,14 @@ bool slice_to_text(struct slice text, char *out, size_t out_size)
 
 char *decimal_write(uint64_t number, char *out)
 {
-    char *end = out + 1;
-    for (uint64_t rest = number; rest >= 10; rest /= 10) {
-        end++;
-    }
+    char digits[20];
+    size_t first = sizeof digits;
+    do {
+        digits[--first] = (char)('0' + number % 10);
+        number /= 10;
+    } while (number > 0);
+    char *end = mempcpy(out, digits + first, sizeof digits - first);
     *end = '\0';
-    for (char *at = end; at > out; number /= 10) {
-        *--at = (char)('0' + number % 10);
-    }
     return end;
 }
 

@@ -599,7 +599,7 @@ struct status record_keys_at_level(const struct message_record *record, uint64_t
     const size_t count_max = whole.observables.count + single + RECORD_DERIVED_KEYS_MAX +
                              PARENT_KEYS_MAX +
                              2 * (targets.count + whole.recipients.count + whole.outcomes.count);
-    *out = (struct record_key_list){.items = arena_alloc(arena, count_max, sizeof(*out->items))};
+    *out = (struct record_key_list){.items = arena_reserve(arena, count_max, sizeof(*out->items))};
     if (!is_read || out->items == NULL || !add_keys(&adder, &whole, has_roster) ||
         !record_derived_keys(&whole, &targets, level, arena, out) ||
         (level >= MESSAGE_ROUTE_LEVEL && !add_parent_keys(&adder, has_roster)) ||

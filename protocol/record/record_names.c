@@ -147,7 +147,7 @@ static bool read_quarantine(struct names *names, struct slice text)
 
 static void read_outcome(struct names *names, struct slice disposition, struct slice response)
 {
-    if (message_disposition_is(disposition, MESSAGE_DELIVERED)) {
+    if (response.size == 0 || message_disposition_is(disposition, MESSAGE_DELIVERED)) {
         return;
     }
     if (skip_prefix(&response, "dropped ") || skip_prefix(&response, "bounced ")) {

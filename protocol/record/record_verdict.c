@@ -127,6 +127,15 @@ static bool fits(const char *at, const char *end, const char *pattern)
     return true;
 }
 
+/* Many rows begin alike, so the last letter before any "*" or "#" is compared first. The pattern
+ * must not begin with those. */
+static ALWAYS_INLINE bool fits_row(const char *at, const char *end, const char *pattern)
+{
+    const size_t size = strcspn(pattern, "*#");
+    return at < end && lower(*pattern) == lower(*at) && size <= (size_t)(end - at) &&
+           lower(pattern[size - 1]) == lower(at[size - 1]) && fits(at, end, pattern);
+}
+
 const char *record_verdict_class(struct slice verdict)
 {
     if (verdict.size == 0) {
@@ -135,12 +144,11 @@ const char *record_verdict_class(struct slice verdict)
     const char *at = verdict.data;
     const char *end = at + verdict.size;
     const char *after_word = skip_word(at, end);
-    /* Unrolled, the first letter of each row is a constant. This runs several times for each verdict. */
+    /* Unrolled, those letters of each row are constants. This runs several times for each verdict. */
 #pragma GCC unroll 128
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         const char *begins = rows[i].begins;
-        if (*begins == '*' ? fits(after_word, end, begins + 1)
-                           : lower(*begins) == lower(*at) && fits(at, end, begins)) {
+        if (*begins == '*' ? fits_row(after_word, end, begins + 1) : fits_row(at, end, begins)) {
             return rows[i].class;
         }
     }

@@ -107,11 +107,19 @@ struct slice unicode_next_run(struct slice *rest, enum unicode_class *class)
 bool unicode_is_ascii(struct slice text)
 {
     const uint8_t *bytes = text.data;
-    unsigned all = 0;
-    for (size_t i = 0; i < text.size; i++) {
-        all |= bytes[i];
+    uint64_t all = 0;
+    if (text.size < sizeof all) {
+        for (size_t i = 0; i < text.size; i++) {
+            all |= bytes[i];
+        }
+        return all < 0x80;
     }
-    return all < 0x80;
+    const uint64_t high_bits = UINT64_C(0x8080808080808080);
+    memcpy(&all, bytes + text.size - sizeof all, sizeof all);
+    for (size_t at = 0; (all & high_bits) == 0 && at + sizeof all < text.size; at += sizeof all) {
+        memcpy(&all, bytes + at, sizeof all);
+    }
+    return (all & high_bits) == 0;
 }
 
 bool unicode_is_known(struct slice text)

@@ -16,7 +16,7 @@
 #define KEY_OVERHEAD_SIZE 8U
 
 /* Most bodies, and most records' packed keys, are smaller. A buffer that grows is copied and wiped. */
-#define USUAL_SIZE 512U
+#define USUAL_SIZE 1024U
 
 _Static_assert(RECORD_KEY_PARENT_DOMAIN == STORE_KEY_KIND_BARE_MAX + 1, "the first derived kind");
 _Static_assert(RECORD_KEYS_MAX < STORE_RECORD_KEYS_MAX &&

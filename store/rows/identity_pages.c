@@ -473,7 +473,8 @@ static size_t merge(struct cursor *page, const struct change *changes, size_t co
     size_t merged = 0;
     size_t at = 0;
     for (size_t i = 0; i < count; i++) {
-        for (const size_t end = count_below(page, changes[i].entry); at < end; at++) {
+        const size_t end = at == page->count ? at : count_below(page, changes[i].entry);
+        for (; at < end; at++) {
             out[merged++] = entry_at(page, at);
         }
         const bool is_there =

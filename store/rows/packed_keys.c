@@ -121,6 +121,9 @@ static const uint8_t *search(const uint8_t *text, size_t size, struct slice valu
     unsigned misses = 0;
     for (size_t from = 0; from < last + sizeof(lanes) && misses < FALSE_PLACES_MAX;
          from += sizeof(lanes)) {
+        while (from < last && likely_places(text + from, value) == 0) {
+            from += sizeof(lanes);
+        }
         const uint8_t *at = text + (from < last ? from : last);
         unsigned left = likely_places(at, value);
         while (left != 0 && memcmp(at + __builtin_ctz(left), value.data, value.size) != 0) {

@@ -247,19 +247,20 @@ bool run_sort(struct buffer *entries)
     return true;
 }
 
-/* How many of the entries fill a page. */
+/* How many of the entries fill a page. They ascend, and there is one at least. */
 static size_t fill_page(const uint64_t *entries, size_t count, size_t *width)
 {
-    size_t filled = 0;
-    *width = 1;
-    while (filled < count) {
-        size_t needed = numbers_width(entries[filled] - entries[0]);
-        if (HEADER_SIZE + NUMBERS_HEADER_SIZE + (filled + 1) * needed > PAGE_SIZE_MAX) {
-            break;
+    size_t filled = 1;
+    for (size_t most = count; filled < most;) { /* More entries never take fewer bytes. */
+        const size_t tried = most - (most - filled) / 2;
+        const size_t size = tried * numbers_width(entries[tried - 1] - entries[0]);
+        if (HEADER_SIZE + NUMBERS_HEADER_SIZE + size <= PAGE_SIZE_MAX) {
+            filled = tried;
+        } else {
+            most = tried - 1;
         }
-        *width = needed;
-        filled++;
     }
+    *width = numbers_width(entries[filled - 1] - entries[0]);
     return filled;
 }
 

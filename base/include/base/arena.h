@@ -23,6 +23,9 @@ struct arena {
  * pointer that is not NULL. */
 void *arena_alloc(struct arena *arena, size_t count, size_t size);
 
+/* The same, but not zeroed: for an array that is filled from the front, and seldom to its end. */
+void *arena_reserve(struct arena *arena, size_t count, size_t size);
+
 /* A copy of the bytes, with a zero byte after them that is not counted; data is NULL when memory
  * runs out. */
 struct slice arena_copy(struct arena *arena, struct slice bytes);

@@ -20,6 +20,8 @@
 #define STATUS_VALUES_MAX 3     /* Of a failure with a name. */
 
 #define MUST_USE __attribute__((warn_unused_result))
+#define ALWAYS_INLINE inline __attribute__((always_inline))
+#define NEVER_INLINE __attribute__((noinline))
 #define PRINTF_LIKE(text, first) __attribute__((format(printf, text, first)))
 
 enum status_code {
