@@ -122,8 +122,10 @@ static void parse_request(struct reader *reader, struct rpc_frame *out)
 {
     out->method = next_text(reader);
     uint64_t count = enter_array(reader);
-    if (count > 0) {
-        out->params = next_value(reader);
+    if (count > 0) { /* They end with the message, which was skimmed already. */
+        out->params =
+            (struct slice){.data = reader->at, .size = (size_t)(reader->end - reader->at)};
+        reader->at = reader->end;
     }
     reader->good = reader->good && count <= 1 && (count == 0 || is_map(out->params));
 }

@@ -363,8 +363,7 @@ bool session_take_call(struct call *call)
         (call->caller.role != RPC_ROLE_GATEWAY && call->caller.role != RPC_ROLE_ADMIN)) {
         return true;
     }
-    struct status status = codec_decode(&rpc_options_codec, CODEC_NAMES,
-                                        buffer_slice(&call->params), &call->arena, &options);
+    struct status status = call_read_options(call, &options);
     if (!failed(status) && options.session.size == 0) {
         return true;
     }

@@ -210,6 +210,18 @@ void call_relay(struct call *call, struct slice result)
     release_frame(call, &frame);
 }
 
+struct status call_read_options(struct call *call, struct rpc_options *out)
+{
+    const struct status status =
+        call->has_sent_options
+            ? OK
+            : codec_decode(&rpc_options_codec, CODEC_NAMES, buffer_slice(&call->params),
+                           &call->arena, &call->sent_options);
+    call->has_sent_options = !failed(status);
+    *out = call->sent_options;
+    return status;
+}
+
 bool call_params(struct call *call, void *out)
 {
     static const char empty_map = (char)0x80;

@@ -48,6 +48,9 @@ struct call {
     struct buffer params;  /* Owned; wiped at the end, for it may hold a secret. */
     size_t params_counted; /* In the daemon's calls_size. */
     struct rpc_options options;
+    /* Of call_read_options(). Handlers change `options`, and a repeated call begins with these again. */
+    struct rpc_options sent_options;
+    bool has_sent_options;
     struct arena arena;      /* For the handler. */
     uint64_t deadline_at_ms; /* On the monotonic clock. */
     bool answered;
@@ -79,6 +82,9 @@ struct call {
 /* A call for this request, whose params are copied, held once. NULL when memory runs out. */
 struct call *call_create(struct daemon *daemon, const struct rpc_frame *frame,
                          const struct caller *caller, void *connection, call_answer answer);
+
+/* The options among the params, which must not be empty. To find them takes a pass over all params, so they are kept. */
+MUST_USE struct status call_read_options(struct call *call, struct rpc_options *out);
 
 /* A connection is gone: its calls go on, but nobody is answered. */
 void call_detach_all(struct daemon *daemon, const void *connection);

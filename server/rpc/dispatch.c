@@ -181,9 +181,7 @@ static bool read_options(struct call *call)
 {
     uint64_t deadline_ms = RPC_DEADLINE_DEFAULT_MS;
     if (call->params.size > 0) {
-        struct status status =
-            codec_decode(&rpc_options_codec, CODEC_NAMES, buffer_slice(&call->params), &call->arena,
-                         &call->options);
+        struct status status = call_read_options(call, &call->options);
         if (failed(status)) {
             call_fail(call, status);
             return false;
@@ -338,6 +336,7 @@ static void unwrap_forward(struct call *call)
     call->row = &rpc_methods[method];
     secret_wipe_buffer(&call->params);
     call->params = params;
+    call->has_sent_options = false;
     check_and_route(call);
 }
 
