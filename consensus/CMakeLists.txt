@@ -36,6 +36,7 @@ add_room(consensus
         peers/raft_wire_encode.c
         backlog.c
         batch.c
+        batch_compression.c
         catch_up.c
         catch_up_leader.c
         hearing.c
@@ -57,6 +58,7 @@ add_room(consensus
     NEEDS
         PkgConfig::RAFT
         PkgConfig::UV
+        PkgConfig::ZSTD
         OpenSSL::SSL
         OpenSSL::Crypto
         Threads::Threads)

@@ -4,6 +4,8 @@
  *     u8 version (1), 3 zero bytes, u32 count, `count` times u32 size, the commands one after the
  *     other, zero bytes up to a multiple of 8 (libraft wants that); numbers little-endian
  *
+ * A large batch may be compressed (batch_compression.h).
+ *
  * Decoding is strict: replicas that read one entry differently would diverge in silence.
  *
  * SPDX-License-Identifier: Apache-2.0

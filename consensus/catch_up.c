@@ -161,11 +161,12 @@ static bool can_apply(const struct consensus *node)
 static void apply_some(struct consensus *node)
 {
     struct backlog_reader *reader = &node->images.backlog;
-    uint64_t end = reader->offset + CATCH_UP_STEP_SIZE;
-    while (can_apply(node) && reader->offset < end) {
+    size_t size = 0;
+    while (can_apply(node) && size < CATCH_UP_STEP_SIZE) {
         uint64_t index = 0;
         struct slice entry = {0};
         struct status status = backlog_read(reader, &index, &entry);
+        size += BACKLOG_HEADER_SIZE + batch_plain_size(entry);
         if (status.code == STATUS_NOT_FOUND) {
             end_backlog(node, OK);
             return;

@@ -78,6 +78,7 @@ static void begin_backlog(struct consensus *node)
     const struct raft *raft = &node->raft;
     raft_index first = raft_view_last(raft) + 1 - raft_view_count(raft);
     node->kept.image_version = raft->log.snapshot.last_index;
+    node->kept.backlog_plain_size = 0;
     struct status status = backlog_create(&node->kept.backlog, node->kept.path, first);
     if (failed(status)) {
         give_up_backlog(node, status);
@@ -93,13 +94,14 @@ static struct status copy_entry(struct consensus *node)
                     (unsigned long long)backlog->next_index);
     }
     size_t size = entry->type == RAFT_COMMAND ? entry->buf.len : 0;
+    node->kept.backlog_plain_size += BACKLOG_HEADER_SIZE + raft_view_plain_size(entry);
     return backlog_append(backlog, (struct slice){.data = entry->buf.base, .size = size});
 }
 
 static bool has_outgrown_state(const struct consensus *node)
 {
     const struct machine *machine = &node->options.machine;
-    uint64_t size = node->kept.backlog.size;
+    uint64_t size = node->kept.backlog_plain_size;
     return size / BACKLOG_LOGS_MIN > node->options.catch_up_log_max &&
            (machine->size == NULL || size > machine->size(machine->context));
 }
@@ -117,7 +119,7 @@ static void copy_entries(struct consensus *node, uint64_t size)
     uint64_t before = backlog->size;
     while (catch_up_has_to_copy(node) && backlog->size - before < size) {
         struct status status = has_outgrown_state(node)
-                                   ? fail(STATUS_FULL, "it is larger than the state")
+                                   ? fail(STATUS_FULL, "uncompressed, it is larger than the state")
                                    : copy_entry(node);
         if (failed(status)) {
             give_up_backlog(node, status);

@@ -80,7 +80,7 @@ static struct status may_append(const struct consensus *node)
     if (!failed(status)) {
         status = node_room(node, false);
     }
-    return failed(status) ? status : wal_can_append(node->wal, WAL_CONFIGURATION_SIZE_MAX, 1);
+    return failed(status) ? status : propose_check_log(node, WAL_CONFIGURATION_SIZE_MAX);
 }
 
 static struct change *begin(struct consensus *node, struct membership_change *owner,

@@ -29,6 +29,7 @@
 
 #include "backlog.h"
 #include "batch.h"
+#include "batch_compression.h"
 #include "consensus/consensus.h"
 #include "guard/guard.h"
 #include "hearing.h"
@@ -61,6 +62,7 @@ struct proposals {
     struct entry **finished_last;
     struct slice commands[BATCH_COUNT_MAX];   /* Scratch, of one call. */
     struct outcome outcomes[BATCH_COUNT_MAX]; /* Of the entry applied last. */
+    struct batch_compression compression;
 };
 
 struct images { /* Catching up by an image. */
@@ -85,6 +87,7 @@ struct kept_log {        /* By a leader, for members that catch up. */
     uint64_t look_at_ms; /* ... then. */
     bool hurries;        /* Images are sent without a limit of their rate. */
     bool gave_up;        /* No new backlog until the log has been cut. */
+    uint64_t backlog_plain_size;
     struct backlog backlog;
     uint64_t image_version; /* The backlog continues images of this version. */
     char path[NODE_PATH_SIZE];
@@ -141,7 +144,7 @@ struct consensus {
     struct kept_log kept;
     struct snapshot_get *gets;
     struct raft_io_send *lost; /* For want of memory; answered next turn. */
-    size_t log_size;           /* Bytes applied since the last snapshot. */
+    size_t log_size;           /* Plain bytes applied since the last snapshot. */
     raft_index restore_index;  /* The index of the snapshot that libraft is about to restore. */
     uint64_t snapshot_not_before_ms;
 
@@ -206,6 +209,10 @@ void node_io_answer_lost(struct consensus *node);
 void node_io_pass(struct consensus *node, struct raft_wire_message *message);
 
 /* ---- propose.c ---- */
+/* Whether the log takes an entry of this size. Its thread may fail before the loop hears of it. That
+ * is STATUS_NOT_LEADER: this node is about to stop, and another can take the entry. */
+MUST_USE struct status propose_check_log(const struct consensus *node, size_t size);
+
 void propose_open(struct consensus *node);
 void propose_turn(struct consensus *node);    /* Collected proposals become entries. */
 void propose_deliver(struct consensus *node); /* Answer what is finished. */

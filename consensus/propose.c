@@ -17,8 +17,8 @@
 #include "base/fault.h"
 #include "node.h"
 
-/* Bytes of an entry that takes clearly longer to apply than a heartbeat takes to send and answer.
- * So few can stand for hundreds of records, if they are compressed. */
+/* Plain bytes of an entry that takes clearly longer to apply than a heartbeat takes to send and answer.
+ * So few can stand for hundreds of records, in a command that has compressed them itself. */
 #define ANNOUNCED_SIZE_MIN ((size_t)4 << 10U)
 
 struct entry {
@@ -31,9 +31,7 @@ struct entry {
     struct entry *next;
 };
 
-/* The log's thread may fail before the loop hears of it. This node is then about to stop, and another
- * can take the command. */
-static struct status check_log(struct consensus *node, size_t size)
+struct status propose_check_log(const struct consensus *node, size_t size)
 {
     const struct status status = wal_can_append(node->wal, size, 1);
     return failed(status) && failed(wal_failure(node->wal))
@@ -62,13 +60,16 @@ static struct status may_propose(struct consensus *node, size_t size)
                     proposals->pending_size);
     }
     struct status status = node_room(node, false);
-    return failed(status) ? status : check_log(node, batch_size(1, size));
+    return failed(status) ? status : propose_check_log(node, batch_size(1, size));
 }
 
 struct status consensus_propose(struct consensus *consensus, struct proposal *proposal,
                                 struct slice command, proposal_done done)
 {
     struct proposals *proposals = &consensus->proposals;
+    if (batch_is_frame(command)) {
+        return fail(STATUS_INVALID, "a command that begins like a compressed batch");
+    }
     struct status status = may_propose(consensus, command.size);
     if (failed(status)) {
         return status;
@@ -164,11 +165,29 @@ static void forget_bytes(struct proposals *proposals)
     }
 }
 
+/* A node that is alone sends nothing, and would lose more time than it gains. */
+static void compress(struct consensus *node, struct raft_buffer *buffer)
+{
+    const struct machine *machine = &node->options.machine;
+    if (node->raft.configuration.n == 1 || machine->allows_compression == NULL ||
+        !machine->allows_compression(machine->context)) {
+        return;
+    }
+    const struct slice entry =
+        batch_compress(&node->proposals.compression, (struct slice){buffer->base, buffer->len});
+    void *copy = entry.size == 0 ? NULL : raft_malloc(entry.size);
+    if (copy != NULL) {
+        raft_free(buffer->base);
+        *buffer =
+            (struct raft_buffer){.base = memcpy(copy, entry.data, entry.size), .len = entry.size};
+    }
+}
+
 static void submit(struct consensus *node, struct entry *entry, size_t size)
 {
     struct proposals *proposals = &node->proposals;
     struct raft_buffer buffer = {.len = batch_size(entry->count, size)};
-    struct status status = check_log(node, buffer.len);
+    struct status status = propose_check_log(node, buffer.len);
     if (failed(status)) {
         finish(entry, wrap(status, "propose"));
         return;
@@ -179,6 +198,7 @@ static void submit(struct consensus *node, struct entry *entry, size_t size)
         return;
     }
     batch_encode(proposals->commands, entry->count, buffer.base);
+    compress(node, &buffer);
     entry->request.data = entry;
     int code = raft_apply(&node->raft, &entry->request, &buffer, 1, entry_on_applied);
     if (code != 0) {
@@ -245,7 +265,10 @@ struct status propose_apply_entry(struct consensus *node, uint64_t index, struct
     struct proposals *proposals = &node->proposals;
     const struct machine *machine = &node->options.machine;
     size_t count = 0;
-    struct status status = batch_decode(bytes, proposals->commands, &count);
+    struct status status = batch_decompress(&proposals->compression, &bytes);
+    if (!failed(status)) {
+        status = batch_decode(bytes, proposals->commands, &count);
+    }
     if (failed(status)) {
         return status;
     }
@@ -274,19 +297,19 @@ int propose_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, void *
     struct consensus *node = fsm->data;
     const struct machine *machine = &node->options.machine;
     uint64_t index = raft_last_applied(&node->raft) + 1;
+    const struct slice bytes = {.data = buffer->base, .size = buffer->len};
     *result = NULL;
-    node->log_size += buffer->len;
+    node->log_size += batch_plain_size(bytes);
     if (failed(node->failure)) {
         return RAFT_SHUTDOWN;
     }
     if (index <= machine->applied_index(machine->context)) {
         return 0; /* A replay: the store had it before the restart, or got it with an image. */
     }
-    if (node_is_leader(node) && buffer->len >= ANNOUNCED_SIZE_MIN) {
+    if (node_is_leader(node) && batch_plain_size(bytes) >= ANNOUNCED_SIZE_MIN) {
         announce_commit(node, index);
     }
-    struct status status =
-        propose_apply_entry(node, index, (struct slice){.data = buffer->base, .size = buffer->len});
+    struct status status = propose_apply_entry(node, index, bytes);
     if (failed(status)) {
         node_fail(node, wrap(status, "apply entry %llu", (unsigned long long)index));
         return RAFT_SHUTDOWN;
@@ -304,4 +327,5 @@ void propose_release(struct consensus *node)
 {
     assert(node->proposals.first == NULL && node->proposals.finished == NULL);
     buffer_release(&node->proposals.bytes);
+    batch_compression_release(&node->proposals.compression);
 }

@@ -15,6 +15,7 @@
 
 #include "base/alloc.h"
 #include "batch.h"
+#include "batch_compression.h"
 #include "consensus/consensus.h"
 #include "log/wal.h"
 
@@ -22,9 +23,10 @@ struct salvage {
     const struct machine *machine;
     struct slice *commands;   /* BATCH_COUNT_MAX */
     struct outcome *outcomes; /* The same. */
+    struct batch_compression compression;
 };
 
-static struct status give_entry(const struct salvage *salvage, const struct raft_entry *entry,
+static struct status give_entry(struct salvage *salvage, const struct raft_entry *entry,
                                 uint64_t index)
 {
     const struct machine *machine = salvage->machine;
@@ -33,7 +35,10 @@ static struct status give_entry(const struct salvage *salvage, const struct raft
         return OK;
     }
     struct slice bytes = {.data = entry->buf.base, .size = entry->buf.len};
-    struct status status = batch_decode(bytes, salvage->commands, &count);
+    struct status status = batch_decompress(&salvage->compression, &bytes);
+    if (!failed(status)) {
+        status = batch_decode(bytes, salvage->commands, &count);
+    }
     if (!failed(status)) {
         status =
             machine->apply(machine->context, index, salvage->commands, count, salvage->outcomes);
@@ -41,7 +46,7 @@ static struct status give_entry(const struct salvage *salvage, const struct raft
     return failed(status) ? wrap(status, "entry %llu", (unsigned long long)index) : OK;
 }
 
-static struct status give_all(const struct salvage *salvage, const struct wal_loaded *loaded,
+static struct status give_all(struct salvage *salvage, const struct wal_loaded *loaded,
                               struct consensus_log_end *out)
 {
     const struct machine *machine = salvage->machine;
@@ -90,6 +95,7 @@ struct status consensus_salvage(const char *directory, const struct machine *mac
         wal_loaded_release(&loaded);
         wal_close(wal, NULL, NULL);
     }
+    batch_compression_release(&salvage.compression);
     free(salvage.commands);
     free(salvage.outcomes);
     return failed(status) ? wrap(status, "read %s to its end", directory) : OK;

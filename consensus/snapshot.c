@@ -60,10 +60,11 @@ unsigned snapshot_trailing_count(const struct consensus *node)
     size_t count = 0;
     while (count < node->options.snapshot_trailing_count) {
         const struct raft_entry *entry = raft_view_entry(raft, raft->last_applied - count);
-        if (entry == NULL || size + entry->buf.len > node->options.snapshot_after_size / 4) {
+        if (entry == NULL ||
+            size + raft_view_plain_size(entry) > node->options.snapshot_after_size / 4) {
             break;
         }
-        size += entry->buf.len;
+        size += raft_view_plain_size(entry);
         count++;
     }
     return count == 0 ? 1 : (unsigned)count;

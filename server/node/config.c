@@ -153,12 +153,13 @@ const struct config_row config_rows[] = {
            "1: the cluster keeps its level while this node is a member, so that upgraded nodes can "
            "go back to the older version."),
     NUMBER(snapshot_after_mib, "64", 1, 4096, "MiB",
-           "Amount of log after which the next snapshot is taken."),
+           "Amount of uncompressed log after which the next snapshot is taken."),
     NUMBER(
         catchup_rate_max_mib, "32", 0, 100000, "MiB/s",
         "Maximum rate of all images that this node sends to members that catch up. 0: no limit."),
     NUMBER(catchup_log_max_mib, "256", 16, 65536, "MiB",
-           "Maximum log kept, on disk and in memory, for a member that catches up. Beyond it the "
+           "Maximum uncompressed log kept, on disk and in memory, for a member that catches up. "
+           "Beyond it the "
            "member needs a new "
            "image."),
     NUMBER(connections_max, "4096", 8, 65536, "connections",

@@ -16,6 +16,7 @@
 #include "inspector.h"
 
 #define MANIFEST_VERSION 1
+#define COMPRESSED_ENTRIES_LEVEL 4
 #define APPLY_BATCH 64 /* Outcomes translated at once. */
 
 struct manifest {
@@ -117,6 +118,13 @@ static struct status machine_image_write(void *context, int fd)
     return store_image_write(daemon->store, fd);
 }
 
+static bool machine_allows_compression(void *context)
+{
+    const struct daemon *daemon = context;
+    uint64_t level = 0;
+    return !failed(store_level(daemon->store, &level)) && level >= COMPRESSED_ENTRIES_LEVEL;
+}
+
 static uint64_t machine_size(void *context)
 {
     const struct daemon *daemon = context;
@@ -193,6 +201,7 @@ struct machine machine_of(struct daemon *daemon)
         .size = machine_size,
         .image_install = machine_image_install,
         .room = machine_room,
+        .allows_compression = machine_allows_compression,
         .address_of = machine_address_of,
         .peer_allowed = machine_peer_allowed,
         .key_fits = daemon_key_fits,

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "batch.h"
+#include "batch_compression.h"
 #include "fuzz_input.h"
 
 #define BYTES_MAX 4096
@@ -47,11 +48,37 @@ static void try_batch(struct fuzz_input *input)
     try_entry((struct slice){.data = bytes, .size = size});
 }
 
+static void try_compressed(struct fuzz_input *input)
+{
+    static const enum status_code codes[] = {STATUS_CORRUPT, STATUS_OK};
+    static const uint8_t zeros[BATCH_COMPRESSED_SIZE_MIN];
+    static uint8_t batch[sizeof zeros + BYTES_MAX];
+    static struct batch_compression compression;
+    uint8_t bytes[BYTES_MAX];
+    batch_encode(&(struct slice){zeros, sizeof zeros}, 1, batch);
+    struct slice entry =
+        batch_compress(&compression, (struct slice){batch, batch_size(1, sizeof zeros)});
+    fuzz_must(entry.size > 0 && entry.size <= BYTES_MAX, "zeros are compressed");
+    entry.data = memcpy(bytes, entry.data, entry.size);
+    fuzz_patches(input, bytes, &entry.size, BYTES_MAX);
+    const size_t plain_size = batch_plain_size(entry);
+    const struct status status = batch_decompress(&compression, &entry);
+    if (failed(status)) {
+        fuzz_fails_as(status, codes);
+        return;
+    }
+    fuzz_must(entry.size == plain_size, "an entry has the size that it says");
+    try_entry(entry);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct fuzz_input input = {.at = data, .left = size};
-    if (fuzz_u8(&input) < 64) {
+    const unsigned choice = fuzz_u8(&input);
+    if (choice < 64) {
         try_entry(fuzz_rest(&input));
+    } else if (choice < 96) {
+        try_compressed(&input);
     } else {
         try_batch(&input);
     }

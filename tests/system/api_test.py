@@ -12,6 +12,7 @@ import urllib.parse
 import jsonschema
 from muster_cluster import Cluster, Node, World
 from muster_rpc import RpcError
+from muster_raft_log import read_expanded
 from muster_wait import Failure, check, check_equal, wait_for
 from web_test import Browser, Clock, begin, make_people, password_of
 
@@ -211,8 +212,7 @@ def ends(world: World, nodes: list[Node], clock: Clock, viewer: Script, admin: S
     secrets = [form for text in texts for form in (text.encode(), base64.urlsafe_b64decode(text + "="))]
     paths = [os.path.join(folder, name) for node in nodes for folder, _, names in os.walk(node.data) for name in names]
     for path in (*paths, *world.logs()):
-        with open(path, "rb") as file:
-            content = file.read()
+        content = read_expanded(path)
         check(not any(secret in content for secret in secrets), f"a token in {path}")
 
 

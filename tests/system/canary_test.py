@@ -20,6 +20,7 @@ import threading
 
 from muster_cluster import PASSING, Cluster, World
 from muster_ledger import Ledger, check_replicas, wait_delivered
+from muster_raft_log import compressed_entry, read_expanded
 from muster_wait import Failure, check, check_equal, wait_for
 
 PASSWORD = "Kanarienvogel-7f3a91c2-client-password"
@@ -49,8 +50,7 @@ class Search:
         return sorted({name for needle, name in self.needles.items() if needle in data})
 
     def of_file(self, path):
-        with open(path, "rb") as file:
-            data = file.read()
+        data = read_expanded(path)
         names = self.of(data)
         if any(word in data for word in PEM_WORDS):
             names.append("a private key in PEM")
@@ -150,7 +150,7 @@ def test_search(world):
     folder = os.path.join(world.directory, "planted")
     os.mkdir(folder)
     log = os.path.join(folder, "some.log")
-    plants = [secret, secret.hex().encode(), secret.hex().upper().encode()]
+    plants = [secret, secret.hex().encode(), secret.hex().upper().encode(), compressed_entry(secret)]
     plants += [base64.b64encode(b"x" * before + secret + b"y" * after) for before in range(5) for after in range(4)]
     plants += [b"-----BEGIN EC PRIVATE KEY-----", b"-----BEGIN PRIVATE KEY-----"]
     for plant in plants:

@@ -86,6 +86,9 @@ struct machine {
      */
     struct status (*room)(void *context, bool follower);
 
+    /* May be NULL: no. Whether all members, and all that can join, read compressed entries. */
+    bool (*allows_compression)(void *context);
+
     /* Where a peer listens now; STATUS_NOT_FOUND if the state names no such node (the address in
      * raft's own configuration is then used). */
     struct status (*address_of)(void *context, uint64_t node_id, char out[ADDRESS_SIZE]);
@@ -192,7 +195,8 @@ struct proposal {
 };
 
 /*
- * Propose a command of 1 to CONSENSUS_COMMAND_SIZE_MAX bytes, which are copied. Everything
+ * Propose a command of 1 to CONSENSUS_COMMAND_SIZE_MAX bytes, which are copied and must not begin
+ * with zstd's magic number. Everything
  * proposed in one turn of the loop becomes one entry of the log.
  *
  * On success `done` is called exactly once:

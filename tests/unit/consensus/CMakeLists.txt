@@ -25,6 +25,7 @@ add_unit_test(consensus peer_image_test
     NEEDS PkgConfig::RAFT PkgConfig::UV Threads::Threads)
 add_unit_test(consensus image_spool_test NEEDS PkgConfig::UV Threads::Threads)
 add_unit_test(consensus batch_test)
+add_unit_test(consensus batch_compression_test)
 add_unit_test(consensus guard_test NEEDS PkgConfig::RAFT)
 add_unit_test(consensus guard_rules_test NEEDS PkgConfig::RAFT)
 if(FAULTS)

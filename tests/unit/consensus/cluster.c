@@ -73,6 +73,12 @@ static struct status write_all(int fd, const void *data, size_t size)
     return OK;
 }
 
+static bool machine_allows_compression(void *context)
+{
+    const struct cluster_node *node = context;
+    return node->cluster->allows_compression;
+}
+
 static uint64_t machine_size(void *context)
 {
     const struct cluster_node *node = context;
@@ -206,6 +212,7 @@ struct status cluster_try_open(struct cluster *cluster, int number, bool bootstr
                                        .size = machine_size,
                                        .image_install = machine_image_install,
                                        .room = machine_room,
+                                       .allows_compression = machine_allows_compression,
                                        .address_of = machine_address_of,
                                        .peer_allowed = machine_peer_allowed};
     options.on_event = on_event;
@@ -401,8 +408,9 @@ static void proposal_on_done(struct proposal *proposal, struct status status,
     flood->good += !failed(status);
     if (!failed(status)) {
         CHECK_U64(outcome.code, flood->size);
-    } else if (status.code != STATUS_NO_MEMORY && status.code != STATUS_NOT_LEADER) {
-        /* Those two mean "not done". */
+    } else if (status.code == STATUS_NOT_LEADER) {
+        CHECK(strstr(status.message, "this node is stopping") != NULL); /* Its disk has failed. */
+    } else if (status.code != STATUS_NO_MEMORY) { /* That means "not done", too. */
         CHECK_CODE(status, STATUS_UNKNOWN);
     }
     free(proposal);

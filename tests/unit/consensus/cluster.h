@@ -55,6 +55,7 @@ struct cluster {
     int count;
     struct cluster_node nodes[CLUSTER_NODES_MAX];
     struct consensus_options options; /* Used for each node that is opened; zero: quick defaults. */
+    bool allows_compression;
 };
 
 /* Make the identities and folders of `count` nodes; none is opened. */

@@ -112,10 +112,68 @@ static void test_followers_apply_a_large_entry_without_a_heartbeat(void **state)
     cluster_wait_agreed(&cluster);
     raft_set_heartbeat_timeout(&cluster.nodes[0].consensus->raft, 10 * PATIENCE_MS);
     const uint64_t term = cluster.nodes[0].event.term;
+    CHECK_U64(cluster_propose(&cluster, 0, 1, 4096, NULL), 1);
+    cluster_wait_agreed(&cluster);
+    cluster.allows_compression = true;
     CHECK_U64(cluster_propose(&cluster, 0, 1, 40000, NULL), 1);
     cluster_wait_agreed(&cluster);
-    CHECK_U64(cluster.nodes[1].state.count, 1);
+    CHECK_U64(cluster.nodes[1].state.count, 2);
     CHECK_U64(cluster.nodes[1].event.term, term);
+}
+
+/* Propose 40,000 bytes, nearly all zeros. */
+static bool is_next_entry_compressed(void)
+{
+    const struct consensus *leader = cluster.nodes[0].consensus;
+    const size_t log_size = leader->log_size;
+    CHECK_U64(cluster_propose(&cluster, 0, 1, 40000, NULL), 1);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(leader->log_size - log_size,
+              40016); /* The next snapshot is due as soon either way. */
+    return raft_view_entry(&leader->raft, raft_view_last(&leader->raft))->buf.len < 1000;
+}
+
+static struct status add_sizes(void *sum, uint64_t index, const struct slice *commands,
+                               size_t count, struct outcome *outcomes)
+{
+    (void)index;
+    (void)outcomes;
+    for (size_t i = 0; i < count; i++) {
+        *(size_t *)sum += commands[i].size;
+    }
+    return OK;
+}
+
+static uint64_t none_applied(void *context)
+{
+    (void)context;
+    return 0;
+}
+
+static void test_compressed_entries(void **state)
+{
+    (void)state;
+    make_patient(2);
+    cluster.allows_compression = true;
+    cluster_start(&cluster, 1);
+    CHECK(!is_next_entry_compressed());
+    cluster_open(&cluster, 1, false);
+    CHECK_OK(cluster_add(&cluster, 0, 1));
+    CHECK_OK(cluster_assign(&cluster, 0, 1, MEMBER_STANDBY));
+    CHECK(is_next_entry_compressed());
+    cluster.allows_compression = false;
+    CHECK(!is_next_entry_compressed());
+    CHECK_CODE(consensus_propose(cluster.nodes[0].consensus, &(struct proposal){0},
+                                 slice_of("\x28\xb5\x2f\xfd"), NULL),
+               STATUS_INVALID);
+
+    size_t sum = 0;
+    struct consensus_log_end end;
+    const struct machine machine = {
+        .context = &sum, .apply = add_sizes, .applied_index = none_applied};
+    cluster_close(&cluster, 1);
+    CHECK_OK(consensus_salvage(cluster.nodes[1].directory, &machine, &end));
+    CHECK_U64(sum, 120000);
 }
 
 /* Who was held up itself has no reason to think that its leader is gone, or its followers. */
@@ -599,6 +657,20 @@ static void test_damaged_backlog(void **state)
     CHECK_U64(cluster.nodes[2].installs, 2);
 }
 
+static void test_compressed_backlog(void **state)
+{
+    char backlog[SCRATCH_PATH_SIZE + 16];
+    (void)state;
+    outwrite_an_image(backlog);
+    const struct kept_log *kept = &cluster.nodes[0].consensus->kept;
+    cluster.allows_compression = true;
+    write_until_cut(2);
+    CHECK(kept->backlog.size + 100000 < kept->backlog_plain_size);
+    cluster_link(&cluster, 0, 2, true);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(cluster.nodes[2].installs, 1);
+}
+
 /* A member that never arrives does not fill the leader's disk. */
 static void test_backlog_limit(void **state)
 {
@@ -685,13 +757,15 @@ static void test_disk_fails_in_snapshot(void **state)
 static void test_proposal_after_disk_failed(void **state)
 {
     (void)state;
-    cluster_make(&cluster, 1);
+    cluster_make(&cluster, 2);
     cluster_start(&cluster, 1);
+    cluster_open(&cluster, 1, false);
     struct consensus *node = cluster.nodes[0].consensus;
     struct proposal proposal;
     fault_arm(FAULT_WAL_WRITE, 0, -1);
     CHECK_CODE(wal_set_term(node->wal, node->raft.current_term + 1), STATUS_IO);
     CHECK_CODE(consensus_propose(node, &proposal, slice_of("x"), NULL), STATUS_NOT_LEADER);
+    CHECK_CODE(cluster_add(&cluster, 0, 1), STATUS_NOT_LEADER);
 }
 
 static void test_machine_fails(void **state)
@@ -905,6 +979,7 @@ int main(void)
         cmocka_unit_test_teardown(test_three, remove_cluster),
         cmocka_unit_test_teardown(test_followers_apply_a_large_entry_without_a_heartbeat,
                                   remove_cluster),
+        cmocka_unit_test_teardown(test_compressed_entries, remove_cluster),
         cmocka_unit_test_teardown(test_held_up, remove_cluster),
         cmocka_unit_test_teardown(test_long_off, remove_cluster),
         cmocka_unit_test_teardown(test_refusals, remove_cluster),
@@ -919,6 +994,7 @@ int main(void)
         cmocka_unit_test_teardown(test_restart_in_image, remove_cluster),
         cmocka_unit_test_teardown(test_restart_in_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_damaged_backlog, remove_cluster),
+        cmocka_unit_test_teardown(test_compressed_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_backlog_limit, remove_cluster),
         cmocka_unit_test_teardown(test_store_behind_log, remove_cluster),
         cmocka_unit_test_teardown(test_disk_fails, remove_cluster),

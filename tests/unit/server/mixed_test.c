@@ -6,6 +6,7 @@
 #include "mixed.h"
 
 #include "node/daemon.h"
+#include "node/machine.h"
 #include "protocol/mail_report.h"
 #include "protocol/record.h"
 #include "protocol/rpc_frame.h"
@@ -188,10 +189,26 @@ static void test_questions_of_level_4(void **state)
     }
 }
 
+static void test_entries_are_compressed_from_level_4(void **state)
+{
+    (void)state;
+    for (uint64_t level = 1; level <= 4; level++) {
+        struct fixture fixture;
+        struct command init = cluster_init_command();
+        init.body.cluster_init.member.level = level;
+        fixture_open(&fixture);
+        CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+        struct daemon daemon = {.store = fixture.store};
+        CHECK(machine_of(&daemon).allows_compression(&daemon) == (level == 4));
+        fixture_close(&fixture);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_fates),
                                        cmocka_unit_test(test_keys_of_level_3),
-                                       cmocka_unit_test(test_questions_of_level_4)};
+                                       cmocka_unit_test(test_questions_of_level_4),
+                                       cmocka_unit_test(test_entries_are_compressed_from_level_4)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
