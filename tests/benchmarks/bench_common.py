@@ -52,10 +52,11 @@ def fsync_cost(directory, seconds):
 class Sides:
     """The two clusters of one round, and a load on either."""
 
-    def __init__(self, directory, seconds, warm):
+    def __init__(self, directory, seconds, warm, is_varied=False):
         self.muster = Muster(BUILD, directory / "muster", ["outbox_max = 100000000"])
         self.etcd = Etcd(directory / "etcd")
         self.timing = {"seconds": seconds, "warm": warm}
+        self.is_varied = is_varied
         self.runs = 0
 
     def start(self):
@@ -84,7 +85,7 @@ class Sides:
             follower = next(name for name in "abc" if name != leader)
             argv = [BUILD / "tests/benchmarks/rpc_load", "--tls", cluster.rpc[follower],
                     *cluster.operator(), *common]
-        figures = load(argv)
+        figures = load([*argv, "--varied"] if self.is_varied and side == "muster" else argv)
         after = cluster.counters()
         figures["server_cpu_s"] = sum(after["cpu_s"]) - sum(before["cpu_s"])
         records = figures["records_per_s"] * sum(self.timing.values())  # Warm-up included.

@@ -4,7 +4,7 @@
  *
  *     rpc_load --socket PATH | --tls HOST:PORT --ca FILE --certificate FILE --key FILE
  *              [--call submit|status|search|get] [--writers N] [--batch N]
- *              [--warm S] [--seconds S] [--run NUMBER]
+ *              [--warm S] [--seconds S] [--run NUMBER] [--varied]
  *
  * `submit` writes message records whose stored body (CODEC_TAGS, what etcd's value is to etcd) is
  * exactly LOAD_BODY_SIZE bytes, beside its search keys; no two of one run, nor of runs with
@@ -48,6 +48,7 @@ struct options {
     enum load_call call;
     unsigned writers;
     unsigned batch;
+    bool is_varied;
     double warm_s;
     double seconds;
     uint64_t run;
@@ -84,6 +85,9 @@ struct load {
 static void send_next(struct writer *writer)
 {
     load_request_renew(&writer->request, ++writer->id, &writer->load->next_number);
+    if (writer->load->options.is_varied) {
+        load_request_vary(&writer->request, writer->load->next_number);
+    }
     struct slice bytes = buffer_slice(&writer->request.bytes);
     writer->sent_ns = uv_hrtime();
     load_must(stream_write(writer->stream, &bytes, 1), "send");
@@ -341,6 +345,7 @@ static void set_option(struct options *options, int letter, const char *value)
     case 'k': options->key = value; return;
     case 'm': options->call = call_of(value); return;
     case 'w': options->writers = (unsigned)strtoul(value, NULL, 10); return;
+    case 'v': options->is_varied = true; return;
     case 'b': options->batch = (unsigned)strtoul(value, NULL, 10); return;
     case 'u': options->warm_s = strtod(value, NULL); return;
     case 'd': options->seconds = strtod(value, NULL); return;
@@ -352,12 +357,19 @@ static void set_option(struct options *options, int letter, const char *value)
 int main(int argc, char **argv)
 {
     static const struct option longs[] = {
-        {"socket", required_argument, NULL, 's'},  {"tls", required_argument, NULL, 't'},
-        {"ca", required_argument, NULL, 'a'},      {"certificate", required_argument, NULL, 'c'},
-        {"key", required_argument, NULL, 'k'},     {"call", required_argument, NULL, 'm'},
-        {"writers", required_argument, NULL, 'w'}, {"batch", required_argument, NULL, 'b'},
-        {"warm", required_argument, NULL, 'u'},    {"seconds", required_argument, NULL, 'd'},
-        {"run", required_argument, NULL, 'r'},     {NULL, 0, NULL, 0},
+        {"socket", required_argument, NULL, 's'},
+        {"tls", required_argument, NULL, 't'},
+        {"ca", required_argument, NULL, 'a'},
+        {"certificate", required_argument, NULL, 'c'},
+        {"key", required_argument, NULL, 'k'},
+        {"call", required_argument, NULL, 'm'},
+        {"writers", required_argument, NULL, 'w'},
+        {"batch", required_argument, NULL, 'b'},
+        {"warm", required_argument, NULL, 'u'},
+        {"seconds", required_argument, NULL, 'd'},
+        {"run", required_argument, NULL, 'r'},
+        {"varied", no_argument, NULL, 'v'},
+        {NULL, 0, NULL, 0},
     };
     static struct load load = {.options = {.writers = 1, .batch = 1, .warm_s = 1, .seconds = 5}};
     struct options *options = &load.options;

@@ -1,6 +1,6 @@
 """Acknowledged writes beside etcd's: writes/s, latency, processor, memory and disk.
 
-  tests/bench [writes] [--quick] [--rounds N] [--seconds S] [--cases 1x1,256x1]
+  tests/bench [writes] [--quick] [--rounds N] [--seconds S] [--cases 1x1,256x1] [--varied]
 
 What a write is: for muster one records.submit with one message record (a body of 256 bytes, and its
 search keys) over the leader's UNIX socket; for etcd one put of a 256-byte value over plain TCP to
@@ -20,7 +20,7 @@ CASES = [(1, 1), (32, 1), (256, 1), (1, 100), (32, 100)]  # Writers, records a w
 
 def one_round(number, arguments, results):
     directory = pathlib.Path(tempfile.mkdtemp(prefix="muster-bench-", dir=arguments.directory))
-    sides = Sides(directory, arguments.seconds, arguments.warm)
+    sides = Sides(directory, arguments.seconds, arguments.warm, arguments.varied)
     try:
         sides.start()
         results["fsync"].append(fsync_cost(directory, min(arguments.seconds, 2)))
