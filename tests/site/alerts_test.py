@@ -62,14 +62,15 @@ def utc(at_ms: int) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(at_ms // 1000))
 
 
-def check_alerts(cluster: Cluster, alerts: list[Alert], convicted: set[str], end: int) -> None:
+def check_alerts(cluster: Cluster, alerts: list[Alert], convicted: dict[str, str], end: int) -> None:
     def of_kind(kind: str) -> list[tuple[list[str], int]]:
         return [(sorted(alert["people"]), alert["count"]) for alert in alerts if alert["kind"] == kind]
     check(of_kind("account") == [(["printer07"], 40)], f"the accounts: {of_kind('account')}")
     (abuse,) = (alert for alert in alerts if alert["kind"] == "account")
     check(abs(abuse["since_ms"] / 1000 - (end - 20 * HOUR)) < 300, f"it begins with the first message: {abuse}")
-    files = sorted(alert["search"].split()[0] for alert in alerts if alert["kind"] == "malware")
-    check(files == sorted(f"sha256:{sha256}" for sha256 in convicted), f"the files: {files}, {convicted}")
+    files = sorted(alert["search"] for alert in alerts if alert["kind"] == "malware")
+    due = sorted(f"sha256:{sha256} or threat:{threat} class:mail" for sha256, threat in convicted.items())
+    check(files == due, f"the files: {files}, {due}")
     check((sorted(person.address for person in PEOPLE[200:205]), 5) in of_kind("malware"), f"{TERMS}: {alerts}")
     check(of_kind("mail") == [(sorted(person.address for person in PEOPLE[100:106]), 9)], f"{of_kind('mail')}")
     check(of_kind("web") == [(sorted(PEOPLE[i].account for i in (100, 103)), 3)], f"the clicks: {of_kind('web')}")
@@ -99,7 +100,7 @@ def main() -> None:
         cluster.form()
         cluster.call("watch.add", {"name": "payroll", "indicators": "pay-roll[.]example"})
         feed(cluster, site)
-        check_alerts(cluster, open_alerts(cluster, convictions), {sha256 for sha256, _ in convictions}, plan.end)
+        check_alerts(cluster, open_alerts(cluster, convictions), dict(convictions), plan.end)
         told = cluster.nodes[0].muster("notify", "once", "pay-roll.example", "--delay=0", f"--state-file={site}/told")
         click = f"WARNING: {PEOPLE[100].account} opened login.pay-roll.example, which matches the watched search"
         check(click in told and "clean" not in told, f"the notices of a search: {told}")
