@@ -165,9 +165,17 @@ static bool read_text(struct cli *cli, struct rpc_search *search)
 bool record_search_read(struct cli *cli, struct rpc_search *search)
 {
     *search = (struct rpc_search){.serial = cli_value(cli, CLI_SERIAL)};
-    return (has_pairs(cli) ? read_keys(cli, search) : read_text(cli, search)) &&
-           cli_time_ms(cli, CLI_SINCE, &search->since_ms) &&
-           cli_time_ms(cli, CLI_UNTIL, &search->until_ms);
+    const bool has_option = cli_has(cli, CLI_UNTIL);
+    if (!(has_pairs(cli) ? read_keys(cli, search) : read_text(cli, search)) ||
+        !cli_time_ms(cli, CLI_SINCE, &search->since_ms) ||
+        !cli_time_ms(cli, CLI_UNTIL, &search->until_ms)) {
+        return false;
+    }
+    /* `until:` ends before a time of day. The released option and `until_ms` include it. */
+    if (!has_option && search->until_ms > 1 && strchr(cli->values[CLI_UNTIL], ':') != NULL) {
+        search->until_ms--;
+    }
+    return true;
 }
 
 static bool names_key(const struct search_terms *terms, const struct key_row *group,
@@ -182,6 +190,32 @@ static bool names_key(const struct search_terms *terms, const struct key_row *gr
     return found;
 }
 
+void cli_note_originals(struct cli *cli, const struct rpc_search *search,
+                        const struct codec_list *found)
+{
+    const struct rpc_record *rows = found->items;
+    struct search_terms terms = {0};
+    bool has_original = false;
+    bool excludes_outcome = false;
+    if (cli->json || failed(search_terms_of(search, &cli->arena, &terms))) {
+        return;
+    }
+    for (size_t i = 0; i < found->count; i++) {
+        has_original = has_original || record_is_replaced(&rows[i].record);
+    }
+    for (size_t i = 0; i < terms.count; i++) {
+        const enum record_key_kind kind = terms.items[i].choices[0].kind;
+        excludes_outcome |= terms.items[i].excludes &&
+                            (kind == RECORD_KEY_DISPOSITION || kind == RECORD_KEY_TLS_OUT);
+    }
+    if (has_original && excludes_outcome) {
+        (void)fflush(stdout);
+        (void)fputs("note: a rewritten or split original matches even if its copy was delivered. "
+                    "Add class:mail for only the messages that reports count\n",
+                    stderr);
+    }
+}
+
 void cli_note_any_recipient(struct cli *cli, const struct rpc_search *search,
                             struct slice grouped_by)
 {
@@ -194,11 +228,12 @@ void cli_note_any_recipient(struct cli *cli, const struct rpc_search *search,
                                names_key(&terms, group, RECORD_KEY_RECIPIENT_DOMAIN) ||
                                names_key(&terms, group, RECORD_KEY_MAILBOX);
     const bool has_result = names_key(&terms, group, RECORD_KEY_DISPOSITION) ||
-                            names_key(&terms, group, RECORD_KEY_REASON);
+                            names_key(&terms, group, RECORD_KEY_REASON) ||
+                            names_key(&terms, group, RECORD_KEY_TLS_OUT);
     if (has_recipient && has_result) {
         (void)fflush(stdout);
-        (void)fputs("note: a result or reason may be that of another recipient of the same "
-                    "message. `muster records show MID` has each recipient's own\n",
+        (void)fputs("note: a result, reason or TLS may be that of another recipient of the same "
+                    "message. `muster records show MID` has each recipient's result\n",
                     stderr);
     }
 }

@@ -573,6 +573,7 @@ static int run_records_search(struct cli *cli)
     }
     if (exit_code == 0) {
         cli_note_any_recipient(cli, &search, (struct slice){0});
+        cli_note_originals(cli, &search, &records.records);
         note_deleted(cli, search.since_ms, &records);
     }
     return exit_code;

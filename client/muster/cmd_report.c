@@ -342,6 +342,11 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
         point_to_newest(cli, query.direction.size > 0 ? "web" : "mail", query.from_ms,
                         query.until_ms);
     }
+    if (!cli_has(cli, CLI_SINCE) && cli->terminal && !cli->csv) {
+        char time[OUTPUT_TEXT_SIZE];
+        (void)printf("This covers the 24 hours from %s. For more: --since\n",
+                     output_time(query.from_ms, time));
+    }
     if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT && cli->terminal) {
         (void)printf("There may be more: --limit %d\n", RPC_TOP_MAX);
     }

@@ -184,7 +184,8 @@ static const char *keys_for(struct slice value)
         return "user subject ";
     }
     if (has(value, '@') && !has(value, ' ') && value.size > 1) {
-        return is_in_brackets(value) ? "message_id address " : "address message_id user subject ";
+        return is_in_brackets(value) ? "message_id address "
+                                     : "address reply_to message_id user subject ";
     }
     if (is_key_of(RECORD_KEY_MID, value)) {
         return "mid subject ";
@@ -265,7 +266,7 @@ bool search_time_parse(struct slice text, uint64_t now_ms, struct period *out)
     } else if (!clock_parse(text, &at_ms)) {
         return false;
     }
-    *out = (struct period){at_ms, at_ms + 1};
+    *out = (struct period){at_ms, at_ms > 0 ? at_ms : 1}; /* An end of 0 would be none. */
     return true;
 }
 

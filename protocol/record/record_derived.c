@@ -186,6 +186,12 @@ static struct slice first_letters(struct slice text, size_t count)
 {
     struct slice rest = text;
     uint32_t letter = 0;
+    if (text.size < count) {
+        return (struct slice){0};
+    }
+    if (unicode_is_ascii(part(text, 0, count))) {
+        return part(text, 0, count);
+    }
     while (count > 0 && unicode_next(&rest, &letter)) {
         count--;
     }
@@ -461,6 +467,8 @@ static void collect_details(struct collector *to, const struct message_record *r
     collect_names(to, record);
     if (record->from.size > 0) {
         collect_from(to, record->from);
+    } else if (to->level >= MESSAGE_ROUTE_LEVEL) {
+        collect_parents(to, RECORD_KEY_FROM, record->from_domain);
     }
 }
 
@@ -784,6 +792,22 @@ static void collect_question(struct collector *to, enum record_key_kind kind, st
     }
 }
 
+/* The last letter of "12月" is stored in a pair if the text goes on, as in "12月分". So the other words
+ * are looked up, and record_answers() compares the text. */
+static void drop_single_letters(struct record_key_list *words)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < words->count; i++) {
+        struct slice rest = words->items[i].value;
+        uint32_t letter = 0;
+        (void)unicode_next(&rest, &letter);
+        if (rest.size > 0 || unicode_class_of(letter) != UNICODE_DENSE) {
+            words->items[count++] = words->items[i];
+        }
+    }
+    words->count = count > 0 ? count : words->count;
+}
+
 struct status record_question(enum record_key_kind kind, struct slice text, struct arena *arena,
                               struct record_key_list *out)
 {
@@ -793,6 +817,9 @@ struct status record_question(enum record_key_kind kind, struct slice text, stru
     out->items = arena_alloc(arena, QUESTION_KEYS_MAX, sizeof(*out->items));
     if (out->items != NULL && slice_is_text(text)) {
         collect_question(&to, kind, text);
+    }
+    if (kind == RECORD_KEY_WORD || kind == RECORD_KEY_FROM) {
+        drop_single_letters(out);
     }
     for (size_t i = 0; i < out->count; i++) {
         char room[RECORD_KEY_SIZE_MAX + 1];

@@ -49,6 +49,8 @@ struct gathering {
     /* Of struct mention. */
     struct buffer mentions;
     uint64_t message_count;
+    /* Of the messages that the plan finds, those that reports count, or that stand for their copies. */
+    uint64_t counted_count;
     /* Of the member that is being added. */
     bool may_quote_bait;
     /* Of a wave: where replies would go, and the time of its first message. */
@@ -535,6 +537,16 @@ static const struct message_story *counted_for(const struct family *family, size
     return family->members[index];
 }
 
+/* The search finds only the original, as by a subject that was then changed. */
+static bool stands_for_copies(const struct search_terms *terms, const struct family *family)
+{
+    bool stands = record_is_replaced(&family->members[0]->whole);
+    for (size_t i = 1; i < family->count && stands; i++) {
+        stands = !search_terms_match(terms, &family->members[i]->whole);
+    }
+    return stands;
+}
+
 static struct status visit_found(void *context, const struct message_story *story)
 {
     struct gathering *gathering = context;
@@ -552,9 +564,14 @@ static struct status visit_found(void *context, const struct message_story *stor
     for (size_t i = 0; i < family.count && !failed(status); i++) {
         status = add_copies(gathering, family.members[i], &family);
     }
+    const size_t size_before = gathering->tally.meetings.size;
     for (size_t i = 0; i < family.count && !failed(status); i++) {
         add_message(gathering, family.members[i], counted_for(&family, i));
     }
+    const bool has_people = gathering->tally.meetings.size > size_before;
+    gathering->counted_count +=
+        record_is_counted(&story->whole) || (has_people && gathering->wave == NULL &&
+                                             stands_for_copies(&gathering->plan->terms, &family));
     arena_release(&family.arena);
     gathering->finder.is_full = gathering->tally.is_full;
     return failed(status) ? status : gathering->report->status;
@@ -761,6 +778,10 @@ void affected_people(struct report *report, const struct search_plan *plan,
     struct gathering gathering = {
         .report = report, .plan = plan, .takes_requests = !asks_for_words(&plan->terms)};
     gather(&gathering, asked, out);
+    /* The lists also have the people of further copies, which no other total includes. */
+    if (gathering.counted_count > 0) {
+        out->messages = gathering.counted_count;
+    }
 }
 
 void affected_people_of_wave(struct report *report, const struct search_plan *plan,

@@ -254,7 +254,7 @@ static void try_for_term(struct offering *offering, size_t index)
     if (term->is_guess && slice_equal(key, slice_of("subject"))) {
         try_person(offering, index);
     }
-    if (offering->is_empty && is_one_of(key, senders)) {
+    if (is_one_of(key, senders)) {
         try_connections(offering, term->values[0].value);
     }
     if (offering->is_empty && (is_one_of(key, senders) || is_one_of(key, others))) {

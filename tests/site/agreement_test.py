@@ -87,7 +87,7 @@ class Round:
         return self.site.run("muster", "--timeout=120", *words, "--", self.text)
 
     def list_and_count(self) -> int:
-        text = f"{self.text} since:{iso(self.from_ms)} until:{iso(self.until_ms - 1)}"
+        text = f"{self.text} since:{iso(self.from_ms)} until:{iso(self.until_ms)}"
         total = check_search(self.site, self.truth, text, self.in_period)
         self.same("the count", count(self.site, text), total)
         file = self.site.run("muster", "records", "search", "--limit=all", "-o", "csv", "--", text)
@@ -137,6 +137,16 @@ class Round:
         """Copies that a term excludes, and the words of requests, have rules of their own."""
         if re.search(r'(^| )-|\bsubject:', self.text):
             return
+        (total,) = self.truth.execute(f"SELECT count(*) FROM records WHERE {self.counted}").fetchone()
+        # Other keys can find an original without its copies, which then counts, too.
+        is_inherited = set(re.findall(r'(\w+):"', self.text)) <= {"sender", "sender_domain", "recipient_domain", "to",
+                                                                  "class", "serial", "message_id", "tls_in", "tls_out"}
+        if total > 0 and not self.is_web:
+            search = {**self.params["search"], "since_ms": self.from_ms, "until_ms": self.until_ms - 1}
+            answer = self.site.node.call("report.affected", {"search": search})
+            if not answer.get("limited"):
+                messages = answer["messages"] if is_inherited else min(answer["messages"], total)
+                self.same("the messages of the affected", messages, total)
         told = people_in_csv(self.muster("report", "affected", "-o", "csv"))
         expected = true_people(self.truth, self.where, True)
         told = with_familiar(told, expected)

@@ -330,6 +330,7 @@ def result_of_another_recipient(one: Gateway) -> None:
                               (f"records search {BOB} not result:delivered", True),
                               ("report flow to:bob result:delivered", True),
                               ("report top recipient result:bounced", True), ("report top reason to:ann", True),
+                              ("report top recipient_domain tls_out:none", True),
                               ("records search to:bob", False), ("report top sender result:bounced", False)):
         one.same(command, "another recipient" in one.on_terminal(*command.split(), "--since", "2025-06-01",
                                                                  "--until", "2025-06-05"), has_note)
@@ -667,13 +668,52 @@ def delivered_then_removed(one: Gateway) -> None:
         check(sentence in seen, seen)
 
 
+def end_of_period(one: Gateway) -> None:
+    """Each message is in one of two periods that adjoin, whichever way is asked."""
+    one.feed([f"Tue Jun  3 15:00:00 2025 Info: {line}" for line in (*arrives(1, "Order", ANN), *leaves(1))])
+    for text, mids in (("since:2025-06-01 until:2025-06-03T15:00:00Z", ()),
+                       ("since:2025-06-03T15:00:00Z until:2025-06-05", (1,))):
+        one.finds(f"to:ann {text}", *mids)
+        for command in ("records search", "report top recipient", "report affected"):
+            one.same(f"{command} {text}", ANN in one.on_terminal(*command.split(), f"mid:1 {text}"), bool(mids))
+    one.same("the released option", ANN in one.on_terminal("records", "search", "--until=2025-06-03T15:00:00Z"), True)
+    one.same("the default period", "the 24 hours from" in one.on_terminal("report", "top", "sender"), True)
+
+
+def not_delivered(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Order", ANN), *rewritten(1, 2), *leaves(2), *arrives(3, "Prize", BOB),
+                *held_as_spam(3)))
+    one.finds("class:mail -result:delivered", 3)
+    for text, has_note in (("from:mia -result:delivered", True), ("to:bob -result:delivered", False),
+                           ("from:mia", False)):
+        one.same(text, "its copy was delivered" in one.on_terminal("records", "search", text), has_note)
+
+
+def part_in_japanese(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "ガス料金12月分", ANN), *leaves(1), *arrives(2, "ガス料金12日分", ANN), *leaves(2)))
+    for text in ("12月", "ガス料金12月", "金12月分"):
+        one.finds(text, 1)
+
+
+def known_from_sdr(one: Gateway) -> None:
+    """A mail log has the From header only at a delivery."""
+    one.feed(at(0, connects(7, name="mx.brand.test"), "ICID 7 TLS failed: (336109761, 'no shared cipher')",
+                "ICID 7 close", *arrives(1, "News", ANN), "MID 1 SDR: Domains for which SDR is requested: "
+                "header-from: news.brand.test, reply-to: Not Present", *held_as_spam(1)))
+    one.finds("from:brand.test", 1)
+    one.finds("sender:brand.test")
+    one.same("it is shown", "news.brand.test" in one.on_terminal("records", "show", "1"), True)
+    one.same("the connections", one.offers("from:brand.test", "connections"), {"brand.test": 1})
+
+
 SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     reset_then_copy, copy_then_reset, reset_and_end_first, spam_released_by_some, two_quarantines, cef_says_less,
     host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
     rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
     capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel,
-    result_of_another_recipient, rejected_recipient_counts_once)
+    result_of_another_recipient, rejected_recipient_counts_once, end_of_period, not_delivered, part_in_japanese,
+    known_from_sdr)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:

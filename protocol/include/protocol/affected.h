@@ -99,7 +99,7 @@ extern const struct codec rpc_affected_link_codec;
 struct rpc_affected {
     /* Of struct rpc_affected_list, in the order of enum affected_list. */
     struct codec_list lists;
-    /* Messages and web requests that are behind the lists. */
+    /* The messages of the search (docs/affected.md), and the web requests behind the lists. */
     uint64_t messages;
     uint64_t requests;
     /* Recipients whose address is not stored, counted once for each message. */

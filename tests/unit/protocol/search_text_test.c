@@ -200,7 +200,7 @@ static void test_period(void **state)
         {"since:90m a.pdf\nb.pdf\nc.pdf", "a.pdf b.pdf or c.pdf", {now_ms - 5400000, 0}},
         {"since:yesterday until:yesterday", "", {today_ms - day_ms, today_ms}},
         {"to:(ann or bob) until:2026-01-31", "to:(ann or bob)", {0, today_ms + day_ms}},
-        {"until:2026-01-31T13:00:00+01:00 since:2d", "", {now_ms - 2 * day_ms, now_ms + 1}},
+        {"until:2026-01-31T13:00:00+01:00 since:2d", "", {now_ms - 2 * day_ms, now_ms}},
     };
     (void)state;
     for (size_t i = 0; i < COUNT(rows); i++) {

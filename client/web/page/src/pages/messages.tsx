@@ -217,12 +217,10 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
     [t('message_size'), record.size ? t('n_bytes', { n: record.size }) : ''],
   ];
   const original = related(record, 'rewritten_from');
+  const header = !isWeb(record) && (record.from || record.from_domain);
   const rows: Row[] = [
-    [
-      t(record.from && !isWeb(record) ? 'remedy_envelope' : 'from'),
-      <Party of={record} type="email" value={senderOf(record)} />,
-    ],
-    ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),
+    [t(header ? 'remedy_envelope' : 'from'), <Party of={record} type="email" value={senderOf(record)} />],
+    ...(header ? [[t('key_header_from'), <Foreign text={header} max={400} />] as Row] : []),
     [
       t('to'),
       <>
@@ -519,7 +517,7 @@ function showGroups(query: Query, key: Key): void {
 export function AnyRecipient({ keys }: { keys: unknown }) {
   const text = JSON.stringify(keys);
   return /\b(to|recipient(_domain)?|address|mailbox)[:"]|[" ][^\s":]*@/.test(text) &&
-    /\b(result|disposition|reason)[:"]/.test(text) ? (
+    /\b(result|disposition|reason|tls_out)[:"]/.test(text) ? (
     <p class="help foot">{t('any_recipient')}</p>
   ) : null;
 }

@@ -146,7 +146,7 @@ function timeOf(text: string, now: number): [number, number] | undefined {
   const [, count, unit = ''] = /^(\d{1,4})([mhd])$/.exec(text) ?? [];
   const stamp = /^\d{4}-.*T.*(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : Number.NaN;
   const at = count ? now - Number(count) * (UNITS_MS[unit] ?? 0) : stamp;
-  return Number.isNaN(at) ? undefined : [at, at + 1];
+  return Number.isNaN(at) ? undefined : [at, at];
 }
 
 /*

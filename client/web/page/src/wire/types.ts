@@ -390,6 +390,7 @@ export interface MessageRecord {
   attachments?: { name?: string; sha256?: string }[];
   deliveries?: { address?: string; response?: string }[];
   from?: string;
+  from_domain?: string;
   outcomes?: { recipient?: string; disposition?: string; response?: string; at?: Time }[];
   quarantine_events?: { at: Time; action: string; text: string }[];
   relations?: { relation?: string; mid: number; reason?: string }[];
