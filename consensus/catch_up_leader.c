@@ -94,7 +94,7 @@ static struct status copy_entry(struct consensus *node)
                     (unsigned long long)backlog->next_index);
     }
     size_t size = entry->type == RAFT_COMMAND ? entry->buf.len : 0;
-    node->kept.backlog_plain_size += BACKLOG_HEADER_SIZE + raft_view_plain_size(entry);
+    node->kept.backlog_plain_size += BACKLOG_HEADER_SIZE + node_plain_size(entry);
     return backlog_append(backlog, (struct slice){.data = entry->buf.base, .size = size});
 }
 

@@ -406,6 +406,7 @@ static struct status start_raft(struct consensus *node)
                                   .below = &node->io,
                                   .disabled = node->options.guard_disabled,
                                   .on_fatal = guard_on_fatal,
+                                  .size_of = node_plain_size,
                                   .context = node};
     node_io_assemble(node);
     struct status status = guard_create(&guard, &node->guard);

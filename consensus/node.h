@@ -209,6 +209,9 @@ void node_io_answer_lost(struct consensus *node);
 void node_io_pass(struct consensus *node, struct raft_wire_message *message);
 
 /* ---- propose.c ---- */
+/* The size of an entry without compression. */
+size_t node_plain_size(const struct raft_entry *entry);
+
 /* Whether the log takes an entry of this size. Its thread may fail before the loop hears of it. That
  * is STATUS_NOT_LEADER: this node is about to stop, and another can take the entry. */
 MUST_USE struct status propose_check_log(const struct consensus *node, size_t size);

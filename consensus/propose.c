@@ -165,6 +165,12 @@ static void forget_bytes(struct proposals *proposals)
     }
 }
 
+size_t node_plain_size(const struct raft_entry *entry)
+{
+    const struct slice bytes = {.data = entry->buf.base, .size = entry->buf.len};
+    return entry->type == RAFT_COMMAND ? batch_plain_size(bytes) : bytes.size;
+}
+
 /* A node that is alone sends nothing, and would lose more time than it gains. */
 static void compress(struct consensus *node, struct raft_buffer *buffer)
 {

@@ -61,10 +61,10 @@ unsigned snapshot_trailing_count(const struct consensus *node)
     while (count < node->options.snapshot_trailing_count) {
         const struct raft_entry *entry = raft_view_entry(raft, raft->last_applied - count);
         if (entry == NULL ||
-            size + raft_view_plain_size(entry) > node->options.snapshot_after_size / 4) {
+            size + node_plain_size(entry) > node->options.snapshot_after_size / 4) {
             break;
         }
-        size += raft_view_plain_size(entry);
+        size += node_plain_size(entry);
         count++;
     }
     return count == 0 ? 1 : (unsigned)count;

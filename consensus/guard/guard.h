@@ -116,6 +116,8 @@ struct guard_options {
     struct raft_io *below;   /* Its `data` becomes the guard's. */
     unsigned disabled;       /* Bits of enum guard_rule. Tests only. */
     size_t message_size_max; /* 0: GUARD_MESSAGE_SIZE_MAX. */
+    /* May be NULL: its bytes. What an entry counts towards `message_size_max`. */
+    size_t (*size_of)(const struct raft_entry *entry);
 
     /* Called after libraft has run: something may have changed. Must not call into libraft. */
     void (*on_turn)(void *context);

@@ -83,7 +83,7 @@ static unsigned sendable(struct guard *guard, const struct raft_append_entries *
     size_t size = 0;
     for (unsigned i = 0; i < message->n_entries; i++) {
         const struct raft_entry *entry = &message->entries[i];
-        size += raft_view_plain_size(entry);
+        size += guard->options.size_of != NULL ? guard->options.size_of(entry) : entry->buf.len;
         if (limited && i > 0 &&
             (size > guard->options.message_size_max || i == GUARD_MESSAGE_ENTRIES_MAX)) {
             guard_note(guard, GUARD_LOGBYTES);

@@ -5,8 +5,6 @@
  */
 #include "raft_view.h"
 
-#include "batch_compression.h"
-
 #include <assert.h>
 #include <string.h>
 
@@ -201,10 +199,4 @@ void raft_view_drop(struct raft_message *message)
         raft_configuration_close(&message->install_snapshot.conf);
         raft_free(message->install_snapshot.data.base);
     }
-}
-
-size_t raft_view_plain_size(const struct raft_entry *entry)
-{
-    const struct slice bytes = {.data = entry->buf.base, .size = entry->buf.len};
-    return entry->type == RAFT_COMMAND ? batch_plain_size(bytes) : bytes.size;
 }

@@ -52,7 +52,4 @@ bool raft_view_unstored_change(const struct raft *raft, struct raft_configuratio
 /* Free what a received message owns, when it is not handed on. */
 void raft_view_drop(struct raft_message *message);
 
-/* The size of an entry without compression. */
-size_t raft_view_plain_size(const struct raft_entry *entry);
-
 #endif
