@@ -190,6 +190,7 @@ void selection_save(struct selection *selection, struct saved_lists lists)
     for (size_t i = selection->segment_count; i-- > 0 && selection_read_begin(selection, &read);) {
         if (summary_file_is_due(selection->store->directory, &read.txn,
                                 selection->segments[i].first)) {
+            read.txn.bypasses_cache = true;
             save_segment(selection, &read.txn, i, saving);
         }
         selection_read_end(selection, &read);

@@ -341,6 +341,7 @@ static void prepare_segment(struct selection *selection, size_t index, struct pr
     if (!selection_read_begin(selection, &read)) {
         return;
     }
+    read.txn.bypasses_cache = true;
     for (size_t i = 0; i < count; i++) {
         const uint64_t *wanted = lists[i].set + index * SEGMENT_WORDS;
         struct summary *summary = &lists[i].summary;

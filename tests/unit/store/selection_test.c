@@ -406,7 +406,9 @@ static void test_prepared_list_needs_no_reading(void **state)
     CHECK_CODE(selection.status, STATUS_BUSY);
     selection.status = OK;
     selection.has_time = NULL;
+    block_cache_forget(&selection.store->blocks);
     selection_prepare_top(&selection, &list, 1);
+    CHECK_U64(selection.store->blocks.size, 0);
     selection.has_time = has_no_time;
     const struct top_values top = selection_top(
         &selection, (struct top_question){.set = list.set, .kind = all.kind, .limit = all.limit});
@@ -660,12 +662,15 @@ static void save_all(struct store *store, uint64_t record_size_max)
                                       .segments_within = due,
                                       .is_same_message = has_same_body};
         selection_begin(&selection);
+        const uint64_t *all = selection_messages(&selection, NULL, 0);
+        block_cache_forget(&store->blocks);
         selection_save(&selection, (struct saved_lists){
-                                       .sets = {selection_messages(&selection, NULL, 0)},
+                                       .sets = {all},
                                        .set_count = 1,
                                        .kinds = (1U << KIND_END) - 2,
                                        .overlapping_kinds = 1U << KIND_SKEWED | 1U << KIND_CLASS,
                                        .thousand_size_max = 1000 * record_size_max});
+        CHECK_U64(store->blocks.size, 0);
         CHECK_OK(selection.status);
         arena_release(&arena);
     }
