@@ -358,64 +358,81 @@ static void merge_close(struct merge *merge)
     }
 }
 
-/* False at the run's end. */
-static bool advance(struct source *source)
+/* The lowest entry of all sources but the first. */
+static uint64_t runner_up(const struct merge *merge)
 {
-    if (++source->at == source->page.entries.count) {
-        if (!run_next(&source->scan, source->run, &source->page)) {
-            return false;
-        }
-        source->at = 0;
-    }
-    source->entry = numbers_get(&source->page.entries, source->at);
-    return true;
+    const uint64_t left = merge->count > 1 ? merge->heap[1]->entry : UINT64_MAX;
+    const uint64_t right = merge->count > 2 ? merge->heap[2]->entry : UINT64_MAX;
+    return left < right ? left : right;
 }
 
-static uint64_t take_lowest(struct merge *merge)
+/* Take entries of the first source's page for as long as they are the lowest: a common key has
+ * hundreds in a row. Returns how many, from 1 to `count_max`. */
+static size_t take_lowest(struct merge *merge, size_t count_max, uint64_t *out)
 {
-    struct source *lowest = merge->heap[0];
-    uint64_t entry = lowest->entry;
-    if (!advance(lowest)) {
+    struct source *source = merge->heap[0];
+    const struct numbers entries = source->page.entries;
+    const uint64_t bound = runner_up(merge);
+    uint64_t entry = source->entry;
+    size_t at = source->at;
+    size_t count = 0;
+    do {
+        out[count++] = entry;
+        entry = ++at < entries.count ? numbers_get(&entries, at) : UINT64_MAX;
+    } while (entry < bound && count < count_max);
+    if (at < entries.count) {
+        source->at = at;
+        source->entry = entry;
+    } else if (run_next(&source->scan, source->run, &source->page)) {
+        source->at = 0;
+        source->entry = numbers_get(&source->page.entries, 0);
+    } else {
         merge->heap[0] = merge->heap[--merge->count];
     }
     if (merge->count > 0) {
         sift_down(merge, 0);
     }
-    return entry;
+    return count;
 }
 
 /* Take the lowest `share` entries, or all if there are fewer. */
 static void take(struct merge *merge, uint64_t share, struct buffer *out)
 {
     buffer_clear(out);
-    for (; share > 0 && merge->count > 0; share--) {
-        if (out->capacity - out->size < sizeof(uint64_t) &&
-            !buffer_reserve(out, TAKE_CHUNK * sizeof(uint64_t))) {
+    while (share > 0 && merge->count > 0) {
+        const size_t chunk = share < TAKE_CHUNK ? (size_t)share : TAKE_CHUNK;
+        if (!buffer_reserve(out, chunk * sizeof(uint64_t))) {
             txn_fail(merge->sources[0].scan.txn, fail(STATUS_NO_MEMORY, "index the records"));
             return;
         }
-        uint64_t entry = take_lowest(merge);
-        memcpy(out->data + out->size, &entry, sizeof entry);
-        out->size += sizeof entry;
+        uint64_t *entries = (uint64_t *)(void *)(out->data + out->size);
+        size_t count = 0;
+        while (count < chunk && merge->count > 0) {
+            count += take_lowest(merge, chunk - count, entries + count);
+        }
+        out->size += count * sizeof *entries;
+        share -= count;
     }
 }
 
-/* Delete the rows that lie wholly at or below this entry. */
+/* Delete the rows that lie wholly at or below this entry. A scan allows no writes, so their keys are
+ * collected first, in `txn->words`. */
 static void drop(struct txn *txn, uint64_t run, uint64_t through)
 {
-    uint64_t last = 0;
-    while (!failed(txn->status)) {
-        struct scan scan;
-        struct run_page page;
-        uint64_t key[2];
-        scan_open(&scan, txn, TABLE_SEARCH);
-        bool found = run_seek(&scan, run, last, &page) && search_row_words(scan.key, key);
-        scan_close(&scan);
-        if (!found || key[1] > through) {
-            return;
+    struct scan scan;
+    uint64_t key[2];
+    buffer_clear(&txn->words);
+    scan_open(&scan, txn, TABLE_SEARCH);
+    for (bool found = scan_seek(&scan, search_row_pair(run, 0, key));
+         found && search_row_words(scan.key, key) && key[0] == run && key[1] <= through;
+         found = scan_next(&scan)) {
+        if (!buffer_append(&txn->words, scan.key.data, sizeof key)) {
+            txn_fail(txn, fail(STATUS_NO_MEMORY, "index the records"));
         }
-        last = key[1];
-        txn_delete(txn, TABLE_SEARCH, search_row_pair(run, last, key));
+    }
+    scan_close(&scan);
+    for (size_t at = 0; at < txn->words.size; at += sizeof key) {
+        txn_delete(txn, TABLE_SEARCH, (struct slice){txn->words.data + at, sizeof key});
     }
 }
 
@@ -437,8 +454,12 @@ void run_merge(struct txn *txn, uint64_t run, uint64_t steps_left)
     merge_close(&merge);
     const uint64_t *entries = (const uint64_t *)(const void *)txn->words.data;
     size_t taken = txn->words.size / sizeof *entries;
+    if (taken == 0) {
+        return;
+    }
+    const uint64_t through = entries[taken - 1];
     run_append(txn, run, before, entries, taken);
-    for (size_t i = 0; taken > 0 && i < RUN_FAN; i++) {
-        drop(txn, first_run + i, entries[taken - 1]);
+    for (size_t i = 0; i < RUN_FAN; i++) {
+        drop(txn, first_run + i, through);
     }
 }
