@@ -235,19 +235,42 @@ static void collect_pairs(struct collector *to, enum record_key_kind kind, struc
     }
 }
 
+/* In "第3回", the letters beside the digit are all that can be looked up. So they are stored alone,
+ * even where the text goes on and they are part of a pair. */
+static void collect_beside(struct collector *to, enum record_key_kind kind, struct slice text)
+{
+    struct slice previous = {0};
+    enum unicode_class previous_class = UNICODE_BREAK;
+    uint32_t letter = 0;
+    for (struct slice rest = text; unicode_next(&rest, &letter); text = rest) {
+        const struct slice current = part(text, 0, text.size - rest.size);
+        const enum unicode_class class = unicode_class_of(letter);
+        if (class != previous_class && class != UNICODE_BREAK && previous_class != UNICODE_BREAK) {
+            collect(to, kind, class == UNICODE_DENSE ? current : previous);
+        }
+        previous = current;
+        previous_class = class;
+    }
+}
+
 static void collect_words(struct collector *to, enum record_key_kind kind, struct slice text)
 {
     char room[MESSAGE_SUBJECT_SIZE_MAX * 2];
-    struct slice rest = unicode_fold(text, room, sizeof(room));
+    const struct slice folded = unicode_fold(text, room, sizeof(room));
+    bool has_dense = false;
     note_letters(to, kind, text);
-    while (rest.size > 0) {
+    for (struct slice rest = folded; rest.size > 0;) {
         enum unicode_class class = UNICODE_BREAK;
         struct slice run = unicode_next_run(&rest, &class);
         if (class == UNICODE_LETTER) {
             collect_word(to, kind, run);
         } else if (class == UNICODE_DENSE) {
             collect_pairs(to, kind, run);
+            has_dense = true;
         }
+    }
+    if (has_dense && to->level >= RECORD_LINKS_LEVEL) {
+        collect_beside(to, kind, folded);
     }
 }
 
@@ -792,16 +815,20 @@ static void collect_question(struct collector *to, enum record_key_kind kind, st
     }
 }
 
-/* The last letter of "12月" is stored in a pair if the text goes on, as in "12月分". So the other words
- * are looked up, and record_answers() compares the text. */
+static bool is_single_letter(struct slice word)
+{
+    uint32_t letter = 0;
+    return unicode_next(&word, &letter) && word.size == 0 &&
+           unicode_class_of(letter) == UNICODE_DENSE;
+}
+
+/* Where the text goes on, a letter may be stored only in a pair. So the other words are looked up,
+ * and record_answers() compares the text. */
 static void drop_single_letters(struct record_key_list *words)
 {
     size_t count = 0;
     for (size_t i = 0; i < words->count; i++) {
-        struct slice rest = words->items[i].value;
-        uint32_t letter = 0;
-        (void)unicode_next(&rest, &letter);
-        if (rest.size > 0 || unicode_class_of(letter) != UNICODE_DENSE) {
+        if (!is_single_letter(words->items[i].value)) {
             words->items[count++] = words->items[i];
         }
     }
@@ -827,6 +854,18 @@ struct status record_question(enum record_key_kind kind, struct slice text, stru
         to.no_memory = to.no_memory || out->items[i].older.data == NULL;
     }
     return out->items == NULL || to.no_memory ? fail(STATUS_NO_MEMORY, "read a question") : OK;
+}
+
+bool record_question_needs_letters(enum record_key_kind kind, struct slice text)
+{
+    struct arena arena = {0};
+    struct record_key_list keys;
+    const bool needs = (kind == RECORD_KEY_WORD || kind == RECORD_KEY_FROM) &&
+                       !is_single_letter(text) &&
+                       !failed(record_question(kind, text, &arena, &keys)) && keys.count > 0 &&
+                       is_single_letter(keys.items[0].value);
+    arena_release(&arena);
+    return needs;
 }
 
 static bool is_word(struct slice key)

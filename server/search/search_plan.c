@@ -209,9 +209,23 @@ bool search_plan_answers(const struct search_plan *plan, const struct search_bra
     return answers;
 }
 
+static bool needs_single_letters(const struct search_terms *terms)
+{
+    bool found = false;
+    for (size_t i = 0; i < terms->count; i++) {
+        for (size_t k = 0; k < terms->items[i].count; k++) {
+            const struct search_choice *choice = &terms->items[i].choices[k];
+            found = found || record_question_needs_letters(choice->kind, choice->text);
+        }
+    }
+    return found;
+}
+
 uint64_t search_plan_key_level(const struct search_plan *plan)
 {
-    return search_terms_key_level(&plan->terms);
+    const uint64_t level = search_terms_key_level(&plan->terms);
+    return level < RECORD_LINKS_LEVEL && needs_single_letters(&plan->terms) ? RECORD_LINKS_LEVEL
+                                                                            : level;
 }
 
 /* ---- What keys cannot find ---- */
@@ -310,7 +324,7 @@ static struct status find_overflow(const struct search_plan *plan,
 struct status search_plan_note_gaps(const struct search_plan *plan, const struct key_row *ranked,
                                     struct store *store, struct rpc_freshness *freshness)
 {
-    if (asks_for(plan, ranked, has_unwrapped_values)) {
+    if (asks_for(plan, ranked, has_unwrapped_values) || needs_single_letters(&plan->terms)) {
         /* With 0, store_is_reindexing() tells whether there are records at all. */
         const uint64_t level = store_key_level(store);
         freshness->reindexing = freshness->reindexing || (level != 0 && level < RECORD_LINKS_LEVEL);

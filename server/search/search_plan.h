@@ -81,13 +81,13 @@ static inline bool search_plan_is_web(const struct search_plan *plan)
 bool search_plan_answers(const struct search_plan *plan, const struct search_branch *branch,
                          const struct message_story *story, bool has_keys);
 
-/* As search_terms_key_level(). */
+/* The level from which records have all the keys that the plan looks up. */
 uint64_t search_plan_key_level(const struct search_plan *plan);
 
 /*
- * Add to `freshness` what the stored keys cannot find for this plan: the targets of wrapped links
- * and untagged senders below RECORD_LINKS_LEVEL, and recipients that a message had no room for.
- * `ranked` is the key of a top list, or NULL. From any thread.
+ * Add to `freshness` what the stored keys cannot find for this plan: the targets of wrapped links,
+ * untagged senders and short Japanese parts below RECORD_LINKS_LEVEL, and recipients that a message
+ * had no room for. `ranked` is the key of a top list, or NULL. From any thread.
  */
 MUST_USE struct status search_plan_note_gaps(const struct search_plan *plan,
                                              const struct key_row *ranked, struct store *store,

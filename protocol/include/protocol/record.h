@@ -154,6 +154,10 @@ bool record_key_may_be_missing(enum record_key_kind kind);
 MUST_USE struct status record_question(enum record_key_kind kind, struct slice text,
                                        struct arena *arena, struct record_key_list *out);
 
+/* Whether it is looked up by single Japanese letters, as "第3回" is. Inside a longer word, records have
+ * those keys only from RECORD_LINKS_LEVEL on. */
+bool record_question_needs_letters(enum record_key_kind kind, struct slice text);
+
 #define RECORD_NARROW_KEY_COUNT 3
 
 /*
