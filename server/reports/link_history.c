@@ -136,8 +136,14 @@ struct onset {
 static struct status visit_onset(void *context, const struct message_story *story)
 {
     struct onset *onset = context;
-    if (!slice_equal(story->whole.direction, slice_of(RECORD_DIRECTION_WEB))) {
-        onset->at_ms = search_terms_match(onset->terms, &story->whole) ? story->whole.start_ms : 0;
+    if (slice_equal(story->whole.direction, slice_of(RECORD_DIRECTION_WEB))) {
+        return OK;
+    }
+    /* An original has no class or result, so it may fail a search that its copy matches. */
+    if (search_terms_match(onset->terms, &story->whole)) {
+        onset->at_ms = story->whole.start_ms;
+    } else if (record_is_counted(&story->whole)) {
+        onset->at_ms = 0;
     }
     return OK;
 }
