@@ -132,7 +132,7 @@ function TopRow({ kind, one, view, verdicts }: { kind: Key; one: TopValue; view:
           <td class="num">
             <Count count={one.threats} to={to({ class: 'threat' })} />
           </td>
-          <td class="num">
+          <td class="num wide">
             <Delivered count={one.delivered} view={own} />
           </td>
         </>
@@ -140,7 +140,7 @@ function TopRow({ kind, one, view, verdicts }: { kind: Key; one: TopValue; view:
       <td class="num">
         <Count count={one.messages} to={to({})} />
       </td>
-      <td class="num dim">
+      <td class="num dim wide">
         <Moment at={one.last_seen} briefly />
       </td>
     </tr>
@@ -193,15 +193,15 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
         <p class="help foot">{t('top_delivered')}</p>
       )}
       {values.length > 0 ? (
-        <table class="fixed slim">
+        <table class="fixed">
           <thead>
             <tr>
               <th>{word('key', addressKey(kind))}</th>
               {verdicts && <th class="wide w-l">{t('verdict')}</th>}
-              {!web && <th class="num w-m">{t('threats')}</th>}
-              <th class="num w-m">{t(web ? 'blocked' : 'delivered')}</th>
+              <th class="num w-m">{t(web ? 'blocked' : 'threats')}</th>
+              {!web && <th class="num wide w-l">{t('threats_delivered')}</th>}
               <th class="num w-m">{t(web ? 'requests' : 'messages')}</th>
-              <th class="num w-m">{t('last_seen')}</th>
+              <th class="num wide w-m">{t('last_seen')}</th>
             </tr>
           </thead>
           <tbody>
