@@ -15,7 +15,7 @@
 
 #include "base/slice.h"
 
-/* Smaller batches gain nothing. */
+/* Smaller batches fit one TLS record, so there is little to save. */
 #define BATCH_COMPRESSED_SIZE_MIN ((size_t)16 << 10U)
 
 /* What is kept from one entry to the next. Zero-initialised is ready. */

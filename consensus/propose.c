@@ -171,7 +171,7 @@ size_t node_plain_size(const struct raft_entry *entry)
     return entry->type == RAFT_COMMAND ? batch_plain_size(bytes) : bytes.size;
 }
 
-/* A node that is alone sends nothing, and would lose more time than it gains. */
+/* A node that is alone has nothing to encrypt and send. */
 static void compress(struct consensus *node, struct raft_buffer *buffer)
 {
     const struct machine *machine = &node->options.machine;
