@@ -166,6 +166,7 @@ add_room(server
         upkeep/compressor.c
         upkeep/rekeyer.c
         upkeep/upkeep.c
+        search/message_copies.c
         search/message_finder.c
         search/reads.c
         search/record_page.c

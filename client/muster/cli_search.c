@@ -190,32 +190,6 @@ static bool names_key(const struct search_terms *terms, const struct key_row *gr
     return found;
 }
 
-void cli_note_originals(struct cli *cli, const struct rpc_search *search,
-                        const struct codec_list *found)
-{
-    const struct rpc_record *rows = found->items;
-    struct search_terms terms = {0};
-    bool has_original = false;
-    bool excludes_outcome = false;
-    if (cli->json || failed(search_terms_of(search, &cli->arena, &terms))) {
-        return;
-    }
-    for (size_t i = 0; i < found->count; i++) {
-        has_original = has_original || record_is_replaced(&rows[i].record);
-    }
-    for (size_t i = 0; i < terms.count; i++) {
-        const enum record_key_kind kind = terms.items[i].choices[0].kind;
-        excludes_outcome |= terms.items[i].excludes &&
-                            (kind == RECORD_KEY_DISPOSITION || kind == RECORD_KEY_TLS_OUT);
-    }
-    if (has_original && excludes_outcome) {
-        (void)fflush(stdout);
-        (void)fputs("note: a rewritten or split original matches even if its copy was delivered. "
-                    "Add class:mail for only the messages that reports count\n",
-                    stderr);
-    }
-}
-
 void cli_note_any_recipient(struct cli *cli, const struct rpc_search *search,
                             struct slice grouped_by)
 {

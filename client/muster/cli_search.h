@@ -21,9 +21,4 @@ void cli_note_gaps(const struct cli *cli, const struct answer_gaps *gaps);
 void cli_note_any_recipient(struct cli *cli, const struct rpc_search *search,
                             struct slice grouped_by);
 
-/* An original that copies have replaced has no outcome, so no exclusion of one leaves it out. Say so
- * if `found`, a list of struct rpc_record, has such rows. To hide them could hide the only match. */
-void cli_note_originals(struct cli *cli, const struct rpc_search *search,
-                        const struct codec_list *found);
-
 #endif

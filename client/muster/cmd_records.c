@@ -263,8 +263,7 @@ static bool is_folded(const struct codec_list *found, const struct message_recor
         return false;
     }
     for (size_t i = 0; i < original->relations.count; i++) {
-        const bool is_to_copy = slice_equal(relations[i].relation, slice_of("rewritten_as")) ||
-                                slice_equal(relations[i].relation, slice_of("split_into"));
+        const bool is_to_copy = message_relation_is_to_copy(&relations[i]);
         for (size_t row = 0; is_to_copy && !has_copy && row < found->count; row++) {
             const struct message_record *copy = &rows[row].record;
             has_copy = copy->mid == relations[i].mid &&
@@ -424,7 +423,7 @@ static void print_terms(struct cli *cli, const struct codec_list *list)
 static void print_found(uint64_t messages, uint64_t requests)
 {
     char count[OUTPUT_TEXT_SIZE];
-    if (messages > 0) {
+    if (messages > 0 || requests == 0) {
         (void)fprintf(stderr, "%s message%s%s", output_count(messages, count),
                       messages == 1 ? "" : "s", requests > 0 ? " and " : "");
     }
@@ -441,6 +440,11 @@ static void print_offer(struct cli *cli, const struct rpc_offer *offer)
     (void)fputs("  ", stderr);
     if (slice_equal(offer->change, slice_of("near_miss"))) {
         (void)fprintf(stderr, "Did you mean %s? ", value);
+    }
+    if (slice_equal(offer->change, slice_of("counted"))) {
+        (void)fputs("A rewritten or split original matches, whatever became of its copies.\n"
+                    "  Without originals: ",
+                    stderr);
     }
     (void)fputs(offer->at_least ? "at least " : "", stderr);
     if (slice_equal(offer->change, slice_of("connections"))) {
@@ -525,6 +529,10 @@ static void print_offers(struct cli *cli, const struct rpc_search *search, bool 
     for (size_t i = 0; i < explanation.offers.count; i++) {
         print_offer(cli, (const struct rpc_offer *)explanation.offers.items + i);
     }
+    if (explanation.offers.count > 0 && (search->since_ms != 0 || search->until_ms != 0)) {
+        (void)fputs("  Unless it says otherwise, each count is for the period that you gave.\n",
+                    stderr);
+    }
 }
 
 static uint64_t lowest_sequence(const struct codec_list *found)
@@ -573,7 +581,6 @@ static int run_records_search(struct cli *cli)
     }
     if (exit_code == 0) {
         cli_note_any_recipient(cli, &search, (struct slice){0});
-        cli_note_originals(cli, &search, &records.records);
         note_deleted(cli, search.since_ms, &records);
     }
     return exit_code;

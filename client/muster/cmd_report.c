@@ -386,7 +386,7 @@ const struct cli_command report_commands[] = {
      "Count all mail, or that of a search, for each hour or day by class", run_report_flow},
     {"report top", "KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX, TOP_OPTIONS, NULL,
      "Group all mail, or that of a search, by a key, as in: sender_domain verdict:dmarc. "
-     "Keys:" KEY_PAIR_NAMES,
+     "Any of these keys but mailbox:" KEY_PAIR_NAMES,
      run_report_top},
     {"report web", "KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX, TOP_OPTIONS, NULL,
      "Group all web requests, or those of a search, by a key such as user, domain or category",

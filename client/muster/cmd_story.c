@@ -14,6 +14,7 @@
 #include "cli_terms.h"
 #include "cmd.h"
 #include "cmd_records.h"
+#include "protocol/record_outcome.h"
 #include "result_text.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -316,13 +317,58 @@ static void print_message(struct cli *cli, const struct rpc_record *row)
     print_fact(cli, "export", terms_on_screen("fate", row->fate));
 }
 
+/* The appliance may have used the MID again, so the first that fits is taken. NULL if there is none. */
+static const struct rpc_record *find_copy(const struct message_record *original,
+                                          const struct message_relation *relation,
+                                          const struct rpc_record *rows, size_t count)
+{
+    const struct rpc_record *first = NULL;
+    if (!message_relation_is_to_copy(relation) || relation->mid <= original->mid) {
+        return NULL;
+    }
+    for (size_t i = 0; i < count; i++) {
+        const struct message_record *copy = &rows[i].record;
+        if (copy->mid == relation->mid && copy->last_ms >= original->start_ms &&
+            (first == NULL || copy->start_ms < first->record.start_ms)) {
+            first = &rows[i];
+        }
+    }
+    return first;
+}
+
+/* The table of steps has the others. */
+#define COPIES_SHOWN_MAX 100
+
+/* Only the last copies of a split or rewritten message say what became of the mail. */
+static void print_copies(struct cli *cli, const struct rpc_record *original,
+                         const struct rpc_record *rows, size_t count)
+{
+    const struct rpc_record *family[COPIES_SHOWN_MAX + 1] = {original};
+    size_t family_count = 1;
+    for (size_t i = 0; i < family_count; i++) {
+        const struct message_record *member = &family[i]->record;
+        const struct message_relation *relations = member->relations.items;
+        if (i > 0 && !record_is_replaced(member)) {
+            print_message(cli, family[i]);
+        }
+        for (size_t k = 0; k < member->relations.count && family_count <= COPIES_SHOWN_MAX; k++) {
+            family[family_count] = find_copy(member, &relations[k], rows, count);
+            family_count += family[family_count] != NULL;
+        }
+    }
+}
+
 /* The messages of one appliance: what is known of the one that was asked for, and what happened to all. */
 static int show_story(struct cli *cli, const struct rpc_message *asked,
                       const struct rpc_record *rows, size_t count)
 {
     for (size_t i = 0; i < count && !cli->csv; i++) {
-        if (rows[i].record.mid == asked->mid) {
-            print_message(cli, &rows[i]);
+        if (rows[i].record.mid != asked->mid) {
+            continue;
+        }
+        print_message(cli, &rows[i]);
+        if (cli->terminal) {
+            print_copies(cli, &rows[i], rows, count);
         }
     }
     bool has_steps = cli->csv || record_form_of(&rows->record)->kind == RECORD_MESSAGE;

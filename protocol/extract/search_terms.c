@@ -123,6 +123,15 @@ bool search_term_matches(const struct search_term *term, const struct message_re
     return found != term->excludes;
 }
 
+bool search_terms_exclude(const struct search_terms *terms, const struct message_record *message)
+{
+    bool found = false;
+    for (size_t i = 0; i < terms->count && !found; i++) {
+        found = terms->items[i].excludes && !search_term_matches(&terms->items[i], message);
+    }
+    return found;
+}
+
 bool search_terms_match(const struct search_terms *terms, const struct message_record *message)
 {
     bool matches = true;

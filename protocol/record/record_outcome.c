@@ -124,6 +124,12 @@ static bool went_on_as_others(const struct message_record *record)
     return has_relation(record, "split_into") || has_relation(record, "rewritten_as");
 }
 
+bool message_relation_is_to_copy(const struct message_relation *relation)
+{
+    return slice_equal(relation->relation, slice_of("split_into")) ||
+           slice_equal(relation->relation, slice_of("rewritten_as"));
+}
+
 bool message_was_rewritten(const struct message_record *record)
 {
     return has_relation(record, "rewritten_as") && !has_relation(record, "split_into");

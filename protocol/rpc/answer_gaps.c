@@ -93,8 +93,10 @@ bool answer_gap_text(const struct answer_gaps *gaps, enum answer_gap gap,
     case GAP_DELETED: return say_deleted(gaps->freshness.deleted, format_time, out);
     case GAP_UNPROVEN:
         return say(gaps->is_unproven,
-                   "this ranking is not proven, and may lack entries; try again, or choose a "
-                   "shorter period",
+                   gaps->freshness.recipients_cut || gaps->freshness.reindexing
+                       ? "this ranking is not proven, and may lack entries"
+                       : "this ranking is not proven, and may lack entries; try again, or choose a "
+                         "shorter period",
                    out);
     case GAP_REINDEXING:
         return say(gaps->freshness.reindexing,

@@ -11,6 +11,7 @@
 #include "merge/file_sweep.h"
 #include "merge/message_inherit.h"
 #include "node/daemon.h"
+#include "protocol/record_outcome.h"
 
 #define PAGE_COUNT 50U
 #define PAGE_MS_MAX 30000U

@@ -31,12 +31,6 @@ static bool is_to_original(const struct message_relation *relation)
            is_to_rewritten_original(relation);
 }
 
-bool message_relation_is_to_copy(const struct message_relation *relation)
-{
-    return slice_equal(relation->relation, slice_of("split_into")) ||
-           slice_equal(relation->relation, slice_of("rewritten_as"));
-}
-
 static uint64_t find_related(const struct message_record *record,
                              bool (*fits)(const struct message_relation *relation))
 {

@@ -17,9 +17,6 @@ uint64_t message_first_copy(const struct message_record *record);
 /* The relation to the last such MID, or NULL. */
 const struct message_relation *message_find_last_copy(const struct message_record *record);
 
-/* Whether the other message of the relation is a split or rewritten copy of this one. */
-bool message_relation_is_to_copy(const struct message_relation *relation);
-
 /* The copy with the connection, content and verdicts of its original; a rewritten copy that names
  * no recipients also with those of the original. Borrows and fails as message_merge() does. */
 MUST_USE struct status message_inherit(const struct message_record *copy,

@@ -12,17 +12,14 @@
 #include "link_history.h"
 #include "merge/message_inherit.h"
 #include "protocol/link.h"
+#include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "protocol/sender_tag.h"
+#include "search/message_copies.h"
 #include "triage_identify.h"
 
 /* The clocks of a gateway and a proxy differ, so a click may seem to come before its message. */
 #define CLOCK_SLACK_MS UINT64_C(900000)
-
-/* Copies of copies that are followed from one message. */
-#define COPIES_MAX 64
-/* From an original's last line to the first of its copy. */
-#define COPY_DELAY_MAX_MS UINT64_C(600000)
 
 /* The first walk leaves this much of the report's time to the others. */
 #define LINKS_MS 1500
@@ -456,68 +453,21 @@ static void add_message(struct gathering *gathering, const struct message_story 
     add_links(gathering, record);
 }
 
-/* The appliance may have used the MID before, or again later. */
-static bool is_copy_of(const struct message_record *copy, const struct message_record *original)
-{
-    return copy->last_ms >= original->start_ms &&
-           (copy->start_ms <= original->last_ms + COPY_DELAY_MAX_MS ||
-            (message_original(copy) == original->mid &&
-             slice_equal(copy->sender, original->sender)));
-}
-
-struct status affected_find_copy(const struct report *report, const struct message_story *original,
-                                 uint64_t mid, struct arena *arena,
-                                 const struct message_story **out)
-{
-    char id[RECORD_ID_SIZE];
-    const struct story_query query = {
-        .kind = original->newest.kind,
-        .serial = original->newest.serial,
-        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
-    struct codec_list list;
-    const bool is_archived =
-        original->whole.start_ms < archive_reach_cut_ms(report->reach, ARCHIVE_MAIL);
-    struct status status =
-        is_archived ? archive_reach_stories(report->reach, report->store, arena, &query, &list)
-                    : message_stories(report->store, arena, &query, &list);
-    const struct message_story *stories = list.items;
-    for (size_t i = 0; !failed(status) && i < list.count && *out == NULL; i++) {
-        *out = is_copy_of(&stories[i].whole, &original->whole) ? &stories[i] : NULL;
-    }
-    return status;
-}
-
-static bool is_excluded(const struct search_terms *terms, const struct message_record *message)
-{
-    bool found = false;
-    for (size_t i = 0; i < terms->count && !found; i++) {
-        found = terms->items[i].excludes && !search_term_matches(&terms->items[i], message);
-    }
-    return found;
-}
-
-struct family {
-    const struct message_story *members[COPIES_MAX];
-    size_t count;
-    struct arena arena;
-};
-
 static struct status add_copies(struct gathering *gathering, const struct message_story *story,
-                                struct family *family)
+                                struct message_family *family)
 {
     const struct message_relation *relations = story->whole.relations.items;
     struct status status = OK;
     for (size_t i = 0; i < story->whole.relations.count && !failed(status); i++) {
         const struct message_story *copy = NULL;
-        if (!slice_equal(relations[i].relation, slice_of("split_into")) &&
-            !slice_equal(relations[i].relation, slice_of("rewritten_as"))) {
+        if (!message_relation_is_to_copy(&relations[i])) {
             continue;
         }
         status =
-            affected_find_copy(gathering->report, story, relations[i].mid, &family->arena, &copy);
-        if (copy != NULL && family->count == COPIES_MAX) {
+            message_copies_find(&gathering->finder, story, relations[i].mid, &family->arena, &copy);
+        if (copy != NULL && family->count == MESSAGE_FAMILY_MAX) {
             gathering->is_complete = false;
-        } else if (copy != NULL && !is_excluded(&gathering->plan->terms, &copy->whole)) {
+        } else if (copy != NULL && !search_terms_exclude(&gathering->plan->terms, &copy->whole)) {
             family->members[family->count++] = copy;
         }
     }
@@ -525,7 +475,7 @@ static struct status add_copies(struct gathering *gathering, const struct messag
 }
 
 /* The member itself, or the last copy if copies have replaced it. Copies follow their originals. */
-static const struct message_story *counted_for(const struct family *family, size_t index)
+static const struct message_story *counted_for(const struct message_family *family, size_t index)
 {
     size_t other = family->count;
     while (--other > index && record_is_replaced(&family->members[index]->whole)) {
@@ -538,7 +488,7 @@ static const struct message_story *counted_for(const struct family *family, size
 }
 
 /* The search finds only the original, as by a subject that was then changed. */
-static bool stands_for_copies(const struct search_terms *terms, const struct family *family)
+static bool stands_for_copies(const struct search_terms *terms, const struct message_family *family)
 {
     bool stands = record_is_replaced(&family->members[0]->whole);
     for (size_t i = 1; i < family->count && stands; i++) {
@@ -556,7 +506,7 @@ static struct status visit_found(void *context, const struct message_story *stor
                                  has_url(&story->whole) ? AFFECTED_CLICKED : AFFECTED_SAME_HOST)
                    : OK;
     }
-    struct family family = {.members = {story}, .count = 1};
+    struct message_family family = {.members = {story}, .count = 1};
     struct status status = OK;
     if (gathering->wave != NULL) {
         add_member(gathering, &story->whole);

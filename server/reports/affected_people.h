@@ -44,9 +44,4 @@ void affected_people_of_wave(struct report *report, const struct search_plan *pl
                              const struct rpc_affected_query *asked,
                              const struct affected_wave *wave, struct rpc_affected *out);
 
-/* The split or rewritten copy with this MID. `*out` must be NULL, and stays so if the copy is not stored. */
-MUST_USE struct status affected_find_copy(const struct report *report,
-                                          const struct message_story *original, uint64_t mid,
-                                          struct arena *arena, const struct message_story **out);
-
 #endif

@@ -16,6 +16,10 @@
 #define SIMILAR_OFFERS_MAX ((size_t)5)
 #define GUESSING_MS 1000
 
+/* Eight Japanese letters, and how each begins in UTF-8. */
+#define NAME_SIZE_MAX 24
+#define JAPANESE_FIRST_BYTE_MIN 0xE3
+
 struct offering {
     struct report *report;
     const struct rpc_search *asked;
@@ -71,10 +75,20 @@ static struct slice rewrite(struct offering *offering, size_t first, size_t end,
     return kept;
 }
 
+static bool is_offered(const struct codec_list *offers, struct slice query)
+{
+    bool found = false;
+    for (size_t i = 0; i < offers->count; i++) {
+        found = found || slice_equal(((const struct rpc_offer *)offers->items)[i].query, query);
+    }
+    return found;
+}
+
 static void try_offer(struct offering *offering, const char *change, struct rpc_search_key about,
                       struct rpc_search search)
 {
-    if (failed(offering->report->status) || offering->offers->count == RPC_OFFERS_MAX) {
+    if (failed(offering->report->status) || offering->offers->count == RPC_OFFERS_MAX ||
+        is_offered(offering->offers, search.value)) {
         return;
     }
     const struct search_count found = count(offering->report, &search);
@@ -82,7 +96,8 @@ static void try_offer(struct offering *offering, const char *change, struct rpc_
     const bool misleads = slice_equal(about.key, slice_of("subject")) &&
                           found.requests == found.count &&
                           (!offering->is_empty || offering->offers->count > 0);
-    if (found.count > 0 && !misleads) {
+    /* That nothing is left without the originals is an answer, too. */
+    if ((found.count > 0 || strcmp(change, "counted") == 0) && !misleads) {
         ((struct rpc_offer *)offering->offers->items)[offering->offers->count++] =
             (struct rpc_offer){.change = slice_of(change),
                                .key = about.key,
@@ -182,12 +197,12 @@ static void try_similar(struct offering *offering, size_t index, const char *cha
     }
 }
 
-static void try_person(struct offering *offering, size_t index)
+static void try_person(struct offering *offering, size_t index, struct slice key)
 {
     struct similar_values similar = {0};
     search_similar_to_name(offering->report, offering->asked,
                            offering->terms.items[index].values[0].value, &similar);
-    try_similar(offering, index, "person", slice_of(SEARCH_KEY_ADDRESS), &similar);
+    try_similar(offering, index, "person", key, &similar);
 }
 
 static void try_browsing(struct offering *offering)
@@ -198,6 +213,45 @@ static void try_browsing(struct offering *offering)
         buffer_print(&text, "%.*s class:" RECORD_DIRECTION_WEB, SLICE_ARG(term->typed));
     try_offer(offering, "browsing", (struct rpc_search_key){.value = term->values[0].value},
               with_text(offering, &text, done));
+}
+
+/* Whether the search excludes an outcome, and no class says whether it means originals. */
+static bool lets_originals_pass(const struct search_terms *terms)
+{
+    bool excludes_outcome = false;
+    bool has_class = false;
+    for (size_t i = 0; i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        for (size_t k = 0; k < term->count; k++) {
+            const struct search_choice *choice = &term->choices[k];
+            excludes_outcome |= term->excludes && key_row_get(choice->kind)->is_outcome;
+            has_class |=
+                choice->kind == RECORD_KEY_CLASS &&
+                (!term->excludes || slice_equal(choice->text, slice_of(RECORD_CLASS_MAIL)));
+        }
+    }
+    return excludes_outcome && !has_class;
+}
+
+/* An original passes "-result:delivered" although its copy was delivered. It is listed all the same:
+ * it may be the only record with the subject, recipient or quarantine that was asked for. */
+static void try_counted(struct offering *offering, struct search_count own)
+{
+    struct search_terms all = {0};
+    struct buffer text = {0};
+    if ((own.is_exact && own.uncounted == 0) ||
+        failed(search_terms_of(offering->asked, &offering->report->arena, &all)) ||
+        all.count == SEARCH_TERMS_MAX || !lets_originals_pass(&all)) {
+        return;
+    }
+    bool done = buffer_print(&text, "class:" RECORD_CLASS_MAIL);
+    for (size_t i = 0; i < offering->terms.count && done; i++) {
+        done = buffer_print(&text, " %.*s", SLICE_ARG(offering->terms.items[i].typed));
+    }
+    const struct rpc_search search = with_text(offering, &text, done);
+    if (search.value.size <= RECORD_KEY_SIZE_MAX) {
+        try_offer(offering, "counted", (struct rpc_search_key){0}, search);
+    }
 }
 
 /* What follows the "@", or all of it. */
@@ -244,21 +298,74 @@ static void try_near_misses(struct offering *offering, size_t index)
     try_similar(offering, index, "near_miss", typed->key, &similar);
 }
 
+/* A Japanese name is typed without the blank that a header has after the family name. */
+static void try_blanks(struct offering *offering, size_t index)
+{
+    const struct rpc_search_key *typed = &offering->terms.items[index].values[0];
+    const uint8_t *bytes = typed->value.data;
+    for (size_t at = 1; typed->value.size <= NAME_SIZE_MAX && at < typed->value.size; at++) {
+        char spaced[NAME_SIZE_MAX + 1];
+        if (bytes[at] < JAPANESE_FIRST_BYTE_MIN) {
+            continue;
+        }
+        memcpy(spaced, bytes, at);
+        spaced[at] = ' ';
+        memcpy(spaced + at + 1, bytes + at, typed->value.size - at);
+        const struct rpc_search_key about = {
+            typed->key,
+            arena_copy(&offering->report->arena, (struct slice){spaced, typed->value.size + 1})};
+        if (about.value.data == NULL) {
+            offering->report->status = fail(STATUS_NO_MEMORY, "explain a search");
+            return;
+        }
+        struct rpc_search search = *offering->asked;
+        search.value = rewrite(offering, index, index + 1, about);
+        try_offer(offering, "near_miss", about, search);
+    }
+}
+
+/* Of the From and Reply-To headers, a mail log often has only the domain. */
+static void try_header_domain(struct offering *offering, size_t index)
+{
+    /* Each header, and the other keys under which people look for it. */
+    static const char *const headers[][5] = {
+        {"header_from", "from", SEARCH_KEY_ADDRESS, "domain", NULL},
+        {"reply_to", SEARCH_KEY_ADDRESS, NULL},
+    };
+    const struct rpc_search_key *typed = &offering->terms.items[index].values[0];
+    const struct slice domain = domain_of(typed->value);
+    for (size_t i = 0; i < sizeof headers / sizeof headers[0]; i++) {
+        if (is_one_of(typed->key, headers[i])) {
+            try_reading(offering, index, index + 1,
+                        (struct rpc_search_key){slice_of(headers[i][0]), domain});
+        }
+    }
+}
+
 static void try_for_term(struct offering *offering, size_t index)
 {
     static const char *const senders[] = {"from",        "sender",           "sender_domain",
                                           "header_from", SEARCH_KEY_ADDRESS, NULL};
+    static const char *const people[] = {"to", "from", "sender", SEARCH_KEY_ADDRESS, NULL};
     static const char *const others[] = {"to", "recipient_domain", "domain", NULL};
     const struct search_term *term = &offering->terms.items[index];
     const struct slice key = term->values[0].key;
+    const struct slice value = term->values[0].value;
     if (term->is_guess && slice_equal(key, slice_of("subject"))) {
-        try_person(offering, index);
+        try_person(offering, index, slice_of(SEARCH_KEY_ADDRESS));
+    } else if (offering->is_empty && is_one_of(key, people) && value.size > 0 &&
+               memchr(value.data, ' ', value.size) != NULL) {
+        try_person(offering, index, key);
     }
     if (is_one_of(key, senders)) {
-        try_connections(offering, term->values[0].value);
+        try_connections(offering, value);
     }
     if (offering->is_empty && (is_one_of(key, senders) || is_one_of(key, others))) {
         try_near_misses(offering, index);
+    }
+    if (offering->is_empty) {
+        try_blanks(offering, index);
+        try_header_domain(offering, index);
     }
 }
 
@@ -279,6 +386,7 @@ static void make_offers(struct offering *offering, const struct rpc_term *terms)
     const struct search_count own = count(offering->report, offering->asked);
     const bool is_empty = own.count == 0;
     offering->is_empty = is_empty;
+    try_counted(offering, own);
     /* A pasted subject may have what looks like a key, a domain or an exclusion. */
     if (is_empty && term_count > 1) {
         try_reading(offering, 0, term_count,

@@ -12,11 +12,8 @@
 #include "malware.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
-#include "search/message_finder.h"
+#include "search/message_copies.h"
 #include "triage_features.h"
-
-/* Copies of copies that are followed from one message. */
-#define COPIES_MAX 64
 
 /* Rows that each list keeps, however long its texts are. */
 #define ROWS_MIN 20
@@ -226,28 +223,21 @@ static bool belongs(const struct search_terms *terms, const struct message_recor
     return true;
 }
 
-struct family {
-    const struct message_story *members[COPIES_MAX];
-    size_t count;
-    struct arena arena;
-};
-
 /* Add the message to the wave, unless its copies stand for it; and those to the family. */
 static struct status add_with_copies(struct walk *walk, const struct message_story *story,
-                                     struct family *family)
+                                     struct message_family *family)
 {
     const struct message_relation *relations = story->whole.relations.items;
     struct status status = OK;
     bool has_copy = false;
     for (size_t i = 0; i < story->whole.relations.count && !failed(status); i++) {
         const struct message_story *copy = NULL;
-        if (slice_equal(relations[i].relation, slice_of("split_into")) ||
-            slice_equal(relations[i].relation, slice_of("rewritten_as"))) {
+        if (message_relation_is_to_copy(&relations[i])) {
             status =
-                affected_find_copy(walk->report, story, relations[i].mid, &family->arena, &copy);
+                message_copies_find(&walk->finder, story, relations[i].mid, &family->arena, &copy);
         }
         has_copy |= copy != NULL;
-        if (copy != NULL && family->count == COPIES_MAX) {
+        if (copy != NULL && family->count == MESSAGE_FAMILY_MAX) {
             walk->is_complete = false;
         } else if (copy != NULL && belongs(&walk->plan->terms, &copy->whole)) {
             family->members[family->count++] = copy;
@@ -266,7 +256,7 @@ static struct status add_with_copies(struct walk *walk, const struct message_sto
 static struct status visit_message(void *context, const struct message_story *story)
 {
     struct walk *walk = context;
-    struct family family = {.members = {story}, .count = 1};
+    struct message_family family = {.members = {story}, .count = 1};
     struct status status = OK;
     if (record_form_of(&story->whole)->kind != RECORD_MESSAGE || story->whole.mid == 0) {
         return OK;

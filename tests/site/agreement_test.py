@@ -138,15 +138,20 @@ class Round:
         if re.search(r'(^| )-|\bsubject:', self.text):
             return
         (total,) = self.truth.execute(f"SELECT count(*) FROM records WHERE {self.counted}").fetchone()
-        # Other keys can find an original without its copies, which then counts, too.
-        is_inherited = set(re.findall(r'(\w+):"', self.text)) <= {"sender", "sender_domain", "recipient_domain", "to",
-                                                                  "class", "serial", "message_id", "tls_in", "tls_out"}
+        (alone,) = self.truth.execute(f"""
+            WITH RECURSIVE family (original, id, serial, number) AS (
+                SELECT id, id, serial, number FROM records WHERE {self.in_period} AND kind = 'message' AND NOT counts
+                UNION SELECT original, copy.id, copy.serial, copy.number FROM records AS copy
+                    JOIN family ON copy.serial = family.serial AND copy.origin = family.number
+                    WHERE (SELECT count(*) FROM recipients WHERE record = family.id AND result = 'split'))
+            SELECT count(*) FROM (SELECT 1 FROM family WHERE id != original GROUP BY original
+                                  HAVING NOT max(id IN (SELECT id FROM records WHERE {self.where})))""").fetchone()
+        total += alone  # An original counts if it is found without any of its copies.
         if total > 0 and not self.is_web:
             search = {**self.params["search"], "since_ms": self.from_ms, "until_ms": self.until_ms - 1}
             answer = self.site.node.call("report.affected", {"search": search})
             if not answer.get("limited"):
-                messages = answer["messages"] if is_inherited else min(answer["messages"], total)
-                self.same("the messages of the affected", messages, total)
+                self.same("the messages of the affected", answer["messages"], total)
         told = people_in_csv(self.muster("report", "affected", "-o", "csv"))
         expected = true_people(self.truth, self.where, True)
         told = with_familiar(told, expected)
@@ -292,8 +297,16 @@ def check_page(site: Installation, truth: sqlite3.Connection) -> None:
         until("the first row is the true one", f"""{{
             const row = document.querySelector('section[aria-label^=Grouped] tbody tr');
             row?.innerText.includes('{value}') }}""")
+        command("Emulation.setDeviceMetricsOverride", width=375, height=900, deviceScaleFactor=1, mobile=False)
+        until("a phone shows the count", "document.querySelector('main td:nth-last-child(2)').offsetWidth > 0")
+        command("Emulation.setDeviceMetricsOverride", width=1400, height=900, deviceScaleFactor=1, mobile=False)
         press("main tbody tr:first-child td:nth-last-child(2) a", str(messages))
         until("the row opens its messages", f"document.body.innerText.includes('{messages} found')")
+        (undelivered,) = truth.execute(f"""SELECT count(*) FROM records
+            WHERE counts AND kind != 'request' AND NOT ({where_of(('result', 'delivered'))})""").fetchone()
+        until("undelivered mail is asked for", "location.hash = '#/messages?q=-result:delivered'")
+        press(".offers span", "Without rewritten or split originals")
+        until("the offer opens it", f"/\\b{undelivered} found/.test(document.body.innerText)")
 
 
 def check_access_log(site: Installation, _truth: sqlite3.Connection) -> None:

@@ -62,6 +62,11 @@ def rewritten(mid: int, copy: int) -> list[str]:
     return [f"MID {mid} rewritten to MID {copy} by add-heading filter 'External'", finishes(mid)]
 
 
+def split_off(mid: int, copy: int, recipient: str) -> list[str]:
+    return [f"MID {mid} was split creating MID {copy} due to a per-recipient policy Staff in the inbound table",
+            *envelope(copy, 0, "mia@partner.test", recipient)]
+
+
 def held_as_spam(mid: int) -> list[str]:
     return [f"MID {mid} using engine: CASE spam positive", f"ISQ: Quarantined MID {mid}", finishes(mid)]
 
@@ -639,6 +644,7 @@ def a_name(one: Gateway) -> None:
     one.finds("Lena Fischer")
     one.same("the addresses", one.offers("Lena Fischer", "person"),
              {"lena.fischer@corp.example": 2, "lfischer@corp.example": 1})
+    one.same("with a key", one.offers('to:"Lena Fischer"', "person"), one.offers("Lena Fischer", "person"))
     one.same("the browsing", one.offers("Lena Fischer", "browsing"), {"Lena Fischer": 1})
     one.finds("user:lena.fischer", 0)
 
@@ -681,28 +687,56 @@ def end_of_period(one: Gateway) -> None:
 
 
 def not_delivered(one: Gateway) -> None:
-    one.feed(at(0, *arrives(1, "Order", ANN), *rewritten(1, 2), *leaves(2), *arrives(3, "Prize", BOB),
-                *held_as_spam(3)))
-    one.finds("class:mail -result:delivered", 3)
-    for text, has_note in (("from:mia -result:delivered", True), ("to:bob -result:delivered", False),
-                           ("from:mia", False)):
-        one.same(text, "its copy was delivered" in one.on_terminal("records", "search", text), has_note)
+    """Originals are listed, and the search without them is offered."""
+    one.feed(at(0, *arrives(1, "Order", ANN), *rewritten(1, 2), *rewritten(2, 3), *leaves(3),
+                *arrives(4, "Prize", BOB), *rewritten(4, 5), *held_as_spam(5),
+                *arrives(6, "Both", ANN, BOB), *split_off(6, 7, ANN), *split_off(6, 8, BOB), finishes(6),
+                *leaves(7), *held_as_spam(8)))
+    one.finds("class:mail -result:delivered", 5, 8)
+    one.finds("from:mia -result:delivered", 1, 2, 4, 5, 6, 8)
+    for text, counts in (("from:mia -result:delivered", [2]), ("to:ann -result:delivered", [0]), ("-class:spam", [2]),
+                         ("class:mail -result:delivered", []), ("-class:mail", []), ("from:mia -to:bob", [])):
+        one.same(f"the offer for {text}", list(one.offers(text, "counted").values()), counts)
+    table = one.on_terminal("records", "search", "to:ann -result:delivered")
+    one.same(table, "Without originals: 0 messages found by: class:mail to:ann -result:delivered" in table, True)
+    one.same("what became of it", f"Held for {BOB}" in one.on_terminal("records", "show", "4"), True)
+    one.same("not of its sibling", f"Held for {BOB}" in one.on_terminal("records", "show", "7"), False)
+
+
+def rewritten_campaign(one: Gateway) -> None:
+    """The link is as old as the campaign, whose first mail is an original without a class."""
+    link = "https://campaign.test/a"
+    one.feed(at(-20 * DAY, *arrives(1, "Old", BOB), *leaves(1)) + [
+        line for mid, seconds in ((2, -3 * DAY), (4, 0)) for line in at(
+            seconds, *arrives(mid, "Payroll", ANN), f"MID {mid} URL {link} has reputation 0.0 matched Condition: "
+            "URL Reputation Rule", *rewritten(mid, mid + 1), *leaves(mid + 1))])
+    one.feed([request(60, "ann", link)])
+    for text in ("subject:Payroll", "subject:Payroll class:mail", "subject:Payroll result:delivered"):
+        one.same(f"the clicks of {text}", one.affected(f"{text} since:2025-06-03")["requests"], 1)
 
 
 def part_in_japanese(one: Gateway) -> None:
-    one.feed(at(0, *arrives(1, "ガス料金12月分", ANN), *leaves(1), *arrives(2, "ガス料金12日分", ANN), *leaves(2)))
-    for text in ("12月", "ガス料金12月", "金12月分"):
-        one.finds(text, 1)
+    subjects = ("ガス料金12月分", "ガス料金12日分", "定例第３回会議", "A社様の03月分", "山田 花子です")
+    one.feed(at(0, *(line for mid, subject in enumerate(subjects, 1)
+                     for line in (*arrives(mid, subject, ANN), *leaves(mid)))))
+    for text, mid in (("12月", 1), ("ガス料金12月", 1), ("金12月分", 1), ("第3回", 3), ("a社", 4), ("3月", 4)):
+        one.finds(text, mid)
+    one.finds("第2回")
+    one.same("a name", one.offers("山田花子", "near_miss"), {"山田 花子": 1})
 
 
 def known_from_sdr(one: Gateway) -> None:
     """A mail log has the From header only at a delivery."""
     one.feed(at(0, connects(7, name="mx.brand.test"), "ICID 7 TLS failed: (336109761, 'no shared cipher')",
                 "ICID 7 close", *arrives(1, "News", ANN), "MID 1 SDR: Domains for which SDR is requested: "
-                "header-from: news.brand.test, reply-to: Not Present", *held_as_spam(1)))
+                "header-from: news.brand.test, reply-to: desk.test", *held_as_spam(1)))
     one.finds("from:brand.test", 1)
     one.finds("sender:brand.test")
-    one.same("it is shown", "news.brand.test" in one.on_terminal("records", "show", "1"), True)
+    shown = one.on_terminal("records", "show", "1")
+    one.same("they are shown", ("news.brand.test" in shown, "desk.test" in shown), (True, True))
+    for text, domain in (("from:info@news.brand.test", "news.brand.test"), ("reply_to:help@desk.test", "desk.test"),
+                         ("help@desk.test", "desk.test")):
+        one.same(text, one.offers(text, "reading"), {domain: 1})
     one.same("the connections", one.offers("from:brand.test", "connections"), {"brand.test": 1})
 
 
@@ -712,7 +746,8 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
     capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel,
-    result_of_another_recipient, rejected_recipient_counts_once, end_of_period, not_delivered, part_in_japanese,
+    result_of_another_recipient, rejected_recipient_counts_once, end_of_period, not_delivered, rewritten_campaign,
+    part_in_japanese,
     known_from_sdr)
 
 
@@ -734,7 +769,7 @@ def wrappers_and_tags_while_held(world: World, previous: str) -> None:
         *leaves(mid))]
     log.write_text("".join(f"{line}\n" for line in partners + at(
         0, *arrives(1, "Pay", ANN), f"MID 1 URL https://secure-web.cisco.com/1aBc/{urllib.parse.quote(link, '')} has "
-        "reputation 0.0 matched Condition: URL Reputation Rule", *leaves(1))))
+        "reputation 0.0 matched Condition: URL Reputation Rule", *leaves(1), *arrives(2, "定例第3回会議", ANN), *leaves(2))))
     subprocess.run([world.program("muster-feed"), "--socket", node.socket, "--serial", "held", log],
                    env=world.environment(), capture_output=True, check=True)
     world.build = current
@@ -773,6 +808,7 @@ def wrappers_and_tags_while_held(world: World, previous: str) -> None:
     wait_for("a plain search has no note", lambda: ask("subject:Pay") == (1, {False}), 30, PASSING)
     for text in (link, "domain:pay.test", "exact_domain:login.pay.test", "ip:192.0.2.99"):
         check(ask(text) == (0, {True}), f"{text} at the held level: {ask(text)}")
+    check([ask("第3回"), ask("会議")] == [(0, {True}), (1, {False})], "only a short Japanese part is missing, with a note")
     check(ask("from:al@signed.test") == (1, {True}), "a sender's tagged mail is missing, with a note")
     check(not has_note("recipient") and has_note("sender") and has_note("url"), "only senders and links have a note")
     check(top("url").get("exact", False), "the links as they were logged are ranked exactly, as by 0.3.0")
@@ -781,6 +817,7 @@ def wrappers_and_tags_while_held(world: World, previous: str) -> None:
     check("hold_level" in refusal, f"the refusal does not name the hold: {refusal}")
     restart()
     wait_for("the link is found without a note", lambda: ask(link) == (1, {False}) and not has_note("url"), 60, PASSING)
+    check(ask("第3回") == (1, {False}), "a short Japanese part is found")
     check(ask("from:al@signed.test") == (2, {False}), "a sender's tagged mail is found")
     check_senders()
 

@@ -72,26 +72,27 @@ enum key_form {
     ROW(DISPOSITION, 13, "disposition", "result", FORM_TERM, 2,                                    \
         "delivered, partial, pending, quarantined, dropped, bounced, rejected, aborted, allowed, " \
         "blocked or denied", .pair_alias = "result", .text_alias = "outcome", .is_broad = true,    \
-        .may_change = true)                                                                        \
+        .may_change = true, .is_outcome = true)                                                    \
     ROW(REASON, 30, "reason", "reason", FORM_TERM, 4,                                              \
         "recipient, domain, full, size, expired, policy, sender, sender_group, filter, limit, "    \
-        "tls, login or other", .is_mail = true, .lists_terms = true, .may_change = true)           \
+        "tls, login or other", .is_mail = true, .lists_terms = true, .may_change = true,           \
+        .is_outcome = true)                                                                        \
     ROW(TLS_IN, 31, "tls_in", "tls_in", FORM_TERM, 4, KEY_TLS_TERMS,                               \
         .is_mail = true, .is_broad = true, .lists_terms = true, .may_change = true)                \
     ROW(TLS_OUT, 32, "tls_out", "tls_out", FORM_TERM, 4, KEY_TLS_TERMS,                            \
-        .is_mail = true, .is_broad = true, .lists_terms = true)                                    \
+        .is_mail = true, .is_broad = true, .lists_terms = true, .is_outcome = true)                \
     ROW(VERDICT, 14, "verdict", "verdict", FORM_TERM, 2,                                           \
         "spam, suspect, marketing, virus, malware, phishing, outbreak, forged, unscanned, link, "  \
-        "spf, dkim, dmarc, dlp or sender", .is_broad = true)                                       \
+        "spf, dkim, dmarc, dlp or sender", .is_broad = true, .is_outcome = true)                   \
     ROW(CLASS, 16, "class", "class", FORM_TERM, 2,                                                 \
         "clean, graymail, spam, threat, rejected, mail, web, incoming, outgoing, or "              \
-        "\"incoming spam\"", .is_broad = true, .may_change = true,                                 \
+        "\"incoming spam\"", .is_broad = true, .may_change = true, .is_outcome = true,             \
         .ranked = "(web )?(clean|graymail|spam|threat|refused)")                                   \
     ROW(THREAT, 25, "threat", "threat", FORM_NAME, 3, "Troj/Agent-A", .has_labels = true)          \
     ROW(POLICY, 22, "policy", "policy", FORM_NAME, 3, "DEFAULT", .has_labels = true)               \
     ROW(FILTER, 23, "filter", "filter", FORM_NAME, 3, "Block_Executables", .has_labels = true)     \
     ROW(QUARANTINE, 24, "quarantine", "quarantine", FORM_NAME, 3,                                  \
-        "Virus", .is_mail = true, .has_labels = true)                                              \
+        "Virus", .is_mail = true, .has_labels = true, .is_outcome = true)                          \
     ROW(MID, 7, "mid", "mid", FORM_MID, 1, "4711", .is_mail = true)                                \
     ROW(MESSAGE_ID, 8, "message_id", "message_id", FORM_MESSAGE_ID, 1,                             \
         "<1234@example.com>", .text_alias = "message-id", .is_mail = true)                         \
@@ -138,6 +139,8 @@ struct key_row {
     bool lists_terms;
     /* A later part of a message can take a value away, so an earlier record's key proves nothing. */
     bool may_change;
+    /* It says what became of a message. A split or rewritten original leaves that to its copies. */
+    bool is_outcome;
     /* Its values are only an aid to searching, and no top list has them. */
     bool is_unranked;
     /* The values that a top list has, as an expression that POSIX and Lucene read alike; NULL: all. */

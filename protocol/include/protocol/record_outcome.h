@@ -28,6 +28,9 @@ bool message_outcome_is_schedule(const struct message_outcome *outcome,
 /* The reason of the one rewrite that may leave recipients with the original. */
 #define MESSAGE_SPAM_RELEASE "released from the spam quarantine"
 
+/* Whether the other message of the relation is a split or rewritten copy of this one. */
+bool message_relation_is_to_copy(const struct message_relation *relation);
+
 /* Whether the message was rewritten and not split. MESSAGE_SPLIT stands for both. */
 bool message_was_rewritten(const struct message_record *record);
 

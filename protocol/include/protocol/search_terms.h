@@ -83,6 +83,9 @@ MUST_USE struct status search_terms_add(struct search_terms *terms, struct searc
 bool search_term_matches(const struct search_term *term, const struct message_record *message);
 bool search_terms_match(const struct search_terms *terms, const struct message_record *message);
 
+/* Whether the message has what one of the terms excludes. */
+bool search_terms_exclude(const struct search_terms *terms, const struct message_record *message);
+
 /* The keys of a text under which a value may be meant, the likeliest first. At least one. */
 size_t search_readings(struct slice value, const char *out[SEARCH_READINGS_MAX]);
 

@@ -454,7 +454,7 @@ export interface Term {
 
 /* A similar search that finds something. */
 export interface Offer extends Key {
-  change: 'reading' | 'without' | 'any_time' | 'person' | 'browsing' | 'near_miss' | 'connections';
+  change: 'reading' | 'without' | 'any_time' | 'person' | 'browsing' | 'near_miss' | 'connections' | 'counted';
   query: string;
   count: number;
   at_least?: boolean;

@@ -1003,8 +1003,8 @@ export const sentences = {
     '結果は、同じメッセージの別の受信者のものである場合があります。',
   ],
   top_unproven: [
-    'This ranking is not proven, and may lack entries. Reload the page, or choose a shorter period. After an upgrade, wait until older records have been indexed.',
-    'この順位は未確定で、項目が欠けている可能性があります。ページを再読み込みするか、期間を短くしてください。アップグレード後は、古いレコードの索引作成が終わるまでお待ちください。',
+    'This ranking is not proven, and may lack entries. Reload the page, or choose a shorter period.',
+    'この順位は未確定で、項目が欠けている可能性があります。ページを再読み込みするか、期間を短くしてください。',
   ],
   top_threat_names: ['Top threats', '多い脅威'],
   other_appliances: ['Other appliances', 'その他のアプライアンス'],
@@ -1093,6 +1093,7 @@ export const sentences = {
   offers_instead: ['These searches find some:', '次の検索では見つかります:'],
   offers_meant: ['Did you mean', 'もしかして'],
   offer_browsing: ['Web requests with these words', 'この語を含む Web リクエスト'],
+  offer_counted: ['Without rewritten or split originals', '書き換え・分割前のメッセージを除く'],
   offer_connections: [
     '{n} {n:connection|connections} from {value} {n:was|were} rejected',
     '{value} からの接続 {n} 件が拒否されています',

@@ -1,0 +1,43 @@
+/*
+ * Finding the copies of a message.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "message_copies.h"
+
+#include "merge/message_inherit.h"
+
+/* From an original's last line to the first of its copy. */
+#define COPY_DELAY_MAX_MS UINT64_C(600000)
+
+/* The appliance may have used the MID before, or again later. */
+static bool is_copy_of(const struct message_record *copy, const struct message_record *original)
+{
+    return copy->last_ms >= original->start_ms &&
+           (copy->start_ms <= original->last_ms + COPY_DELAY_MAX_MS ||
+            (message_original(copy) == original->mid &&
+             slice_equal(copy->sender, original->sender)));
+}
+
+struct status message_copies_find(const struct message_finder *finder,
+                                  const struct message_story *original, uint64_t mid,
+                                  struct arena *arena, const struct message_story **out)
+{
+    char id[RECORD_ID_SIZE];
+    const struct story_query query = {
+        .kind = original->newest.kind,
+        .serial = original->newest.serial,
+        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
+    struct codec_list list;
+    const bool is_archived =
+        original->whole.start_ms < archive_reach_cut_ms(finder->reach, ARCHIVE_MAIL);
+    struct status status =
+        is_archived ? archive_reach_stories(finder->reach, finder->store, arena, &query, &list)
+                    : message_stories(finder->store, arena, &query, &list);
+    const struct message_story *stories = list.items;
+    *out = NULL;
+    for (size_t i = 0; !failed(status) && i < list.count && *out == NULL; i++) {
+        *out = is_copy_of(&stories[i].whole, &original->whole) ? &stories[i] : NULL;
+    }
+    return status;
+}
