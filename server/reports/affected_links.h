@@ -44,6 +44,8 @@ struct affected_link {
     /* Once `is_probed`: what link_history_find() says. */
     enum familiarity history;
     bool is_probed;
+    /* The archive has it from more than AFFECTED_ONSET_MS before `first_ms`. */
+    bool is_long_archived;
 };
 
 /* Begins as zero. It lies in the report's arena. */

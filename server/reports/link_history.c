@@ -11,7 +11,7 @@
 /* A query of OpenSearch has 1,024 clauses at most. */
 #define BATCH_COUNT 250
 
-/* For one batch, however long the caller would wait. */
+/* For one question, however long the caller would wait. */
 #define ARCHIVE_MS 4000
 
 struct batch {
@@ -59,8 +59,9 @@ static json_t *make_request(const struct link_history *history, const struct bat
         filters = archive_query_add(filters, archive_query_all(json_pack("[O,o]", key, period)));
         keys = archive_query_add(keys, key);
     }
-    return json_pack("{s:i,s:o,s:{s:{s:{s:o}}}}", "size", 0, "query", archive_query_any(keys),
-                     "aggs", "links", "filters", "filters", filters);
+    return json_pack("{s:i,s:o,s:{s:{s:{s:o},s:{s:{s:{s:s}}}}}}", "size", 0, "query",
+                     archive_query_any(keys), "aggs", "links", "filters", "filters", filters,
+                     "aggs", "oldest", "min", "field", "@timestamp");
 }
 
 static struct status ask_archive(const struct link_history *history, const struct batch *batch,
@@ -75,7 +76,12 @@ static struct status ask_archive(const struct link_history *history, const struc
         status = fail(STATUS_IO, "OpenSearch did not answer for each link");
     }
     for (size_t i = 0; !failed(status) && i < batch->count; i++) {
-        if (json_number(json_array_get(buckets, i), "doc_count", 0) > 0) {
+        const json_t *bucket = json_array_get(buckets, i);
+        const double oldest_ms =
+            json_number_value(json_object_get(json_object_get(bucket, "oldest"), "value"));
+        batch->links[i]->is_long_archived =
+            oldest_ms > 0 && oldest_ms + AFFECTED_ONSET_MS < (double)batch->links[i]->first_ms;
+        if (json_number(bucket, "doc_count", 0) > 0) {
             batch->links[i]->history = FAMILIARITY_KNOWN;
         }
     }
@@ -83,19 +89,38 @@ static struct status ask_archive(const struct link_history *history, const struc
     return status;
 }
 
+/* One question to the archive, which gets ARCHIVE_MS. */
+struct archive_turn {
+    uint64_t began_ms;
+    uint64_t end_at_ms;
+};
+
+static struct archive_turn begin_turn(struct archive_reach *reach)
+{
+    const struct archive_turn turn = {clock_monotonic_ms(), reach->end_at_ms};
+    const uint64_t limit_ms = turn.began_ms + ARCHIVE_MS;
+    archive_reach_set_deadline(reach, limit_ms < turn.end_at_ms ? limit_ms : turn.end_at_ms);
+    return turn;
+}
+
+static void end_turn(struct report *report, struct archive_turn turn)
+{
+    if (failed(report->reach->status)) {
+        report->end_at_ms += clock_monotonic_ms() - turn.began_ms;
+    }
+    archive_reach_set_deadline(report->reach, turn.end_at_ms);
+}
+
 static void probe_archive(const struct link_history *history, const struct batch *batch)
 {
     struct report *report = history->report;
     struct archive_reach *reach = report->reach;
-    const uint64_t began_ms = clock_monotonic_ms();
-    const uint64_t end_at_ms = reach->end_at_ms;
-    archive_reach_set_deadline(reach, began_ms + ARCHIVE_MS < end_at_ms ? began_ms + ARCHIVE_MS
-                                                                        : end_at_ms);
+    const struct archive_turn turn = begin_turn(reach);
     struct archive_link *archive = archive_reach_link(reach);
-    if (archive == NULL || !archive_reach_note(reach, ask_archive(history, batch, archive))) {
-        report->end_at_ms += clock_monotonic_ms() - began_ms;
+    if (archive != NULL) {
+        (void)archive_reach_note(reach, ask_archive(history, batch, archive));
     }
-    archive_reach_set_deadline(reach, end_at_ms);
+    end_turn(report, turn);
     if (!failed(report->status)) {
         report->status = archive_reach_check(reach);
     }
@@ -139,52 +164,68 @@ static struct status visit_onset(void *context, const struct message_story *stor
     if (slice_equal(story->whole.direction, slice_of(RECORD_DIRECTION_WEB))) {
         return OK;
     }
-    /* An original has no class or result, so it may fail a search that its copy matches. */
-    if (search_terms_match(onset->terms, &story->whole)) {
-        onset->at_ms = story->whole.start_ms;
-    } else if (record_is_counted(&story->whole)) {
-        onset->at_ms = 0;
-    }
+    /* An original has no class or result, so its copy, which was visited before it, decides. */
+    const bool matches = search_terms_match(onset->terms, &story->whole) ||
+                         (onset->at_ms != 0 && !record_is_counted(&story->whole));
+    onset->at_ms = matches ? story->whole.start_ms : 0;
     return OK;
 }
 
+/* The time of the oldest message with the URL in the period, if it matches. Otherwise 0. */
 static uint64_t find_onset(struct report *report, const struct search_terms *terms,
                            struct search_choice url, struct period period)
 {
     struct arena arena = {0};
     struct onset onset = {.terms = terms};
-    struct search_choice mail = {RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)};
     struct search_plan plan = {.terms = {.items = {{.choices = &url, .count = 1}}, .count = 1},
                                .period = period};
     struct message_finder finder = {
         .revision_max = AFFECTED_LINKS_MAX, .context = &onset, .visit = visit_onset};
-    if (affected_probe_choices(report, &url, 1, affected_memory_before(period.from_ms)) !=
-        FAMILIARITY_NEW) {
-        return 0;
-    }
     report->status = search_plan_branch(&plan, &arena);
-    const bool is_found = affected_walk(report, &plan, &finder) && onset.at_ms > AFFECTED_LEAD_MS;
+    const bool is_complete = affected_walk(report, &plan, &finder);
     arena_release(&arena);
-    if (!is_found) {
-        return 0;
-    }
-    /* Where the logs begin, everything appears for the first time. */
-    const struct period earlier = affected_memory_before(onset.at_ms - AFFECTED_LEAD_MS);
-    return affected_probe_choices(report, &mail, 1, earlier) == FAMILIARITY_KNOWN ? onset.at_ms : 0;
+    return is_complete ? onset.at_ms : 0;
+}
+
+static struct search_choice class_choice(struct slice class)
+{
+    return (struct search_choice){RECORD_KEY_CLASS, class};
+}
+
+/* Where the logs begin, everything appears for the first time. */
+static bool is_start_of_logs(struct report *report, uint64_t at_ms)
+{
+    struct affected_link mail = {.value = slice_of(RECORD_CLASS_MAIL), .first_ms = at_ms};
+    struct affected_links alone = {.items = &mail, .count = 1};
+    const struct link_history history = {
+        .report = report, .links = &alone, .choice_of = class_choice};
+    return link_history_find(&history, &mail) == FAMILIARITY_NEW;
 }
 
 uint64_t link_history_onset(struct report *report, const struct search_plan *plan,
                             const struct affected_link *url)
 {
     struct archive_reach *reach = report->reach;
-    if (url->first_ms <= AFFECTED_ONSET_MS ||
+    struct search_choice choice = {RECORD_KEY_URL, url->value};
+    if (url->is_long_archived || url->first_ms <= AFFECTED_ONSET_MS ||
         url->first_ms - AFFECTED_ONSET_MS >= plan->period.from_ms) {
         return 0;
     }
+    const struct period week = {url->first_ms - AFFECTED_ONSET_MS, plan->period.from_ms};
+    const bool is_archived = week.from_ms < archive_reach_cut_ms(reach, ARCHIVE_MAIL);
     report->reach = NULL;
-    const uint64_t at_ms =
-        find_onset(report, &plan->terms, (struct search_choice){RECORD_KEY_URL, url->value},
-                   (struct period){url->first_ms - AFFECTED_ONSET_MS, plan->period.from_ms});
+    const bool is_new =
+        affected_probe_choices(report, &choice, 1, affected_memory_before(week.from_ms)) ==
+        FAMILIARITY_NEW;
+    uint64_t at_ms = is_new && !is_archived ? find_onset(report, &plan->terms, choice, week) : 0;
     report->reach = reach;
-    return at_ms;
+    if (is_new && is_archived) {
+        /* The answer is not about this week, so what was deleted of it is no gap. */
+        const struct rpc_deleted deleted = reach->deleted;
+        const struct archive_turn turn = begin_turn(reach);
+        at_ms = find_onset(report, &plan->terms, choice, week);
+        end_turn(report, turn);
+        reach->deleted = deleted;
+    }
+    return at_ms > AFFECTED_LEAD_MS && !is_start_of_logs(report, at_ms) ? at_ms : 0;
 }

@@ -25,7 +25,7 @@ struct link_history {
 enum familiarity link_history_find(const struct link_history *history, struct affected_link *link);
 
 /* When the URL first came, if that was within AFFECTED_ONSET_MS before its `first_ms`, in a message that the plan
- * would find but for its period. Otherwise 0. Only the cluster is asked. */
+ * would find but for its period. Otherwise 0. */
 uint64_t link_history_onset(struct report *report, const struct search_plan *plan,
                             const struct affected_link *url);
 

@@ -25,6 +25,7 @@ NOW_MS = int(time.time() - 600) * 1000
 OLD_MS = NOW_MS - 9 * DAY_MS
 PARTNER, STRANGER = "rare@partner.example", "new@stranger.example"
 FOOTER, NEW_PAGE, BAIT = "https://partner.example/terms", "https://partner.example/fair", "https://bait.example/"
+LURE = "https://lure.example/"
 MANY = [f"https://host{i}.example/page" for i in range(600)]  # More than two requests to the archive hold.
 SOURCE = f"Message-ID: <1@partner.example>\nFrom: {PARTNER}\nSubject: Bill\n\nPay.\n"
 INFECTED, DIGEST = "a@infected.example", "ab" * 32
@@ -56,6 +57,8 @@ def write_logs(cluster: Cluster) -> None:
                      mail(NOW_MS, FOOTER, NEW_PAGE, BAIT, sender=PARTNER, subject="Bill",
                           message_id="<1@partner.example>"),
                      visit("ann", FOOTER), visit("ben", NEW_PAGE), visit("cat", BAIT)])
+    submit(cluster, [mail(OLD_MS - 9 * DAY_MS, FOOTER), visit("gus", LURE),
+                     *(mail(at_ms, LURE, FOOTER, subject="Campaign") for at_ms in (OLD_MS - 3 * DAY_MS, OLD_MS))])
     feed(cluster.world, cluster.leader(), "MX", lines(1, "dan", scan_lines(DIGEST) + DELIVERED, INFECTED)
          + lines(2, "eve", "MID {mid} antivirus positive 'Troj/A'\n" + HELD, INFECTED), OLD_MS // 1000)
     for state in STATES:
@@ -78,6 +81,13 @@ def check_clicks(node: Node, is_known: bool) -> None:
     check_equal("who clicked", {row["person"] for row in clicked}, {"cat"} if is_known else {"ann", "ben", "cat"})
     check_equal("complete", told["complete"], is_known)
     answer(node, "report", "affected", "subject:Minutes since:1d", expect=0)
+
+
+def check_campaign(node: Node) -> None:
+    """Its own first mail, which lies before the period, does not make its link familiar."""
+    told = answer(node, "report", "affected", "subject:Campaign since:10d", expect=0)
+    (clicked,) = (one.get("rows", []) for one in told["lists"] if one["list"] == "clicked")
+    check_equal("who clicked", {row["person"] for row in clicked}, {"gus"})
 
 
 def check_many_links(node: Node) -> None:
@@ -158,6 +168,7 @@ def test(ports: list[int]) -> None:
         archive.wait_complete()
         keep(cluster, ("mail",), 3, NOW_MS // 1000)
         check_many_links(node)
+        check_campaign(node)
         check_burst(cluster, "steady", [False])
         check_archived_malware(cluster)
         check_hang(node, archive)
