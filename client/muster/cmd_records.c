@@ -436,14 +436,15 @@ static void print_found(uint64_t messages, uint64_t requests)
 static void print_offer(struct cli *cli, const struct rpc_offer *offer)
 {
     const char *value = output_safe(&cli->arena, offer->value);
+    const char *query = output_safe(&cli->arena, offer->query);
+    const bool is_like_option = query[0] == '-' && query[strcspn(query, ": ")] == ':';
     char count[OUTPUT_TEXT_SIZE];
     (void)fputs("  ", stderr);
     if (slice_equal(offer->change, slice_of("near_miss"))) {
         (void)fprintf(stderr, "Did you mean %s? ", value);
     }
     if (slice_equal(offer->change, slice_of("counted"))) {
-        (void)fputs("A rewritten or split original matches, whatever became of its copies.\n"
-                    "  Without originals: ",
+        (void)fputs("Only what reports count, such as copies instead of rewritten originals: ",
                     stderr);
     }
     (void)fputs(offer->at_least ? "at least " : "", stderr);
@@ -455,7 +456,7 @@ static void print_offer(struct cli *cli, const struct rpc_offer *offer)
                     offer->requests);
     }
     (void)fprintf(
-        stderr, " found by: %s%s\n", output_safe(&cli->arena, offer->query),
+        stderr, " found by: %s%s%s\n", is_like_option ? "not " : "", query + is_like_option,
         slice_equal(offer->change, slice_of("any_time")) ? " (without --since and --until)" : "");
 }
 

@@ -323,7 +323,7 @@ static const struct rpc_record *find_copy(const struct message_record *original,
                                           const struct rpc_record *rows, size_t count)
 {
     const struct rpc_record *first = NULL;
-    if (!message_relation_is_to_copy(relation) || relation->mid <= original->mid) {
+    if (!message_relation_is_to_copy(relation)) {
         return NULL;
     }
     for (size_t i = 0; i < count; i++) {
@@ -336,7 +336,7 @@ static const struct rpc_record *find_copy(const struct message_record *original,
     return first;
 }
 
-/* The table of steps has the others. */
+/* This also ends a circle of reused MIDs. The table of steps has the others. */
 #define COPIES_SHOWN_MAX 100
 
 /* Only the last copies of a split or rewritten message say what became of the mail. */

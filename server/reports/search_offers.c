@@ -51,6 +51,17 @@ static bool add_time(struct buffer *text, const char *key, struct slice time)
            buffer_print(text, "%s%s:%.*s", text->size > 0 ? " " : "", key, SLICE_ARG(time));
 }
 
+/* Move a text to the report's arena. `done`: it was written whole. */
+static struct slice keep_text(struct offering *offering, struct buffer *text, bool done)
+{
+    const struct slice kept = arena_copy(&offering->report->arena, buffer_slice(text));
+    buffer_release(text);
+    if (!done || kept.data == NULL) {
+        offering->report->status = fail(STATUS_NO_MEMORY, "explain a search");
+    }
+    return kept;
+}
+
 /* The text with `key:value` in place of the terms from `first` up to `end`; without a key, nothing. */
 static struct slice rewrite(struct offering *offering, size_t first, size_t end,
                             struct rpc_search_key with)
@@ -67,12 +78,7 @@ static struct slice rewrite(struct offering *offering, size_t first, size_t end,
     }
     done = done && add_time(&text, "since", offering->terms.since) &&
            add_time(&text, "until", offering->terms.until);
-    const struct slice kept = arena_copy(&offering->report->arena, buffer_slice(&text));
-    buffer_release(&text);
-    if (!done || kept.data == NULL) {
-        offering->report->status = fail(STATUS_NO_MEMORY, "explain a search");
-    }
-    return kept;
+    return keep_text(offering, &text, done);
 }
 
 static bool is_offered(const struct codec_list *offers, struct slice query)
@@ -96,8 +102,10 @@ static void try_offer(struct offering *offering, const char *change, struct rpc_
     const bool misleads = slice_equal(about.key, slice_of("subject")) &&
                           found.requests == found.count &&
                           (!offering->is_empty || offering->offers->count > 0);
-    /* That nothing is left without the originals is an answer, too. */
-    if ((found.count > 0 || strcmp(change, "counted") == 0) && !misleads) {
+    /* That nothing is left without the originals is an answer, too, but released clients cannot show it. */
+    const bool tells_zero =
+        strcmp(change, "counted") == 0 && found.is_exact && search.hide_browsing;
+    if ((found.count > 0 || tells_zero) && !misleads) {
         ((struct rpc_offer *)offering->offers->items)[offering->offers->count++] =
             (struct rpc_offer){.change = slice_of(change),
                                .key = about.key,
@@ -175,11 +183,7 @@ static struct rpc_search with_text(struct offering *offering, struct buffer *tex
     struct rpc_search search = *offering->asked;
     done = done && add_time(text, "since", offering->terms.since) &&
            add_time(text, "until", offering->terms.until);
-    search.value = arena_copy(&offering->report->arena, buffer_slice(text));
-    buffer_release(text);
-    if (!done || search.value.data == NULL) {
-        offering->report->status = fail(STATUS_NO_MEMORY, "explain a search");
-    }
+    search.value = keep_text(offering, text, done);
     return search;
 }
 
@@ -238,17 +242,23 @@ static bool lets_originals_pass(const struct search_terms *terms)
 static void try_counted(struct offering *offering, struct search_count own)
 {
     struct search_terms all = {0};
+    struct rpc_search search = *offering->asked;
     struct buffer text = {0};
-    if ((own.is_exact && own.uncounted == 0) ||
+    if (own.uncounted == 0 ||
         failed(search_terms_of(offering->asked, &offering->report->arena, &all)) ||
         all.count == SEARCH_TERMS_MAX || !lets_originals_pass(&all)) {
         return;
     }
-    bool done = buffer_print(&text, "class:" RECORD_CLASS_MAIL);
+    const char *classes = own.requests > 0 ? "(" RECORD_CLASS_MAIL " or " RECORD_DIRECTION_WEB ")"
+                                           : RECORD_CLASS_MAIL;
+    /* The period comes first, since the last term may lack its closing quote. */
+    bool done = buffer_print(&text, "class:%s", classes) &&
+                add_time(&text, "since", offering->terms.since) &&
+                add_time(&text, "until", offering->terms.until);
     for (size_t i = 0; i < offering->terms.count && done; i++) {
         done = buffer_print(&text, " %.*s", SLICE_ARG(offering->terms.items[i].typed));
     }
-    const struct rpc_search search = with_text(offering, &text, done);
+    search.value = keep_text(offering, &text, done);
     if (search.value.size <= RECORD_KEY_SIZE_MAX) {
         try_offer(offering, "counted", (struct rpc_search_key){0}, search);
     }
@@ -304,20 +314,13 @@ static void try_blanks(struct offering *offering, size_t index)
     const struct rpc_search_key *typed = &offering->terms.items[index].values[0];
     const uint8_t *bytes = typed->value.data;
     for (size_t at = 1; typed->value.size <= NAME_SIZE_MAX && at < typed->value.size; at++) {
-        char spaced[NAME_SIZE_MAX + 1];
+        struct buffer text = {0};
         if (bytes[at] < JAPANESE_FIRST_BYTE_MIN) {
             continue;
         }
-        memcpy(spaced, bytes, at);
-        spaced[at] = ' ';
-        memcpy(spaced + at + 1, bytes + at, typed->value.size - at);
-        const struct rpc_search_key about = {
-            typed->key,
-            arena_copy(&offering->report->arena, (struct slice){spaced, typed->value.size + 1})};
-        if (about.value.data == NULL) {
-            offering->report->status = fail(STATUS_NO_MEMORY, "explain a search");
-            return;
-        }
+        const bool done = buffer_append(&text, bytes, at) && buffer_append(&text, " ", 1) &&
+                          buffer_append(&text, bytes + at, typed->value.size - at);
+        const struct rpc_search_key about = {typed->key, keep_text(offering, &text, done)};
         struct rpc_search search = *offering->asked;
         search.value = rewrite(offering, index, index + 1, about);
         try_offer(offering, "near_miss", about, search);

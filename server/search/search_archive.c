@@ -227,7 +227,7 @@ void search_archive_note_unkeyed(struct archive_reach *reach, const struct searc
     (void)archive_reach_note(reach, archive_query_unkeyed(reach->link, period, level, &newest_ms));
     if (newest_ms != 0) {
         reach->unkeyed = (struct rpc_missing){
-            period.from_ms, newest_ms, slice_of("they were archived before this key existed")};
+            period.from_ms, newest_ms, slice_of("older documents lack the keys for this search")};
     }
 }
 

@@ -304,8 +304,8 @@ def check_page(site: Installation, truth: sqlite3.Connection) -> None:
         until("the row opens its messages", f"document.body.innerText.includes('{messages} found')")
         (undelivered,) = truth.execute(f"""SELECT count(*) FROM records
             WHERE counts AND kind != 'request' AND NOT ({where_of(('result', 'delivered'))})""").fetchone()
-        until("undelivered mail is asked for", "location.hash = '#/messages?q=-result:delivered'")
-        press(".offers span", "Without rewritten or split originals")
+        until("undelivered mail is asked for", "location.hash = '#/messages?q=-class:web -result:delivered'")
+        press(".offers span", "Only what reports count, without originals")
         until("the offer opens it", f"/\\b{undelivered} found/.test(document.body.innerText)")
 
 

@@ -694,11 +694,12 @@ def not_delivered(one: Gateway) -> None:
                 *leaves(7), *held_as_spam(8)))
     one.finds("class:mail -result:delivered", 5, 8)
     one.finds("from:mia -result:delivered", 1, 2, 4, 5, 6, 8)
+    person = Gateway(one.site, one.serial, hide_browsing=True)
     for text, counts in (("from:mia -result:delivered", [2]), ("to:ann -result:delivered", [0]), ("-class:spam", [2]),
                          ("class:mail -result:delivered", []), ("-class:mail", []), ("from:mia -to:bob", [])):
-        one.same(f"the offer for {text}", list(one.offers(text, "counted").values()), counts)
+        one.same(f"the offer for {text}", list(person.offers(text, "counted").values()), counts)
     table = one.on_terminal("records", "search", "to:ann -result:delivered")
-    one.same(table, "Without originals: 0 messages found by: class:mail to:ann -result:delivered" in table, True)
+    one.same(table, "originals: 0 messages found by: class:mail to:ann -result:delivered" in table, True)
     one.same("what became of it", f"Held for {BOB}" in one.on_terminal("records", "show", "4"), True)
     one.same("not of its sibling", f"Held for {BOB}" in one.on_terminal("records", "show", "7"), False)
 
@@ -713,6 +714,7 @@ def rewritten_campaign(one: Gateway) -> None:
     one.feed([request(60, "ann", link)])
     for text in ("subject:Payroll", "subject:Payroll class:mail", "subject:Payroll result:delivered"):
         one.same(f"the clicks of {text}", one.affected(f"{text} since:2025-06-03")["requests"], 1)
+    one.same("the offer keeps the click", one.offers("campaign.test -result:blocked", "counted"), {"": 3})
 
 
 def part_in_japanese(one: Gateway) -> None:
