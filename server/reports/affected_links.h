@@ -44,8 +44,8 @@ struct affected_link {
     /* Once `is_probed`: what link_history_find() says. */
     enum familiarity history;
     bool is_probed;
-    /* The archive has it from more than AFFECTED_ONSET_MS before `first_ms`. */
-    bool is_long_archived;
+    /* Of its oldest record that the archive was asked for; UINT64_MAX if there is none, 0 before asking. */
+    uint64_t archived_ms;
 };
 
 /* Begins as zero. It lies in the report's arena. */

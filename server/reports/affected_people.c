@@ -187,9 +187,11 @@ static bool url_tells(struct gathering *gathering, struct affected_link *url)
         enum familiarity found = probe(gathering, &gathering->urls, url_choice, url);
         if (found == FAMILIARITY_KNOWN && gathering->wave == NULL) {
             /* A campaign's messages before the period must not make its link familiar. */
-            struct affected_link first = {
-                .value = url->value,
-                .first_ms = link_history_onset(gathering->report, gathering->plan, url)};
+            const struct link_history history = {
+                .report = gathering->report, .links = &gathering->urls, .choice_of = url_choice};
+            struct affected_link first = {.value = url->value,
+                                          .first_ms =
+                                              link_history_onset(&history, gathering->plan, url)};
             struct affected_links alone = {.items = &first, .count = 1};
             found = first.first_ms != 0 ? probe(gathering, &alone, url_choice, &first) : found;
         }

@@ -7,6 +7,8 @@
 
 #include "base/clock.h"
 #include "https/json_read.h"
+#include "merge/message_inherit.h"
+#include "protocol/record_outcome.h"
 
 /* A query of OpenSearch has 1,024 clauses at most. */
 #define BATCH_COUNT 250
@@ -79,8 +81,9 @@ static struct status ask_archive(const struct link_history *history, const struc
         const json_t *bucket = json_array_get(buckets, i);
         const double oldest_ms =
             json_number_value(json_object_get(json_object_get(bucket, "oldest"), "value"));
-        batch->links[i]->is_long_archived =
-            oldest_ms > 0 && oldest_ms + AFFECTED_ONSET_MS < (double)batch->links[i]->first_ms;
+        batch->links[i]->archived_ms = oldest_ms > 0 && oldest_ms <= (double)RECORD_TIME_MAX_MS
+                                           ? (uint64_t)oldest_ms
+                                           : UINT64_MAX;
         if (json_number(bucket, "doc_count", 0) > 0) {
             batch->links[i]->history = FAMILIARITY_KNOWN;
         }
@@ -156,7 +159,21 @@ struct onset {
     const struct search_terms *terms;
     /* Of the oldest message so far; 0 if that does not match. */
     uint64_t at_ms;
+    /* Of the last one that matched, and of what it was split or rewritten from. */
+    uint64_t mid;
+    uint64_t original;
 };
+
+/* Whether it is the original of the last match, or another copy of that. Their results may differ. */
+static bool is_same_mail(const struct onset *onset, const struct message_record *record)
+{
+    const struct message_relation *relations = record->relations.items;
+    bool is_same = onset->original != 0 && message_original(record) == onset->original;
+    for (size_t i = 0; i < record->relations.count; i++) {
+        is_same |= message_relation_is_to_copy(&relations[i]) && relations[i].mid == onset->mid;
+    }
+    return is_same;
+}
 
 static struct status visit_onset(void *context, const struct message_story *story)
 {
@@ -164,10 +181,12 @@ static struct status visit_onset(void *context, const struct message_story *stor
     if (slice_equal(story->whole.direction, slice_of(RECORD_DIRECTION_WEB))) {
         return OK;
     }
-    /* An original has no class or result, so its copy, which was visited before it, decides. */
-    const bool matches = search_terms_match(onset->terms, &story->whole) ||
-                         (onset->at_ms != 0 && !record_is_counted(&story->whole));
-    onset->at_ms = matches ? story->whole.start_ms : 0;
+    onset->at_ms = 0;
+    if (search_terms_match(onset->terms, &story->whole) || is_same_mail(onset, &story->whole)) {
+        onset->at_ms = story->whole.start_ms;
+        onset->mid = story->whole.mid;
+        onset->original = message_original(&story->whole);
+    }
     return OK;
 }
 
@@ -202,30 +221,64 @@ static bool is_start_of_logs(struct report *report, uint64_t at_ms)
     return link_history_find(&history, &mail) == FAMILIARITY_NEW;
 }
 
-uint64_t link_history_onset(struct report *report, const struct search_plan *plan,
-                            const struct affected_link *url)
+/* Set `archived_ms` of this link, and of as many others as fit the request. */
+static void date_links(const struct link_history *history, struct affected_link *link)
 {
-    struct archive_reach *reach = report->reach;
-    struct search_choice choice = {RECORD_KEY_URL, url->value};
-    if (url->is_long_archived || url->first_ms <= AFFECTED_ONSET_MS ||
-        url->first_ms - AFFECTED_ONSET_MS >= plan->period.from_ms) {
-        return 0;
+    struct batch batch = {.links = {link}, .count = 1};
+    for (size_t i = 0; i < history->links->count && batch.count < BATCH_COUNT; i++) {
+        struct affected_link *other = &history->links->items[i];
+        if (other != link && other->archived_ms == 0 && !other->is_judged) {
+            batch.links[batch.count++] = other;
+        }
     }
-    const struct period week = {url->first_ms - AFFECTED_ONSET_MS, plan->period.from_ms};
-    const bool is_archived = week.from_ms < archive_reach_cut_ms(reach, ARCHIVE_MAIL);
+    probe_archive(history, &batch);
+}
+
+/* As find_onset(), if the URL is not older than the week. The archive is asked about one link only if
+ * that first came in this week. */
+static uint64_t find_first(const struct link_history *history, const struct search_terms *terms,
+                           struct affected_link *url, struct period week)
+{
+    struct report *report = history->report;
+    struct archive_reach *reach = report->reach;
+    struct search_choice choice = history->choice_of(url->value);
     report->reach = NULL;
     const bool is_new =
         affected_probe_choices(report, &choice, 1, affected_memory_before(week.from_ms)) ==
         FAMILIARITY_NEW;
-    uint64_t at_ms = is_new && !is_archived ? find_onset(report, &plan->terms, choice, week) : 0;
+    const uint64_t in_cluster_ms = is_new ? find_onset(report, terms, choice, week) : 0;
     report->reach = reach;
-    if (is_new && is_archived) {
-        /* The answer is not about this week, so what was deleted of it is no gap. */
-        const struct rpc_deleted deleted = reach->deleted;
-        const struct archive_turn turn = begin_turn(reach);
-        at_ms = find_onset(report, &plan->terms, choice, week);
-        end_turn(report, turn);
-        reach->deleted = deleted;
+    if (is_new && url->archived_ms == 0 &&
+        week.from_ms < archive_reach_cut_ms(reach, ARCHIVE_MAIL)) {
+        date_links(history, url);
+    }
+    if (!is_new || (url->archived_ms != 0 && url->archived_ms < week.from_ms)) {
+        return 0;
+    }
+    if (url->archived_ms == 0 || url->archived_ms >= archive_reach_cut_ms(reach, ARCHIVE_MAIL)) {
+        return in_cluster_ms;
+    }
+    /* The answer is not about this week, so what was deleted of it is no gap. */
+    const struct rpc_deleted deleted = reach->deleted;
+    const struct archive_turn turn = begin_turn(reach);
+    const uint64_t at_ms = find_onset(report, terms, choice, week);
+    end_turn(report, turn);
+    reach->deleted = deleted;
+    return at_ms;
+}
+
+uint64_t link_history_onset(const struct link_history *history, const struct search_plan *plan,
+                            struct affected_link *url)
+{
+    struct report *report = history->report;
+    if (url->first_ms <= AFFECTED_ONSET_MS ||
+        url->first_ms - AFFECTED_ONSET_MS >= plan->period.from_ms) {
+        return 0;
+    }
+    const struct period week = {url->first_ms - AFFECTED_ONSET_MS, plan->period.from_ms};
+    const uint64_t at_ms = find_first(history, &plan->terms, url, week);
+    if (at_ms == 0 && url->archived_ms >= week.from_ms && failed(report->reach->status)) {
+        return url->first_ms;
     }
     return at_ms > AFFECTED_LEAD_MS && !is_start_of_logs(report, at_ms) ? at_ms : 0;
 }

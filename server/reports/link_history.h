@@ -25,8 +25,9 @@ struct link_history {
 enum familiarity link_history_find(const struct link_history *history, struct affected_link *link);
 
 /* When the URL first came, if that was within AFFECTED_ONSET_MS before its `first_ms`, in a message that the plan
- * would find but for its period. Otherwise 0. */
-uint64_t link_history_onset(struct report *report, const struct search_plan *plan,
-                            const struct affected_link *url);
+ * would find but for its period. Otherwise 0; or `first_ms` if the archive failed before it could tell, so that
+ * the link is judged again without it. */
+uint64_t link_history_onset(const struct link_history *history, const struct search_plan *plan,
+                            struct affected_link *url);
 
 #endif

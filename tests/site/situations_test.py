@@ -707,14 +707,15 @@ def not_delivered(one: Gateway) -> None:
 def rewritten_campaign(one: Gateway) -> None:
     """The link is as old as the campaign, whose first mail is an original without a class."""
     link = "https://campaign.test/a"
-    one.feed(at(-20 * DAY, *arrives(1, "Old", BOB), *leaves(1)) + [
-        line for mid, seconds in ((2, -3 * DAY), (4, 0)) for line in at(
-            seconds, *arrives(mid, "Payroll", ANN), f"MID {mid} URL {link} has reputation 0.0 matched Condition: "
-            "URL Reputation Rule", *rewritten(mid, mid + 1), *leaves(mid + 1))])
+    logged = f"URL {link} has reputation 0.0 matched Condition: URL Reputation Rule"
+    one.feed(at(-20 * DAY, *arrives(1, "Old", BOB), *leaves(1))
+             + at(-3 * DAY, *arrives(2, "Payroll", ANN, BOB), f"MID 2 {logged}", *split_off(2, 3, BOB),
+                  *split_off(2, 4, ANN), finishes(2), *held_as_spam(3), *leaves(4))
+             + at(0, *arrives(5, "Payroll", ANN), f"MID 5 {logged}", *rewritten(5, 6), *leaves(6)))
     one.feed([request(60, "ann", link)])
     for text in ("subject:Payroll", "subject:Payroll class:mail", "subject:Payroll result:delivered"):
         one.same(f"the clicks of {text}", one.affected(f"{text} since:2025-06-03")["requests"], 1)
-    one.same("the offer keeps the click", one.offers("campaign.test -result:blocked", "counted"), {"": 3})
+    one.same("the offer keeps the click", one.offers("campaign.test -result:blocked", "counted"), {"": 4})
 
 
 def part_in_japanese(one: Gateway) -> None:
