@@ -44,6 +44,10 @@ struct affected_link {
     /* Once `is_probed`: what link_history_find() says. */
     enum familiarity history;
     bool is_probed;
+    /* The week before the period was searched for its first message, or need not be. */
+    bool is_traced;
+    /* That search was incomplete. */
+    bool is_doubtful;
     /* Of its oldest record that the archive was asked for; UINT64_MAX if there is none, 0 before asking. */
     uint64_t archived_ms;
 };

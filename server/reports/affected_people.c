@@ -93,11 +93,14 @@ static enum familiarity probe(struct gathering *gathering, struct affected_links
     struct link_history history = {.report = report, .links = links, .choice_of = choice_of};
     if (gathering->wave != NULL) {
         history.memory = gathering->wave->link_memory;
+    } else {
+        history.search = gathering->plan;
     }
     const uint64_t end_at_ms = report->end_at_ms;
     const enum familiarity found = link_history_find(&history, link);
     gathering->finder.end_at_ms += report->end_at_ms - end_at_ms;
-    gathering->is_complete = gathering->is_complete && found != FAMILIARITY_UNKNOWN;
+    gathering->is_complete =
+        gathering->is_complete && found != FAMILIARITY_UNKNOWN && !link->is_doubtful;
     return found;
 }
 
@@ -184,17 +187,7 @@ static struct search_choice url_choice(struct slice url)
 static bool url_tells(struct gathering *gathering, struct affected_link *url)
 {
     if (url->familiarity == FAMILIARITY_UNKNOWN && !url->is_judged) {
-        enum familiarity found = probe(gathering, &gathering->urls, url_choice, url);
-        if (found == FAMILIARITY_KNOWN && gathering->wave == NULL) {
-            /* A campaign's messages before the period must not make its link familiar. */
-            const struct link_history history = {
-                .report = gathering->report, .links = &gathering->urls, .choice_of = url_choice};
-            struct affected_link first = {.value = url->value,
-                                          .first_ms =
-                                              link_history_onset(&history, gathering->plan, url)};
-            struct affected_links alone = {.items = &first, .count = 1};
-            found = first.first_ms != 0 ? probe(gathering, &alone, url_choice, &first) : found;
-        }
+        const enum familiarity found = probe(gathering, &gathering->urls, url_choice, url);
         url->familiarity = tells(found) && is_footer(gathering, url) ? FAMILIARITY_KNOWN : found;
         url->is_judged = true;
     }

@@ -7,7 +7,6 @@
 
 #include "base/clock.h"
 #include "https/json_read.h"
-#include "merge/message_inherit.h"
 #include "protocol/record_outcome.h"
 
 /* A query of OpenSearch has 1,024 clauses at most. */
@@ -15,6 +14,9 @@
 
 /* For one question, however long the caller would wait. */
 #define ARCHIVE_MS 4000
+
+/* How closely the first record of a link is dated. */
+#define ONSET_PRECISION_MS 1000
 
 struct batch {
     struct affected_link *links[BATCH_COUNT];
@@ -28,20 +30,28 @@ static struct period memory_of(const struct link_history *history, const struct 
     return history->memory.until_ms != 0 ? history->memory : affected_memory_before(at_ms);
 }
 
+static enum familiarity find_in_cluster(const struct link_history *history,
+                                        const struct affected_link *link, struct period period)
+{
+    struct report *report = history->report;
+    struct archive_reach *reach = report->reach;
+    struct search_choice choice = history->choice_of(link->value);
+    report->reach = NULL;
+    const enum familiarity found = affected_probe_choices(report, &choice, 1, period);
+    report->reach = reach;
+    return found;
+}
+
 /* The link joins the batch if only the archive can tell. */
 static void probe_cluster(const struct link_history *history, struct affected_link *link,
                           struct batch *batch)
 {
-    struct report *report = history->report;
-    struct archive_reach *reach = report->reach;
+    const struct archive_reach *reach = history->report->reach;
     if (link->is_probed || link->familiarity != FAMILIARITY_UNKNOWN) {
         return;
     }
-    struct search_choice choice = history->choice_of(link->value);
     const struct period memory = memory_of(history, link);
-    report->reach = NULL;
-    link->history = affected_probe_choices(report, &choice, 1, memory);
-    report->reach = reach;
+    link->history = find_in_cluster(history, link, memory);
     link->is_probed = true;
     if (link->history == FAMILIARITY_NEW && reach != NULL &&
         memory.from_ms < reach->complete_from_ms[ARCHIVE_ALL]) {
@@ -114,6 +124,19 @@ static void end_turn(struct report *report, struct archive_turn turn)
     archive_reach_set_deadline(report->reach, turn.end_at_ms);
 }
 
+/* If the archive may lack records of the period, the answer will say so. */
+static bool note_gap(struct archive_reach *reach, enum archive_scope scope, struct period period)
+{
+    if (!archive_reach_lacks(reach, scope, period)) {
+        return false;
+    }
+    /* The answer is not about this period, so what was deleted of it is no gap. */
+    const struct rpc_deleted deleted = reach->deleted;
+    archive_reach_cover(reach, scope, period.from_ms, period_last_ms(period));
+    reach->deleted = deleted;
+    return true;
+}
+
 static void probe_archive(const struct link_history *history, const struct batch *batch)
 {
     struct report *report = history->report;
@@ -129,18 +152,14 @@ static void probe_archive(const struct link_history *history, const struct batch
     }
     for (size_t i = 0; i < batch->count; i++) {
         struct affected_link *link = batch->links[i];
-        const struct period memory = memory_of(history, link);
-        if (link->history == FAMILIARITY_NEW && archive_reach_lacks(reach, ARCHIVE_ALL, memory)) {
-            /* The answer is not about this period, so what was deleted of it is no gap. */
-            const struct rpc_deleted deleted = reach->deleted;
-            archive_reach_cover(reach, ARCHIVE_ALL, memory.from_ms, period_last_ms(memory));
-            reach->deleted = deleted;
+        if (link->history == FAMILIARITY_NEW &&
+            note_gap(reach, ARCHIVE_ALL, memory_of(history, link))) {
             link->history = FAMILIARITY_UNKNOWN;
         }
     }
 }
 
-enum familiarity link_history_find(const struct link_history *history, struct affected_link *link)
+static enum familiarity probe_memory(const struct link_history *history, struct affected_link *link)
 {
     const struct affected_links *links = history->links;
     struct batch batch;
@@ -155,56 +174,7 @@ enum familiarity link_history_find(const struct link_history *history, struct af
     return link->history;
 }
 
-struct onset {
-    const struct search_terms *terms;
-    /* Of the oldest message so far; 0 if that does not match. */
-    uint64_t at_ms;
-    /* Of the last one that matched, and of what it was split or rewritten from. */
-    uint64_t mid;
-    uint64_t original;
-};
-
-/* Whether it is the original of the last match, or another copy of that. Their results may differ. */
-static bool is_same_mail(const struct onset *onset, const struct message_record *record)
-{
-    const struct message_relation *relations = record->relations.items;
-    bool is_same = onset->original != 0 && message_original(record) == onset->original;
-    for (size_t i = 0; i < record->relations.count; i++) {
-        is_same |= message_relation_is_to_copy(&relations[i]) && relations[i].mid == onset->mid;
-    }
-    return is_same;
-}
-
-static struct status visit_onset(void *context, const struct message_story *story)
-{
-    struct onset *onset = context;
-    if (slice_equal(story->whole.direction, slice_of(RECORD_DIRECTION_WEB))) {
-        return OK;
-    }
-    onset->at_ms = 0;
-    if (search_terms_match(onset->terms, &story->whole) || is_same_mail(onset, &story->whole)) {
-        onset->at_ms = story->whole.start_ms;
-        onset->mid = story->whole.mid;
-        onset->original = message_original(&story->whole);
-    }
-    return OK;
-}
-
-/* The time of the oldest message with the URL in the period, if it matches. Otherwise 0. */
-static uint64_t find_onset(struct report *report, const struct search_terms *terms,
-                           struct search_choice url, struct period period)
-{
-    struct arena arena = {0};
-    struct onset onset = {.terms = terms};
-    struct search_plan plan = {.terms = {.items = {{.choices = &url, .count = 1}}, .count = 1},
-                               .period = period};
-    struct message_finder finder = {
-        .revision_max = AFFECTED_LINKS_MAX, .context = &onset, .visit = visit_onset};
-    report->status = search_plan_branch(&plan, &arena);
-    const bool is_complete = affected_walk(report, &plan, &finder);
-    arena_release(&arena);
-    return is_complete ? onset.at_ms : 0;
-}
+/* ---- A campaign that began before the period ---- */
 
 static struct search_choice class_choice(struct slice class)
 {
@@ -218,7 +188,7 @@ static bool is_start_of_logs(struct report *report, uint64_t at_ms)
     struct affected_links alone = {.items = &mail, .count = 1};
     const struct link_history history = {
         .report = report, .links = &alone, .choice_of = class_choice};
-    return link_history_find(&history, &mail) == FAMILIARITY_NEW;
+    return probe_memory(&history, &mail) == FAMILIARITY_NEW;
 }
 
 /* Set `archived_ms` of this link, and of as many others as fit the request. */
@@ -227,58 +197,128 @@ static void date_links(const struct link_history *history, struct affected_link 
     struct batch batch = {.links = {link}, .count = 1};
     for (size_t i = 0; i < history->links->count && batch.count < BATCH_COUNT; i++) {
         struct affected_link *other = &history->links->items[i];
-        if (other != link && other->archived_ms == 0 && !other->is_judged) {
+        if (other != link && other->archived_ms == 0 && !other->is_traced) {
             batch.links[batch.count++] = other;
         }
     }
     probe_archive(history, &batch);
 }
 
-/* As find_onset(), if the URL is not older than the week. The archive is asked about one link only if
- * that first came in this week. */
-static uint64_t find_first(const struct link_history *history, const struct search_terms *terms,
-                           struct affected_link *url, struct period week)
+/* The time of the link's oldest archived record; UINT64_MAX if none is known. The archive is asked only if it is
+ * needed for the period. */
+static uint64_t find_archived_ms(const struct link_history *history, struct affected_link *link,
+                                 enum archive_scope scope, struct period period)
+{
+    if (link->archived_ms == 0 &&
+        period.from_ms < archive_reach_cut_ms(history->report->reach, scope)) {
+        date_links(history, link);
+    }
+    return link->archived_ms != 0 ? link->archived_ms : UINT64_MAX;
+}
+
+/* The time of the link's first record, if that is in the week. Otherwise 0. The index gives the newest
+ * first, so the week is bisected. */
+static uint64_t find_onset(const struct link_history *history, struct affected_link *link,
+                           struct period week)
+{
+    struct archive_reach *reach = history->report->reach;
+    if (find_in_cluster(history, link, affected_memory_before(week.from_ms)) == FAMILIARITY_KNOWN) {
+        return 0;
+    }
+    const uint64_t archived_ms = find_archived_ms(history, link, ARCHIVE_MAIL, week);
+    if (archived_ms < week.from_ms) {
+        return 0;
+    }
+    link->is_doubtful = note_gap(reach, ARCHIVE_MAIL, week);
+    struct period rest = period_before(week, archived_ms);
+    if (find_in_cluster(history, link, rest) == FAMILIARITY_NEW) {
+        return archived_ms < week.until_ms ? archived_ms : 0;
+    }
+    while (rest.until_ms - rest.from_ms > ONSET_PRECISION_MS) {
+        const struct period half = {rest.from_ms, (rest.from_ms + rest.until_ms) / 2};
+        const bool is_later = find_in_cluster(history, link, half) == FAMILIARITY_NEW;
+        rest = is_later ? (struct period){half.until_ms, rest.until_ms} : half;
+    }
+    return rest.from_ms;
+}
+
+struct match_walk {
+    const struct search_terms *terms;
+    struct message_finder finder;
+};
+
+static struct status stop_at_match(void *context, const struct message_story *story)
+{
+    struct match_walk *walk = context;
+    walk->finder.is_full = search_terms_match(walk->terms, &story->whole);
+    return OK;
+}
+
+/* False only if surely no mail of the period has the link and matches the search's terms. */
+static bool may_have_match(const struct link_history *history, struct affected_link *link,
+                           struct period period)
 {
     struct report *report = history->report;
     struct archive_reach *reach = report->reach;
-    struct search_choice choice = history->choice_of(url->value);
-    report->reach = NULL;
-    const bool is_new =
-        affected_probe_choices(report, &choice, 1, affected_memory_before(week.from_ms)) ==
-        FAMILIARITY_NEW;
-    const uint64_t in_cluster_ms = is_new ? find_onset(report, terms, choice, week) : 0;
-    report->reach = reach;
-    if (is_new && url->archived_ms == 0 &&
-        week.from_ms < archive_reach_cut_ms(reach, ARCHIVE_MAIL)) {
-        date_links(history, url);
+    struct arena arena = {0};
+    struct search_choice choice = history->choice_of(link->value);
+    struct search_choice web = class_choice(slice_of(RECORD_DIRECTION_WEB));
+    struct search_plan plan = {.terms = {.items = {{.choices = &choice, .count = 1},
+                                                   {.choices = &web, .count = 1, .excludes = true}},
+                                         .count = 2},
+                               .period = period};
+    struct match_walk walk = {.terms = &history->search->terms,
+                              .finder = {.context = &walk, .visit = stop_at_match}};
+    if (!failed(report->status)) {
+        report->status = search_plan_branch(&plan, &arena);
     }
-    if (!is_new || (url->archived_ms != 0 && url->archived_ms < week.from_ms)) {
-        return 0;
+    bool has_ended = false;
+    if (period.from_ms < archive_reach_cut_ms(reach, ARCHIVE_MAIL)) {
+        const struct rpc_deleted deleted = reach->deleted;
+        const struct archive_turn turn = begin_turn(reach);
+        has_ended = affected_walk(report, &plan, &walk.finder);
+        end_turn(report, turn);
+        reach->deleted = deleted;
+    } else {
+        report->reach = NULL;
+        has_ended = affected_walk(report, &plan, &walk.finder);
+        report->reach = reach;
     }
-    if (url->archived_ms == 0 || url->archived_ms >= archive_reach_cut_ms(reach, ARCHIVE_MAIL)) {
-        return in_cluster_ms;
-    }
-    /* The answer is not about this week, so what was deleted of it is no gap. */
-    const struct rpc_deleted deleted = reach->deleted;
-    const struct archive_turn turn = begin_turn(reach);
-    const uint64_t at_ms = find_onset(report, terms, choice, week);
-    end_turn(report, turn);
-    reach->deleted = deleted;
-    return at_ms;
+    arena_release(&arena);
+    has_ended = has_ended && !note_gap(reach, ARCHIVE_MAIL, period);
+    link->is_doubtful |= !has_ended && !walk.finder.is_full;
+    return walk.finder.is_full || !has_ended;
 }
 
-uint64_t link_history_onset(const struct link_history *history, const struct search_plan *plan,
-                            struct affected_link *url)
+/* Judge a known link again, as if the search's period began a week earlier. */
+static enum familiarity trace_to_onset(const struct link_history *history,
+                                       struct affected_link *link)
 {
-    struct report *report = history->report;
-    if (url->first_ms <= AFFECTED_ONSET_MS ||
-        url->first_ms - AFFECTED_ONSET_MS >= plan->period.from_ms) {
-        return 0;
+    const uint64_t from_ms = history->search->period.from_ms;
+    if (from_ms <= AFFECTED_ONSET_MS + AFFECTED_LEAD_MS) {
+        return FAMILIARITY_KNOWN;
     }
-    const struct period week = {url->first_ms - AFFECTED_ONSET_MS, plan->period.from_ms};
-    const uint64_t at_ms = find_first(history, &plan->terms, url, week);
-    if (at_ms == 0 && url->archived_ms >= week.from_ms && failed(report->reach->status)) {
-        return url->first_ms;
+    const uint64_t onset_ms =
+        find_onset(history, link, (struct period){from_ms - AFFECTED_ONSET_MS, from_ms});
+    const struct period first_day = {onset_ms, onset_ms + AFFECTED_LEAD_MS + ONSET_PRECISION_MS};
+    if (onset_ms == 0 || is_start_of_logs(history->report, onset_ms) ||
+        !may_have_match(history, link, first_day)) {
+        return FAMILIARITY_KNOWN;
     }
-    return at_ms > AFFECTED_LEAD_MS && !is_start_of_logs(report, at_ms) ? at_ms : 0;
+    const struct period memory = memory_of(history, link);
+    if (find_archived_ms(history, link, ARCHIVE_ALL, memory) < onset_ms - AFFECTED_LEAD_MS) {
+        return FAMILIARITY_KNOWN;
+    }
+    return note_gap(history->report->reach, ARCHIVE_ALL, memory) ? FAMILIARITY_UNKNOWN
+                                                                 : FAMILIARITY_NEW;
+}
+
+enum familiarity link_history_find(const struct link_history *history, struct affected_link *link)
+{
+    if (probe_memory(history, link) == FAMILIARITY_KNOWN && history->search != NULL &&
+        !link->is_traced) {
+        link->history = trace_to_onset(history, link);
+    }
+    link->is_traced = true;
+    return link->history;
 }

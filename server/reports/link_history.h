@@ -18,16 +18,13 @@ struct link_history {
     struct search_choice (*choice_of)(struct slice value);
     /* Zero: each link has its own, which ends a day before its first message. */
     struct period memory;
+    /* May be NULL. Mail that it would find in the week before its period can be a link's first message, so
+     * that a campaign does not make its own links familiar. */
+    const struct search_plan *search;
 };
 
 /* FAMILIARITY_UNKNOWN if the time ran out, or the archive may lack the link. If the archive fails, the time
  * that it took is added to the report's, so that the cluster's clicks are still found. */
 enum familiarity link_history_find(const struct link_history *history, struct affected_link *link);
-
-/* When the URL first came, if that was within AFFECTED_ONSET_MS before its `first_ms`, in a message that the plan
- * would find but for its period. Otherwise 0; or `first_ms` if the archive failed before it could tell, so that
- * the link is judged again without it. */
-uint64_t link_history_onset(const struct link_history *history, const struct search_plan *plan,
-                            struct affected_link *url);
 
 #endif

@@ -25,7 +25,7 @@ NOW_MS = int(time.time() - 600) * 1000
 OLD_MS = NOW_MS - 9 * DAY_MS
 PARTNER, STRANGER = "rare@partner.example", "new@stranger.example"
 FOOTER, NEW_PAGE, BAIT = "https://partner.example/terms", "https://partner.example/fair", "https://bait.example/"
-LURE = "https://lure.example/"
+LURE, EARLY_LURE = "https://lure.example/", "https://early.example/"
 MANY = [f"https://host{i}.example/page" for i in range(600)]  # More than two requests to the archive hold.
 SOURCE = f"Message-ID: <1@partner.example>\nFrom: {PARTNER}\nSubject: Bill\n\nPay.\n"
 INFECTED, DIGEST = "a@infected.example", "ab" * 32
@@ -59,6 +59,8 @@ def write_logs(cluster: Cluster) -> None:
                      visit("ann", FOOTER), visit("ben", NEW_PAGE), visit("cat", BAIT)])
     submit(cluster, [mail(OLD_MS - 9 * DAY_MS, FOOTER), visit("gus", LURE),
                      *(mail(at_ms, LURE, FOOTER, subject="Campaign") for at_ms in (OLD_MS - 3 * DAY_MS, OLD_MS))])
+    submit(cluster, [mail(NOW_MS - 2 * DAY_MS, EARLY_LURE), visit("hal", EARLY_LURE),
+                     *(mail(at_ms, EARLY_LURE, subject="Early") for at_ms in (NOW_MS - 6 * DAY_MS, NOW_MS))])
     feed(cluster.world, cluster.leader(), "MX", lines(1, "dan", scan_lines(DIGEST) + DELIVERED, INFECTED)
          + lines(2, "eve", "MID {mid} antivirus positive 'Troj/A'\n" + HELD, INFECTED), OLD_MS // 1000)
     for state in STATES:
@@ -88,6 +90,12 @@ def check_campaign(node: Node) -> None:
     told = answer(node, "report", "affected", "subject:Campaign since:10d", expect=0)
     (clicked,) = (one.get("rows", []) for one in told["lists"] if one["list"] == "clicked")
     check_equal("who clicked", {row["person"] for row in clicked}, {"gus"})
+
+
+def check_onset(node: Node, is_known: bool) -> None:
+    """Only the archive shows that the campaign had its link before other mail did."""
+    told = answer(node, "report", "affected", "subject:Early since:1d", expect=0 if is_known else EXIT_INCOMPLETE)
+    check_equal("the clicks, and complete", (told["requests"], told["complete"]), (int(is_known), is_known))
 
 
 def check_many_links(node: Node) -> None:
@@ -177,6 +185,6 @@ def test(ports: list[int]) -> None:
             archive.front.fault = (lambda _: None) if state == "away" else archive.front.forward
             if state == "lost":
                 ask(archive.port, "DELETE", f"/{archive.prefix}-mail-*")
-            for check_one in (check_clicks, check_triage, check_blocks):
+            for check_one in (check_clicks, check_onset, check_triage, check_blocks):
                 check_one(node, state == "whole")
             check_burst(cluster, f"news-{state}", [] if state == "whole" else [True])

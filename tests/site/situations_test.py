@@ -718,6 +718,27 @@ def rewritten_campaign(one: Gateway) -> None:
     one.same("the offer keeps the click", one.offers("campaign.test -result:blocked", "counted"), {"": 4})
 
 
+def campaign_before_the_period(one: Gateway) -> None:
+    """Its earlier mail makes neither its link familiar, nor its site a known sender's."""
+    def mail(mid: int, subject: str, *hosts: str) -> list[str]:
+        return [*arrives(mid, subject, ANN, sender=f"a@{subject}.test"),
+                *(f"MID {mid} URL https://{host} has reputation 0.0 matched Condition: URL Reputation Rule"
+                  for host in hosts)]
+    subjects = ("large", "crossed", "own", "personal", "older")
+    one.feed(at(-20 * DAY, *mail(1, "older", "older.test/a"), *leaves(1))
+             + at(-3 * DAY, *mail(2, "crossed", "crossed.test/a"), *mail(3, "crossed", "crossed.test/a"),
+                  *rewritten(2, 4), *rewritten(3, 5), *leaves(5), *leaves(4),
+                  *mail(6, "own", "own.test/a", "first.test/"), *leaves(6),
+                  *mail(7, "personal", "personal.test/b", "first.test/"), *leaves(7),
+                  *(line for mid in range(10, 2110) for line in (*mail(mid, "large", "large.test/a"), *leaves(mid))))
+             + at(0, *(line for mid, subject in enumerate(subjects, 3000)
+                       for line in (*mail(mid, subject, f"{subject}.test/a", "second.test/"), *leaves(mid)))))
+    one.feed([request(60 + i, "ann", f"https://{subject}.test/a") for i, subject in enumerate(subjects)])
+    for subject in subjects:
+        told = one.affected(f"subject:{subject} result:delivered since:2025-06-03")
+        one.same(f"the clicks of {subject}", (told["requests"], told["complete"]), (int(subject != "older"), True))
+
+
 def part_in_japanese(one: Gateway) -> None:
     subjects = ("ガス料金12月分", "ガス料金12日分", "定例第３回会議", "A社様の03月分", "山田 花子です")
     one.feed(at(0, *(line for mid, subject in enumerate(subjects, 1)
@@ -750,7 +771,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
     capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel,
     result_of_another_recipient, rejected_recipient_counts_once, end_of_period, not_delivered, rewritten_campaign,
-    part_in_japanese,
+    campaign_before_the_period, part_in_japanese,
     known_from_sdr)
 
 
