@@ -137,8 +137,7 @@ static bool read_quarantine(struct names *names, struct slice text)
             return true;
         }
     }
-    if (skip_prefix(&text, "spam quarantine") ||
-        skip_prefix(&text, "released from the spam quarantine")) {
+    if (skip_prefix(&text, "spam quarantine") || skip_prefix(&text, MESSAGE_SPAM_RELEASE)) {
         add(names, RECORD_NAME_QUARANTINE, slice_of("Spam"));
         return true;
     }
@@ -189,6 +188,9 @@ static void read_actions(struct names *names, const struct message_record *recor
     }
     for (size_t i = 0; i < record->relations.count; i++) {
         read_filter(names, relations[i].reason);
+        if (slice_equal(relations[i].reason, slice_of(MESSAGE_SPAM_RELEASE))) {
+            (void)read_quarantine(names, relations[i].reason);
+        }
     }
 }
 

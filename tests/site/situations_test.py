@@ -183,6 +183,8 @@ def spam_released_by_some(one: Gateway) -> None:
         gateway.feed(at(9000, *released_by(1, 4, CARLA)))
         gateway.finds("result:quarantined")
         gateway.finds("class:spam", 2, 3, 4)
+        gateway.finds("quarantine:Spam result:delivered", 2, 3, 4)
+        gateway.same("the top list", gateway.top("quarantine"), {"spam": 3})
 
 
 def two_quarantines(one: Gateway) -> None:
