@@ -217,15 +217,18 @@ def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool) -> 
             SELECT copy.id, copy.serial, copy.number, copy.at_ms FROM records AS copy
                 JOIN family ON copy.serial = family.serial AND copy.origin = family.number
                 WHERE (SELECT count(*) FROM recipients WHERE record = family.id AND result = 'split'))
-        SELECT * FROM family""")
+        SELECT * FROM family;
+        DROP TABLE IF EXISTS temp.clicks;
+        CREATE TEMP TABLE clicks AS SELECT record, kind FROM (
+            SELECT kind, value, min(at_ms) AS first_ms FROM mail CROSS JOIN facts ON record = id
+            WHERE +kind IN ('url', 'link_host') GROUP BY kind, value) CROSS JOIN facts USING (kind, value)
+        WHERE (SELECT at_ms FROM records WHERE id = record) >= first_ms - {CLOCK_SLACK_MS}""")
     for address, result in truth.execute("SELECT address, result FROM recipients JOIN mail ON record = id"):
         if result in LISTS:
             people.setdefault(LISTS[result], set()).add(address)
 
     def shares(kind: str) -> str:
-        return f"""EXISTS (SELECT 1 FROM facts AS own JOIN facts AS sent USING (kind, value)
-            JOIN mail ON mail.id = sent.record
-            WHERE own.record = records.id AND kind = '{kind}' AND records.at_ms >= mail.at_ms - {CLOCK_SLACK_MS})"""
+        return f"id IN (SELECT record FROM clicks WHERE clicks.kind = '{kind}')"
     for person, result, has_url in truth.execute(f"""
             SELECT iif(user != '', user, ip), result,
                 id IN (SELECT record FROM facts WHERE kind = 'url') AS has_url FROM records

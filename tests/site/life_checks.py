@@ -26,13 +26,14 @@ from answers import csv_cells, csv_row, flow_rows, history_rows, record_row, sea
 from company import PROXY1
 from daily_test import CLOCK_SLACK_MS, LISTS, People, people_in_csv, with_familiar
 from events import Message
-from expected import CLASSES, Expected, Row, condition
+from expected import CLASSES, Expected, Row, condition, in_network
 from fates import DAY, HOUR
 from installation import PASSING, Failure, check, wait_for
 from life_alerts import check_alerts
 from life_cases import check_reports
 from life_model import KINDS, STEP_S, Outlet, Stored, has_expired_in_quarantine, logged_from, some
 from life_pages import Known, pages
+from life_searches import AskedNode, check_random_search
 from life_site import Site
 from life_traffic import BULK, GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Key
 from life_triage import check_triage
@@ -63,6 +64,7 @@ class ItemTruth(Truth):
         super().__init__(pathlib.Path(":memory:"))
         self.database.row_factory = sqlite3.Row
         self.database.create_function("fold", 1, fold, deterministic=True)
+        self.database.create_function("in_network", 2, in_network, deterministic=True)
         self.database.executescript("".join(re.findall(r"CREATE INDEX .*", FINISH)))
         self.expected = Expected(self.database)
         self.versions: dict[Item, tuple[object, ...]] = {}
@@ -91,6 +93,8 @@ class ItemTruth(Truth):
         self.add(item.event)
         (record,) = self.expected.rows("SELECT * FROM records WHERE id = ?", self.last_id)
         self.rows[item] = self.expected.listed(record) | ({} if has_digests else {"sha256": []})
+        if not has_digests:
+            self.database.execute("UPDATE files SET sha256 = '' WHERE record = ?", (self.last_id,))
         self.ids[item], self.versions[item] = self.last_id, version
         return self.rows[item]
 
@@ -311,12 +315,17 @@ class Checker:
                                    sorted(rows, key=lambda row: -row["at_ms"]))
 
     def ask_case(self, view: View, _chance: random.Random) -> Iterator[str]:
-        criteria = {SUPPLIER: (FROM_SUPPLIER, Criterion("from", SUPPLIER, SUPPLIER)), SUPPLIER_LINK: (TO_SUPPLIER,)}
+        """The previous release has another meaning of a domain."""
+        domain = self.site.case_domain
+        criteria = {SUPPLIER: (FROM_SUPPLIER, Criterion("from", SUPPLIER, SUPPLIER)), SUPPLIER_LINK: (TO_SUPPLIER,),
+                    domain: (Criterion("parent_domain", domain, domain),)}
+        headers = [logged_from(key, self.model.state.remnants[key]) for key in view.remnants]
         for told in view.node.call("case.show", {"case": self.site.case})["observables"]:
+            if told["value"] == domain and not self.site.has_gate():
+                continue
             any_of = " OR ".join(map(condition, criteria[told["value"]]))
             true = self.truth.expected.rows(f"SELECT count(*) AS count FROM records WHERE {any_of}")
-            true[0]["count"] += sum(logged_from(key, self.model.state.remnants[key]) == told["value"]
-                                    for key in view.remnants)
+            true[0]["count"] += sum(told["value"] in (address, address.partition("@")[2]) for address in headers)
             yield from differences(f"the case's count of {told['value']}", true, [{"count": told.get("messages", 0)}])
 
     def ask_affected(self, view: View, _chance: random.Random) -> Iterator[str]:
@@ -334,6 +343,12 @@ class Checker:
         for name in told.keys() | true.keys():
             if wrong := told.get(name, set()) ^ true.get(name, set()):
                 yield f"who is affected, list {name}: differs in {sorted(wrong)[:5]}"
+
+    def ask_random_search(self, view: View, chance: random.Random) -> Iterator[str]:
+        """The previous release takes no search in reports."""
+        if self.site.has_gate():
+            remnants_ms = {key[2] for key in self.model.state.remnants}
+            yield from check_random_search(AskedNode(view.node, self.run), self.truth.database, remnants_ms, chance)
 
     def check_waves(self, view: View, chance: random.Random) -> Iterator[str]:
         """The newest is triaged, and one other. The previous release has no triage, reports or alerts."""
@@ -449,7 +464,8 @@ class Checker:
 
     def questions(self) -> list[Callable[[View, random.Random], Iterator[str]]]:
         """While the archive fails, reports say that they are incomplete."""
-        reports = [self.ask_counts, self.ask_flow, self.ask_top, self.ask_histories, self.ask_case, self.ask_affected]
+        reports = [self.ask_counts, self.ask_flow, self.ask_top, self.ask_histories, self.ask_case, self.ask_affected,
+                   self.ask_random_search]
         return [self.ask_csv, self.ask_json, *(reports if self.model.archive is not Outlet.FAILING else ()),
                 self.check_completeness, self.check_deletion_log, self.check_export, self.check_problems,
                 self.check_waves]

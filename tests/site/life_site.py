@@ -13,6 +13,7 @@ import subprocess
 import sys
 from collections.abc import Callable, Iterable
 
+import outside
 from fates import DAY, HOUR
 from installation import PASSING, STEADY, Clock, Cloud, Cluster, Failure, World, check, wait_for
 from life_model import Model, Replicated
@@ -88,6 +89,7 @@ class Site:
         self.clocks: dict[Node, NodeClock] = {}
         self.log_sizes: dict[Node, int] = {}  # As check_service() has read them.
         self.case = ""
+        self.case_domain = outside.firm_domain(outside.zipf(random.Random(f"{seed} case"), outside.FIRMS))
         self.check: Callable[[], None] = lambda: None  # For an operation that must look in its middle.
 
     def open_front(self, port: int) -> Front:
@@ -161,7 +163,8 @@ class Site:
         if self.transcript.withheld:
             self.omit(self.transcript.withheld)
         self.case = self.cluster.call("case.new", {"observables": [
-            {"type": "email", "value": SUPPLIER}, {"type": "url", "value": SUPPLIER_LINK}]})["case"]["id"]
+            {"type": "email", "value": SUPPLIER}, {"type": "url", "value": SUPPLIER_LINK},
+            {"type": "domain", "value": self.case_domain}]})["case"]["id"]
 
     def wait_level(self) -> None:
         def is_raised() -> bool:

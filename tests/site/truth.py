@@ -140,7 +140,8 @@ def content_facts(message: Message) -> Facts:
     facts |= {("verdict", VERDICTS.get(finding, "")) for finding in message.findings}
     facts |= {("remark", REMARKS.get(finding, "")) for finding in message.findings}
     for link in mail.links if shows_content(message) else ():
-        facts |= {("link_host", host_of(link)), ("url", link if "://" in link else "")}
+        host_kind = "server_ip" if host_of(link).replace(".", "").isdigit() else "link_host"
+        facts |= {(host_kind, host_of(link)), ("url", link if "://" in link else "")}
     if "mail_logs" in message.gateway.logs:
         facts |= {("threat", mail.threat), ("verdict", "phishing" if Found.OUTBREAK in message.findings else "")}
     return facts

@@ -1,0 +1,167 @@
+"""One search is asked as a list, count, flow, top list, affected people and CSV files. Each must tell the truth.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import collections
+import ipaddress
+import json
+import re
+import urllib.parse
+from typing import Protocol
+
+from answers import csv_cells, flow_rows, iso
+from daily_test import (TEXT_KEYS, UNKNOWN, check_people, check_search, people_in_csv, random_search, true_people,
+                        with_familiar)
+from expected import CLASSES, REACHED, values_of
+from fates import DAY
+from installation import Browser, check, wait_for
+from muster_cluster import Node
+from questions import MAIL_TOPS, WEB_TOPS, Questioner
+
+DAY_MS = 1000 * DAY
+ROWS = 7
+# For each key, a query for record and value.
+GROUPS = {
+    **{key: values_of(key) for key in MAIL_TOPS},
+    **{key: f"SELECT DISTINCT record, fold(value), '' FROM facts WHERE kind = '{key}'"
+       for key in ("policy", "filter", "quarantine", "tls_in", "tls_out", "reason")},
+    "recipient_domain": "SELECT DISTINCT record, substr(address, instr(address, '@') + 1), '' FROM recipients",
+    "serial": "SELECT id, serial, '' FROM records",
+    "class": "SELECT id, class, '' FROM records",
+    "disposition": "SELECT id, result, '' FROM records UNION SELECT record, result, '' FROM recipients",
+    "file": "SELECT DISTINCT record, fold(name), '' FROM files",
+    "from": "SELECT id, from_address, '' FROM records",
+    "message_id": "SELECT id, message_id, '' FROM records",
+    "network": "SELECT DISTINCT id, network_of(ip), '' FROM (" + values_of("ip") + ")",
+}
+WEB_GROUPS = {key: values_of(key) for key in WEB_TOPS}
+
+
+class Asked(Protocol):
+    """A node, its tool, and its page if it has one."""
+    node: Node
+    page: Browser | None
+
+    def run(self, program: str, *arguments: str) -> str: ...
+
+
+def network_of(address: str) -> str:
+    return str(ipaddress.ip_network((address, 64 if ":" in address else 24), False)) if address else ""
+
+
+def count(site: Asked, text: str, **period: int) -> int:
+    """A busy machine may not read them all in time."""
+    def known() -> list[int]:
+        told = site.node.call("report.count", {"key": "query", "value": text, **period})["count"]
+        return [] if told == UNKNOWN else [told]
+    return wait_for(f"{text} is counted", known, 60)[0]
+
+
+class Round:
+    """One search, in one period."""
+
+    def __init__(self, site: Asked, questioner: Questioner, has_short_period: bool,
+                 serials: tuple[str, ...] = ()) -> None:
+        self.site, self.truth = site, questioner.truth
+        self.truth.create_function("network_of", 1, network_of, deterministic=True)
+        self.chance = questioner.chance
+        self.text, self.where = random_search(questioner, self.chance.choice((1, 1, 2)))
+        if serials:
+            self.text += " " + " or ".join(f"serial:{serial}" for serial in serials)
+            self.where += f" AND serial IN {serials}"
+        self.from_ms, self.until_ms = questioner.period() if has_short_period else questioner.whole_period()
+        self.in_period = f"({self.where}) AND at_ms >= {self.from_ms} AND at_ms < {self.until_ms}"
+        self.is_web = bool(self.truth.execute(
+            f"SELECT 2 * sum(kind = 'request') > count(*) FROM records WHERE {self.in_period}").fetchone()[0])
+        self.counted = f"{self.in_period} AND counts AND kind {'=' if self.is_web else '!='} 'request'"
+        self.params = {"from_ms": self.from_ms, "until_ms": self.until_ms, "direction": "web" if self.is_web else "",
+                       "search": {"key": "query", "value": self.text}}
+
+    def same(self, what: str, told: object, expected: object) -> None:
+        check(told == expected, f"{what} of {self.params}:\n  muster: {told}\n  truth:  {expected}")
+
+    def muster(self, *words: str) -> str:
+        return self.site.run("muster", "--timeout=120", *words, "--", self.text)
+
+    def list_and_count(self) -> int:
+        text = f"{self.text} since:{iso(self.from_ms)} until:{iso(self.until_ms)}"
+        total = check_search(self.site, self.truth, text, self.in_period)
+        self.same("the count", count(self.site, text), total)
+        file = self.site.run("muster", "records", "search", "--limit=all", "-o", "csv", "--", text)
+        self.same("the rows of the file", len(csv_cells(file)), total)
+        return total
+
+    def flow(self) -> None:
+        told = flow_rows(self.site.node.call("report.flow", {**self.params, "step": "day"}))
+        expected = collections.Counter()
+        for day, name, reached in self.truth.execute(
+                f"SELECT (at_ms - {self.from_ms}) / {DAY_MS}, class, {REACHED} FROM records WHERE {self.counted}"):
+            expected.update([(day, name)] + [(day, "threat_delivered")] * (name == "threat" and reached))
+        self.same("the flow", {(day, name): step[name] for day, step in enumerate(told)
+                               for name in (*CLASSES, "threat_delivered") if step[name]}, dict(expected))
+
+    def group_keys(self) -> list[str]:
+        return sorted(WEB_GROUPS if self.is_web else GROUPS)
+
+    def top(self, key: str) -> int:
+        groups = WEB_GROUPS if self.is_web else GROUPS
+        expected = list(map(tuple, self.truth.execute(f"""
+            WITH named (record, value, label) AS ({groups[key]})
+            SELECT value, count(*) AS messages, sum(class = 'threat'), max(at_ms)
+            FROM records JOIN named ON record = id WHERE value != '' AND {self.counted}
+            GROUP BY value ORDER BY messages DESC, value LIMIT {ROWS}""")))
+        top = self.site.node.call("report.top", {**self.params, "kind": key, "limit": ROWS})
+        self.same(f"the top list by {key}", [(row["value"], row["messages"], row["threats"], row["last_seen_ms"])
+                                             for row in top.get("values", [])], expected)
+        self.same(f"the proof of the list by {key}", top.get("exact"), True)
+        if expected:
+            self.row_and_files(key, [(value, messages) for value, messages, *_ in expected])
+        return len(expected)
+
+    def row_and_files(self, key: str, expected: list[tuple[str, int]]) -> None:
+        value, messages = self.chance.choice(expected)
+        quoted = value.replace('"', '""')
+        opened = f'{TEXT_KEYS.get(key, key)}:"{quoted}" class:{"web" if self.is_web else "mail"} {self.text}'
+        self.same(f"the row {opened}", count(self.site, opened, since_ms=self.from_ms, until_ms=self.until_ms - 1),
+                  messages)
+        file = self.muster("report", "web" if self.is_web else "top", key, f"--limit={ROWS}", "-o", "csv",
+                           f"--since={iso(self.from_ms)}", f"--until={iso(self.until_ms)}")
+        params = {name.removesuffix("_ms"): iso(one) if name.endswith("_ms") else one
+                  for name, one in {**self.params, "kind": key, "limit": ROWS}.items()}
+        query = urllib.parse.urlencode({"params": json.dumps(params)})
+        downloads = [self.site.page.ask("GET", f"/api/v1/file/report/top.csv?{query}")[2]] if self.site.page else []
+        for text in (file, *downloads):
+            self.same(f"the file by {key}", [(row["value"], int(row.get("messages") or row["requests"]))
+                                             for row in csv_cells(text)], expected)
+
+    def affected(self) -> None:
+        """Copies that a term excludes, and the words of requests, have rules of their own."""
+        if re.search(r'(^| )-|\bsubject:', self.text):
+            return
+        (total,) = self.truth.execute(f"SELECT count(*) FROM records WHERE {self.counted}").fetchone()
+        (alone,) = self.truth.execute(f"""
+            WITH RECURSIVE family (original, id, serial, number) AS (
+                SELECT id, id, serial, number FROM records WHERE {self.in_period} AND kind = 'message' AND NOT counts
+                UNION SELECT original, copy.id, copy.serial, copy.number FROM records AS copy
+                    JOIN family ON copy.serial = family.serial AND copy.origin = family.number
+                    WHERE (SELECT count(*) FROM recipients WHERE record = family.id AND result = 'split'))
+            SELECT count(*) FROM (SELECT 1 FROM family WHERE id != original GROUP BY original
+                                  HAVING NOT max(id IN (SELECT id FROM records WHERE {self.where})))""").fetchone()
+        total += alone  # An original counts if it is found without any of its copies.
+        if total > 0 and not self.is_web:
+            search = {**self.params["search"], "since_ms": self.from_ms, "until_ms": self.until_ms - 1}
+            answer = self.site.node.call("report.affected", {"search": search})
+            if not answer.get("limited"):
+                self.same("the messages of the affected", answer["messages"], total)
+        told = people_in_csv(self.muster("report", "affected", "-o", "csv"))
+        expected = true_people(self.truth, self.where, True)
+        told = with_familiar(told, expected)
+        # Each link is a request to the archive, so the time may run out. The file must then say so.
+        if any("finds too much" in name for name in told):
+            told = {name: people for name, people in told.items() if not name.startswith("ERROR")}
+            expected = {name: people & expected.get(name, set()) for name, people in told.items()}
+        # A record keeps a link without a scheme only as a domain, so connections to it are not found.
+        if self.truth.execute(f"SELECT 1 FROM records WHERE fate = 'bare-link' AND ({self.where})").fetchone():
+            told, expected = ({name: people for name, people in lists.items() if name not in ("same_host", "blocked")}
+                              for lists in (told, expected))
+        check_people(self.text, told, expected)
