@@ -170,7 +170,7 @@ def check_page(site: Installation, truth: sqlite3.Connection) -> None:
         (undelivered,) = truth.execute(f"""SELECT count(*) FROM records
             WHERE counts AND kind != 'request' AND NOT ({where_of(('result', 'delivered'))})""").fetchone()
         until("undelivered mail is asked for", "location.hash = '#/messages?q=-class:web -result:delivered'")
-        press(".offers span", "Only what reports count, without originals")
+        press(".offers span", "No originals, as in reports")
         until("the offer opens it", f"/\\b{undelivered} found/.test(document.body.innerText)")
 
 

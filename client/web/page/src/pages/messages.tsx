@@ -562,9 +562,7 @@ export function MessagesPage() {
           </Button>
         )}
         {narrowed && records.length > 0 && !people && exists('report.top') && (
-          <span class="wide">
-            <GroupMenu choose={by => showGroups(query, by)} />
-          </span>
+          <GroupMenu choose={by => showGroups(query, by)} />
         )}
         {records.length > 0 && !people && (
           <a class="btn wide" href={messagesFile(search)} download="messages.csv">

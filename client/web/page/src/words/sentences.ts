@@ -1093,7 +1093,7 @@ export const sentences = {
   offers_instead: ['These searches find some:', '次の検索では見つかります:'],
   offers_meant: ['Did you mean', 'もしかして'],
   offer_browsing: ['Web requests with these words', 'この語を含む Web リクエスト'],
-  offer_counted: ['Only what reports count, without originals', 'レポートの対象のみ（元のメッセージを除く）'],
+  offer_counted: ['No originals, as in reports', 'レポートの対象のみ（元のメッセージを除く）'],
   offer_connections: [
     '{n} {n:connection|connections} from {value} {n:was|were} rejected',
     '{value} からの接続 {n} 件が拒否されています',
