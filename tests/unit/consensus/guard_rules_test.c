@@ -36,6 +36,8 @@ struct bench {
     int fatal_code;
     struct raft_io_send *send;
     raft_io_send_cb send_done;
+    unsigned sent_entry_count;
+    size_t plain_size; /* Of each entry, however few bytes it has. */
     raft_time passed_ms;
 };
 
@@ -94,7 +96,9 @@ static int below_send(struct raft_io *io, struct raft_io_send *request,
                       const struct raft_message *message, raft_io_send_cb callback)
 {
     (void)io;
-    (void)message;
+    if (message->type == RAFT_IO_APPEND_ENTRIES) {
+        bench.sent_entry_count = message->append_entries.n_entries;
+    }
     bench.send = request;
     bench.send_done = callback;
     return 0;
@@ -138,6 +142,12 @@ static void on_fatal(void *context, const char *action, int code)
     bench.fatal_code = code;
 }
 
+static size_t plain_size_of(const struct raft_entry *entry)
+{
+    (void)entry;
+    return bench.plain_size;
+}
+
 /* A follower in term 9 with entries 41 to 50 in memory, with this rule alone or with none. */
 static void bench_make(unsigned rule)
 {
@@ -166,8 +176,11 @@ static void bench_make(unsigned rule)
                                    .truncate = below_truncate,
                                    .snapshot_put = below_put,
                                    .send = below_send};
-    struct guard_options options = {
-        .raft = raft, .below = &bench.below, .disabled = GUARD_ALL & ~rule, .on_fatal = on_fatal};
+    struct guard_options options = {.raft = raft,
+                                    .below = &bench.below,
+                                    .disabled = GUARD_ALL & ~rule,
+                                    .size_of = plain_size_of,
+                                    .on_fatal = on_fatal};
     CHECK_OK(guard_create(&options, &bench.guard));
     struct raft_io *io = guard_io(bench.guard);
     CHECK(io->start(io, 1, libraft_tick, libraft_recv) == 0);
@@ -409,6 +422,31 @@ static void test_transfer(void **state)
         if (i == 0) {
             bench.send_done(bench.send, 0); /* Touches nothing of what was freed. */
         }
+        guard_destroy(bench.guard);
+    }
+}
+
+/* ---- LOGBYTES ---- */
+
+static void test_compressed_entries(void **state)
+{
+    static const struct {
+        size_t plain_size;
+        unsigned sent_count;
+    } rows[] = {{1, 10}, {GUARD_MESSAGE_SIZE_MAX / 4, 4}, {GUARD_MESSAGE_SIZE_MAX + 1, 1}};
+    const struct raft_message message = {
+        .type = RAFT_IO_APPEND_ENTRIES,
+        .server_id = 2,
+        .server_address = "b",
+        .append_entries = {.term = TERM, .entries = bench.log, .n_entries = 10}};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        bench_make(GUARD_LOGBYTES);
+        bench.plain_size = rows[i].plain_size;
+        struct raft_io *io = guard_io(bench.guard);
+        CHECK(io->send(io, &send_request, &message, libraft_sent) == 0);
+        CHECK_U64(bench.sent_entry_count, rows[i].sent_count);
+        end_send();
         guard_destroy(bench.guard);
     }
 }
@@ -660,6 +698,7 @@ int main(void)
         cmocka_unit_test(test_install),
         cmocka_unit_test(test_vote),
         cmocka_unit_test(test_transfer),
+        cmocka_unit_test(test_compressed_entries),
         cmocka_unit_test(test_flow),
         cmocka_unit_test(test_election),
         cmocka_unit_test(test_refused_install),
