@@ -58,6 +58,8 @@ struct affected_links {
     size_t count;
     /* One was left out. */
     bool is_full;
+    /* Whether the logs have mail before the week that link_history_trace() searches. */
+    enum familiarity mail_before_week;
 };
 
 /* The entry for the value's one form as a key of this kind, which is added if it is new. NULL if

@@ -85,19 +85,22 @@ static enum message_disposition disposition_of(struct slice name)
 
 /* ---- Familiar links ---- */
 
+enum probe_depth { PROBE_TO_FIRST_FOUND, PROBE_TO_ONSET };
+
 static enum familiarity probe(struct gathering *gathering, struct affected_links *links,
                               struct search_choice (*choice_of)(struct slice value),
-                              struct affected_link *link)
+                              struct affected_link *link, enum probe_depth depth)
 {
     struct report *report = gathering->report;
-    struct link_history history = {.report = report, .links = links, .choice_of = choice_of};
+    struct link_history history = {
+        .report = report, .search = gathering->plan, .links = links, .choice_of = choice_of};
     if (gathering->wave != NULL) {
         history.memory = gathering->wave->link_memory;
-    } else {
-        history.search = gathering->plan;
     }
     const uint64_t end_at_ms = report->end_at_ms;
-    const enum familiarity found = link_history_find(&history, link);
+    const enum familiarity found = depth == PROBE_TO_ONSET && gathering->wave == NULL
+                                       ? link_history_trace(&history, link)
+                                       : link_history_find(&history, link);
     gathering->finder.end_at_ms += report->end_at_ms - end_at_ms;
     gathering->is_complete =
         gathering->is_complete && found != FAMILIARITY_UNKNOWN && !link->is_doubtful;
@@ -130,7 +133,8 @@ static enum familiarity judge_host(struct gathering *gathering, struct affected_
         return FAMILIARITY_UNKNOWN;
     }
     if (host->familiarity == FAMILIARITY_UNKNOWN) {
-        host->familiarity = probe(gathering, &gathering->hosts, affected_host_choice, host);
+        host->familiarity =
+            probe(gathering, &gathering->hosts, affected_host_choice, host, PROBE_TO_FIRST_FOUND);
     }
     return host->familiarity;
 }
@@ -151,7 +155,8 @@ static bool is_always_beside_new_host(struct gathering *gathering, const struct 
     return !stands_alone;
 }
 
-static bool has_sent_mail(struct gathering *gathering, const struct affected_link *host)
+static bool has_sent_mail(struct gathering *gathering, const struct affected_link *host,
+                          enum probe_depth depth)
 {
     struct affected_links *senders = &gathering->senders;
     const size_t missing_count = senders->count == 0 ? gathering->hosts.count : 0;
@@ -165,18 +170,21 @@ static bool has_sent_mail(struct gathering *gathering, const struct affected_lin
     }
     for (size_t i = 0; i < senders->count; i++) {
         if (slice_equal(senders->items[i].value, host->value)) {
-            return probe(gathering, senders, affected_sender_of_site, &senders->items[i]) ==
+            return probe(gathering, senders, affected_sender_of_site, &senders->items[i], depth) ==
                    FAMILIARITY_KNOWN;
         }
     }
     return false;
 }
 
+/* Tracing costs most, so it comes last. Other hosts are not traced: if they became new, a click would be hidden. */
 static bool is_footer(struct gathering *gathering, const struct affected_link *url)
 {
     struct affected_link *host = add_host(gathering, url->value, url->first_ms);
-    return judge_host(gathering, host) == FAMILIARITY_KNOWN && has_sent_mail(gathering, host) &&
-           is_always_beside_new_host(gathering, url);
+    return judge_host(gathering, host) == FAMILIARITY_KNOWN &&
+           has_sent_mail(gathering, host, PROBE_TO_FIRST_FOUND) &&
+           is_always_beside_new_host(gathering, url) &&
+           has_sent_mail(gathering, host, PROBE_TO_ONSET);
 }
 
 static struct search_choice url_choice(struct slice url)
@@ -187,7 +195,8 @@ static struct search_choice url_choice(struct slice url)
 static bool url_tells(struct gathering *gathering, struct affected_link *url)
 {
     if (url->familiarity == FAMILIARITY_UNKNOWN && !url->is_judged) {
-        const enum familiarity found = probe(gathering, &gathering->urls, url_choice, url);
+        const enum familiarity found =
+            probe(gathering, &gathering->urls, url_choice, url, PROBE_TO_ONSET);
         url->familiarity = tells(found) && is_footer(gathering, url) ? FAMILIARITY_KNOWN : found;
         url->is_judged = true;
     }

@@ -159,7 +159,7 @@ static void probe_archive(const struct link_history *history, const struct batch
     }
 }
 
-static enum familiarity probe_memory(const struct link_history *history, struct affected_link *link)
+enum familiarity link_history_find(const struct link_history *history, struct affected_link *link)
 {
     const struct affected_links *links = history->links;
     struct batch batch;
@@ -181,14 +181,24 @@ static struct search_choice class_choice(struct slice class)
     return (struct search_choice){RECORD_KEY_CLASS, class};
 }
 
-/* Where the logs begin, everything appears for the first time. */
-static bool is_start_of_logs(struct report *report, uint64_t at_ms)
+static enum familiarity find_earlier_mail(struct report *report, uint64_t at_ms)
 {
     struct affected_link mail = {.value = slice_of(RECORD_CLASS_MAIL), .first_ms = at_ms};
     struct affected_links alone = {.items = &mail, .count = 1};
     const struct link_history history = {
         .report = report, .links = &alone, .choice_of = class_choice};
-    return probe_memory(&history, &mail) == FAMILIARITY_NEW;
+    return link_history_find(&history, &mail);
+}
+
+/* Where the logs begin, everything appears for the first time. */
+static bool is_start_of_logs(const struct link_history *history, struct period week, uint64_t at_ms)
+{
+    enum familiarity *before_week = &history->links->mail_before_week;
+    if (*before_week == FAMILIARITY_UNKNOWN) {
+        *before_week = find_earlier_mail(history->report, week.from_ms);
+    }
+    return *before_week == FAMILIARITY_NEW &&
+           find_earlier_mail(history->report, at_ms) == FAMILIARITY_NEW;
 }
 
 /* Set `archived_ms` of this link, and of as many others as fit the request. */
@@ -290,7 +300,6 @@ static bool may_have_match(const struct link_history *history, struct affected_l
     return walk.finder.is_full || !has_ended;
 }
 
-/* Judge a known link again, as if the search's period began a week earlier. */
 static enum familiarity trace_to_onset(const struct link_history *history,
                                        struct affected_link *link)
 {
@@ -298,10 +307,10 @@ static enum familiarity trace_to_onset(const struct link_history *history,
     if (from_ms <= AFFECTED_ONSET_MS + AFFECTED_LEAD_MS) {
         return FAMILIARITY_KNOWN;
     }
-    const uint64_t onset_ms =
-        find_onset(history, link, (struct period){from_ms - AFFECTED_ONSET_MS, from_ms});
+    const struct period week = {from_ms - AFFECTED_ONSET_MS, from_ms};
+    const uint64_t onset_ms = find_onset(history, link, week);
     const struct period first_day = {onset_ms, onset_ms + AFFECTED_LEAD_MS + ONSET_PRECISION_MS};
-    if (onset_ms == 0 || is_start_of_logs(history->report, onset_ms) ||
+    if (onset_ms == 0 || is_start_of_logs(history, week, onset_ms) ||
         !may_have_match(history, link, first_day)) {
         return FAMILIARITY_KNOWN;
     }
@@ -313,10 +322,9 @@ static enum familiarity trace_to_onset(const struct link_history *history,
                                                                  : FAMILIARITY_NEW;
 }
 
-enum familiarity link_history_find(const struct link_history *history, struct affected_link *link)
+enum familiarity link_history_trace(const struct link_history *history, struct affected_link *link)
 {
-    if (probe_memory(history, link) == FAMILIARITY_KNOWN && history->search != NULL &&
-        !link->is_traced) {
+    if (link_history_find(history, link) == FAMILIARITY_KNOWN && !link->is_traced) {
         link->history = trace_to_onset(history, link);
     }
     link->is_traced = true;

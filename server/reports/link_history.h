@@ -18,13 +18,17 @@ struct link_history {
     struct search_choice (*choice_of)(struct slice value);
     /* Zero: each link has its own, which ends a day before its first message. */
     struct period memory;
-    /* May be NULL. Mail that it would find in the week before its period can be a link's first message, so
-     * that a campaign does not make its own links familiar. */
+    /* For link_history_trace(). */
     const struct search_plan *search;
 };
 
 /* FAMILIARITY_UNKNOWN if the time ran out, or the archive may lack the link. If the archive fails, the time
  * that it took is added to the report's, so that the cluster's clicks are still found. */
 enum familiarity link_history_find(const struct link_history *history, struct affected_link *link);
+
+/* The same, but mail that the search would find in the week before its period can be the link's first message.
+ * So a campaign does not make its own links familiar. A link that first came in the archived part of that week
+ * takes a request of its own. */
+enum familiarity link_history_trace(const struct link_history *history, struct affected_link *link);
 
 #endif

@@ -727,14 +727,18 @@ def campaign_before_the_period(one: Gateway) -> None:
                 *(f"MID {mid} URL https://{host} has reputation 0.0 matched Condition: URL Reputation Rule"
                   for host in hosts)]
     subjects = ("large", "crossed", "own", "personal", "older")
-    one.feed(at(-20 * DAY, *mail(1, "older", "older.test/a"), *leaves(1))
+    one.feed(at(-20 * DAY, *mail(1, "older", "older.test/a"), *leaves(1),
+                *mail(8, "hacked", "hacked.test/"), *leaves(8))
+             + at(-4 * DAY, *mail(9, "hacked", "signature.test/"), *leaves(9))
              + at(-3 * DAY, *mail(2, "crossed", "crossed.test/a"), *mail(3, "crossed", "crossed.test/a"),
                   *rewritten(2, 4), *rewritten(3, 5), *leaves(5), *leaves(4),
                   *mail(6, "own", "own.test/a", "first.test/"), *leaves(6),
                   *mail(7, "personal", "personal.test/b", "first.test/"), *leaves(7),
                   *(line for mid in range(10, 2110) for line in (*mail(mid, "large", "large.test/a"), *leaves(mid))))
              + at(0, *(line for mid, subject in enumerate(subjects, 3000)
-                       for line in (*mail(mid, subject, f"{subject}.test/a", "second.test/"), *leaves(mid)))))
+                       for line in (*mail(mid, subject, f"{subject}.test/a", "second.test/"), *leaves(mid))),
+                  *mail(4000, "hacked", "hacked.test/a", "signature.test/"), *leaves(4000)))
+    subjects += ("hacked",)
     one.feed([request(60 + i, "ann", f"https://{subject}.test/a") for i, subject in enumerate(subjects)])
     for subject in subjects:
         told = one.affected(f"subject:{subject} result:delivered since:2025-06-03")
