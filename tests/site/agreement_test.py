@@ -150,7 +150,7 @@ def check_page(site: Installation, truth: sqlite3.Connection) -> None:
         def press(selector: str, text: str) -> None:
             until(f"{text} is there", f"""{{
                 const one = [...document.querySelectorAll('{selector}')].find(one => one.innerText.trim() == '{text}');
-                one?.click(); Boolean(one) }}""")
+                getSelection().empty(); one?.click(); Boolean(one) }}""")
         command("Emulation.setDeviceMetricsOverride", width=1400, height=900, deviceScaleFactor=1, mobile=False)
         command("Network.setCookie", name="__Host-muster", value=site.page.cookie, url=address, secure=True)
         shown_at(command, f"{address}#/messages", "found")
@@ -164,9 +164,10 @@ def check_page(site: Installation, truth: sqlite3.Connection) -> None:
             row?.innerText.includes('{value}') }}""")
         command("Emulation.setDeviceMetricsOverride", width=375, height=900, deviceScaleFactor=1, mobile=False)
         until("a phone shows the count", "document.querySelector('main td:nth-last-child(2)').offsetWidth > 0")
-        command("Emulation.setDeviceMetricsOverride", width=1400, height=900, deviceScaleFactor=1, mobile=False)
-        press("main tbody tr:first-child td:nth-last-child(2) a", str(messages))
+        press("main tbody tr:first-child td:nth-last-child(2)", str(messages))
         until("the row opens its messages", f"document.body.innerText.includes('{messages} found')")
+        until("a message is chosen", "document.querySelector('.row-link').click(), true")
+        until("it is in view", "document.querySelector('.one')?.getBoundingClientRect().bottom < innerHeight")
         (undelivered,) = truth.execute(f"""SELECT count(*) FROM records
             WHERE counts AND kind != 'request' AND NOT ({where_of(('result', 'delivered'))})""").fetchone()
         until("undelivered mail is asked for", "location.hash = '#/messages?q=-class:web -result:delivered'")

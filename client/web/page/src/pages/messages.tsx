@@ -12,7 +12,7 @@ import { MailAddress, Obs } from '../casebook/observable';
 import { useOwnDomains } from '../casebook/own_domains';
 import { applianceName } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
-import { Button, Menu, moveByKeys } from '../show/controls';
+import { Button, Menu, moveByKeys, onRowClick } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { periodOf, type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
@@ -110,6 +110,11 @@ const recipientsOf = (record: MessageRecord) =>
   isWeb(record)
     ? record.observables?.filter(one => one.type === 'domain').map(one => one.value)
     : [...(record.recipients ?? []), ...rejectedOf(record)];
+/* A row's outcome is not that of a recipient who moved to a copy. */
+const firstRecipient = (record: MessageRecord) =>
+  (record.outcomes?.[0]?.disposition === 'split' &&
+    record.outcomes.find(one => one.disposition === record.disposition)?.recipient) ||
+  recipientsOf(record)?.[0];
 
 /* A threat that was delivered is the only outcome in colour. */
 function Outcome({ of }: { of: StoredRecord }) {
@@ -139,9 +144,11 @@ function Happened({ of }: { of: StoredRecord }) {
     record.sender_group && t('in_group', { group: record.sender_group }),
     record.sbrs && t('reputation', { score: record.sbrs }),
   ];
+  /* A copy may be made days after the connection, as at a release. */
+  const connected = related(record, 'rewritten_from') ? null : record.start;
   const end = [outcomeOf(record, record.disposition), record.response];
   const lines: [string | null, preact.ComponentChildren][] = [
-    [record.start, t('connection_from', { from: plain([from || '?', ...rest.filter(Boolean)].join(', '), 400) })],
+    [connected, t('connection_from', { from: plain([from || '?', ...rest.filter(Boolean)].join(', '), 400) })],
     ...(record.verdicts ?? []).map(verdict => [null, <Foreign text={verdict} />] as [null, preact.ComponentChildren]),
     ...(record.quarantine_events ?? []).map(({ at, text }) => [at, plain(text, 300)] as [string, string]),
     ...(record.deliveries ?? []).map(
@@ -219,7 +226,10 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
   const original = related(record, 'rewritten_from');
   const header = !isWeb(record) && (record.from || record.from_domain);
   const rows: Row[] = [
-    [t(header ? 'remedy_envelope' : 'from'), <Party of={record} type="email" value={senderOf(record)} />],
+    [
+      t(header || record.sender ? 'remedy_envelope' : 'from'),
+      <Party of={record} type="email" value={senderOf(record)} />,
+    ],
     ...(header ? [[t('key_header_from'), <Foreign text={header} max={400} />] as Row] : []),
     [
       t('to'),
@@ -391,7 +401,7 @@ function spareColumns(records: StoredRecord[]): string {
   const columns = Object.entries({
     subject: kinds(one => one.subject),
     from: kinds(senderOf),
-    to: kinds(one => recipientsOf(one)?.[0]) > 1 ? Number.POSITIVE_INFINITY : 1,
+    to: kinds(firstRecipient) > 1 ? Number.POSITIVE_INFINITY : 1,
   }).sort((a, b) => a[1] - b[1]);
   return `first-${columns[0]?.[0]} second-${columns[1]?.[0]}`;
 }
@@ -409,22 +419,14 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
           <th class="w-20">{t('from')}</th>
           <th class="w-20">{t('to')}</th>
           <th>{t('subject')}</th>
-          <th class="w-m">{t('on')}</th>
+          <th class="w-m cut">{t('on')}</th>
           <th class="w-l">{t('verdict')}</th>
           <th class="w-outcome">{t('outcome')}</th>
         </tr>
       </thead>
       <tbody onKeyDown={event => moveByKeys(event, event.currentTarget, 'a.row-link')}>
         {records.map(one => (
-          <tr
-            key={one.sequence}
-            aria-selected={one === open}
-            onClick={event => {
-              if (!(event.target as Element).closest('a, button') && !getSelection()?.toString()) {
-                show(one);
-              }
-            }}
-          >
+          <tr key={one.sequence} aria-selected={one === open} onClick={onRowClick(() => show(one))}>
             <td>
               <a
                 class="row-link"
@@ -442,7 +444,7 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
               <Foreign text={senderOf(one.record)} />
             </td>
             <td class="cut">
-              <Foreign text={recipientsOf(one.record)?.[0]} />
+              <Foreign text={firstRecipient(one.record)} />
               {to(one.record) > 0 && <span class="dim"> +{number(to(one.record))}</span>}
             </td>
             <td class="cut">

@@ -8,7 +8,7 @@ import { Obs, PivotButton, VerdictMark } from '../casebook/observable';
 import { quotaUntil } from '../casebook/verdicts';
 import { applianceName, appliances, byName, cluster, has } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
-import { Button, Menu } from '../show/controls';
+import { Button, Menu, onRowClick } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
@@ -107,7 +107,7 @@ function TopRow({ kind, one, view, verdicts }: { kind: Key; one: TopValue; view:
   const own = { ...view, criteria: narrowed(view.criteria, { [addressKey(kind)]: one.value }) };
   const to = (more: Query) => messages(own, more);
   return (
-    <tr>
+    <tr onClick={onRowClick(() => go(to({})))}>
       <td>
         {observable ? (
           <Obs of={observable} label={one.label ? `${one.label} (${one.value.slice(0, 12)}…)` : undefined} />

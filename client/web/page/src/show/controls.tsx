@@ -414,3 +414,10 @@ export function Select({
     </div>
   );
 }
+
+/* For a row that opens something, unless one of its own controls was meant, or its text is being selected. */
+export const onRowClick = (open: () => void) => (event: Event) => {
+  if (!(event.target as Element).closest('a, button') && !getSelection()?.toString()) {
+    open();
+  }
+};

@@ -407,7 +407,7 @@ export const problems = {
   rest_fails: ['アプライアンス {name} が REST API の呼び出しを受け付けません。{reason}', '{advice}'],
   filter_fault: [
     'アプライアンス {name} は、リストにあるメールを通してしまう可能性があります。{reason}',
-    `アプライアンスでフィルターを修正し (\`filters\`、\`commit\`)、${ENTRIES}{@check}を選んでください。`,
+    `アプライアンスでフィルタを修正し (\`filters\`、\`commit\`)、${ENTRIES}{@check}を選んでください。`,
     'Correct the filter there (`filters`, `commit`), then choose {@check} under {@entries}.',
   ],
   password_exposed: [

@@ -1042,7 +1042,7 @@ export const sentences = {
   key_header_from: ['From header', 'From ヘッダー'],
   key_threat: ['threat', '脅威'],
   key_policy: ['policy', 'ポリシー'],
-  key_filter: ['filter name', 'フィルター名'],
+  key_filter: ['filter name', 'フィルタ名'],
   key_quarantine: ['quarantine', '隔離'],
   key_address: ['address', 'アドレス'],
   key_sender: ['sender', '送信者'],
