@@ -345,10 +345,11 @@ class Checker:
                 yield f"who is affected, list {name}: differs in {sorted(wrong)[:5]}"
 
     def ask_random_search(self, view: View, chance: random.Random) -> Iterator[str]:
-        """The previous release takes no search in reports."""
+        """The previous release takes no search in reports, and its records have no tls_out."""
         if self.site.has_gate():
             remnants_ms = {key[2] for key in self.model.state.remnants}
-            yield from check_random_search(AskedNode(view.node, self.run), self.truth.database, remnants_ms, chance)
+            yield from check_random_search(AskedNode(view.node, self.run), self.truth.database, remnants_ms,
+                                           {"tls_out"} if self.site.began_with_previous else set(), chance)
 
     def check_waves(self, view: View, chance: random.Random) -> Iterator[str]:
         """The newest is triaged, and one other. The previous release has no triage, reports or alerts."""

@@ -53,7 +53,7 @@ def period_around(at_ms: int, remnants_ms: set[int], chance: random.Random) -> t
 
 
 def check_random_search(asked: AskedNode, truth: sqlite3.Connection, remnants_ms: set[int],
-                        chance: random.Random) -> Iterator[str]:
+                        unread_keys: set[str], chance: random.Random) -> Iterator[str]:
     """The search leaves out bulky mail, whose links the truth lacks."""
     records = truth.execute("SELECT at_ms, serial FROM records ORDER BY 1").fetchall()
     times_ms = [at_ms for at_ms, serial in records if serial != BULK.serial and at_ms not in remnants_ms]
@@ -66,7 +66,7 @@ def check_random_search(asked: AskedNode, truth: sqlite3.Connection, remnants_ms
     try:
         search.list_and_count()
         search.flow()
-        for key in chance.sample(search.group_keys(), TOP_LISTS):
+        for key in chance.sample([key for key in search.group_keys() if key not in unread_keys], TOP_LISTS):
             search.top(key)
         search.affected()
     except Failure as difference:

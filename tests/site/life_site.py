@@ -84,6 +84,7 @@ class Site:
         self.clock.set(START)
         self.current_build = world.build
         world.build = previous or world.build
+        self.began_with_previous = previous is not None
         self.cluster = Cluster(world, 0, self.cloud)
         self.estate = Estate(world, self.cluster, equipment)
         self.clocks: dict[Node, NodeClock] = {}
