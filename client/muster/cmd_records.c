@@ -145,6 +145,14 @@ static struct slice recipients_of(struct cli *cli, const struct message_record *
     for (size_t i = 0; i < record->outcomes.count; i++) {
         count += is_rejected_on_arrival(record, &outcomes[i]);
     }
+    /* The row's result is not that of a recipient who moved to a copy. */
+    for (size_t i = record->outcomes.count; i > 0; i--) {
+        if (message_disposition_is(outcomes[0].disposition, MESSAGE_SPLIT) &&
+            slice_equal(outcomes[i - 1].disposition, record->disposition) &&
+            outcomes[i - 1].recipient.size > 0) {
+            first = outcomes[i - 1].recipient;
+        }
+    }
     return count < 2
                ? first
                : record_text(cli, "%.*s +%llu", SLICE_ARG(first), (unsigned long long)count - 1);

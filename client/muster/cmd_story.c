@@ -205,6 +205,11 @@ static void add_steps(struct steps *steps, const struct rpc_record *row)
                            .why = origin_of(steps->cli, record)});
     add_quarantine_events(steps, row);
     for (size_t i = 0; i < record->relations.count; i++) {
+        /* Each recipient releases at another time, which the copy tells. */
+        if (message_relation_is_to_copy(&relations[i]) &&
+            slice_equal(relations[i].reason, slice_of(MESSAGE_SPAM_RELEASE))) {
+            continue;
+        }
         add_step(steps, record, time_of(record, &relations[i]),
                  (struct step){.what = relation_of(steps->cli, &relations[i]),
                                .why = relations[i].reason});

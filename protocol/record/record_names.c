@@ -188,7 +188,8 @@ static void read_actions(struct names *names, const struct message_record *recor
     }
     for (size_t i = 0; i < record->relations.count; i++) {
         read_filter(names, relations[i].reason);
-        if (slice_equal(relations[i].reason, slice_of(MESSAGE_SPAM_RELEASE))) {
+        if (!message_relation_is_to_copy(&relations[i]) &&
+            slice_equal(relations[i].reason, slice_of(MESSAGE_SPAM_RELEASE))) {
             (void)read_quarantine(names, relations[i].reason);
         }
     }

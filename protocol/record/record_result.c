@@ -216,6 +216,8 @@ static void explain_delivery(const struct message_record *record, struct slice r
 {
     const struct quarantine_event *events = record->quarantine_events.items;
     const size_t count = record->quarantine_events.count;
+    const struct slice spam_quarantine = first_name(
+        &(struct message_record){.relations = record->relations}, RECORD_NAME_QUARANTINE);
     /* The other side's "Ok" tells nothing, and differs for each recipient. */
     result->response = (struct slice){0};
     if (was_removed(record, recipient)) {
@@ -227,6 +229,9 @@ static void explain_delivery(const struct message_record *record, struct slice r
         const struct message_record alone = {.response = events[count - 1].text};
         result->cause = slice_of("released");
         result->quarantine = first_name(&alone, RECORD_NAME_QUARANTINE);
+    } else if (spam_quarantine.size > 0) {
+        result->cause = slice_of("released");
+        result->quarantine = spam_quarantine;
     }
 }
 

@@ -180,6 +180,13 @@ def spam_released_by_some(one: Gateway) -> None:
         gateway.has("", (1, "Offer", {ANN: "split", BOB: "split", CARLA: "quarantined"}),
                     (2, "Offer", {BOB: "delivered"}), (3, "Offer", {ANN: "delivered"}))
         gateway.finds("result:quarantined", 1)
+        (result,) = gateway.rows("mid:3")[0]["results"]
+        gateway.same("the copy's result", (result["cause"], result["quarantine"]), ("released", "Spam"))
+        for words, said in ((("records", "search", "result:quarantined"), f"{CARLA} +2"),
+                            (("report", "held", f"to:{ANN}"), "of another recipient")):
+            check(said in (shown := gateway.on_terminal(*words)), shown)
+        shown = gateway.on_terminal("records", "show", "1")
+        check("rewritten from 1" in shown and "rewritten as" not in shown, shown)
         gateway.feed(at(9000, *released_by(1, 4, CARLA)))
         gateway.finds("result:quarantined")
         gateway.finds("class:spam", 2, 3, 4)
