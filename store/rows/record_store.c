@@ -591,10 +591,39 @@ uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t 
     return record_current_of(txn, sequences, count);
 }
 
+/* Parts of one message may differ so much in their start, as when a scanner's log dates it. */
+#define START_SLACK_MS UINT64_C(3600000)
+
+/* The revisions of the row's own message, without those of another use of its id. Applying reads no bodies, so times
+ * decide: what was merged with the row begins no later, and a part that begins earlier was raised above it. */
+static size_t find_own_revisions(struct txn *txn, const struct record_row *row,
+                                 uint64_t out[RECORD_REVISIONS_MAX])
+{
+    const size_t count = record_revisions(txn, row, UINT64_MAX, out);
+    uint64_t start_ms = row->observed_at_ms;
+    size_t first = count;
+    for (size_t i = count; i-- > 0;) {
+        struct record_row other;
+        uint64_t block;
+        if (!read_row(txn, out[i], true, &block, &other)) {
+            continue;
+        }
+        if (other.revision > row->revision && other.observed_at_ms < start_ms) {
+            start_ms = other.observed_at_ms;
+        }
+        if (other.observed_at_ms + START_SLACK_MS >= start_ms &&
+            other.observed_at_ms <= row->observed_at_ms + START_SLACK_MS) {
+            out[--first] = out[i];
+        }
+    }
+    memmove(out, &out[first], (count - first) * sizeof *out);
+    return count - first;
+}
+
 bool record_would_become_current(struct txn *txn, uint64_t sequence, const struct record_row *row)
 {
     uint64_t sequences[RECORD_REVISIONS_MAX];
-    const size_t count = record_revisions(txn, row, UINT64_MAX, sequences);
+    const size_t count = find_own_revisions(txn, row, sequences);
     const uint64_t current = record_current_of(txn, sequences, count);
     /* Any revision can displace a late part in the index, once the higher ones are retried too. */
     return count > 1 && current != sequence &&

@@ -896,7 +896,8 @@ static struct index_key key_of_part(uint32_t part)
 }
 
 /* Store the message, and make dead letters of the parts that are to be retried. */
-static void store_parts(struct fixture *fixture, uint32_t message, uint64_t letters[2])
+static void store_parts_at(struct fixture *fixture, uint32_t message, uint64_t at_ms,
+                           uint64_t letters[2])
 {
     const struct export_counters *export = &fixture->store->head.export;
     struct record_put records[PARTS];
@@ -914,9 +915,9 @@ static void store_parts(struct fixture *fixture, uint32_t message, uint64_t lett
         records[part] = (struct record_put){.kind = 1,
                                             .serial = slice_of("usual"),
                                             .id = value_text(message, id),
-                                            .revision = is_late ? 100 - part : 100 + part,
-                                            .observed_at_ms = 1000 + message,
-                                            .body = slice_of("body"),
+                                            .revision = at_ms + (is_late ? 100 - part : 100 + part),
+                                            .observed_at_ms = at_ms + 1000 + message,
+                                            .body = slice_of(at_ms == 0 ? "body" : "other"),
                                             .keys = {.items = keys[part], .count = 1U + is_late}};
         if (sequence == letters[0] || sequence == letters[1]) {
             rejects[count++] =
@@ -929,6 +930,11 @@ static void store_parts(struct fixture *fixture, uint32_t message, uint64_t lett
     struct command advance = advance_command(export->mark, export->last_sequence);
     advance.body.export_advance.rejects = (struct codec_list){.items = rejects, .count = count};
     CHECK_U64(fixture_apply(fixture, advance), REFUSAL_NONE);
+}
+
+static void store_parts(struct fixture *fixture, uint32_t message, uint64_t letters[2])
+{
+    store_parts_at(fixture, message, 0, letters);
 }
 
 static void retry_letters(struct fixture *fixture, const uint64_t letters[2])
@@ -953,22 +959,65 @@ static void check_last_parts_count(struct fixture *fixture, uint32_t messages)
     CHECK_U64(count, messages);
 }
 
-static void test_retry_keeps_current_record(void **state)
+static void open_indexed(struct fixture *fixture)
 {
-    struct fixture fixture;
     struct command init = cluster_init_command();
     const struct command convert = {.type = COMMAND_INDEX_CONVERT,
                                     .body.index_convert = {.seed = 77, .steps = 1}};
     struct command rekey = {.type = COMMAND_INDEX_REKEY, .body.index_rekey.steps = 1};
+    fixture_open(fixture);
+    init.body.cluster_init.member.level = STORE_LEVEL;
+    CHECK_U64(fixture_apply(fixture, init), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(fixture, convert), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(fixture, rekey), REFUSAL_NONE);
+    rekey.body.index_rekey.level = STORE_KEY_LEVEL_MAX;
+    CHECK_U64(fixture_apply(fixture, rekey), REFUSAL_NONE);
+}
+
+static void check_both_uses_count(struct fixture *fixture)
+{
+    CHECK_OK(store_flush(fixture->store));
+    for (uint32_t part = 0; part < PARTS; part++) {
+        struct arena arena = {0};
+        struct selection selection = {
+            .store = fixture->store, .arena = &arena, .is_same_message = slice_equal};
+        const struct index_key key = key_of_part(part);
+        selection_begin(&selection);
+        CHECK_U64(selection_count(&selection, selection_messages(&selection, &key, 1)),
+                  part == PARTS - 1 ? 2 * RETRY_CASES : 0);
+        CHECK_OK(selection.status);
+        arena_release(&arena);
+    }
+}
+
+static void test_retry_with_reused_id(void **state)
+{
+    const uint64_t day_ms = 86400000;
+    struct fixture fixture;
+    uint64_t letters[2 * RETRY_CASES][2];
+    (void)state;
+    open_indexed(&fixture);
+    for (uint32_t i = 0; i < 2 * RETRY_CASES; i++) {
+        store_parts_at(&fixture, i % RETRY_CASES, i / RETRY_CASES * day_ms, letters[i]);
+    }
+    check_both_uses_count(&fixture);
+    for (uint32_t i = 0; i < 2 * RETRY_CASES; i++) {
+        retry_letters(&fixture, letters[i]);
+    }
+    check_row("with what was cached before");
+    check_both_uses_count(&fixture);
+    check_row("without it");
+    summary_cache_forget(&fixture.store->summaries);
+    check_both_uses_count(&fixture);
+    fixture_close(&fixture);
+}
+
+static void test_retry_keeps_current_record(void **state)
+{
+    struct fixture fixture;
     uint64_t letters[RETRY_CASES][2];
     (void)state;
-    fixture_open(&fixture);
-    init.body.cluster_init.member.level = STORE_LEVEL;
-    CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
-    CHECK_U64(fixture_apply(&fixture, convert), REFUSAL_NONE);
-    CHECK_U64(fixture_apply(&fixture, rekey), REFUSAL_NONE);
-    rekey.body.index_rekey.level = STORE_KEY_LEVEL_MAX;
-    CHECK_U64(fixture_apply(&fixture, rekey), REFUSAL_NONE);
+    open_indexed(&fixture);
 
     check_row("retried when indexed and compressed");
     for (uint32_t i = 0; i < RETRY_CASES; i++) {
@@ -1021,6 +1070,7 @@ int main(void)
         cmocka_unit_test(test_saved_summaries),
         cmocka_unit_test(test_damaged_summaries),
         cmocka_unit_test(test_summaries_of_another_history),
+        cmocka_unit_test(test_retry_with_reused_id),
         cmocka_unit_test(test_retry_keeps_current_record),
     };
     return cmocka_run_group_tests(tests, open_world, close_world);
