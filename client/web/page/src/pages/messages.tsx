@@ -542,6 +542,7 @@ export function MessagesPage() {
   const countsPartial = records.some(one => one.record.disposition === 'partial');
   const people = query.view === 'affected';
   const hasWeb = useHasWeb();
+  const close = () => refine({ open: undefined });
   return (
     <>
       <div class="head">
@@ -601,7 +602,8 @@ export function MessagesPage() {
       )}
       {records.length > 0 && people && <Affected key={key} query={{ search }} hasWeb={hasWeb} />}
       {records.length > 0 && !people && (
-        <div class={`split ${open ? '' : 'only'}`}>
+        // biome-ignore lint/a11y/noStaticElementInteractions: the message's button does the same.
+        <div class={`split ${open ? '' : 'only'}`} tabIndex={-1} onKeyDown={event => event.key === 'Escape' && close()}>
           <div class="list">
             <div class="panel">
               <Rows records={records} open={open} />
@@ -616,7 +618,7 @@ export function MessagesPage() {
               </p>
             )}
           </div>
-          {open && <Message of={open} onClose={() => refine({ open: undefined })} />}
+          {open && <Message key={query.open} of={open} onClose={close} />}
         </div>
       )}
       {reply.value && <Reach />}
