@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "protocol/record_names.h"
+#include "protocol/record_outcome.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define HTTP_PROXY_LOGIN 407
@@ -266,6 +267,20 @@ static struct slice remote_answer(struct slice response)
     return (struct slice){first + 5, (size_t)(quote - first - 5)};
 }
 
+static bool has_only_released_copies(const struct message_record *record)
+{
+    const struct message_relation *relations = record->relations.items;
+    size_t copies = 0;
+    size_t released = 0;
+    for (size_t i = 0; i < record->relations.count; i++) {
+        if (message_relation_is_to_copy(&relations[i])) {
+            copies++;
+            released += is(relations[i].reason, MESSAGE_SPAM_RELEASE);
+        }
+    }
+    return copies > 0 && released == copies;
+}
+
 static struct record_result result_of(const struct message_record *record,
                                       const struct message_outcome *outcome)
 {
@@ -274,6 +289,9 @@ static struct record_result result_of(const struct message_record *record,
                                    .response = outcome->response};
     if (is(result.disposition, "delivered")) {
         explain_delivery(record, outcome->recipient, &result);
+    } else if (is(result.disposition, "split") && has_only_released_copies(record)) {
+        result.cause = slice_of("released");
+        result.quarantine = slice_of("Spam");
     } else if (begins(result.response, "deleted from all quarantines")) {
         explain_deletion(record, &result);
     } else if (!is(result.disposition, "pending") && !is(result.disposition, "finished")) {

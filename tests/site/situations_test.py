@@ -180,8 +180,10 @@ def spam_released_by_some(one: Gateway) -> None:
         gateway.has("", (1, "Offer", {ANN: "split", BOB: "split", CARLA: "quarantined"}),
                     (2, "Offer", {BOB: "delivered"}), (3, "Offer", {ANN: "delivered"}))
         gateway.finds("result:quarantined", 1)
-        (result,) = gateway.rows("mid:3")[0]["results"]
-        gateway.same("the copy's result", (result["cause"], result["quarantine"]), ("released", "Spam"))
+        gateway.same("the results", {(result["disposition"], result["cause"], result["quarantine"])
+                                     for row in gateway.rows() for result in row["results"]},
+                     {("split", "released", "Spam"), ("delivered", "released", "Spam"),
+                      ("quarantined", "spam", "Spam")})
         for words, said in ((("records", "search", "result:quarantined"), f"{CARLA} +2"),
                             (("report", "held", f"to:{ANN}"), "of another recipient")):
             check(said in (shown := gateway.on_terminal(*words)), shown)
