@@ -70,7 +70,13 @@ static struct status merge_part(const struct record_lookup *lookup, size_t index
     const struct message_record *known = found->merged;
     note_shift(part, &lookup->batch->records[index], found);
     bool is_later = part->revision > lookup->batch->records[index].revision;
+    /* The beginning of an earlier message does not show that it has ended since. */
+    if (found->ended_start_ms != 0 && part->start_ms == found->ended_start_ms) {
+        return OK;
+    }
     if (is_later ? !message_continues(known, part) : !message_continues(part, known)) {
+        found->ended_start_ms =
+            !is_later && part->complete ? part->start_ms : found->ended_start_ms;
         return OK;
     }
     struct message_record *both = new_record(lookup);

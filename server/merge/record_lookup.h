@@ -11,6 +11,8 @@
 
 /* What record_lookup() found for one record; zero if the record was not looked up. */
 struct lookup_result {
+    /* The start of an earlier, complete message with the same MID; 0 if none was met. */
+    uint64_t ended_start_ms;
     /* All that is known of the message; the record itself if nothing else is. */
     const struct message_record *merged;
     /* An earlier record that is not applied yet has the same identity. */

@@ -169,6 +169,13 @@ def reset_and_end_first(one: Gateway) -> None:
         gateway.has("mid:1", (1, "Order", {ANN: "delivered"}), (1, "Invoice", {BOB: "delivered"}))
 
 
+def reset_after_a_cut_message(one: Gateway) -> None:
+    for lines in (at(0, *arrives(1, "First", ANN)), at(60, *leaves(1)),
+                  at(10 * DAY + 60, *leaves(1)), at(10 * DAY, *arrives(1, "Second", BOB))):
+        one.feed(lines)
+    one.has("", (1, "First", {ANN: "delivered"}), (1, "Second", {BOB: "delivered"}))
+
+
 def spam_released_by_some(one: Gateway) -> None:
     files = [at(0, *arrives(1, "Offer", ANN, BOB, CARLA), *held_as_spam(1)), at(3600, *released_by(1, 2, BOB)),
              at(7200, *released_by(1, 3, ANN))]
@@ -786,7 +793,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
     capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel,
     result_of_another_recipient, rejected_recipient_counts_once, end_of_period, not_delivered, rewritten_campaign,
-    campaign_before_the_period, part_in_japanese,
+    campaign_before_the_period, reset_after_a_cut_message, part_in_japanese,
     known_from_sdr)
 
 
