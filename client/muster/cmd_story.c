@@ -205,8 +205,9 @@ static void add_steps(struct steps *steps, const struct rpc_record *row)
                            .why = origin_of(steps->cli, record)});
     add_quarantine_events(steps, row);
     for (size_t i = 0; i < record->relations.count; i++) {
-        /* Each recipient releases at another time, which the copy tells. */
+        /* If only some recipients released it, the copy alone tells when. */
         if (message_relation_is_to_copy(&relations[i]) &&
+            time_of(record, &relations[i]) == record->start_ms &&
             slice_equal(relations[i].reason, slice_of(MESSAGE_SPAM_RELEASE))) {
             continue;
         }
