@@ -62,6 +62,26 @@ static void note_shift(const struct message_record *part, const struct message_r
     }
 }
 
+/* A fragment does not show where its message begins or ends. The higher revision that does was met before it. */
+static bool is_of_message(const struct message_record *part, struct lookup_result *found)
+{
+    const struct message_record *known = found->merged;
+    if ((part->revision < found->earlier_revision && part->last_ms < known->start_ms) ||
+        part->start_ms >= found->later_start_ms) {
+        return false;
+    }
+    const bool is_later = part->revision > known->revision;
+    if (is_later ? message_continues(known, part) : message_continues(part, known)) {
+        return true;
+    }
+    if (is_later) {
+        found->later_start_ms = part->start_ms;
+    } else if (!part->supplement) {
+        found->earlier_revision = part->revision;
+    }
+    return false;
+}
+
 /* Merge `part` into what was found for a record, unless it is of another message with the MID. */
 static struct status merge_part(const struct record_lookup *lookup, size_t index,
                                 const struct message_record *part)
@@ -69,14 +89,7 @@ static struct status merge_part(const struct record_lookup *lookup, size_t index
     struct lookup_result *found = &lookup->batch->found[index];
     const struct message_record *known = found->merged;
     note_shift(part, &lookup->batch->records[index], found);
-    bool is_later = part->revision > lookup->batch->records[index].revision;
-    /* The beginning of an earlier message does not show that it has ended since. */
-    if (found->ended_start_ms != 0 && part->start_ms == found->ended_start_ms) {
-        return OK;
-    }
-    if (is_later ? !message_continues(known, part) : !message_continues(part, known)) {
-        found->ended_start_ms =
-            !is_later && part->complete ? part->start_ms : found->ended_start_ms;
+    if (!is_of_message(part, found)) {
         return OK;
     }
     struct message_record *both = new_record(lookup);
@@ -412,7 +425,9 @@ struct status record_lookup(struct record_lookup *lookup, size_t index)
         return fail(STATUS_NO_MEMORY, "look up records");
     }
     lookup->batch->found[index] =
-        (struct lookup_result){.merged = record, .is_duplicate = is_duplicate(lookup, record)};
+        (struct lookup_result){.later_start_ms = UINT64_MAX,
+                               .merged = record,
+                               .is_duplicate = is_duplicate(lookup, record)};
     struct status status = merge_unapplied(lookup, index);
     if (!failed(status)) {
         status = merge_stored(lookup, index);

@@ -11,8 +11,10 @@
 
 /* What record_lookup() found for one record; zero if the record was not looked up. */
 struct lookup_result {
-    /* The start of an earlier, complete message with the same MID; 0 if none was met. */
-    uint64_t ended_start_ms;
+    /* Of other messages with the same MID: the highest revision of the one before, or 0, and the
+     * start of the one after, or UINT64_MAX. */
+    uint64_t earlier_revision;
+    uint64_t later_start_ms;
     /* All that is known of the message; the record itself if nothing else is. */
     const struct message_record *merged;
     /* An earlier record that is not applied yet has the same identity. */

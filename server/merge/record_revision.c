@@ -126,15 +126,20 @@ static struct status find_highest(struct revision_reader *reader,
     struct revision_walk walk;
     struct message_record above = {0};
     struct message_record *stored = &out->record;
+    /* The start of a later message with the same MID, whose fragments would seem to continue any other. */
+    uint64_t later_start_ms = UINT64_MAX;
     revision_walk_init(&walk, reader, record, SKIPPED_MAX);
     struct status status = revision_walk_next(&walk, stored);
     while (!failed(status) && stored->revision >= record->revision) {
-        if (!stored->supplement && message_continues(record, stored)) {
-            bool is_below = above.supplement && message_continues(stored, &above);
+        const bool is_candidate = !stored->supplement && stored->start_ms < later_start_ms;
+        if (is_candidate && message_continues(record, stored)) {
+            bool is_below = above.supplement && above.start_ms < later_start_ms &&
+                            message_continues(stored, &above);
             out->top = is_below ? above.revision : stored->revision;
             out->sequence = walk.sequence;
             return OK;
         }
+        later_start_ms = is_candidate ? stored->start_ms : later_start_ms;
         if (!stored->supplement || !above.supplement) {
             above = *stored;
         }

@@ -7,6 +7,7 @@ import collections
 import contextlib
 import datetime
 import fcntl
+import itertools
 import json
 import os
 import pathlib
@@ -86,13 +87,14 @@ class Gateway:
         log.write_text("".join(f"{line}\n" for line in lines))
         self.site.run("muster-feed", *(options or ("--serial", self.serial)), log, zone="UTC")
 
-    def call(self, method: str, text: str) -> Row:
-        return self.site.node.call(method, {"key": "query", "value": text, "serial": self.serial, **self.params})
+    def call(self, method: str, text: str, **more: int) -> Row:
+        params = {"key": "query", "value": text, "serial": self.serial, **self.params, **more}
+        return self.site.node.call(method, params)
 
     def rows(self, text: str = "") -> list[Row]:
         """Oldest first. The count agrees."""
         text = text or f"serial:{self.serial}"
-        rows = self.call("records.search", text).get("records", [])
+        rows = self.call("records.search", text, limit=500).get("records", [])
         wait_for(f"{text} is counted as {len(rows)}", lambda: self.call("report.count", text)["count"] == len(rows), 20)
         return sorted(rows, key=lambda row: (row["record"]["start_ms"], row["record"]["mid"]))
 
@@ -174,6 +176,35 @@ def reset_after_a_cut_message(one: Gateway) -> None:
                   at(10 * DAY + 60, *leaves(1)), at(10 * DAY, *arrives(1, "Second", BOB))):
         one.feed(lines)
     one.has("", (1, "First", {ANN: "delivered"}), (1, "Second", {BOB: "delivered"}))
+
+
+def scanned(mid: int, name: str) -> str:
+    return (f"Response received for file reputation query from Cloud. File Name = '{name}', MID = {mid}, "
+            "Disposition = MALICIOUS, Malware = W32.Test, Reputation Score = 1, "
+            f"sha256 = {f'{name}{mid}'.encode().hex():0>64}, upload_action = 1")
+
+
+def in_five_parts(mid: int, subject: str, start: int) -> list[list[str]]:
+    """Three of the mail log and two of a scanner's, whose clock is a little ahead."""
+    return [at(start, *arrives(mid, subject, ANN, BOB)),
+            at(start + 600, f"Message done DCID {mid} MID {mid} to RID [0]"),
+            at(start + 900, f"Message done DCID {mid + 500} MID {mid} to RID [1]", finishes(mid)),
+            at(start + 2, scanned(mid, f"{subject}.exe")), at(start + 902, scanned(mid, f"{subject}.zip"))]
+
+
+def reset_in_every_order(one: Gateway) -> None:
+    """Each MID has its parts in another order. The logs from before the reset come first, or are imported later."""
+    orders = list(itertools.permutations(range(5)))
+    uses = [("first", 0), ("second", 10 * DAY)]
+    for gateway, in_turn in ((one, uses), (Gateway(one.site, "backfilled"), uses[::-1])):
+        for (subject, start), step, parts in itertools.product(in_turn, range(5), ((0, 1, 2), (3, 4))):
+            gateway.feed([line for mid, order in enumerate(orders, 1) if order[step] in parts
+                          for line in in_five_parts(mid, subject, start + 1000 * mid)[order[step]]])
+        for subject, _ in uses:
+            whole = [(mid, subject, {ANN: "delivered", BOB: "delivered"}) for mid in range(1, len(orders) + 1)]
+            for text in (f"subject:{subject}", f"file:{subject}.exe", f"file:{subject}.zip"):
+                gateway.has(text, *whole)
+        gateway.same("all messages", len(gateway.rows()), 2 * len(orders))
 
 
 def spam_released_by_some(one: Gateway) -> None:
@@ -793,7 +824,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
     capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel,
     result_of_another_recipient, rejected_recipient_counts_once, end_of_period, not_delivered, rewritten_campaign,
-    campaign_before_the_period, reset_after_a_cut_message, part_in_japanese,
+    campaign_before_the_period, reset_after_a_cut_message, reset_in_every_order, part_in_japanese,
     known_from_sdr)
 
 
