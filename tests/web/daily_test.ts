@@ -188,6 +188,13 @@ test('a row of a report keeps a search by the same key', () => {
   });
 });
 
+test('a period with only an end shows no beginning', async () => {
+  const at = 'reports?from=1970-01-01T00:00:00.000Z&until=2026-03-30T08:00:00.000Z';
+  await stage.visit({ who: 'analyst', at }, async page => {
+    assert.match(await page.getByRole('button', { name: /^Time / }).innerText(), /^Time\s*– .*2026/);
+  });
+});
+
 test('the time menu has yesterday and last month', async () => {
   await stage.visit({ who: 'analyst', at: 'reports' }, async page => {
     for (const name of ['Yesterday', 'Last month']) {

@@ -68,8 +68,11 @@ export function stepName(at: string, daily: boolean): string {
   return clock(at) === '00:00' ? day(at) : `${day(at)} ${clock(at)}`;
 }
 
-export const period = (from: string, until: string) =>
-  formatOf({ ...dayStyle, ...clockStyle, year: 'numeric' }).formatRange(new Date(from), new Date(until));
+/* A period from time 0 has no beginning. */
+export function period(from: string, until: string): string {
+  const format = formatOf({ ...dayStyle, ...clockStyle, year: 'numeric' });
+  return Date.parse(from) ? format.formatRange(new Date(from), new Date(until)) : `– ${format.format(new Date(until))}`;
+}
 
 export function whole(at: Date | string): string {
   return formatted(new Date(at), { dateStyle: 'full', timeStyle: 'long' });
