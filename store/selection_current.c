@@ -98,11 +98,35 @@ static void check_time(const struct selection *selection, struct txn *txn)
 
 /* ---- All records of one serial and id ---- */
 
-static bool continues(const struct selection *selection, const struct record_row *earlier,
-                      const struct record_row *later)
+static bool have_time(struct txn *txn, const uint64_t *sequences, size_t count, uint64_t time_ms)
 {
-    return earlier->observed_at_ms == later->observed_at_ms || selection->is_same_message == NULL ||
-           selection->is_same_message(earlier->body, later->body);
+    struct record_row row;
+    for (size_t i = 0; count > 1 && i < count; i++) {
+        if (record_row_get(txn, sequences[i], &row) && row.observed_at_ms != time_ms) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void find_beginnings(const struct selection *selection, struct txn *txn,
+                            const uint64_t *sequences, size_t count, bool *begins)
+{
+    struct arena arena = {0};
+    struct record_view *views = arena_alloc(&arena, count, sizeof *views);
+    struct record_row row;
+    bool done = views != NULL;
+    for (size_t i = 0; done && i < count && record_row_get(txn, sequences[i], &row); i++) {
+        views[i].body = arena_copy(&arena, row.body);
+        done = views[i].body.data != NULL;
+    }
+    const struct status status =
+        done ? selection->find_beginnings(&(struct codec_list){views, count}, &arena, begins)
+             : fail(STATUS_NO_MEMORY, "count messages");
+    arena_release(&arena);
+    if (failed(status)) {
+        txn_fail(txn, status);
+    }
 }
 
 /* Drop all revisions of one message but its current one. */
@@ -122,17 +146,19 @@ static bool examine_id(struct pruning *pruning, struct txn *txn, const struct re
 {
     uint64_t sequences[RECORD_REVISIONS_MAX];
     const size_t count = record_revisions(txn, row, pruning->selection->last + 1, sequences);
-    struct record_row earlier = *row;
-    struct record_row later;
+    bool begins[RECORD_REVISIONS_MAX] = {false};
+    if (pruning->selection->find_beginnings != NULL &&
+        !have_time(txn, sequences, count, row->observed_at_ms)) {
+        find_beginnings(pruning->selection, txn, sequences, count, begins);
+    }
     size_t first = 0;
     size_t messages = 1;
-    for (size_t i = 0; count > 1 && i < count && record_row_get(txn, sequences[i], &later); i++) {
-        if (i > 0 && !continues(pruning->selection, &earlier, &later)) {
+    for (size_t i = 1; i < count; i++) {
+        if (begins[i]) {
             drop_replaced(pruning, txn, &sequences[first], i - first);
             first = i;
             messages++;
         }
-        earlier = later;
     }
     drop_replaced(pruning, txn, &sequences[first], count - first);
     return messages < count;

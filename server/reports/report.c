@@ -9,7 +9,7 @@
 
 #include "base/bits.h"
 #include "base/clock.h"
-#include "merge/message_merge.h"
+#include "merge/message_story.h"
 #include "report_archive.h"
 #include "report_overlap.h"
 #include "search_select.h"
@@ -39,17 +39,16 @@ static bool has_time(void *context)
 }
 
 /* Bodies that do not decode count as one message; a search reports them. */
-static bool is_same_message(struct slice earlier_body, struct slice later_body)
+static struct status find_beginnings(const struct codec_list *revisions, struct arena *arena,
+                                     bool *begins)
 {
-    struct arena arena = {0};
-    struct message_record earlier;
-    struct message_record later;
-    bool is_same =
-        failed(codec_decode(&message_record_codec, CODEC_SHORT, earlier_body, &arena, &earlier)) ||
-        failed(codec_decode(&message_record_codec, CODEC_SHORT, later_body, &arena, &later)) ||
-        message_continues(&earlier, &later);
-    arena_release(&arena);
-    return is_same;
+    struct codec_list stories;
+    const struct status status = message_stories_group(revisions, arena, &stories);
+    for (size_t i = 0, first = 0; !failed(status) && i < stories.count; i++) {
+        begins[first] = true;
+        first += ((const struct message_story *)stories.items)[i].revision_count;
+    }
+    return status.code == STATUS_NO_MEMORY ? status : OK;
 }
 
 struct selection report_selection_begin(struct report *report, struct arena *arena,
@@ -60,7 +59,7 @@ struct selection report_selection_begin(struct report *report, struct arena *are
                                   .arena = arena,
                                   .since_ms = period.from_ms,
                                   .until_ms = period_last_ms(period),
-                                  .is_same_message = is_same_message,
+                                  .find_beginnings = find_beginnings,
                                   .has_time = has_time,
                                   .context = report,
                                   .status = report->status};

@@ -31,9 +31,11 @@ struct selection {
     uint64_t until_ms;
     /* If set, only the segments that begin within it. */
     struct sequence_range segments_within;
-    /* Whether two bodies with the same serial and id, in the order of their revisions, are of one
-     * message. Asked only if their times differ. NULL: they always are. */
-    bool (*is_same_message)(struct slice earlier, struct slice later);
+    /* Of the records with one serial and id (struct record_view with only a body, in the order of their
+     * revisions), set `begins[i]` for each that begins another message. Asked only if their times
+     * differ. NULL: they are always one message. */
+    struct status (*find_beginnings)(const struct codec_list *revisions, struct arena *arena,
+                                     bool *begins);
     /* Asked between steps that read many records. NULL: there is no time limit. */
     bool (*has_time)(void *context);
     void *context;

@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "block_table.h"
+#include "equal_bodies.h"
 #include "packed_keys.h"
 #include "store/deletion_view.h"
 #include "store/retention_view.h"
@@ -440,11 +441,6 @@ static bool is_current(const struct entry *entry)
     return entry->is_stored && world.last_revision[entry->message] == entry->revision;
 }
 
-static bool is_same_message(struct slice earlier, struct slice later)
-{
-    return slice_equal(earlier, later);
-}
-
 /* Of one value, or with VALUES of any. */
 static void compare_search(uint32_t value, uint64_t since_ms)
 {
@@ -476,7 +472,7 @@ static void compare_counts(uint64_t since_ms)
     struct selection selection = {.store = world.fixture.store,
                                   .arena = &world.fixture.arena,
                                   .since_ms = since_ms,
-                                  .is_same_message = is_same_message};
+                                  .find_beginnings = begin_at_other_body};
     for (uint64_t sequence = 1; sequence <= world.last; sequence++) {
         const struct entry *entry = &world.entries[sequence];
         counts[entry->value] += is_current(entry) && entry->time_ms >= since_ms;

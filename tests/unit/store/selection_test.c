@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "equal_bodies.h"
 #include "search/summary_file.h"
 #include "search/value_column.h"
 #include "store_fixture.h"
@@ -266,11 +267,6 @@ static uint32_t take_first(struct truth *truth, uint32_t *count)
 
 /* ---- Asking the store ---- */
 
-static bool has_same_body(struct slice earlier, struct slice later)
-{
-    return slice_equal(earlier, later);
-}
-
 static uint64_t *select_messages(const struct question *question, struct arena *arena,
                                  struct selection *selection)
 {
@@ -279,7 +275,7 @@ static uint64_t *select_messages(const struct question *question, struct arena *
                                     .arena = arena,
                                     .since_ms = question->since_ms,
                                     .until_ms = question->until_ms,
-                                    .is_same_message = has_same_body};
+                                    .find_beginnings = begin_at_other_body};
     selection_begin(selection);
     return selection_messages(selection, &threat, question->threats_only);
 }
@@ -660,7 +656,7 @@ static void save_all(struct store *store, uint64_t record_size_max)
         struct selection selection = {.store = store,
                                       .arena = &arena,
                                       .segments_within = due,
-                                      .is_same_message = has_same_body};
+                                      .find_beginnings = begin_at_other_body};
         selection_begin(&selection);
         const uint64_t *all = selection_messages(&selection, NULL, 0);
         block_cache_forget(&store->blocks);
@@ -704,7 +700,7 @@ static void check_saved_list(void)
     struct selection selection = {.store = world.fixture.store,
                                   .arena = &arena,
                                   .segments_within = {first_whole_segment(), 7 * SEGMENT_SIZE},
-                                  .is_same_message = has_same_body};
+                                  .find_beginnings = begin_at_other_body};
     selection_begin(&selection);
     const uint64_t *set = selection_messages(&selection, NULL, 0);
     selection.has_time = has_no_time;
@@ -980,7 +976,7 @@ static void check_both_uses_count(struct fixture *fixture)
     for (uint32_t part = 0; part < PARTS; part++) {
         struct arena arena = {0};
         struct selection selection = {
-            .store = fixture->store, .arena = &arena, .is_same_message = slice_equal};
+            .store = fixture->store, .arena = &arena, .find_beginnings = begin_at_other_body};
         const struct index_key key = key_of_part(part);
         selection_begin(&selection);
         CHECK_U64(selection_count(&selection, selection_messages(&selection, &key, 1)),
