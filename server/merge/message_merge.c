@@ -44,15 +44,26 @@ bool message_may_change(const struct message_record *record)
            disposition == MESSAGE_PENDING;
 }
 
-/* A log that came both as a file and by syslog has times that are a little apart. */
+static bool have_same_origin(const struct message_record *one, const struct message_record *other)
+{
+    return one->icid != 0 && one->icid == other->icid && one->sender_ip.size > 0 &&
+           slice_equal(one->sender_ip, other->sender_ip) &&
+           slice_equal(one->sender, other->sender) && record_form_of(one)->kind == RECORD_MESSAGE;
+}
+
+/* A file and syslog have times that are a little apart, and a log may date a held message by its release. */
 static bool is_stamped_twice(const struct message_record *earlier,
                              const struct message_record *later)
 {
-    return later->start_ms <= earlier->last_ms + MESSAGE_SKEW_MAX_MS && earlier->icid != 0 &&
-           earlier->icid == later->icid && earlier->sender_ip.size > 0 &&
-           slice_equal(earlier->sender_ip, later->sender_ip) &&
-           slice_equal(earlier->sender, later->sender) &&
-           record_form_of(earlier)->kind == RECORD_MESSAGE;
+    if (later->start_ms <= earlier->last_ms + MESSAGE_SKEW_MAX_MS) {
+        return earlier->supplement || have_same_origin(earlier, later);
+    }
+    const bool have_ids = earlier->message_id.size > 0 && later->message_id.size > 0;
+    return have_same_origin(earlier, later) &&
+           may_be_held(disposition_of_name(earlier->disposition)) &&
+           (have_ids ? slice_equal(earlier->message_id, later->message_id)
+                     : slice_equal(earlier->subject, later->subject)) &&
+           later->start_ms - earlier->last_ms <= MESSAGE_SILENCE_MAX_MS;
 }
 
 bool message_continues(const struct message_record *earlier, const struct message_record *later)

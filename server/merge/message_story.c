@@ -44,30 +44,59 @@ static struct status add_history(const struct message_record *earlier, struct ar
     return OK;
 }
 
-/* Add the next revision, to the last message or as the first of another. */
-static struct status add_revision(const struct record_view *view, struct arena *arena,
-                                  struct codec_list *stories)
+static struct status decode_all(const struct codec_list *revisions, struct arena *arena,
+                                struct message_record *out)
+{
+    const struct record_view *views = revisions->items;
+    for (size_t i = 0; i < revisions->count; i++) {
+        const struct status status =
+            codec_decode(&message_record_codec, CODEC_SHORT, views[i].body, arena, &out[i]);
+        if (failed(status)) {
+            return wrap(status, "record %llu", (unsigned long long)views[i].sequence);
+        }
+    }
+    return OK;
+}
+
+/* Whether the first of `count` revisions continues the message. A supplement has a lower revision than the rest of
+ * its message, so it seems to continue the one before if that is held. The next other revision tells. */
+static bool continues(const struct message_record *message, const struct message_record *records,
+                      size_t count)
+{
+    size_t next = 0;
+    while (next < count && records[next].supplement) {
+        next++;
+    }
+    const bool is_of_next = next > 0 && next < count &&
+                            !message_continues(message, &records[next]) &&
+                            records[next].start_ms <= records[0].last_ms + MESSAGE_SKEW_MAX_MS &&
+                            records[0].start_ms > message->last_ms;
+    return !is_of_next && message_continues(message, records);
+}
+
+/* Add the first of `count` revisions, to the last message or as the first of another. */
+static struct status add_revision(const struct record_view *view,
+                                  const struct message_record *records, size_t count,
+                                  struct arena *arena, struct codec_list *stories)
 {
     struct message_story *story = (struct message_story *)stories->items + stories->count;
-    struct message_record record;
-    struct status status =
-        codec_decode(&message_record_codec, CODEC_SHORT, view->body, arena, &record);
-    if (failed(status)) {
-        return wrap(status, "record %llu", (unsigned long long)view->sequence);
-    }
-    if (stories->count > 0 && message_continues(&story[-1].whole, &record)) {
+    struct status status = OK;
+    if (stories->count > 0 && continues(&story[-1].whole, records, count)) {
         struct message_record earlier = (--story)->whole;
-        status = message_merge(&earlier, &record, arena, &story->whole);
+        status = message_merge(&earlier, records, arena, &story->whole);
         status = failed(status) ? status : add_history(&earlier, arena, story);
     } else {
         stories->count++;
-        *story = (struct message_story){.whole = record};
+        *story = (struct message_story){.whole = records[0]};
     }
     story->newest = *view;
     story->revision_count++;
     const struct record_position at = {view->observed_at_ms, view->sequence};
     const struct record_position place = {story->place_ms, story->place};
-    if (view->fits && (story->place == 0 || record_position_is_before(at, place))) {
+    /* A supplement that came before its message was stored with the time and the keys of the one before. */
+    const bool is_misfiled = records[0].supplement && stories->count > 1 &&
+                             view->observed_at_ms <= story[-1].whole.last_ms;
+    if (view->fits && !is_misfiled && (story->place == 0 || record_position_is_before(at, place))) {
         story->place = at.sequence;
         story->place_ms = at.time_ms;
     }
@@ -80,9 +109,13 @@ struct status message_stories_group(const struct codec_list *revisions, struct a
     const struct record_view *views = revisions->items;
     *out = (struct codec_list){
         .items = arena_alloc(arena, revisions->count, sizeof(struct message_story))};
-    struct status status = out->items != NULL ? OK : fail(STATUS_NO_MEMORY, "merge messages");
+    struct message_record *records = arena_alloc(arena, revisions->count, sizeof *records);
+    if (out->items == NULL || records == NULL) {
+        return fail(STATUS_NO_MEMORY, "merge messages");
+    }
+    struct status status = decode_all(revisions, arena, records);
     for (size_t i = 0; i < revisions->count && !failed(status); i++) {
-        status = add_revision(&views[i], arena, out);
+        status = add_revision(&views[i], &records[i], revisions->count - i, arena, out);
     }
     for (size_t i = 0; i < out->count && !failed(status); i++) {
         if (!roster_expand(&((struct message_story *)out->items)[i].whole, arena)) {

@@ -67,7 +67,7 @@ static bool is_of_message(const struct message_record *part, struct lookup_resul
 {
     const struct message_record *known = found->merged;
     if ((part->revision < found->earlier_revision && part->last_ms < known->start_ms) ||
-        part->start_ms >= found->later_start_ms) {
+        part->start_ms + (part->supplement ? MESSAGE_SKEW_MAX_MS : 0) >= found->later_start_ms) {
         return false;
     }
     const bool is_later = part->revision > known->revision;

@@ -133,7 +133,8 @@ static struct status find_highest(struct revision_reader *reader,
     while (!failed(status) && stored->revision >= record->revision) {
         const bool is_candidate = !stored->supplement && stored->start_ms < later_start_ms;
         if (is_candidate && message_continues(record, stored)) {
-            bool is_below = above.supplement && above.start_ms < later_start_ms &&
+            bool is_below = above.supplement &&
+                            above.start_ms + MESSAGE_SKEW_MAX_MS < later_start_ms &&
                             message_continues(stored, &above);
             out->top = is_below ? above.revision : stored->revision;
             out->sequence = walk.sequence;

@@ -75,9 +75,9 @@ static bool has_sequence(const struct codec_list *revisions, uint64_t sequence)
     return false;
 }
 
-/* Leave the revisions of the message that has this sequence. An appliance that was reset uses its MIDs again. If the
+/* Leave the revisions of the message that has this record. An appliance that was reset uses its MIDs again. If the
  * bodies cannot tell, all revisions are one message. */
-static struct status keep_own_message(struct arena *arena, uint64_t sequence,
+static struct status keep_own_message(struct arena *arena, struct record_view *record,
                                       struct codec_list *revisions)
 {
     struct codec_list stories;
@@ -86,11 +86,16 @@ static struct status keep_own_message(struct arena *arena, uint64_t sequence,
         return status.code == STATUS_NO_MEMORY ? status : OK;
     }
     struct codec_list own = {.items = revisions->items};
-    for (size_t i = 0; i < stories.count && !has_sequence(&own, sequence); i++) {
+    const struct message_story *story = stories.items;
+    size_t count = 0;
+    for (; count < stories.count && !has_sequence(&own, record->sequence); count++) {
         own.items = (struct record_view *)own.items + own.count;
-        own.count = ((const struct message_story *)stories.items)[i].revision_count;
+        own.count = story[count].revision_count;
     }
-    *revisions = own;
+    /* A scanner's line that was stored with the time of the message before must not take its own along. */
+    const bool is_misfiled =
+        record->observed_at_ms + RETENTION_DAY_MS < story[count - 1].whole.start_ms;
+    *revisions = is_misfiled ? (struct codec_list){.items = record, .count = 1} : own;
     return OK;
 }
 
@@ -116,7 +121,7 @@ static struct status read_message(struct store *store, struct arena *arena,
         *out = alone;
         return status;
     }
-    return keep_own_message(arena, record->sequence, out);
+    return keep_own_message(arena, record, out);
 }
 
 struct message_facts {
