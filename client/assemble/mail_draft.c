@@ -483,6 +483,9 @@ static bool take_extra(struct mail_draft *draft, const struct mail_fact *fact)
     if (fact->kind == MAIL_DELIVERY_START) {
         return take_delivery_start(draft, fact);
     }
+    if (fact->kind == MAIL_RELEASED_TO) {
+        return mail_outcome_release_to(draft, fact);
+    }
     if (fact->kind == MAIL_TO && (!fact->is_inherited || draft->named_count == 0)) {
         mail_roster_note(draft, fact->number, &(struct message_outcome){.recipient = fact->text});
     } else if (fact->kind == MAIL_DELIVERED) {

@@ -265,11 +265,11 @@ static bool add_extra(struct mail_facts *facts, const struct mail_event *event, 
                                  .flag = event->flag,
                                  .is_extra = true};
     struct slice texts[TEXTS] = {{0}, event->more};
-    if (kind == MAIL_TO) {
+    const bool has_address = kind == MAIL_TO || kind == MAIL_RELEASED_TO;
+    if (has_address) {
         texts[0] = slice_cut(event->text, MESSAGE_ADDRESS_SIZE_MAX);
     }
-    const bool matters =
-        is_result || kind == MAIL_TO || (kind == MAIL_DELIVERY_START && event->flag);
+    const bool matters = is_result || has_address || (kind == MAIL_DELIVERY_START && event->flag);
     return !matters || pack(facts, &header, texts);
 }
 
@@ -280,7 +280,9 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
     }
     facts->has_scan = facts->has_scan || event->by_scanner;
     facts->has_other = facts->has_other || !event->by_scanner;
-    facts->is_large = facts->is_large || is_of_large_mailing(event);
+    facts->release_count += event->kind == MAIL_RELEASED_TO;
+    facts->is_large = facts->is_large || is_of_large_mailing(event) ||
+                      facts->release_count > MESSAGE_RECIPIENTS_MAX;
     if (event->kind == MAIL_TO && event->number >= facts->rid_end) {
         facts->rid_end = event->number + 1;
     }

@@ -221,7 +221,7 @@ void mail_outcome_rewrite(struct mail_draft *draft, const struct mail_fact *fact
     }
 }
 
-/* The release has turned out to be for some recipients only. If the message's own are known and this is
+/* The release has turned out to be for some recipients only. If the message's own are all listed and this is
  * none of them, it stays a release of all. */
 bool mail_outcome_release_to(struct mail_draft *draft, const struct mail_fact *fact)
 {
@@ -231,6 +231,13 @@ bool mail_outcome_release_to(struct mail_draft *draft, const struct mail_fact *f
            (outcome->recipient.size != fact->text.size || fact->text.size == 0 ||
             strncasecmp(outcome->recipient.data, fact->text.data, fact->text.size) != 0)) {
         outcome++;
+    }
+    if (outcome == draft->outcomes + list->count && draft->is_large) {
+        const struct message_outcome left = {.recipient = fact->text,
+                                             .disposition = mail_outcome_word(MESSAGE_SPLIT)};
+        mail_roster_note(draft, 0, &left);
+        draft->record.overall = draft->before_rewrite;
+        return true;
     }
     if (outcome == draft->outcomes + list->count) {
         if (draft->record.recipients.count > 0 || list->count == MESSAGE_OUTCOMES_MAX) {

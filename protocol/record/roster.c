@@ -186,6 +186,28 @@ static void join_numbers(struct entries *all)
     all->count = count;
 }
 
+/* A release from the spam quarantine names its recipient by address alone, so it comes under number 0. */
+static bool may_lack_number(uint64_t rid, size_t state)
+{
+    return rid == 0 && states[state].disposition == MESSAGE_SPLIT;
+}
+
+/* Drop those whose address has a number. The entries are sorted by address. */
+static void drop_unnumbered(struct entries *all)
+{
+    struct entry *items = all->items;
+    size_t count = 0;
+    for (size_t i = 0; i < all->count; i++) {
+        const struct slice address = items[i].address;
+        if (address.size == 0 || !may_lack_number(items[i].rid, items[i].state) ||
+            !((count > 0 && slice_equal(items[count - 1].address, address)) ||
+              (i + 1 < all->count && slice_equal(items[i + 1].address, address)))) {
+            items[count++] = items[i];
+        }
+    }
+    all->count = count;
+}
+
 /* A CEF log has numbers of its own, so an address may have two, and then has one state under both.
  * Returns the number of different addresses. */
 static size_t join_addresses(struct entries *all)
@@ -202,7 +224,8 @@ static size_t join_addresses(struct entries *all)
             different += items[i].address.size > 0;
         }
     }
-    qsort(items, count, sizeof *items, compare_by_rid);
+    drop_unnumbered(all);
+    qsort(items, all->count, sizeof *items, compare_by_rid);
     return different;
 }
 
@@ -292,7 +315,10 @@ static bool update_outcome(const struct message_record *record, const struct ent
 {
     struct entry *entry = find_entry(all, outcome);
     const bool is_rejected = message_disposition_is(outcome->disposition, MESSAGE_REJECTED);
-    if (entry == NULL || (is_rejected && !slice_equal(entry->address, outcome->recipient))) {
+    if (entry == NULL) {
+        return !may_lack_number(outcome->rid, state_of(outcome->disposition));
+    }
+    if (is_rejected && !slice_equal(entry->address, outcome->recipient)) {
         return true;
     }
     if (entry->is_listed) {

@@ -207,6 +207,64 @@ def reset_in_every_order(one: Gateway) -> None:
         gateway.same("all messages", len(gateway.rows()), 2 * len(orders))
 
 
+def reset_while_held(one: Gateway) -> None:
+    """A scanner's line on the later message does not join the two, even if it is stamped a second early."""
+    old = at(0, *arrives(1, "Old", ANN), *held_as_spam(1))
+    new = at(10 * DAY, *arrives(1, "New", BOB)) + at(10 * DAY + 5, *leaves(1))
+    gateways = []
+    for second in (-1, 2):
+        for number, files in enumerate(itertools.permutations([old, new, at(10 * DAY + second, scanned(1, "a.exe"))])):
+            gateway = Gateway(one.site, f"held{second}_{number}")
+            for lines in files:
+                gateway.feed(lines)
+            gateway.has("", (1, "Old", {ANN: "quarantined"}), (1, "New", {BOB: "delivered"}))
+            if files[-1] is not new:  # Else the line was read when nothing showed that the MID is reused.
+                gateway.has("file:a.exe", (1, "New", {BOB: "delivered"}))
+            gateway.has("subject:Old", (1, "Old", {ANN: "quarantined"}))
+            gateways.append(gateway)
+    days = (datetime.datetime.now(datetime.timezone.utc).timestamp() - JUNE) // DAY - 5
+    one.site.node.muster("retention", "set", "mail", str(int(days)), "--yes")
+    search = {"key": "query", "value": "subject:Old"}
+    wait_for("the old mail is deleted", lambda: not one.site.node.call("records.search", search).get("records"), 60)
+    for gateway in gateways:
+        gateway.has("file:a.exe", (1, "New", {BOB: "delivered"}))
+
+
+def counted_as_listed(one: Gateway) -> None:
+    """Parts that seem to be of two messages if only neighbours are compared."""
+    head = arrives(1, "Order", ANN)
+    skewed = [at(10, *head), at(12, *leaves(1)), at(13, *head, *leaves(1))]
+    held = [at(10, *head, 'MID 1 quarantined to "Policy" (content filter:Hold)'), at(11, finishes(1)),
+            at(5 * DAY, 'MID 1 released from quarantine "Policy" (manual) t=1', *leaves(1))]
+    for number, files in enumerate([*itertools.permutations(skewed), *itertools.permutations(held)]):
+        gateway = Gateway(one.site, f"parts{number}")
+        for lines in files:
+            gateway.feed(lines)
+        gateway.has("", (1, "Order", {ANN: "delivered"}))
+
+
+def spam_to_many_released_by_some(one: Gateway) -> None:
+    """Hours apart, and by recipients whom only the roster names."""
+    people = [f"u{number}@corp.example" for number in range(300)]
+    for name, releasers in (("few", people[250:0:-100]), ("most", people[80:])):
+        files = [at(0, *arrives(1, "Offer", *people), *held_as_spam(1))]
+        for copy, person in enumerate(releasers, 2):
+            others = [line for step in range(20) for line in at(3600 * copy + 170 * step, connects(900 + step))]
+            files.append(others + at(3600 * (copy + 1), *released_by(1, copy, person)))
+        for runs in ([sum(files, [])], [*files[:3], sum(files[3:], [])]):
+            gateway = Gateway(one.site, f"{name}{len(runs)}")
+            for lines in runs:
+                gateway.feed(lines)
+            gateway.finds("subject:Offer class:spam result:delivered", *range(2, len(releasers) + 2))
+            (original,) = gateway.rows("mid:1")
+            told: collections.Counter[str] = collections.Counter()
+            for end in original["results"]:
+                told[end["disposition"]] += len(end["recipients"]) + end.get("unlisted", 0)
+                gateway.same("who released it", {person in releasers for person in end["recipients"]},
+                             {end["disposition"] == "split"})
+            gateway.same("the results", told, {"split": len(releasers), "quarantined": 300 - len(releasers)})
+
+
 def spam_released_by_some(one: Gateway) -> None:
     files = [at(0, *arrives(1, "Offer", ANN, BOB, CARLA), *held_as_spam(1)), at(3600, *released_by(1, 2, BOB)),
              at(7200, *released_by(1, 3, ANN))]
@@ -825,7 +883,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel,
     result_of_another_recipient, rejected_recipient_counts_once, end_of_period, not_delivered, rewritten_campaign,
     campaign_before_the_period, reset_after_a_cut_message, reset_in_every_order, part_in_japanese,
-    known_from_sdr)
+    known_from_sdr, counted_as_listed, spam_to_many_released_by_some)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:
@@ -907,6 +965,8 @@ def main() -> None:
         site = Installation(world)
         for situation in SITUATIONS:
             situation(Gateway(site, situation.__name__))
+    with World("situations") as world:
+        reset_while_held(Gateway(Installation(world), "retained"))
     if options.previous:
         with World("situations") as world:
             wrappers_and_tags_while_held(world, options.previous)
