@@ -115,6 +115,10 @@ static const char *const understood[][2] = {
      "sender b@x.test|recipient b@x.test|from b@x.test|file a.pdf;"},
     {"sender:mia\nAnn <a@x.test>\na.pdf",
      "sender mia;sender a@x.test|recipient a@x.test|from a@x.test|file a.pdf;"},
+    {"to:a@x.test\nb@x.test result:dropped",
+     "recipient a@x.test|recipient b@x.test;disposition dropped;"},
+    {"-to:a@x.test\nb@x.test", "-recipient a@x.test|recipient b@x.test;"},
+    {"-a.pdf\nb.pdf", "-file a.pdf;file b.pdf;"},
     {"sender:ann\nto:bob", "sender ann;recipient bob;"},
     {"your new\ninvoice", "word your new\ninvoice;"},
     /* The period is no term. */
@@ -197,7 +201,7 @@ static void test_period(void **state)
         struct period period;
     } rows[] = {
         {"a.pdf  b.pdf", "a.pdf  b.pdf", {0, 0}},
-        {"since:90m a.pdf\nb.pdf\nc.pdf", "a.pdf b.pdf or c.pdf", {now_ms - 5400000, 0}},
+        {"since:90m a.pdf\nb.pdf\nc.pdf", "a.pdf or b.pdf or c.pdf", {now_ms - 5400000, 0}},
         {"since:yesterday until:yesterday", "", {today_ms - day_ms, today_ms}},
         {"to:(ann or bob) until:2026-01-31", "to:(ann or bob)", {0, today_ms + day_ms}},
         {"until:2026-01-31T13:00:00+01:00 since:2d", "", {now_ms - 2 * day_ms, now_ms}},
