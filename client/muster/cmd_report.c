@@ -342,10 +342,14 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
         point_to_newest(cli, query.direction.size > 0 ? "web" : "mail", query.from_ms,
                         query.until_ms);
     }
-    if (!cli_has(cli, CLI_SINCE) && cli->terminal && !cli->csv) {
+    /* A search with only an end has no beginning, so a pipe is told too. */
+    const bool is_table = cli->terminal && !cli->csv;
+    if (!cli_has(cli, CLI_SINCE) && (is_table || cli_has(cli, CLI_UNTIL))) {
         char time[OUTPUT_TEXT_SIZE];
-        (void)printf("This covers the 24 hours from %s. For more: --since\n",
-                     output_time(query.from_ms, time));
+        (void)fflush(stdout);
+        (void)fprintf(is_table ? stdout : stderr,
+                      "This covers the 24 hours from %s. For more: --since\n",
+                      output_time(query.from_ms, time));
     }
     if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT && cli->terminal) {
         (void)printf("There may be more: --limit %d\n", RPC_TOP_MAX);

@@ -325,7 +325,8 @@ static struct status plan_flow(struct job *job)
         return status;
     }
     if (asked->until_ms - asked->from_ms > RPC_FLOW_STEPS_MAX * job->steps.step_ms) {
-        return fail(STATUS_INVALID, "a report has at most %d steps", RPC_FLOW_STEPS_MAX);
+        return fail(STATUS_INVALID, "a report has at most %d steps; choose a shorter period",
+                    RPC_FLOW_STEPS_MAX);
     }
     if (asked->step.size > 0 && !is_daily && !slice_equal(asked->step, slice_of("hour"))) {
         return fail(STATUS_INVALID, "the step must be hour or day");
