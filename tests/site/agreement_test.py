@@ -168,7 +168,7 @@ def check_page(site: Installation, truth: sqlite3.Connection) -> None:
         until("the row opens its messages", f"document.body.innerText.includes('{messages} found')")
         until("a message is chosen", "document.querySelector('.row-link').click(), true")
         until("it is in view", "document.querySelector('.one')?.getBoundingClientRect().bottom < innerHeight")
-        until("its row has the focus", "document.querySelector('.row-link').focus(), true")
+        until("nothing has the focus", "document.activeElement.blur(), true")
         command("Input.dispatchKeyEvent", type="keyDown", key="Escape")
         until("Esc closes it", "!document.querySelector('.one')")
         (undelivered,) = truth.execute(f"""SELECT count(*) FROM records

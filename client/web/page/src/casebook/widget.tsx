@@ -185,6 +185,7 @@ function Widget() {
       }}
       onKeyDown={event => {
         if (event.key === 'Escape') {
+          event.stopPropagation();
           openWidget(false);
         }
       }}

@@ -15,7 +15,7 @@ import { Dialog, Menu } from '../show/controls';
 import { Brand, Icon, type IconName } from '../show/icon';
 import { notice } from '../show/notice';
 import { Reason } from '../show/reason';
-import { address, go, type Page, route } from '../show/route';
+import { address, go, type Page, refine, route } from '../show/route';
 import { choose, language, type Theme, theme } from '../show/settings';
 import { looking, slow } from '../wire/call';
 import { atLeast, exists, here, role, session, signOut } from '../wire/session';
@@ -251,6 +251,7 @@ function useKeys(showKeys: () => void): void {
       const acts: Record<string, () => void> = {
         '/': () => document.getElementById('find')?.focus(),
         '?': showKeys,
+        Escape: () => route.value.query.open && refine({ open: undefined }),
         c: () => {
           if (widgetOpen.value) {
             openWidget(false);

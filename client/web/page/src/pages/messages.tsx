@@ -542,7 +542,6 @@ export function MessagesPage() {
   const countsPartial = records.some(one => one.record.disposition === 'partial');
   const people = query.view === 'affected';
   const hasWeb = useHasWeb();
-  const close = () => refine({ open: undefined });
   return (
     <>
       <div class="head">
@@ -602,8 +601,7 @@ export function MessagesPage() {
       )}
       {records.length > 0 && people && <Affected key={key} query={{ search }} hasWeb={hasWeb} />}
       {records.length > 0 && !people && (
-        // biome-ignore lint/a11y/noStaticElementInteractions: the message's button does the same.
-        <div class={`split ${open ? '' : 'only'}`} tabIndex={-1} onKeyDown={event => event.key === 'Escape' && close()}>
+        <div class={`split ${open ? '' : 'only'}`}>
           <div class="list">
             <div class="panel">
               <Rows records={records} open={open} />
@@ -618,7 +616,7 @@ export function MessagesPage() {
               </p>
             )}
           </div>
-          {open && <Message key={query.open} of={open} onClose={close} />}
+          {open && <Message key={query.open} of={open} onClose={() => refine({ open: undefined })} />}
         </div>
       )}
       {reply.value && <Reach />}
