@@ -94,8 +94,9 @@ static bool is_former_place(const struct archive_entry *entry, const struct reco
 {
     const struct message_story *stories = entry->stories.items;
     const struct record_view *revisions = entry->named.revisions.items;
-    for (size_t i = 0; i < entry->stories.count; i++) {
-        if (stories[i].whole.start_ms == revision->observed_at_ms) {
+    for (size_t i = 0, first = 0; i < entry->stories.count; first += stories[i++].revision_count) {
+        if (stories[i].whole.start_ms == revision->observed_at_ms ||
+            (revision >= &revisions[first] && message_story_is_misfiled(&stories[i], revision))) {
             return false;
         }
     }

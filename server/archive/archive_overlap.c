@@ -168,6 +168,12 @@ static bool add_sequence(struct archive_overlap *overlap, uint64_t sequence, boo
            (!is_partial || buffer_append(&overlap->partial, &sequence, sizeof sequence));
 }
 
+static uint64_t time_of(const struct message_story *story, const struct record_view *revision)
+{
+    return message_story_is_misfiled(story, revision) ? story->whole.start_ms
+                                                      : revision->observed_at_ms;
+}
+
 static bool add_message(struct archive_overlap *overlap, const struct merged *merged)
 {
     const struct message_story *story = merged->story;
@@ -184,9 +190,9 @@ static bool add_message(struct archive_overlap *overlap, const struct merged *me
     bool is_done = true;
     for (size_t i = 0; own_count > 0 && i < story->revision_count && is_done; i++) {
         const struct record_view *revision = &merged->revisions[i];
-        const struct record_position change = {revision->observed_at_ms, awaited};
+        const struct record_position change = {time_of(story, revision), awaited};
         is_done = is_partial ? buffer_append(&overlap->changes, &change, sizeof change)
-                             : exclude(overlap, merged->archived, revision->observed_at_ms);
+                             : exclude(overlap, merged->archived, change.time_ms);
         if (is_done && !is_partial && awaited > 0) {
             is_done = buffer_append(&overlap->own_changes, &change, sizeof change);
         }

@@ -8,6 +8,8 @@
 #include <stdio.h>
 
 #include "https/json_read.h"
+#include "merge/message_merge.h"
+#include "protocol/roster.h"
 
 #define PATH_SIZE 320
 
@@ -158,13 +160,22 @@ struct status archive_hit_story(const struct archive_hit *hit, struct arena *are
 {
     struct codec_list stories = {0};
     struct status status = message_stories_group(&hit->revisions, arena, &stories);
-    if (!failed(status)) {
-        /* If revisions were left out, the rest may look like several messages. */
-        *out = ((const struct message_story *)stories.items)[stories.count - 1];
-        out->place = hit->position.sequence;
-        out->place_ms = hit->position.time_ms;
+    if (failed(status)) {
+        return status;
     }
-    return status;
+    /* If revisions were left out, the rest may look like several messages. */
+    const struct message_story *first = stories.items;
+    *out = first[stories.count - 1];
+    out->place = hit->position.sequence;
+    out->place_ms = hit->position.time_ms;
+    if (first->whole.start_ms >= out->whole.start_ms) {
+        return OK;
+    }
+    /* 0.3.0 could put two uses of a MID into one document, which is found by the keys of both. */
+    status = message_merge(&first->whole, &first[stories.count - 1].whole, arena, &out->whole);
+    return failed(status) || roster_expand(&out->whole, arena)
+               ? status
+               : fail(STATUS_NO_MEMORY, "merge messages");
 }
 
 json_t *archive_query_newest(size_t count_max)

@@ -8,6 +8,9 @@
 #include "message_merge.h"
 #include "protocol/roster.h"
 
+/* Uses of a MID that are closer are not told apart in a scanner's log. */
+#define MISFILED_MIN_MS UINT64_C(86400000)
+
 static bool still_holds(const struct message_record *record, const struct message_outcome *outcome)
 {
     const struct message_outcome *outcomes = record->outcomes.items;
@@ -58,15 +61,22 @@ static struct status decode_all(const struct codec_list *revisions, struct arena
     return OK;
 }
 
+/* Those that the records begin with. */
+static size_t count_supplements(const struct message_record *records, size_t count)
+{
+    size_t found = 0;
+    while (found < count && records[found].supplement) {
+        found++;
+    }
+    return found;
+}
+
 /* Whether the first of `count` revisions continues the message. A supplement has a lower revision than the rest of
  * its message, so it seems to continue the one before if that is held. The next other revision tells. */
 static bool continues(const struct message_record *message, const struct message_record *records,
                       size_t count)
 {
-    size_t next = 0;
-    while (next < count && records[next].supplement) {
-        next++;
-    }
+    const size_t next = count_supplements(records, count);
     const bool is_of_next = next > 0 && next < count &&
                             !message_continues(message, &records[next]) &&
                             records[next].start_ms <= records[0].last_ms + MESSAGE_SKEW_MAX_MS &&
@@ -93,10 +103,11 @@ static struct status add_revision(const struct record_view *view,
     story->revision_count++;
     const struct record_position at = {view->observed_at_ms, view->sequence};
     const struct record_position place = {story->place_ms, story->place};
-    /* A supplement that came before its message was stored with the time and the keys of the one before. */
-    const bool is_misfiled = records[0].supplement && stories->count > 1 &&
-                             view->observed_at_ms <= story[-1].whole.last_ms;
-    if (view->fits && !is_misfiled && (story->place == 0 || record_position_is_before(at, place))) {
+    /* A misfiled supplement has another message's keys too. It gives a place only while no other revision can. */
+    const size_t next = count_supplements(records, count);
+    const bool gives_way = next > 0 && next < count && message_story_is_misfiled(story, view) &&
+                           message_continues(&story->whole, &records[next]);
+    if (view->fits && !gives_way && (story->place == 0 || record_position_is_before(at, place))) {
         story->place = at.sequence;
         story->place_ms = at.time_ms;
     }
@@ -123,6 +134,12 @@ struct status message_stories_group(const struct codec_list *revisions, struct a
         }
     }
     return status;
+}
+
+bool message_story_is_misfiled(const struct message_story *story,
+                               const struct record_view *revision)
+{
+    return revision->observed_at_ms + MISFILED_MIN_MS < story->whole.start_ms;
 }
 
 struct status message_stories(struct store *store, struct arena *arena,

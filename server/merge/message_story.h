@@ -34,4 +34,9 @@ MUST_USE struct status message_stories(struct store *store, struct arena *arena,
 MUST_USE struct status message_stories_group(const struct codec_list *revisions,
                                              struct arena *arena, struct codec_list *out);
 
+/* Whether this revision of the story is a scanner's line that came before its message, and was stored with the time of
+ * an earlier one with the same MID. That time says nothing of this message. */
+bool message_story_is_misfiled(const struct message_story *story,
+                               const struct record_view *revision);
+
 #endif

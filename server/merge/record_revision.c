@@ -119,6 +119,16 @@ struct highest {
     uint64_t top;
 };
 
+/* The revision of `above` if that is a supplement of the stored message; else its own. */
+static uint64_t top_of(const struct message_record *stored, const struct message_record *above,
+                       uint64_t later_start_ms)
+{
+    const bool is_own = above->supplement &&
+                        above->start_ms + MESSAGE_SKEW_MAX_MS < later_start_ms &&
+                        message_continues(stored, above);
+    return is_own ? above->revision : stored->revision;
+}
+
 /* Of the message that `record` is a part of. STATUS_NOT_FOUND. */
 static struct status find_highest(struct revision_reader *reader,
                                   const struct message_record *record, struct highest *out)
@@ -133,10 +143,7 @@ static struct status find_highest(struct revision_reader *reader,
     while (!failed(status) && stored->revision >= record->revision) {
         const bool is_candidate = !stored->supplement && stored->start_ms < later_start_ms;
         if (is_candidate && message_continues(record, stored)) {
-            bool is_below = above.supplement &&
-                            above.start_ms + MESSAGE_SKEW_MAX_MS < later_start_ms &&
-                            message_continues(stored, &above);
-            out->top = is_below ? above.revision : stored->revision;
+            out->top = top_of(stored, &above, later_start_ms);
             out->sequence = walk.sequence;
             return OK;
         }

@@ -46,8 +46,8 @@ struct choice {
     /* Of struct deleted_record, and of struct chosen_message; the oldest first. */
     struct buffer records;
     struct buffer messages;
-    /* As uint64_t, the first sequence of each chosen message that has several records. */
-    struct buffer firsts;
+    /* As uint64_t, the sequences of the chosen messages that have several records. */
+    struct buffer grouped;
     uint64_t size;
     bool has_met_unreleased;
 };
@@ -92,10 +92,19 @@ static struct status keep_own_message(struct arena *arena, struct record_view *r
         own.items = (struct record_view *)own.items + own.count;
         own.count = story[count].revision_count;
     }
-    /* A scanner's line that was stored with the time of the message before must not take its own along. */
-    const bool is_misfiled =
-        record->observed_at_ms + RETENTION_DAY_MS < story[count - 1].whole.start_ms;
-    *revisions = is_misfiled ? (struct codec_list){.items = record, .count = 1} : own;
+    story += count - 1;
+    /* Such a record is due early, and so goes by itself. */
+    if (message_story_is_misfiled(story, record)) {
+        *revisions = (struct codec_list){.items = record, .count = 1};
+        return OK;
+    }
+    struct record_view *views = own.items;
+    *revisions = (struct codec_list){.items = views};
+    for (size_t i = 0; i < own.count; i++) {
+        if (!message_story_is_misfiled(story, &views[i])) {
+            views[revisions->count++] = views[i];
+        }
+    }
     return OK;
 }
 
@@ -157,11 +166,11 @@ static bool is_in_grace(const struct choice *choice, uint64_t stored_at_ms)
            stored_at_ms <= now_ms + RETENTION_DAY_MS;
 }
 
-static bool is_chosen(const struct choice *choice, uint64_t first_sequence)
+static bool is_chosen(const struct choice *choice, uint64_t sequence)
 {
-    const uint64_t *firsts = (const uint64_t *)(const void *)choice->firsts.data;
-    for (size_t i = choice->firsts.size / sizeof *firsts; i-- > 0;) {
-        if (firsts[i] == first_sequence) {
+    const uint64_t *sequences = (const uint64_t *)(const void *)choice->grouped.data;
+    for (size_t i = choice->grouped.size / sizeof *sequences; i-- > 0;) {
+        if (sequences[i] == sequence) {
             return true;
         }
     }
@@ -172,11 +181,12 @@ static struct status take_message(struct choice *choice, const struct codec_list
                                   const struct message_facts *facts, uint64_t time_ms)
 {
     const struct record_view *views = revisions->items;
-    bool is_done = revisions->count == 1 ||
-                   buffer_append(&choice->firsts, &facts->first->sequence, sizeof(uint64_t));
+    bool is_done = true;
     for (size_t i = 0; is_done && i < revisions->count; i++) {
         const struct deleted_record record = {views[i].sequence};
-        is_done = buffer_append(&choice->records, &record, sizeof record);
+        is_done = buffer_append(&choice->records, &record, sizeof record) &&
+                  (revisions->count == 1 ||
+                   buffer_append(&choice->grouped, &views[i].sequence, sizeof(uint64_t)));
         choice->size += views[i].body.size;
     }
     const struct chosen_message message = {time_ms, record_count(choice)};
@@ -201,15 +211,15 @@ static void stop_near(struct choice *choice, uint64_t time_ms)
 static struct status consider(struct choice *choice, struct arena *arena, struct due_record *due)
 {
     struct codec_list revisions;
+    if (is_chosen(choice, due->record.sequence)) {
+        return OK;
+    }
     const struct status status = read_message(choice->store, arena, &due->record, &revisions);
     if (failed(status)) {
         return status;
     }
     const struct message_facts facts = facts_of(&revisions, choice->export_mark);
     const struct release_rules *released = &choice->released;
-    if (revisions.count > 1 && is_chosen(choice, facts.first->sequence)) {
-        return OK;
-    }
     if (facts.first->sequence > released->sequence_max ||
         (facts.first->sequence > choice->export_mark &&
          facts.pending_count > released->pending_max)) {
@@ -298,7 +308,7 @@ static struct status choose(struct choice *choice, const struct deletion_rules *
     }
     buffer_release(&choice->records);
     buffer_release(&choice->messages);
-    buffer_release(&choice->firsts);
+    buffer_release(&choice->grouped);
     return status;
 }
 

@@ -96,6 +96,19 @@ def check_copies(cluster: Cluster, archive: Archive) -> None:
     check(hit["_source"]["event"]["kind"] == "alert", f"{hit}")
 
 
+def check_reused_mid(cluster: Cluster, archive: Archive) -> None:
+    """A scanner's line on the later use comes first, and is stored with the time of the held one."""
+    scan = message(600, NOW - DAY, revision=NOW - DAY - 60000, supplement=True, complete=False, started=False,
+                   finished=False, disposition="pending")
+    for record in (head(600, NOW - 20 * DAY), scan, message(600, NOW - DAY)):
+        submit(cluster, [record])
+        archive.wait_complete()
+    keep(cluster, 6)
+    wait_for("only the archive has the first", lambda: "archived" in cluster.leader().muster("records", "show", "600"),
+             120, poll_s=0.1)
+    check(results(cluster, 600) == ["delivered", "quarantined"], "both uses are listed")
+
+
 def check_future_date(cluster: Cluster, archive: Archive, clock: Clock) -> None:
     """Searches ask the archive only about the past, and the question must not promise more."""
     node = cluster.leader()
@@ -136,6 +149,11 @@ def test_overlapping(ports: list[int]) -> None:
         for step in (check_release_waits, check_stale_import, check_lost_import, check_copies):
             step(cluster, archive)
         check_future_date(cluster, archive, clock)
+    with World("archive") as world:
+        Clock(world, NOW // 1000)
+        cluster, archive = start(world, ports)
+        archive.enable(cluster.leader())
+        check_reused_mid(cluster, archive)
 
 
 def make_undated_index(archive: Archive, index: str) -> None:
