@@ -41,6 +41,9 @@ struct replaced_word {
 /* Successors that follow each other mostly replace records of the same few words. */
 #define RECENT_WORDS 8U
 
+/* Ids whose revisions were grouped lately; each of those revisions would ask for that again. */
+#define RECENT_IDS 251U
+
 struct pruning {
     struct selection *selection;
     uint64_t *set;
@@ -49,6 +52,8 @@ struct pruning {
     /* uint64_t: the times of retried dead letters, and the members that have one of them. */
     struct buffer retried_ms;
     uint64_t *suspects;
+    /* Of ids with replaced records, the sequence of the highest revision. */
+    uint64_t examined[RECENT_IDS];
 };
 
 static bool has_sequence(const struct segment *segment, uint64_t sequence)
@@ -101,7 +106,7 @@ static void check_time(const struct selection *selection, struct txn *txn)
 static bool have_time(struct txn *txn, const uint64_t *sequences, size_t count, uint64_t time_ms)
 {
     struct record_row row;
-    for (size_t i = 0; count > 1 && i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         if (record_row_get(txn, sequences[i], &row) && row.observed_at_ms != time_ms) {
             return false;
         }
@@ -146,6 +151,13 @@ static bool examine_id(struct pruning *pruning, struct txn *txn, const struct re
 {
     uint64_t sequences[RECORD_REVISIONS_MAX];
     const size_t count = record_revisions(txn, row, pruning->selection->last + 1, sequences);
+    if (count <= 1) {
+        return false;
+    }
+    uint64_t *examined = &pruning->examined[sequences[count - 1] % RECENT_IDS];
+    if (*examined == sequences[count - 1]) {
+        return true;
+    }
     bool begins[RECORD_REVISIONS_MAX] = {false};
     if (pruning->selection->find_beginnings != NULL &&
         !have_time(txn, sequences, count, row->observed_at_ms)) {
@@ -161,6 +173,7 @@ static bool examine_id(struct pruning *pruning, struct txn *txn, const struct re
         }
     }
     drop_replaced(pruning, txn, &sequences[first], count - first);
+    *examined = messages < count ? sequences[count - 1] : *examined;
     return messages < count;
 }
 
