@@ -21,6 +21,9 @@
 /* The lines with which a message begins may stand in any order, with no longer pause. */
 #define BEGINNING_MAX_MS 600000U
 
+/* After so long a silence, a scanner's line may be about another message with the MID. */
+#define SCAN_PAUSE_MAX_MS 86400000U
+
 /* A host's first line without a year is taken to follow the line before it, if it then lies so near. */
 #define SAME_LOG_MAX_MS UINT64_C(604800000)
 
@@ -238,6 +241,10 @@ static bool is_of_another(const struct message *known, const struct mail_event *
                           uint64_t now_ms)
 {
     const enum mail_event_kind kind = event->kind;
+    /* A scanner logs no beginning and no end. The leader sees more, and merges what belongs together. */
+    if (event->by_scanner && known->last_ms + SCAN_PAUSE_MAX_MS < now_ms) {
+        return true;
+    }
     if (kind == MAIL_START && known->started_ms != 0) {
         return known->started_ms != now_ms;
     }

@@ -358,8 +358,13 @@ static void follow_state(const struct mail_memory *memory, struct message *messa
     message->is_finished = message->is_finished || event->kind == MAIL_FINISHED;
     message->started_ms = event->kind == MAIL_START ? memory->now_ms : message->started_ms;
     message->is_held = (message->is_held && !has_left) || event->kind == MAIL_QUARANTINED ||
-                       event->kind == MAIL_RELEASED_TO || /* Others may still release it. */
                        (event->kind == MAIL_DELIVERED && event->flag);
+    if (event->kind == MAIL_RELEASED_TO) {
+        const struct mail_facts *facts = &message->facts;
+        message->is_held =
+            facts->release_count <
+            (facts->recipient_count > 0 ? facts->recipient_count : facts->inherited_count);
+    }
 }
 
 struct status mail_memory_learn(struct mail_memory *memory, struct message *message,
