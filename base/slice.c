@@ -16,6 +16,23 @@
 
 #define BUFFER_CAPACITY_MIN 256
 
+static int lower(uint8_t byte)
+{
+    return byte >= 'A' && byte <= 'Z' ? byte - 'A' + 'a' : byte;
+}
+
+int slice_compare_caseless(struct slice left, struct slice right)
+{
+    const uint8_t *bytes[] = {left.data, right.data};
+    for (size_t i = 0; i < left.size && i < right.size; i++) {
+        const int order = lower(bytes[0][i]) - lower(bytes[1][i]);
+        if (order != 0) {
+            return order;
+        }
+    }
+    return (left.size > right.size) - (left.size < right.size);
+}
+
 int slice_compare(struct slice left, struct slice right)
 {
     size_t common = left.size < right.size ? left.size : right.size;

@@ -306,6 +306,16 @@ bool message_outcomes_cut_after(struct message_record *record, size_t kept)
 /* The best match comes first: an address may have two numbers, and CEF logs have numbers of their own. */
 enum match { MATCH_BOTH, MATCH_ADDRESS, MATCH_NUMBER, MATCH_COUNT };
 
+/* The envelope of a released copy may spell its recipient in other letter case. */
+static bool have_same_address(const struct message_outcome *one,
+                              const struct message_outcome *other)
+{
+    return one->recipient.size == other->recipient.size &&
+           slice_compare_caseless(one->recipient, other->recipient) == 0 &&
+           (slice_equal(one->recipient, other->recipient) || disposition_of(one) == MESSAGE_SPLIT ||
+            disposition_of(other) == MESSAGE_SPLIT);
+}
+
 static bool matches(const struct message_outcome *one, const struct message_outcome *other,
                     enum match match)
 {
@@ -313,8 +323,7 @@ static bool matches(const struct message_outcome *one, const struct message_outc
         return false;
     }
     bool is_named = one->recipient.size > 0 && other->recipient.size > 0;
-    if (match == MATCH_NUMBER ? is_named
-                              : !is_named || !slice_equal(one->recipient, other->recipient)) {
+    if (match == MATCH_NUMBER ? is_named : !is_named || !have_same_address(one, other)) {
         return false;
     }
     return (disposition_of(one) == MESSAGE_REJECTED) == (disposition_of(other) == MESSAGE_REJECTED);

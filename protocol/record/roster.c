@@ -163,8 +163,12 @@ static int compare_by_address(const void *left, const void *right)
 {
     const struct entry *l = left;
     const struct entry *r = right;
-    const int order = slice_compare(l->address, r->address);
-    return order != 0 ? order : (l->state < r->state) - (l->state > r->state);
+    const int order = slice_compare_caseless(l->address, r->address);
+    if (order != 0) {
+        return order;
+    }
+    const int by_spelling = slice_compare(l->address, r->address);
+    return by_spelling != 0 ? by_spelling : (l->state < r->state) - (l->state > r->state);
 }
 
 /* What is said of a number alone is said of the first address under it. */
@@ -192,16 +196,25 @@ static bool may_lack_number(uint64_t rid, size_t state)
     return rid == 0 && states[state].disposition == MESSAGE_SPLIT;
 }
 
-/* Drop those whose address has a number. The entries are sorted by address. */
+/* If `other` is the numbered entry of an entry without a number, give it that one's state. */
+static bool hand_over(const struct entry *entry, struct entry *other)
+{
+    if (entry->address.size == 0 || !may_lack_number(entry->rid, entry->state) ||
+        slice_compare_caseless(entry->address, other->address) != 0) {
+        return false;
+    }
+    other->state = entry->state > other->state ? entry->state : other->state;
+    return true;
+}
+
+/* Drop those whose address has a number, in any letter case. The entries are sorted by address. */
 static void drop_unnumbered(struct entries *all)
 {
     struct entry *items = all->items;
     size_t count = 0;
     for (size_t i = 0; i < all->count; i++) {
-        const struct slice address = items[i].address;
-        if (address.size == 0 || !may_lack_number(items[i].rid, items[i].state) ||
-            !((count > 0 && slice_equal(items[count - 1].address, address)) ||
-              (i + 1 < all->count && slice_equal(items[i + 1].address, address)))) {
+        if (!(count > 0 && hand_over(&items[i], &items[count - 1])) &&
+            !(i + 1 < all->count && hand_over(&items[i], &items[i + 1]))) {
             items[count++] = items[i];
         }
     }
@@ -213,8 +226,9 @@ static void drop_unnumbered(struct entries *all)
 static size_t join_addresses(struct entries *all)
 {
     struct entry *items = all->items;
+    qsort(items, all->count, sizeof *items, compare_by_address);
+    drop_unnumbered(all);
     const size_t count = all->count;
-    qsort(items, count, sizeof *items, compare_by_address);
     size_t different = 0;
     for (size_t i = 0; i < count; i++) {
         if (i > 0 && items[i].address.size > 0 &&
@@ -224,8 +238,7 @@ static size_t join_addresses(struct entries *all)
             different += items[i].address.size > 0;
         }
     }
-    drop_unnumbered(all);
-    qsort(items, all->count, sizeof *items, compare_by_rid);
+    qsort(items, count, sizeof *items, compare_by_rid);
     return different;
 }
 

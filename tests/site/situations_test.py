@@ -230,6 +230,33 @@ def reset_while_held(one: Gateway) -> None:
         gateway.has("file:a.exe", (1, "New", {BOB: "delivered"}))
 
 
+def reset_with_scanner_ahead(one: Gateway) -> None:
+    """The line was stored as of the earlier message. It is listed, and retention deletes all in one step."""
+    for lines in (at(0, *arrives(1, "Old", ANN)), at(10 * DAY + 2, scanned(1, "a.exe")), at(5, *leaves(1))):
+        one.feed(lines)
+    one.same("the rows", len(one.call("records.search", "mid:1")["records"]), 2)
+    one.feed(at(10 * DAY, *arrives(1, "New", BOB)) + at(10 * DAY + 5, *leaves(1)))
+    one.site.node.muster("retention", "set", "mail", "30", "--yes")
+    wait_for("both are deleted", lambda: not one.call("records.search", "mid:1").get("records"), 60)
+
+
+def reset_within_a_scanner_log(one: Gateway) -> None:
+    uses = (("old", 0), ("new", 10 * DAY))
+    mail = [line for name, start in uses for line in at(start, *arrives(1, name, ANN)) + at(start + 5, *leaves(1))]
+    scans = [line for name, start in uses for line in at(start + 2, scanned(1, f"{name}.exe"))]
+    for gateway, files in ((one, (mail, scans)), (Gateway(one.site, "scanned_first"), (scans, mail))):
+        for lines in files:
+            gateway.feed(lines)
+        for name, _ in uses:
+            gateway.has(f"file:{name}.exe", (1, name, {ANN: "delivered"}))
+
+
+def reset_after_the_last_release(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Offer", ANN), *held_as_spam(1)) + at(60, *released_by(1, 2, ANN)) +
+             at(10 * DAY, *leaves(1)))
+    one.has("mid:1 subject:Offer", (1, "Offer", {ANN: "split"}))
+
+
 def counted_as_listed(one: Gateway) -> None:
     """Parts that seem to be of two messages if only neighbours are compared."""
     head = arrives(1, "Order", ANN)
@@ -244,13 +271,13 @@ def counted_as_listed(one: Gateway) -> None:
 
 
 def spam_to_many_released_by_some(one: Gateway) -> None:
-    """Hours apart, and by recipients whom only the roster names."""
+    """Hours apart, in other letter case, and by recipients whom only the roster names."""
     people = [f"u{number}@corp.example" for number in range(300)]
     for name, releasers in (("few", people[250:0:-100]), ("most", people[80:])):
         files = [at(0, *arrives(1, "Offer", *people), *held_as_spam(1))]
         for copy, person in enumerate(releasers, 2):
             others = [line for step in range(20) for line in at(3600 * copy + 170 * step, connects(900 + step))]
-            files.append(others + at(3600 * (copy + 1), *released_by(1, copy, person)))
+            files.append(others + at(3600 * (copy + 1), *released_by(1, copy, person.upper())))
         for runs in ([sum(files, [])], [*files[:3], sum(files[3:], [])]):
             gateway = Gateway(one.site, f"{name}{len(runs)}")
             for lines in runs:
@@ -260,7 +287,7 @@ def spam_to_many_released_by_some(one: Gateway) -> None:
             told: collections.Counter[str] = collections.Counter()
             for end in original["results"]:
                 told[end["disposition"]] += len(end["recipients"]) + end.get("unlisted", 0)
-                gateway.same("who released it", {person in releasers for person in end["recipients"]},
+                gateway.same("who released it", {person.lower() in releasers for person in end["recipients"]},
                              {end["disposition"] == "split"})
             gateway.same("the results", told, {"split": len(releasers), "quarantined": 300 - len(releasers)})
 
@@ -883,7 +910,8 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel,
     result_of_another_recipient, rejected_recipient_counts_once, end_of_period, not_delivered, rewritten_campaign,
     campaign_before_the_period, reset_after_a_cut_message, reset_in_every_order, part_in_japanese,
-    known_from_sdr, counted_as_listed, spam_to_many_released_by_some)
+    known_from_sdr, reset_within_a_scanner_log, reset_after_the_last_release,
+    counted_as_listed, spam_to_many_released_by_some)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:
@@ -965,8 +993,9 @@ def main() -> None:
         site = Installation(world)
         for situation in SITUATIONS:
             situation(Gateway(site, situation.__name__))
-    with World("situations") as world:
-        reset_while_held(Gateway(Installation(world), "retained"))
+    for deleting in (reset_while_held, reset_with_scanner_ahead):
+        with World("situations") as world:
+            deleting(Gateway(Installation(world), deleting.__name__))
     if options.previous:
         with World("situations") as world:
             wrappers_and_tags_while_held(world, options.previous)

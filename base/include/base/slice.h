@@ -35,6 +35,7 @@ static inline bool slice_equal(struct slice left, struct slice right)
 }
 
 int slice_compare(struct slice left, struct slice right); /* As memcmp, the shorter first. */
+int slice_compare_caseless(struct slice left, struct slice right); /* Of ASCII letters. */
 bool slice_is_text(struct slice bytes); /* Well-formed UTF-8 (RFC 3629) without NUL. */
 
 /* Does a character begin at `at` that a terminal obeys and does not show: a control character (C0, DEL, C1), or
