@@ -632,8 +632,8 @@ static bool continues_list(const struct token_list *list, const struct token *ne
     const struct token *last = &list->items[list->count - 1];
     const bool is_excluded = last->excludes || (list->count > 1 && is_word(&last[-1], "not"));
     const char *key = guess_key(next->value, arena);
-    return next->key == NULL && !next->excludes && (last->key != NULL || !is_excluded) &&
-           strcmp(key, "subject") != 0 && strcmp(key, guess_key(last->value, arena)) == 0;
+    return next->key == NULL && !next->excludes && !is_excluded && strcmp(key, "subject") != 0 &&
+           strcmp(key, guess_key(last->value, arena)) == 0;
 }
 
 static struct status read_tokens(struct slice text, struct arena *arena, struct search_terms *terms,

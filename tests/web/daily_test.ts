@@ -167,6 +167,7 @@ test('since: and until: become the period, in days of the browser', () => {
 });
 
 test('a pasted list asks for any of its values', () => {
+  assert.equal(anyOfLines('to:a@x.test\nb@x.test\nsince:7d'), 'to:a@x.test or b@x.test since:7d');
   assert.equal(
     anyOfLines('a[.]example\r\n\n 192.0.2.7\nhttps://b.example/\n'),
     'a[.]example or 192.0.2.7 or https://b.example/',

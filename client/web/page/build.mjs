@@ -37,7 +37,7 @@ const assets = {
     legalComments: 'none',
     /* Frequent properties of our own components, which no browser or library reads. So <dialog> gets `onclose`. */
     mangleProps:
-      /^(on(Press|Value|Ok|Done|Close|Forget)|is(Used|Current|Done|Sure|Final|Unseen|Tagged|OnlyHeader)|hasWeb|readOn|showKeys|goBack|setChoices|unreadCount|maySend|patienceMs|areNone|askedAt|does|briefly|choices|chosen|choose|criteria|requestId|notFound|no(Quorum|Leader))$/,
+      /^(on(Press|Value|Ok|Done|Close|Forget)|is(Used|Current|Done|Sure|Final|Unseen|Tagged|OnlyHeader)|hasWeb|readOn|showKeys|goBack|setChoices|unreadCount|maySend|patienceMs|areNone|askedAt|does|briefly|choices|chosen|choose|danger|anchor|criteria|requestId|notFound|no(Quorum|Leader))$/,
     jsxFactory: 'h',
     jsxFragment: 'Fragment',
     inject: [join(here, 'src/show/jsx.ts')],

@@ -117,7 +117,7 @@ static const char *const understood[][2] = {
      "sender mia;sender a@x.test|recipient a@x.test|from a@x.test|file a.pdf;"},
     {"to:a@x.test\nb@x.test result:dropped",
      "recipient a@x.test|recipient b@x.test;disposition dropped;"},
-    {"-to:a@x.test\nb@x.test", "-recipient a@x.test|recipient b@x.test;"},
+    {"not file:a.pdf\nb.pdf", "-file a.pdf;file b.pdf;"},
     {"-a.pdf\nb.pdf", "-file a.pdf;file b.pdf;"},
     {"sender:ann\nto:bob", "sender ann;recipient bob;"},
     {"your new\ninvoice", "word your new\ninvoice;"},

@@ -106,14 +106,16 @@ export const criterion = (key: string, value: string) =>
 
 /* A field of one line would join the values of a list with blanks, which asks for all of them. */
 export function anyOfLines(text: string): string | undefined {
+  const [key = ''] = /^\w+:(?=\S+@\S+\s*\n[^\s:-][^\s:]*@)/.exec(text) ?? [];
   const lines = text
+    .slice(key.length)
     .split(/[\r\n]+/)
     .flatMap(line => line.trim().replace(/^(?!-|not |NOT )[^:：@<]+<(\S+@\S+)>$/, '$1') || []);
   const isValue = (line: string) => /^"[^"]+"$/.test(line) || !/\s|^-|^(or|not)$/i.test(line);
   const criteria = lines.filter(line => /^\S+[^\s:]$/.test(line) && hasKey(line.replace(/^-/, '')));
   const values = lines.filter(line => !criteria.includes(line));
   return values.length > 1 && values.every(line => isValue(line) && !hasKey(line))
-    ? [values.join(' or '), ...criteria].join(' ')
+    ? [key + values.join(' or '), ...criteria].join(' ')
     : undefined;
 }
 
