@@ -311,6 +311,19 @@ static void note_deliveries(struct slice kind, const struct rpc_top *top)
     }
 }
 
+static void note_period(const struct cli *cli, uint64_t from_ms)
+{
+    /* A search with only an end has no beginning, so a pipe is told too. */
+    const bool is_table = cli->terminal && !cli->csv;
+    if (!cli_has(cli, CLI_SINCE) && (is_table || cli_has(cli, CLI_UNTIL))) {
+        char time[OUTPUT_TEXT_SIZE];
+        (void)fflush(stdout);
+        (void)fprintf(is_table ? stdout : stderr,
+                      "This covers the 24 hours from %s. For more: --since\n",
+                      output_time(from_ms, time));
+    }
+}
+
 /* The first argument is the key, and the others are the search. */
 static int show_top(struct cli *cli, const char *direction, const struct column *columns,
                     size_t count)
@@ -342,15 +355,7 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
         point_to_newest(cli, query.direction.size > 0 ? "web" : "mail", query.from_ms,
                         query.until_ms);
     }
-    /* A search with only an end has no beginning, so a pipe is told too. */
-    const bool is_table = cli->terminal && !cli->csv;
-    if (!cli_has(cli, CLI_SINCE) && (is_table || cli_has(cli, CLI_UNTIL))) {
-        char time[OUTPUT_TEXT_SIZE];
-        (void)fflush(stdout);
-        (void)fprintf(is_table ? stdout : stderr,
-                      "This covers the 24 hours from %s. For more: --since\n",
-                      output_time(query.from_ms, time));
-    }
+    note_period(cli, query.from_ms);
     if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT && cli->terminal) {
         (void)printf("There may be more: --limit %d\n", RPC_TOP_MAX);
     }

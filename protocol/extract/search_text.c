@@ -625,15 +625,19 @@ static bool ends_with_operator(const struct token_list *list)
     return last != NULL && (is_word(last, "not") || is_word(last, "or"));
 }
 
-/* Whether a line end between the two is within a list, as in `from:$(cat addresses) since:7d`. */
-static bool continues_list(const struct token_list *list, const struct token *next,
-                           struct arena *arena)
+/* A line end between two values of one kind is a comma, as in `from:$(cat addresses) since:7d`. */
+static void continue_list(struct token_list *list, const struct token *next, struct arena *arena)
 {
-    const struct token *last = &list->items[list->count - 1];
+    if (list->count == 0 || next->key != NULL || next->excludes) {
+        return;
+    }
+    struct token *last = &list->items[list->count - 1];
     const bool is_excluded = last->excludes || (list->count > 1 && is_word(&last[-1], "not"));
     const char *key = guess_key(next->value, arena);
-    return next->key == NULL && !next->excludes && !is_excluded && strcmp(key, "subject") != 0 &&
-           strcmp(key, guess_key(last->value, arena)) == 0;
+    if (!is_excluded && strcmp(key, "subject") != 0 &&
+        strcmp(key, guess_key(last->value, arena)) == 0) {
+        last->has_comma = true;
+    }
 }
 
 static struct status read_tokens(struct slice text, struct arena *arena, struct search_terms *terms,
@@ -649,8 +653,8 @@ static struct status read_tokens(struct slice text, struct arena *arena, struct 
         const bool ends_line = next == reader.end || has_line_end(reader.at, next);
         token.is_listed = begins_line && ends_line && token.key == NULL && !token.excludes &&
                           !is_word(&token, "or") && !is_word(&token, "not");
-        if (begins_line && list->count > 0 && continues_list(list, &token, arena)) {
-            list->items[list->count - 1].has_comma = true;
+        if (begins_line) {
+            continue_list(list, &token, arena);
         }
         if (token.key != since_key && token.key != until_key) {
             add_token(list, token);
