@@ -15,9 +15,13 @@ from life_withheld import IMPORT
 SINGLE_RETRIES = 20  # The others are retried at once.
 
 
+def wait_sent(site: Site) -> None:
+    wait_for("nothing is pending", lambda: not site.cluster.call("export.status")["pending"], ignore=PASSING)
+
+
 def drain(site: Site) -> dict[str, int]:
     """Gives the start in ms, by external id, of the sightings that were sent since the transcript was last read."""
-    wait_for("nothing is pending", lambda: not site.cluster.call("export.status")["pending"], ignore=PASSING)
+    wait_sent(site)
     return {sighting["external_ids"][0]: parse_ms(sighting["observed_time"]["start_time"])
             for request in site.transcript.check(site.model.fed)
             if request.startswith(IMPORT) for sighting in json.loads(request.split(" ", 2)[2]).get("sightings", [])}
@@ -35,9 +39,14 @@ def begin_refusal(site: Site) -> None:
 
 
 def end_refusal(site: Site) -> set[str]:
-    prefix, sent = refused_prefix(site), drain(site)
+    """The leader may add a file's verdict to messages at any time, so only the cloud knows what it has refused."""
+    wait_sent(site)
+    held_before = set(site.cloud.external_ids())
     site.cloud.clear_faults()
-    refused = {one for one in sent if one.startswith(prefix)}
+    prefix, sent = refused_prefix(site), drain(site)
+    wait_sent(site)
+    accepted = set(site.cloud.external_ids()) - held_before
+    refused = {one for one in sent if one.startswith(prefix)} - accepted
     site.model.dead_letters_ms = {sent[one] for one in refused}
     return refused
 
