@@ -242,7 +242,8 @@ static bool is_of_another(const struct message *known, const struct mail_event *
 {
     const enum mail_event_kind kind = event->kind;
     /* A scanner logs no beginning and no end. The leader sees more, and merges what belongs together. */
-    if (event->by_scanner && known->last_ms + SCAN_PAUSE_MAX_MS < now_ms) {
+    if (event->by_scanner && !known->facts.has_other &&
+        known->last_ms + SCAN_PAUSE_MAX_MS < now_ms) {
         return true;
     }
     if (kind == MAIL_START && known->started_ms != 0) {
