@@ -159,41 +159,99 @@ static bool is_duplicate(const struct record_lookup *lookup, const struct messag
     return false;
 }
 
-/* A merged record borrows from its parts, but their batch may be freed before this one. */
-static struct status copy_merged(struct record_lookup *lookup, struct lookup_result *found)
+/* A batch in flight may be freed before this one. */
+static struct status copy_record(struct record_lookup *lookup, const struct message_record *record,
+                                 struct message_record *out)
 {
-    struct message_record *copy = new_record(lookup);
-    if (copy == NULL) {
-        return fail(STATUS_NO_MEMORY, "merge a message");
-    }
     size_t size = 0;
-    *copy = *found->merged;
-    found->merged = copy;
-    struct status status = codec_keep(&message_record_codec, copy, lookup->reader.arena, &size);
+    *out = *record;
+    const struct status status =
+        codec_keep(&message_record_codec, out, lookup->reader.arena, &size);
     lookup->reader.read_size += size;
     return status;
 }
 
-/* From the newest to the first that was looked up itself, for that one includes the older ones. */
-static struct status merge_unapplied(struct record_lookup *lookup, size_t index)
+/* A merged record borrows from its parts. */
+static struct status copy_merged(struct record_lookup *lookup, struct lookup_result *found)
 {
-    const struct message_record *record = &lookup->batch->records[index];
-    struct lookup_result *found = &lookup->batch->found[index];
-    const struct lookup_entry *entry = *bucket_of(lookup, record);
-    size_t left = revision_reader_is_spent(&lookup->reader) ? 0 : PARTS_MAX;
-    for (; entry != NULL && left > 0; entry = entry->older) {
-        if (!have_same_id(entry->record, record)) {
-            continue;
-        }
-        const struct message_record *before = found->merged;
-        struct status status =
-            merge_part(lookup, index, entry->merged != NULL ? entry->merged : entry->record);
-        if (failed(status)) {
-            return status;
-        }
-        left = entry->merged != NULL && found->merged != before ? 0 : left - 1;
+    const struct message_record *borrowing = found->merged;
+    struct message_record *copy = new_record(lookup);
+    if (copy == NULL) {
+        return fail(STATUS_NO_MEMORY, "merge a message");
     }
-    return found->merged != record ? copy_merged(lookup, found) : OK;
+    found->merged = copy;
+    return copy_record(lookup, borrowing, copy);
+}
+
+struct unapplied_part {
+    /* As it will be stored. */
+    const struct message_record *record;
+    /* How many of the list were submitted after it. */
+    size_t age;
+    /* It includes the older parts of its message. */
+    bool is_merged;
+};
+
+/* Of one serial and id, from the highest revision down. */
+struct unapplied_parts {
+    struct unapplied_part items[PARTS_MAX];
+    size_t count;
+    size_t next;
+    /* Older parts are included in one that was taken. */
+    size_t age_max;
+    bool any_taken;
+};
+
+static int compare_unapplied(const void *left, const void *right)
+{
+    const struct unapplied_part *l = left;
+    const struct unapplied_part *r = right;
+    if (l->record->revision != r->record->revision) {
+        return l->record->revision > r->record->revision ? -1 : 1;
+    }
+    return (l->age > r->age) - (l->age < r->age);
+}
+
+static void list_unapplied(const struct record_lookup *lookup, const struct message_record *record,
+                           struct unapplied_parts *out)
+{
+    const size_t count_max = revision_reader_is_spent(&lookup->reader) ? 0 : PARTS_MAX;
+    size_t count = 0;
+    for (const struct lookup_entry *entry = *bucket_of(lookup, record);
+         entry != NULL && count < count_max; entry = entry->older) {
+        if (have_same_id(entry->record, record)) {
+            const struct message_record *body =
+                entry->merged == NULL ? entry->record
+                                      : record_stored_body(entry->record, entry->merged);
+            out->items[count] =
+                (struct unapplied_part){body, count, body == entry->merged && !body->supplement};
+            count++;
+        }
+    }
+    qsort(out->items, count, sizeof *out->items, compare_unapplied);
+    out->count = count;
+    out->next = 0;
+    out->age_max = count;
+    out->any_taken = false;
+}
+
+/* Go on down to `revision`. */
+static struct status merge_unapplied(const struct record_lookup *lookup, size_t index,
+                                     struct unapplied_parts *parts, uint64_t revision)
+{
+    const struct lookup_result *found = &lookup->batch->found[index];
+    struct status status = OK;
+    while (!failed(status) && parts->next < parts->count &&
+           parts->items[parts->next].record->revision >= revision) {
+        const struct unapplied_part *part = &parts->items[parts->next++];
+        const struct message_record *before = found->merged;
+        status = part->age > parts->age_max ? OK : merge_part(lookup, index, part->record);
+        if (found->merged != before) {
+            parts->any_taken = true;
+            parts->age_max = part->is_merged ? part->age : parts->age_max;
+        }
+    }
+    return status;
 }
 
 /* ---- Stored parts ---- */
@@ -201,7 +259,8 @@ static struct status merge_unapplied(struct record_lookup *lookup, size_t index)
 /* A revision that was not late includes all parts that arrived before it, unless it is a
  * supplement. The walk skips those, so it usually reads one record. Even the highest revision can
  * have been stored as late: the higher one was in flight, and was then refused. */
-static struct status merge_stored(struct record_lookup *lookup, size_t index)
+static struct status merge_stored(struct record_lookup *lookup, size_t index,
+                                  struct unapplied_parts *unapplied)
 {
     const struct lookup_result *found = &lookup->batch->found[index];
     struct revision_walk walk;
@@ -212,8 +271,9 @@ static struct status merge_stored(struct record_lookup *lookup, size_t index)
     walk.query.fits = &stored_as_late;
     struct status status = revision_walk_next(&walk, &part);
     while (!failed(status)) {
+        status = merge_unapplied(lookup, index, unapplied, part.revision);
         const struct message_record *before = found->merged;
-        status = merge_part(lookup, index, &part);
+        status = failed(status) ? status : merge_part(lookup, index, &part);
         if (failed(status)) {
             return status;
         }
@@ -226,6 +286,20 @@ static struct status merge_stored(struct record_lookup *lookup, size_t index)
         status = revision_walk_next(&walk, &part);
     }
     return status.code == STATUS_NOT_FOUND ? OK : status;
+}
+
+/* Stored or not, they are met from the highest revision down, as is_of_message() needs them. */
+static struct status merge_parts(struct record_lookup *lookup, size_t index)
+{
+    struct unapplied_parts unapplied;
+    list_unapplied(lookup, &lookup->batch->records[index], &unapplied);
+    struct status status = merge_stored(lookup, index, &unapplied);
+    if (!failed(status)) {
+        status = merge_unapplied(lookup, index, &unapplied, 0);
+    }
+    return !failed(status) && unapplied.any_taken
+               ? copy_merged(lookup, &lookup->batch->found[index])
+               : status;
 }
 
 /* ---- Copies whose original no feed has in memory ---- */
@@ -288,11 +362,23 @@ static struct status find_original(struct record_lookup *lookup,
                                    uint64_t copy_mid, struct message_record *out)
 {
     const struct message_record named = {.serial = record->serial, .mid = mid};
+    struct unapplied_parts unapplied;
+    list_unapplied(lookup, &named, &unapplied);
     struct revision_walk walk;
     revision_walk_init(&walk, &lookup->reader, &named, PARTS_MAX);
     struct status status = revision_walk_next(&walk, out);
     while (!failed(status) && (is_related(out, copy_mid) || !may_precede(out, record))) {
         status = revision_walk_next(&walk, out);
+    }
+    if (failed(status) && status.code != STATUS_NOT_FOUND) {
+        return status;
+    }
+    for (size_t i = 0; i < unapplied.count; i++) {
+        const struct message_record *part = unapplied.items[i].record;
+        if ((failed(status) || part->revision > out->revision) && !is_related(part, copy_mid) &&
+            may_precede(part, record)) {
+            return copy_record(lookup, part, out);
+        }
     }
     return status;
 }
@@ -428,10 +514,7 @@ struct status record_lookup(struct record_lookup *lookup, size_t index)
         (struct lookup_result){.later_start_ms = UINT64_MAX,
                                .merged = record,
                                .is_duplicate = is_duplicate(lookup, record)};
-    struct status status = merge_unapplied(lookup, index);
-    if (!failed(status)) {
-        status = merge_stored(lookup, index);
-    }
+    struct status status = merge_parts(lookup, index);
     if (!failed(status)) {
         status = merge_relatives(lookup, index);
     }

@@ -25,6 +25,13 @@ struct lookup_result {
     bool is_in_other_year;
 };
 
+/* The body that a record is stored with: a late part and a supplement keep their own. */
+static inline const struct message_record *record_stored_body(const struct message_record *record,
+                                                              const struct message_record *merged)
+{
+    return merged->revision > record->revision || record->supplement ? record : merged;
+}
+
 /* The records of one command. */
 struct record_batch {
     const struct message_record *records;

@@ -110,7 +110,7 @@ static struct status make_put(const struct record_puts_options *options,
     if (out->id.data == NULL) {
         return fail(STATUS_NO_MEMORY, "take a record");
     }
-    const struct message_record *body = is_late || record->supplement ? record : merged;
+    const struct message_record *body = record_stored_body(record, merged);
     struct status status = write_body(options, *body);
     if (status.code == STATUS_INVALID && body != record) {
         /* Too large. Stored like a late part, it does not hide the others from the next look-up. */
