@@ -244,6 +244,13 @@ static bool add_replaced(struct buffer *content, uint64_t sequence)
     return buffer_append(content, &word, sizeof word);
 }
 
+static bool may_be_misfiled(const struct selection *selection, const struct record_row *row)
+{
+    const struct record_view view = {
+        .revision = row->revision, .observed_at_ms = row->observed_at_ms, .body = row->body};
+    return selection->may_be_misfiled != NULL && selection->may_be_misfiled(&view);
+}
+
 /* Add the successor to the summary if what it replaced cannot change any more. An unindexed record
  * may still be retried without leaving a trace. */
 static void examine_successor(struct pruning *pruning, struct txn *txn, uint64_t sequence,
@@ -253,6 +260,10 @@ static void examine_successor(struct pruning *pruning, struct txn *txn, uint64_t
     struct record_row replaced;
     if (!record_row_get(txn, sequence, &row)) {
         examine_gap(pruning, txn, sequence);
+        return;
+    }
+    if ((row.flags & RECORD_FLAG_MOVED) == 0 && may_be_misfiled(pruning->selection, &row)) {
+        (void)examine_id(pruning, txn, &row);
         return;
     }
     const uint64_t before = search_replaced(txn, sequence, &row, &replaced);

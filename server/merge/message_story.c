@@ -142,6 +142,20 @@ bool message_story_is_misfiled(const struct message_story *story,
     return revision->observed_at_ms + MISFILED_MIN_MS < story->whole.start_ms;
 }
 
+bool message_revision_may_be_misfiled(const struct record_view *revision)
+{
+    if (revision->observed_at_ms + MISFILED_MIN_MS >= revision->revision) {
+        return false;
+    }
+    struct arena arena = {0};
+    struct message_record record;
+    const bool may_be =
+        failed(codec_decode(&message_record_codec, CODEC_SHORT, revision->body, &arena, &record)) ||
+        record.supplement;
+    arena_release(&arena);
+    return may_be;
+}
+
 struct status message_stories(struct store *store, struct arena *arena,
                               const struct story_query *query, struct codec_list *out)
 {

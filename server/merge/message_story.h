@@ -39,4 +39,7 @@ MUST_USE struct status message_stories_group(const struct codec_list *revisions,
 bool message_story_is_misfiled(const struct message_story *story,
                                const struct record_view *revision);
 
+/* Whether it may turn out to be so once more of its MID is stored. */
+bool message_revision_may_be_misfiled(const struct record_view *revision);
+
 #endif

@@ -60,6 +60,7 @@ struct selection report_selection_begin(struct report *report, struct arena *are
                                   .since_ms = period.from_ms,
                                   .until_ms = period_last_ms(period),
                                   .find_beginnings = find_beginnings,
+                                  .may_be_misfiled = message_revision_may_be_misfiled,
                                   .has_time = has_time,
                                   .context = report,
                                   .status = report->status};

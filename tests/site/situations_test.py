@@ -241,14 +241,40 @@ def reset_with_scanner_ahead(one: Gateway) -> None:
 
 
 def reset_within_a_scanner_log(one: Gateway) -> None:
-    uses = (("old", 0), ("new", 10 * DAY))
-    mail = [line for name, start in uses for line in at(start, *arrives(1, name, ANN)) + at(start + 5, *leaves(1))]
-    scans = [line for name, start in uses for line in at(start + 2, scanned(1, f"{name}.exe"))]
-    for gateway, files in ((one, (mail, scans)), (Gateway(one.site, "scanned_first"), (scans, mail))):
+    """The first use of each even MID is held. There are more than a count examines one by one."""
+    uses = [(mid, name, start + 60 * mid, name == "old" and mid % 2 == 0)
+            for name, start in (("old", 0), ("new", 10 * DAY)) for mid in range(1, 101)]
+    mail = [line for mid, name, start, is_held in uses for line in
+            at(start, *arrives(mid, name, ANN)) + at(start + 5, *(held_as_spam if is_held else leaves)(mid))]
+    scans = [line for mid, name, start, _ in uses for line in at(start + 2, scanned(mid, f"{name}.exe"))]
+    halves = ([line for line in mail if line[:10] == day[:10]] for day in (mail[0], mail[-1]))
+    orders = {"after": (mail, scans), "before": (scans, mail), "between": (next(halves), scans, next(halves))}
+    for order, files in orders.items():
+        gateway = Gateway(one.site, f"scanned_{order}")
         for lines in files:
             gateway.feed(lines)
-        for name, _ in uses:
-            gateway.has(f"file:{name}.exe", (1, name, {ANN: "delivered"}))
+            gateway.rows("subject:old")
+        for wanted in ("old", "new"):
+            whole = [(mid, name, {ANN: "quarantined" if is_held else "delivered"})
+                     for mid, name, _, is_held in uses if name == wanted]
+            gateway.has(f"subject:{wanted}", *whole)
+            # Held mail that is stored behind a later scan of its MID has that file's keys too (docs/logs.md).
+            gateway.has(f"file:{wanted}.exe" + (f" subject:{wanted}" if order == "before" else ""), *whole)
+
+
+def scanned_again_days_later(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Order", ANN), 'MID 1 quarantined to "Policy" (content filter:Hold)', finishes(1)) +
+             at(5 * DAY, scanned(1, "a.exe"), 'MID 1 released from quarantine "Policy" (manual) t=1',
+                *rewritten(1, 2), *leaves(2)))
+    one.has("file:a.exe result:delivered", (2, "Order", {ANN: "delivered"}))
+
+
+def released_twice_by_one(one: Gateway) -> None:
+    """The feed has forgotten the original by the third release, and the leader has not stored it yet."""
+    others = [line for step in range(60) for line in at(100 + 170 * step, connects(900 + step))]
+    one.feed(at(0, *arrives(1, "Offer", ANN, BOB), *held_as_spam(1)) + at(60, *released_by(1, 2, ANN)) +
+             at(70, *released_by(1, 3, ANN)) + others + at(5 * DAY, *released_by(1, 4, BOB)))
+    one.finds("subject:Offer class:spam result:delivered", 2, 3, 4)
 
 
 def reset_after_the_last_release(one: Gateway) -> None:
@@ -911,7 +937,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     result_of_another_recipient, rejected_recipient_counts_once, end_of_period, not_delivered, rewritten_campaign,
     campaign_before_the_period, reset_after_a_cut_message, reset_in_every_order, part_in_japanese,
     known_from_sdr, reset_within_a_scanner_log, reset_after_the_last_release,
-    counted_as_listed, spam_to_many_released_by_some)
+    counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:

@@ -36,6 +36,9 @@ struct selection {
      * differ. NULL: they are always one message. */
     struct status (*find_beginnings)(const struct codec_list *revisions, struct arena *arena,
                                      bool *begins);
+    /* Whether a record may yet turn out to be of another message than the one whose time it has. What it
+     * replaces is then not cached. NULL: none may. */
+    bool (*may_be_misfiled)(const struct record_view *record);
     /* Asked between steps that read many records. NULL: there is no time limit. */
     bool (*has_time)(void *context);
     void *context;
