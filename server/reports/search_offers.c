@@ -211,12 +211,18 @@ static void try_person(struct offering *offering, size_t index, struct slice key
 
 static void try_browsing(struct offering *offering)
 {
-    const struct search_term *term = &offering->terms.items[0];
+    struct rpc_search_key words = {0};
     struct buffer text = {0};
-    const bool done =
-        buffer_print(&text, "%.*s class:" RECORD_DIRECTION_WEB, SLICE_ARG(term->typed));
-    try_offer(offering, "browsing", (struct rpc_search_key){.value = term->values[0].value},
-              with_text(offering, &text, done));
+    bool done = true;
+    for (size_t i = 0; i < offering->terms.count; i++) {
+        const struct search_term *term = &offering->terms.items[i];
+        done = done && buffer_print(&text, "%.*s ", SLICE_ARG(term->typed));
+        if (!term->excludes && words.value.size == 0) {
+            words.value = term->values[0].value;
+        }
+    }
+    done = done && buffer_print(&text, "class:" RECORD_DIRECTION_WEB);
+    try_offer(offering, "browsing", words, with_text(offering, &text, done));
 }
 
 /* Whether the search excludes an outcome, and no class says whether it means originals. */

@@ -143,18 +143,33 @@ struct search_plan search_plan_all(struct period period, const char *counted)
                                 .branch_count = 1};
 }
 
+/* Whether it asks for words, and at most excludes anything else. */
+static bool asks_only_for_words(const struct search_terms *terms)
+{
+    bool has_words = false;
+    for (const struct search_term *term = terms->items; term < terms->items + terms->count;
+         term++) {
+        for (size_t i = 0; !term->excludes && i < term->count; i++) {
+            if (term->choices[i].kind != RECORD_KEY_WORD) {
+                return false;
+            }
+            has_words = true;
+        }
+    }
+    return has_words;
+}
+
 /* A request has the words of its user's name, so a caller's name would show her browsing. */
 static struct status hide_requests(struct search_plan *plan, struct arena *arena)
 {
     struct search_terms *terms = &plan->terms;
-    if (terms->count != 1 || !terms->items[0].is_guess ||
-        terms->items[0].choices[0].kind != RECORD_KEY_WORD) {
+    if (terms->count == SEARCH_TERMS_MAX || !asks_only_for_words(terms)) {
         return OK;
     }
     const struct search_choice requests = {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)};
     const struct status status = search_terms_add(terms, requests, arena);
     if (!failed(status)) {
-        terms->items[1].excludes = true;
+        terms->items[terms->count - 1].excludes = true;
         plan->hides_requests = true;
     }
     return status;
@@ -176,7 +191,8 @@ struct status search_plan_of(const struct rpc_search *search, struct arena *aren
     struct status status = out->serial.data != NULL ? search_terms_of(search, arena, &out->terms)
                                                     : fail(STATUS_NO_MEMORY, "plan a search");
     out->period = period_both(out->period, search_terms_period(&out->terms, clock_now_ms()));
-    if (!failed(status) && search->hide_browsing) {
+    if (!failed(status) && search->hide_browsing &&
+        slice_equal(search->key, slice_of(SEARCH_KEY_QUERY))) {
         status = hide_requests(out, arena);
     }
     return failed(status) ? status : search_plan_branch(out, arena);
