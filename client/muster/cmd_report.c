@@ -355,6 +355,12 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
         point_to_newest(cli, query.direction.size > 0 ? "web" : "mail", query.from_ms,
                         query.until_ms);
     }
+    if (query.direction.size == 0 &&
+        key_row_find_ranked(query.kind) == key_row_get(RECORD_KEY_CATEGORY)) {
+        (void)fflush(stdout);
+        (void)fputs("note: this report covers mail. For web requests: muster report web category\n",
+                    stderr);
+    }
     note_period(cli, query.from_ms);
     if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT && cli->terminal) {
         (void)printf("There may be more: --limit %d\n", RPC_TOP_MAX);

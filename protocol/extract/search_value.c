@@ -190,6 +190,11 @@ static const char *keys_for(struct slice value)
     if (is_key_of(RECORD_KEY_MID, value)) {
         return "mid subject ";
     }
+    /* A DNS tool prints a domain with a dot at its end, but a sentence ends so too. */
+    if (ending_of(value).size == 0 && has(value, '.') &&
+        is_domain(slice_cut(value, value.size - 1))) {
+        return "subject domain ";
+    }
     return is_domain(value) ? "domain mailbox user file threat subject "
                             : "subject address user file threat verdict result policy filter "
                               "quarantine category ";

@@ -270,7 +270,7 @@ static struct status narrow_plan(struct search_plan *plan, struct period period,
                                  struct slice serial, struct slice direction)
 {
     if (period.from_ms >= period.until_ms) {
-        return fail(STATUS_INVALID, "`until` must be after `from`");
+        return fail(STATUS_INVALID, "the period must end after it begins");
     }
     if (serial.size > 0 && plan->serial.size > 0 && !slice_equal(serial, plan->serial)) {
         return fail(STATUS_INVALID, "the report and its search name different appliances");
@@ -365,6 +365,10 @@ static struct status plan_top(struct job *job)
     const struct rpc_top_query *asked = &job->asked.top;
     job->ranking = (struct report_ranking){.key = key_row_find_ranked(asked->kind),
                                            .limit = (size_t)asked->limit};
+    if (slice_equal(asked->kind, slice_of(SEARCH_KEY_ADDRESS))) {
+        return fail(STATUS_INVALID,
+                    "`address` stands for three keys: group by sender, header_from or to");
+    }
     if (job->ranking.key == NULL) {
         return key_row_find_in_text(asked->kind) != NULL
                    ? fail(STATUS_INVALID,

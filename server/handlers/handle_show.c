@@ -218,7 +218,8 @@ void handle_records_show(struct call *call)
     show->asked = asked;
     show->asked.serial = arena_copy(&show->page.arena, asked.serial);
     if (asked.mid == 0 && (asked.icid == 0 || asked.serial.size == 0)) {
-        status = fail(STATUS_INVALID, "specify a MID, or an ICID and the appliance's serial");
+        status = fail(STATUS_INVALID, "specify a MID; a connection or a web request also needs the "
+                                      "appliance's serial (--serial)");
     } else if (show->asked.serial.data == NULL) {
         status = fail(STATUS_NO_MEMORY, "show a message");
     }
