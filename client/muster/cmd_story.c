@@ -70,6 +70,24 @@ static struct slice reason_of(struct cli *cli, const struct message_outcome *out
                : record_text(cli, "%.*s: %.*s", SLICE_ARG(host), SLICE_ARG(response));
 }
 
+/* The protocols are stored for the message, not for each recipient. */
+static struct slice with_tls(struct cli *cli, const struct message_record *record,
+                             struct slice reason)
+{
+    const struct slice *protocols = record->tls_out.items;
+    const size_t count = record->tls_out.count;
+    if (count == 0 || !cli->terminal || cli->csv) {
+        return reason;
+    }
+    for (size_t i = 0; i < count; i++) {
+        const bool is_plain = slice_equal(protocols[i], slice_of(MESSAGE_WITHOUT_TLS));
+        const struct slice name = is_plain ? slice_of("no TLS") : protocols[i];
+        reason = record_text(cli, "%.*s%s%.*s", SLICE_ARG(reason), i == 0 ? " (" : " or ",
+                             SLICE_ARG(name));
+    }
+    return record_text(cli, "%.*s)", SLICE_ARG(reason));
+}
+
 /* "split_into" 4712 as "split into 4712". */
 static struct slice relation_of(struct cli *cli, const struct message_relation *relation)
 {
@@ -110,6 +128,11 @@ static void add_outcomes(struct steps *steps, const struct message_record *recor
         struct step step = {.who = outcomes[i].recipient,
                             .what = terms_outcome(steps->cli, record, outcomes[i].disposition),
                             .why = reason_of(steps->cli, &outcomes[i])};
+        /* The host is known, like the protocol, if the connection was seen to begin. */
+        if (outcomes[i].host.size > 0 &&
+            message_disposition_is(outcomes[i].disposition, MESSAGE_DELIVERED)) {
+            step.why = with_tls(steps->cli, record, step.why);
+        }
         if (!is_delay(steps->cli, &outcomes[i])) {
             add_step(steps, record, at_ms, step);
             continue;

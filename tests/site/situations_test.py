@@ -748,6 +748,17 @@ def the_way_of_mail(one: Gateway) -> None:
     one.finds("reply_to:free.test", 2)
     one.finds("recipient_domain:plain.test -reason:full", 2)
     one.finds("kim@safe.test, max@plain.test", 1, 3)
+    one.same("a final dot", "domain:safe.test." in one.on_terminal("records", "search", "safe.test."), True)
+    deliveries = [line for rid in (0, 1) for line in (
+        f"New SMTP DCID 4{rid} interface 192.0.2.11 address 198.51.100.{rid + 1} port 25",
+        *["DCID 41 TLS success protocol TLSv1.2 cipher AES128-SHA"] * rid,
+        f"Delivery start DCID 4{rid} MID 4 to RID [{rid}]", f"Message done DCID 4{rid} MID 4 to RID [{rid}]")]
+    one.feed(at(60, *arrives(4, "Offer", "lee@plain.test", "kim@safe.test"), *deliveries, finishes(4)))
+    for mid, told in (("1", "(TLSv1.2)"), ("2", "(no TLS)"), ("4", "(no TLS or TLSv1.2)")):
+        story = one.on_terminal("records", "show", mid)
+        one.same(story, told in story, True)
+    sure = "tls_out:none not tls_out:1.3, 1.2, 1.1, 1.0, ssl, other"
+    one.same("surely without TLS", one.top("recipient_domain", sure), {"plain.test": 1})
 
 
 def at_a_domain(one: Gateway) -> None:
@@ -807,6 +818,10 @@ def a_name(one: Gateway) -> None:
     one.same("with a key", one.offers('to:"Lena Fischer"', "person"), one.offers("Lena Fischer", "person"))
     one.same("the browsing", one.offers("Lena Fischer", "browsing"), {"Lena Fischer": 1})
     one.finds("user:lena.fischer", 0)
+    for text in ("Lena Fischer not result:dropped", "-result:dropped Lena Fischer", 'subject:"Lena Fischer"'):
+        one.finds(text)
+        one.same(f"the browsing for {text}", one.offers(text, "browsing"), {"Lena Fischer": 1})
+    one.finds("Lena Fischer class:web", 0)
 
 
 def no_dead_end(one: Gateway) -> None:
