@@ -134,8 +134,9 @@ static struct status read_message(struct store *store, struct arena *arena,
 }
 
 struct message_facts {
-    /* The record that was stored first. */
+    /* The record with the lowest sequence. A retried dead letter has a new one, and may be older. */
     const struct record_view *first;
+    uint64_t stored_at_ms;
     uint64_t last_sequence;
     uint64_t pending_count;
     bool has_dead_letter;
@@ -144,10 +145,13 @@ struct message_facts {
 static struct message_facts facts_of(const struct codec_list *revisions, uint64_t export_mark)
 {
     const struct record_view *views = revisions->items;
-    struct message_facts facts = {.first = views};
+    struct message_facts facts = {.first = views, .stored_at_ms = UINT64_MAX};
     for (size_t i = 0; i < revisions->count; i++) {
         if (views[i].sequence < facts.first->sequence) {
             facts.first = &views[i];
+        }
+        if (views[i].stored_at_ms < facts.stored_at_ms) {
+            facts.stored_at_ms = views[i].stored_at_ms;
         }
         if (views[i].sequence > facts.last_sequence) {
             facts.last_sequence = views[i].sequence;
@@ -227,8 +231,7 @@ static struct status consider(struct choice *choice, struct arena *arena, struct
         return OK;
     }
     if (facts.last_sequence > released->sequence_max || facts.has_dead_letter ||
-        facts.pending_count > released->pending_max ||
-        is_in_grace(choice, facts.first->stored_at_ms)) {
+        facts.pending_count > released->pending_max || is_in_grace(choice, facts.stored_at_ms)) {
         return OK;
     }
     return take_message(choice, &revisions, &facts, due->time_ms);

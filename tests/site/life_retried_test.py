@@ -1,14 +1,15 @@
-"""A watched wave whose records become dead letters: their retries neither add to its alert nor raise another.
+"""What a retry of dead letters must not change: alerts, and the day on which a message is deleted.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import random
 
-from installation import World, check
+from fates import DAY
+from installation import World, check, wait_for
 from life_alerts import listed_alerts, wait_alerter
 from life_dead_letters import drain
 from life_site import Site
-from life_traffic import message_of
+from life_traffic import GATEWAYS, message_of
 from life_triage import make_wave
 from muster_wait import check_equal
 from registration_site import Equipment
@@ -25,7 +26,30 @@ def retry_all(site: Site) -> None:
     site.muster("export", "dead-letters", "retry", "all")
 
 
-def main() -> None:
+def deleted_in_time() -> None:
+    """The retry puts old records behind the scans that came a week later. Their grace does not begin anew."""
+    with World("retried") as world:
+        site = Site(world, 1, 1024, Equipment.NONE)
+        site.form(1)
+        site.cloud.fault(family="private-intel", action="entity_error", external_id_prefix="muster-", count=0)
+        site.muster("export", "enable", "--yes")
+        site.muster("retention", "set", "mail", "10", "--yes")
+        numbers, now = site.appliances.old_numbers, site.model.now
+        site.appliances.has_amp_log = True
+        while len(site.appliances.unscanned) < 3:  # A large bundle that is refused as a whole counts as an outage.
+            site.feed_new([site.appliances.mail_log(GATEWAYS[0], now - DAY, now, numbers, 3)])
+            drain(site)
+        site.cloud.clear_faults()
+        site.pass_hours(8 * 24)
+        site.feed_new(site.appliances.amp_logs(site.model.now))
+        retry_all(site)
+        drain(site)
+        site.pass_hours(3 * 24)
+        search = {"key": "query", "value": "class:mail not class:refused"}
+        wait_for("the mail is deleted", lambda: not site.cluster.call("records.search", search).get("records"), 60)
+
+
+def watched_wave() -> None:
     with World("retried") as world:
         site = Site(world, 1, 1024, Equipment.NONE)
         site.form(1)
@@ -44,4 +68,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    watched_wave()
+    deleted_in_time()
