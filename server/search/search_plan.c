@@ -146,17 +146,16 @@ struct search_plan search_plan_all(struct period period, const char *counted)
 /* Whether it asks for words, and at most excludes anything else. */
 static bool asks_only_for_words(const struct search_terms *terms)
 {
-    bool has_words = false;
-    for (const struct search_term *term = terms->items; term < terms->items + terms->count;
-         term++) {
-        for (size_t i = 0; !term->excludes && i < term->count; i++) {
-            if (term->choices[i].kind != RECORD_KEY_WORD) {
-                return false;
-            }
-            has_words = true;
+    size_t wanted = 0;
+    size_t words = 0;
+    for (size_t i = 0; i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        for (size_t choice = 0; !term->excludes && choice < term->count; choice++) {
+            wanted++;
+            words += term->choices[choice].kind == RECORD_KEY_WORD;
         }
     }
-    return has_words;
+    return words > 0 && words == wanted;
 }
 
 /* A request has the words of its user's name, so a caller's name would show her browsing. */
