@@ -268,10 +268,7 @@ static struct status check_copy(struct file_sweep *sweep, struct file_step *step
     struct status status = read_stories(step, &query, &list);
     const struct message_story *stories = list.items;
     for (size_t i = 0; !failed(status) && i < list.count; i++) {
-        const struct message_record *copy = &stories[i].whole;
-        /* After a reset of the appliance, both MIDs can occur again. */
-        if (message_original(copy) == original->mid && copy->last_ms >= original->start_ms &&
-            copy->start_ms <= original->last_ms) {
+        if (message_is_copy_of(&stories[i].whole, original)) {
             return check_message(sweep, step, &stories[i]);
         }
     }

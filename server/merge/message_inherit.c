@@ -48,6 +48,12 @@ uint64_t message_original(const struct message_record *record)
     return find_related(record, is_to_original);
 }
 
+bool message_is_copy_of(const struct message_record *copy, const struct message_record *original)
+{
+    return message_original(copy) == original->mid && copy->last_ms >= original->start_ms &&
+           copy->start_ms <= original->last_ms;
+}
+
 uint64_t message_first_copy(const struct message_record *record)
 {
     return find_related(record, message_relation_is_to_copy);

@@ -8,8 +8,14 @@
 
 #include "protocol/record.h"
 
+/* Of copies of copies. */
+#define MESSAGE_GENERATIONS_MAX 4U
+
 /* The MID that a message was split or rewritten from, or 0. */
 uint64_t message_original(const struct message_record *record);
+
+/* After a reset of the appliance both MIDs can occur again, so the times must fit too. */
+bool message_is_copy_of(const struct message_record *copy, const struct message_record *original);
 
 /* The first MID that a message was split or rewritten into, or 0. */
 uint64_t message_first_copy(const struct message_record *record);

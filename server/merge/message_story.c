@@ -8,9 +8,6 @@
 #include "message_merge.h"
 #include "protocol/roster.h"
 
-/* Uses of a MID that are closer are not told apart in a scanner's log. */
-#define MISFILED_MIN_MS UINT64_C(86400000)
-
 static bool still_holds(const struct message_record *record, const struct message_outcome *outcome)
 {
     const struct message_outcome *outcomes = record->outcomes.items;
@@ -139,12 +136,12 @@ struct status message_stories_group(const struct codec_list *revisions, struct a
 bool message_story_is_misfiled(const struct message_story *story,
                                const struct record_view *revision)
 {
-    return revision->observed_at_ms + MISFILED_MIN_MS < story->whole.start_ms;
+    return revision->observed_at_ms + MESSAGE_MISFILED_MIN_MS < story->whole.start_ms;
 }
 
 bool message_revision_may_be_misfiled(const struct record_view *revision)
 {
-    if (revision->observed_at_ms + MISFILED_MIN_MS >= revision->revision) {
+    if (revision->observed_at_ms + MESSAGE_MISFILED_MIN_MS >= revision->revision) {
         return false;
     }
     struct arena arena = {0};

@@ -9,6 +9,9 @@
 #include "protocol/record.h"
 #include "store/store.h"
 
+/* Uses of a MID that are closer are not told apart in a scanner's log. */
+#define MESSAGE_MISFILED_MIN_MS UINT64_C(86400000)
+
 /* Of a message that has more, the newest are read: each tells most of what was before. */
 #define STORY_REVISIONS_MAX 100
 

@@ -9,17 +9,12 @@
 
 #include "message_inherit.h"
 #include "message_merge.h"
+#include "message_story.h"
 #include "protocol/record_outcome.h"
 #include "zone_shift.h"
 
-/* Parts that one record is merged with: a supplement for each file, and as many again. */
-#define PARTS_MAX ((size_t)2 * MESSAGE_ATTACHMENTS_MAX)
-
 /* Bytes that one batch reads from the store or copies; it runs on the loop. */
 #define READ_SIZE_MAX ((size_t)4 << 20U)
-
-/* Of copies of copies. */
-#define GENERATIONS_MAX 4U
 
 /* A record that is not applied yet. */
 struct lookup_entry {
@@ -43,6 +38,11 @@ bool record_needs_lookup(const struct message_record *record)
 {
     return record_form_of(record)->kind == RECORD_MESSAGE &&
            (record->mid != 0 || message_may_change(record));
+}
+
+bool record_lookup_is_spent(const struct record_lookup *lookup)
+{
+    return lookup->reader.read_size + lookup->roster_size >= READ_SIZE_MAX;
 }
 
 static struct message_record *new_record(const struct record_lookup *lookup)
@@ -83,7 +83,7 @@ static bool is_of_message(const struct message_record *part, struct lookup_resul
 }
 
 /* Merge `part` into what was found for a record, unless it is of another message with the MID. */
-static struct status merge_part(const struct record_lookup *lookup, size_t index,
+static struct status merge_part(struct record_lookup *lookup, size_t index,
                                 const struct message_record *part)
 {
     struct lookup_result *found = &lookup->batch->found[index];
@@ -97,6 +97,7 @@ static struct status merge_part(const struct record_lookup *lookup, size_t index
         return fail(STATUS_NO_MEMORY, "merge a message");
     }
     found->merged = both;
+    lookup->roster_size += known->roster.size;
     return message_merge(part, known, lookup->reader.arena, both);
 }
 
@@ -151,7 +152,7 @@ static bool enter_earlier(struct record_lookup *lookup, size_t index)
 static bool is_duplicate(const struct record_lookup *lookup, const struct message_record *record)
 {
     const struct lookup_entry *entry = *bucket_of(lookup, record);
-    for (size_t i = 0; entry != NULL && i < PARTS_MAX; i++, entry = entry->older) {
+    for (size_t i = 0; entry != NULL && i < MESSAGE_PARTS_MAX; i++, entry = entry->older) {
         if (entry->record->revision == record->revision && have_same_id(entry->record, record)) {
             return true;
         }
@@ -184,7 +185,6 @@ static struct status copy_merged(struct record_lookup *lookup, struct lookup_res
 }
 
 struct unapplied_part {
-    /* As it will be stored. */
     const struct message_record *record;
     /* How many of the list were submitted after it. */
     size_t age;
@@ -194,7 +194,7 @@ struct unapplied_part {
 
 /* Of one serial and id, from the highest revision down. */
 struct unapplied_parts {
-    struct unapplied_part items[PARTS_MAX];
+    struct unapplied_part items[MESSAGE_PARTS_MAX];
     size_t count;
     size_t next;
     /* Older parts are included in one that was taken. */
@@ -212,19 +212,26 @@ static int compare_unapplied(const void *left, const void *right)
     return (l->age > r->age) - (l->age < r->age);
 }
 
+/* A merged record saves merging its parts again. Over days it may have a misfiled scan, and would tie two messages
+ * together; then the part counts as it will be stored. */
+static struct unapplied_part unapplied_part_of(const struct lookup_entry *entry, size_t age)
+{
+    const struct message_record *merged = entry->merged;
+    const bool is_merged =
+        merged != NULL && (merged->last_ms <= merged->start_ms + MESSAGE_MISFILED_MIN_MS ||
+                           record_stored_body(entry->record, merged) == merged);
+    return (struct unapplied_part){is_merged ? merged : entry->record, age, is_merged};
+}
+
 static void list_unapplied(const struct record_lookup *lookup, const struct message_record *record,
                            struct unapplied_parts *out)
 {
-    const size_t count_max = revision_reader_is_spent(&lookup->reader) ? 0 : PARTS_MAX;
+    const size_t count_max = revision_reader_is_spent(&lookup->reader) ? 0 : MESSAGE_PARTS_MAX;
     size_t count = 0;
     for (const struct lookup_entry *entry = *bucket_of(lookup, record);
          entry != NULL && count < count_max; entry = entry->older) {
         if (have_same_id(entry->record, record)) {
-            const struct message_record *body =
-                entry->merged == NULL ? entry->record
-                                      : record_stored_body(entry->record, entry->merged);
-            out->items[count] =
-                (struct unapplied_part){body, count, body == entry->merged && !body->supplement};
+            out->items[count] = unapplied_part_of(entry, count);
             count++;
         }
     }
@@ -236,7 +243,7 @@ static void list_unapplied(const struct record_lookup *lookup, const struct mess
 }
 
 /* Go on down to `revision`. */
-static struct status merge_unapplied(const struct record_lookup *lookup, size_t index,
+static struct status merge_unapplied(struct record_lookup *lookup, size_t index,
                                      struct unapplied_parts *parts, uint64_t revision)
 {
     const struct lookup_result *found = &lookup->batch->found[index];
@@ -267,7 +274,7 @@ static struct status merge_stored(struct record_lookup *lookup, size_t index,
     struct message_record part;
     const struct record_query stored_as_late = {.keys = {STORE_KEY_LATE}, .key_count = 1};
     uint64_t lowest_sequence = UINT64_MAX;
-    revision_walk_init(&walk, &lookup->reader, &lookup->batch->records[index], PARTS_MAX);
+    revision_walk_init(&walk, &lookup->reader, &lookup->batch->records[index], MESSAGE_PARTS_MAX);
     walk.query.fits = &stored_as_late;
     struct status status = revision_walk_next(&walk, &part);
     while (!failed(status)) {
@@ -365,7 +372,7 @@ static struct status find_original(struct record_lookup *lookup,
     struct unapplied_parts unapplied;
     list_unapplied(lookup, &named, &unapplied);
     struct revision_walk walk;
-    revision_walk_init(&walk, &lookup->reader, &named, PARTS_MAX);
+    revision_walk_init(&walk, &lookup->reader, &named, MESSAGE_PARTS_MAX);
     struct status status = revision_walk_next(&walk, out);
     while (!failed(status) && (is_related(out, copy_mid) || !may_precede(out, record))) {
         status = revision_walk_next(&walk, out);
@@ -415,7 +422,7 @@ static struct status merge_relatives(struct record_lookup *lookup, size_t index)
     }
     uint64_t copy_mid = record->mid;
     uint64_t mid = message_original(record);
-    for (size_t i = 0; i < GENERATIONS_MAX && mid != 0 && mid != record->mid; i++) {
+    for (size_t i = 0; i < MESSAGE_GENERATIONS_MAX && mid != 0 && mid != record->mid; i++) {
         struct status status = merge_original(lookup, index, mid, copy_mid);
         if (status.code != STATUS_NOT_FOUND) {
             return status;
@@ -474,7 +481,7 @@ static struct status merge_rejections(struct record_lookup *lookup, struct looku
     struct message_record merged = *found->merged;
     struct message_record original = merged;
     bool was_split = false;
-    for (size_t i = 0; i < GENERATIONS_MAX; i++) {
+    for (size_t i = 0; i < MESSAGE_GENERATIONS_MAX; i++) {
         const struct message_record copy = original;
         const uint64_t mid = message_original(&copy);
         if (mid == 0 || !find_newest(lookup, merged.serial, mid, &original)) {

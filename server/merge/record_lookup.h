@@ -53,6 +53,8 @@ struct record_lookup {
     struct lookup_entry **buckets;
     /* How many records of `batch` are in the table. */
     size_t entered_count;
+    /* Bytes of rosters that were merged; each part of a large mailing costs its whole roster. */
+    size_t roster_size;
 };
 
 /* `in_flight` is the oldest batch in flight, or NULL. Results are allocated from `arena`, and
@@ -62,6 +64,9 @@ void record_lookup_init(struct record_lookup *lookup, struct store *store, struc
 
 /* False for a web request, and for a complete record without a MID. */
 bool record_needs_lookup(const struct message_record *record);
+
+/* Whether further records should wait for another command. */
+bool record_lookup_is_spent(const struct record_lookup *lookup);
 
 /* Set `found[index]` of the batch; `index` never falls. Once the reader is spent, the
  * result may lack parts. On the thread that applies. */

@@ -206,7 +206,7 @@ static struct status make_puts(const struct record_puts_options *options,
         if (failed(status)) {
             return wrap(status, "record %zu of %zu", i + 1, batch->count);
         }
-        bool is_full = size > options->size_max || revision_reader_is_spent(&lookup.reader);
+        bool is_full = size > options->size_max || record_lookup_is_spent(&lookup);
         if (is_full && i > 0 && i < *count) {
             *count = i;
         }

@@ -10,6 +10,9 @@
 #include "protocol/record.h"
 #include "store/store.h"
 
+/* Parts that one record is merged with: a supplement for each file, and as many again. */
+#define MESSAGE_PARTS_MAX ((size_t)2 * MESSAGE_ATTACHMENTS_MAX)
+
 /* What several walks share. */
 struct revision_reader {
     struct store *store;
