@@ -128,6 +128,7 @@ add_room(server
         repair/snapshot_verify.c
         repair/snapshotter.c
         repair/succession.c
+        merge/copy_scans.c
         merge/file_sweep.c
         merge/file_verdicts.c
         merge/ingest.c

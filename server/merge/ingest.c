@@ -12,6 +12,7 @@
  *                │         │ └──────────┘ │
  *                └───────► DONE ◄─────────┘     DONE: all is compared, or something failed
  *
+ * When all is compared, rounds of PASSING may follow, with the same moves as RAISING: see copy_scans.h.
  * Most submissions are one command: IDLE, STORING, DONE.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -35,12 +36,12 @@
 /* Bytes of a command that its records may take; the rest is for the feed's name and the stamp. */
 #define PUTS_SIZE_MAX (CONSENSUS_COMMAND_SIZE_MAX - ((size_t)16 << 10U))
 
-#define AFTER_COMPARING (TO(INGEST_RAISING) | TO(INGEST_YIELDING) | TO(INGEST_DONE))
+#define AFTER_COMPARING                                                                            \
+    (TO(INGEST_RAISING) | TO(INGEST_PASSING) | TO(INGEST_YIELDING) | TO(INGEST_DONE))
 
 static const unsigned moves[INGEST_STATE_COUNT] = {
-    [INGEST_IDLE] = TO(INGEST_STORING),
-    [INGEST_STORING] = TO(INGEST_STORING) | AFTER_COMPARING,
-    [INGEST_RAISING] = AFTER_COMPARING,
+    [INGEST_IDLE] = TO(INGEST_STORING),  [INGEST_STORING] = TO(INGEST_STORING) | AFTER_COMPARING,
+    [INGEST_RAISING] = AFTER_COMPARING,  [INGEST_PASSING] = AFTER_COMPARING,
     [INGEST_YIELDING] = AFTER_COMPARING,
 };
 
@@ -56,6 +57,7 @@ static void release(struct ingest *ingest)
     arena_release(&ingest->arena);
     buffer_release(&ingest->raised);
     buffer_release(&ingest->raised_from);
+    copy_scans_release(&ingest->scans);
 }
 
 static void finish(struct ingest *ingest, struct status status)
@@ -80,7 +82,8 @@ static struct record_batch **link_to(struct ingest_list *list, const struct reco
 
 static void unlink_batch(struct ingest *ingest)
 {
-    assert(ingest->state == INGEST_STORING || ingest->state == INGEST_RAISING);
+    assert(ingest->state == INGEST_STORING || ingest->state == INGEST_RAISING ||
+           ingest->state == INGEST_PASSING);
     struct ingest_list *list = ingest->request.list;
     *link_to(list, &ingest->batch) = ingest->batch.newer;
     if (list->on_batch_ended != NULL) {
@@ -92,9 +95,10 @@ static void unlink_batch(struct ingest *ingest)
 static struct status propose(struct ingest *ingest, enum ingest_state state)
 {
     const struct ingest_request *request = &ingest->request;
+    const size_t left = ingest->round.count - ingest->round_applied;
     const struct codec_list rest = {
         .items = (struct message_record *)ingest->round.items + ingest->round_applied,
-        .count = ingest->round.count - ingest->round_applied,
+        .count = left < STORE_RECORDS_MAX ? left : STORE_RECORDS_MAX,
     };
     struct buffer bodies = {0};
     struct command command = {.type = COMMAND_RECORDS_PUT, .body.records_put.feed = request->feed};
@@ -116,6 +120,9 @@ static struct status propose(struct ingest *ingest, enum ingest_state state)
     if (!failed(status) && state == INGEST_STORING) {
         status = store_count_expired(request->store, &command.body.records_put, clock_now_ms(),
                                      &ingest->expired);
+    }
+    if (!failed(status) && state == INGEST_STORING) {
+        status = copy_scans_note(&ingest->scans, &ingest->batch);
     }
     if (!failed(status)) {
         status = request->ops->propose(request->context, &command);
@@ -165,9 +172,14 @@ static struct status collect_raised(struct ingest *ingest)
 static void start_next_round(struct ingest *ingest)
 {
     struct status status = collect_raised(ingest);
+    const bool is_compared =
+        ingest->round.count == 0 && ingest->next == ingest->request.records.count;
+    if (!failed(status) && is_compared) {
+        status = copy_scans_step(&ingest->scans, ingest->request.store, &ingest->round);
+    }
     if (!failed(status) && ingest->round.count > 0) {
-        status = propose(ingest, INGEST_RAISING);
-    } else if (!failed(status) && ingest->next < ingest->request.records.count) {
+        status = propose(ingest, is_compared ? INGEST_PASSING : INGEST_RAISING);
+    } else if (!failed(status) && !(is_compared && copy_scans_is_done(&ingest->scans))) {
         become(ingest, INGEST_YIELDING);
         status = ingest->request.ops->yield(ingest->request.context);
     } else {
@@ -213,7 +225,7 @@ void ingest_on_applied(struct ingest *ingest, size_t new_count)
         for (size_t i = 0; i < ingest->batch.count; i++) {
             ingest->other_year_count += ingest->batch.found[i].is_in_other_year;
         }
-    } else {
+    } else if (ingest->state == INGEST_RAISING) {
         count_raised(ingest);
     }
     ingest->needs_comparing =
@@ -226,8 +238,8 @@ void ingest_on_applied(struct ingest *ingest, size_t new_count)
         }
         return;
     }
-    if (ingest->needs_comparing && ingest->level >= MESSAGE_RECORD_LEVEL &&
-        ingest->repeat_count < REPEATS_MAX) {
+    if (ingest->needs_comparing && ingest->state != INGEST_PASSING &&
+        ingest->level >= MESSAGE_RECORD_LEVEL && ingest->repeat_count < REPEATS_MAX) {
         ingest->repeat_count++;
         ingest->next = ingest->first;
     }

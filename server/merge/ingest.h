@@ -43,6 +43,7 @@
  *
  * What else adds parts?
  *   A verdict on a file that comes after delivery: see file_verdicts.h.
+ *   A supplement of a message that has copies: see copy_scans.h.
  *
  * Which record is current?
  *   Counts see one record of each message: the highest revision, unless lower ones with
@@ -88,6 +89,7 @@
 #ifndef SERVER_INGEST_H
 #define SERVER_INGEST_H
 
+#include "copy_scans.h"
 #include "record_lookup.h"
 #include "store/retention_view.h"
 
@@ -131,6 +133,7 @@ enum ingest_state {
     INGEST_IDLE,
     INGEST_STORING,
     INGEST_RAISING,
+    INGEST_PASSING,
     INGEST_YIELDING,
     INGEST_DONE,
     INGEST_STATE_COUNT,
@@ -149,12 +152,13 @@ struct ingest {
     size_t first;
     size_t next;
     bool needs_comparing;
-    /* What the round proposes: the request's records, or copies of some with raised revisions. */
+    /* What the round proposes: the request's records, copies of some with raised revisions, or scans. */
     struct codec_list round;
     size_t round_applied;
     /* The raised copies, and as size_t the index in the request of each. */
     struct buffer raised;
     struct buffer raised_from;
+    struct copy_scans scans;
 
     /* The part of the round that is in flight, and its memory. */
     struct record_batch batch;

@@ -269,6 +269,47 @@ def scanned_again_days_later(one: Gateway) -> None:
     one.has("file:a.exe result:delivered", (2, "Order", {ANN: "delivered"}))
 
 
+def scanned_before_it_was_copied(one: Gateway) -> None:
+    """The answers are those of one log with all lines, whenever the scanner's own log is read, and how often."""
+    head = at(0, *arrives(1, "Order", ANN, BOB))
+    scan = at(1, scanned(1, "a.exe"))
+    ends = {"rewritten": (at(3, *rewritten(1, 2), *rewritten(2, 3), *leaves(3, 2)), [3]),
+            "split": (at(3, *split_off(1, 2, ANN), *split_off(1, 3, BOB), finishes(1), *leaves(2), *leaves(3)), [2, 3]),
+            "released": (at(3, *held_as_spam(1)) + at(5 * DAY, *released_by(1, 2, ANN), *released_by(1, 3, BOB)),
+                         [2, 3])}
+    for name, (end, copies) in ends.items():
+        orders = ([head + scan + end], [scan, head + end], [head + end, scan], [head, scan, end], [head, end, scan])
+        for number, files in enumerate(orders):
+            gateway = Gateway(one.site, f"copied_{name}{number}")
+            for lines in files:
+                gateway.feed(lines)
+            gateway.finds("file:a.exe result:delivered", *copies)
+            gateway.finds("class:threat", *copies)
+            gateway.same("the threats", list(gateway.top("threat").values()), [len(copies)])
+            last = one.site.node.call("export.status")["produced"]
+            gateway.feed(files[0] if number == 0 else scan)
+            gateway.same("the last record", one.site.node.call("export.status")["produced"], last)
+
+
+def scanned_after_it_was_copied(one: Gateway) -> None:
+    """Nor is the scan of the copy that the same MIDs had before a reset."""
+    for start, subject in ((0, "Old"), (10 * DAY, "New")):
+        one.feed(at(start, *arrives(1, subject, ANN, BOB), *split_off(1, 2, BOB), *leaves(2)) +
+                 at(start + 3600, *leaves(1)))
+    one.feed(at(3000, scanned(1, "late.exe")) + at(10 * DAY, scanned(1, "new.exe")))
+    one.finds("file:late.exe", 1)
+    one.finds("file:new.exe", 1, 2)
+    one.finds("file:new.exe subject:New", 1, 2)
+
+
+def many_files_in_one_batch(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Order", ANN), *leaves(1)))
+    harmless = [scanned(1, f"z{number}.txt").replace("MALICIOUS, Malware = W32.Test", "FILE UNKNOWN, Malware = None")
+                for number in range(70)]
+    one.feed(at(0, scanned(1, "a.exe"), *harmless), "--serial", one.serial, "--format", "scanner")
+    one.finds("verdict:malware", 1)
+
+
 def released_twice_by_one(one: Gateway) -> None:
     """The feed has forgotten the original by the third release, and the leader has not stored it yet."""
     others = [line for step in range(60) for line in at(100 + 170 * step, connects(900 + step))]
@@ -952,7 +993,8 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     result_of_another_recipient, rejected_recipient_counts_once, end_of_period, not_delivered, rewritten_campaign,
     campaign_before_the_period, reset_after_a_cut_message, reset_in_every_order, part_in_japanese,
     known_from_sdr, reset_within_a_scanner_log, reset_after_the_last_release,
-    counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one)
+    counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one,
+    scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:

@@ -353,10 +353,10 @@ static void test_copies(void **state)
     submit(related(mail("A", 1, "ann@corp.test", "split"), "rewritten_as", 2));
     (void)settle();
     check_threat("A", 1, 4);
-    check_threat("A", 2, 2);
+    check_threat("A", 2, 4); /* With both supplements of the original. */
     check_count("threat", 1);
     check_count("clean", 0);
-    check_alert("malware W32.Test-1 was delivered to ann@corp.test (1 message)");
+    check_alert(ALERT("ann@corp.test (1 message)"));
 }
 
 static void test_mid_used_again(void **state)

@@ -546,6 +546,36 @@ static void test_split(void **state)
     close_store();
 }
 
+/* The scan is stored, and the leader is lost before the copy has it. The feed submits it again. */
+static void test_scan_reaches_copy(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_relation relations[] = {{.relation = slice_of("split_into"), .mid = 6},
+                                           {.relation = slice_of("split_from"), .mid = 5}};
+    struct message_record family[] = {delivery(2000), delivery(2000)};
+    for (size_t i = 0; i < 2; i++) {
+        family[i].mid = 5 + i;
+        family[i].relations = (struct codec_list){&relations[i], 1};
+    }
+    struct message_record scan = {.serial = family[0].serial,
+                                  .mid = 5,
+                                  .revision = 100,
+                                  .start_ms = 2000,
+                                  .last_ms = 2000,
+                                  .supplement = true,
+                                  .disposition = slice_of("pending")};
+    submit(family, 2, "PD", 2);
+    struct submission lost = {0};
+    CHECK_OK(start(&lost, &scan, 1));
+    lost.failing = 'P';
+    run_to_end(&lost);
+    check_end(&lost, "PPF", 1);
+    submit(&scan, 1, "PPD", 0);
+    submit(&scan, 1, "PYD", 0);
+    close_store();
+}
+
 /* Together the two parts exceed a body. The sender is counted after them, and after a third. */
 static void test_too_large_to_merge(void **state)
 {
@@ -621,6 +651,7 @@ int main(void)
         cmocka_unit_test(test_raised_part_is_late),
         cmocka_unit_test(test_too_large_to_merge),
         cmocka_unit_test(test_split),
+        cmocka_unit_test(test_scan_reaches_copy),
         cmocka_unit_test(test_retry_keeps_current_record),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,261 @@
+/*
+ * Giving a scanner's findings to the split and rewritten copies of a message.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "copy_scans.h"
+
+#include <stdlib.h>
+
+#include "message_inherit.h"
+#include "message_merge.h"
+#include "protocol/record_outcome.h"
+
+/* A step ends after the original with which it has read so many bytes. */
+#define STEP_SIZE ((size_t)512 << 10U)
+
+/* Bytes that are read for one original and its copies; further copies are left out. */
+#define FAMILY_SIZE_MAX ((size_t)4 << 20U)
+
+struct original {
+    struct slice serial;
+    uint64_t mid;
+};
+
+/* The stored parts with one serial and MID, from the highest revision down. */
+struct revisions {
+    struct message_record *items;
+    size_t count;
+};
+
+static struct status no_memory(void)
+{
+    return fail(STATUS_NO_MEMORY, "give a scan to a message's copies");
+}
+
+static bool add_waiting(struct copy_scans *scans, struct slice serial, uint64_t mid)
+{
+    const struct original original = {serial, mid};
+    return mid == 0 || buffer_append(&scans->waiting, &original, sizeof original);
+}
+
+struct status copy_scans_note(struct copy_scans *scans, const struct record_batch *batch)
+{
+    bool done = true;
+    for (size_t i = 0; done && i < batch->count; i++) {
+        const struct message_record *merged = batch->found[i].merged;
+        const struct slice serial = batch->records[i].serial;
+        if (merged != NULL) {
+            done = add_waiting(scans, serial, message_first_copy(merged) != 0 ? merged->mid : 0) &&
+                   add_waiting(scans, serial, message_original(merged));
+        }
+    }
+    return done ? OK : no_memory();
+}
+
+/* ---- One original ---- */
+
+/* `memory` holds the list, and the reader's arena what it points to. */
+static struct status read_revisions(struct revision_reader *reader, struct original named,
+                                    struct buffer *memory, struct revisions *out)
+{
+    struct message_record part = {.serial = named.serial, .mid = named.mid};
+    struct revision_walk walk;
+    revision_walk_init(&walk, reader, &part, MESSAGE_PARTS_MAX);
+    struct status status = revision_walk_next(&walk, &part);
+    while (!failed(status)) {
+        part.serial = named.serial;
+        status = buffer_append(memory, &part, sizeof part) ? revision_walk_next(&walk, &part)
+                                                           : no_memory();
+    }
+    *out = (struct revisions){(void *)memory->data, memory->size / sizeof part};
+    return status.code == STATUS_NOT_FOUND ? OK : status;
+}
+
+/* Not the note that says of a scan that it was passed on. */
+static bool is_scan_of(const struct message_record *part, const struct message_record *original)
+{
+    return part->supplement && part->passed_on.count == 0 &&
+           part->start_ms + MESSAGE_SKEW_MAX_MS >= original->start_ms &&
+           part->start_ms <= original->last_ms + MESSAGE_SKEW_MAX_MS;
+}
+
+static bool add_unless_stored(struct copy_scans *scans, const struct revisions *stored,
+                              const struct message_record *part)
+{
+    for (size_t i = 0; i < stored->count; i++) {
+        if (stored->items[i].revision == part->revision) {
+            return true;
+        }
+    }
+    return failed(message_record_check(part)) || buffer_append(&scans->parts, part, sizeof *part);
+}
+
+/* An original that has copies, with the revisions of its MID. */
+struct family {
+    const struct message_record *original;
+    struct revisions revisions;
+    /* For each of the revisions, whether it is a scan that a copy has or gets. */
+    bool is_passed[MESSAGE_PARTS_MAX];
+};
+
+/* The copy gets each scan at its own start, with a revision as far below that as the scan's is below its time. */
+static bool give_scans(struct copy_scans *scans, struct family *family,
+                       const struct message_record *copy, const struct revisions *stored)
+{
+    bool done = add_waiting(scans, copy->serial, copy->mid);
+    for (size_t i = 0; done && i < family->revisions.count; i++) {
+        struct message_record part = family->revisions.items[i];
+        if (is_scan_of(&part, family->original) &&
+            part.start_ms <= copy->start_ms + MESSAGE_SKEW_MAX_MS) {
+            part.mid = copy->mid;
+            part.revision = part.revision + copy->start_ms - part.last_ms;
+            part.start_ms = copy->start_ms;
+            part.last_ms = copy->start_ms;
+            family->is_passed[i] = true;
+            done = add_unless_stored(scans, stored, &part);
+        }
+    }
+    return done;
+}
+
+static struct status examine_copy(struct copy_scans *scans, struct revision_reader *reader,
+                                  struct family *family, uint64_t mid)
+{
+    struct buffer memory = {0};
+    struct revisions stored;
+    struct status status =
+        read_revisions(reader, (struct original){family->original->serial, mid}, &memory, &stored);
+    for (size_t i = 0; !failed(status) && i < stored.count; i++) {
+        if (message_is_copy_of(&stored.items[i], family->original)) {
+            status = give_scans(scans, family, &stored.items[i], &stored) ? OK : no_memory();
+            break;
+        }
+    }
+    buffer_release(&memory);
+    return status;
+}
+
+/* Reports count an original for a finding that its copies lack, so it must say that they have this one. */
+static struct status note_passed(struct copy_scans *scans, const struct family *family,
+                                 const struct message_record *scan)
+{
+    struct message_record passed;
+    const struct status status = message_pass_on(scan, scan, &scans->arena, &passed);
+    if (failed(status)) {
+        return status;
+    }
+    const struct slice *findings = passed.passed_on.items;
+    bool is_new = false;
+    for (size_t i = 0; i < passed.passed_on.count; i++) {
+        is_new = is_new || !record_has_passed_on(family->original, findings[i]);
+    }
+    struct message_record note = *scan;
+    note.passed_on = passed.passed_on;
+    note.revision--;
+    return !is_new || add_unless_stored(scans, &family->revisions, &note) ? OK : no_memory();
+}
+
+static struct status examine_family(struct copy_scans *scans, struct revision_reader *reader,
+                                    struct family *family)
+{
+    const struct message_relation *relations = family->original->relations.items;
+    const struct revisions *revisions = &family->revisions;
+    struct status status = OK;
+    bool has_scan = false;
+    for (size_t i = 0; i < revisions->count; i++) {
+        has_scan = has_scan || is_scan_of(&revisions->items[i], family->original);
+    }
+    for (size_t i = 0; has_scan && !failed(status) && i < family->original->relations.count; i++) {
+        if (message_relation_is_to_copy(&relations[i])) {
+            status = examine_copy(scans, reader, family, relations[i].mid);
+        }
+    }
+    for (size_t i = 0; !failed(status) && i < revisions->count; i++) {
+        status = family->is_passed[i] ? note_passed(scans, family, &revisions->items[i]) : OK;
+    }
+    return status;
+}
+
+/* Each use of the MID is examined at its highest revision, which includes the others. */
+static struct status examine_original(struct copy_scans *scans, struct revision_reader *reader,
+                                      struct original named)
+{
+    struct buffer memory = {0};
+    struct revisions revisions;
+    uint64_t later_start_ms = UINT64_MAX;
+    struct status status = read_revisions(reader, named, &memory, &revisions);
+    for (size_t i = 0; !failed(status) && i < revisions.count; i++) {
+        const struct message_record *part = &revisions.items[i];
+        if (!part->supplement && part->start_ms < later_start_ms) {
+            later_start_ms = part->start_ms;
+            status = examine_family(scans, reader,
+                                    &(struct family){.original = part, .revisions = revisions});
+        }
+    }
+    buffer_release(&memory);
+    return status;
+}
+
+/* ---- Steps ---- */
+
+static int compare_originals(const void *left, const void *right)
+{
+    const struct original *l = left;
+    const struct original *r = right;
+    return l->mid == r->mid ? slice_compare(l->serial, r->serial)
+                            : (l->mid > r->mid) - (l->mid < r->mid);
+}
+
+static size_t count_originals(const struct copy_scans *scans)
+{
+    return scans->originals.size / sizeof(struct original);
+}
+
+bool copy_scans_is_done(const struct copy_scans *scans)
+{
+    return scans->next == count_originals(scans) &&
+           (scans->waiting.size == 0 || scans->generation == MESSAGE_GENERATIONS_MAX);
+}
+
+static void begin_generation(struct copy_scans *scans)
+{
+    buffer_release(&scans->originals);
+    scans->originals = scans->waiting;
+    scans->waiting = (struct buffer){0};
+    scans->next = 0;
+    scans->generation++;
+    qsort(scans->originals.data, count_originals(scans), sizeof(struct original),
+          compare_originals);
+}
+
+struct status copy_scans_step(struct copy_scans *scans, struct store *store, struct codec_list *out)
+{
+    struct revision_reader reader = {.store = store, .arena = &scans->arena};
+    struct status status = OK;
+    arena_release(&scans->arena);
+    buffer_clear(&scans->parts);
+    if (scans->next == count_originals(scans) && !copy_scans_is_done(scans)) {
+        begin_generation(scans);
+    }
+    const struct original *originals = (const void *)scans->originals.data;
+    while (!failed(status) && scans->next < count_originals(scans) &&
+           reader.read_size + scans->parts.size < STEP_SIZE) {
+        const size_t i = scans->next++;
+        if (i == 0 || compare_originals(&originals[i - 1], &originals[i]) != 0) {
+            reader.read_size_max = reader.read_size + FAMILY_SIZE_MAX;
+            status = examine_original(scans, &reader, originals[i]);
+        }
+    }
+    *out =
+        (struct codec_list){scans->parts.data, scans->parts.size / sizeof(struct message_record)};
+    return status;
+}
+
+void copy_scans_release(struct copy_scans *scans)
+{
+    buffer_release(&scans->originals);
+    buffer_release(&scans->waiting);
+    buffer_release(&scans->parts);
+    arena_release(&scans->arena);
+}

@@ -1,0 +1,42 @@
+/*
+ * Giving a scanner's findings to the split and rewritten copies of a message.
+ *
+ * A scanner's log names only the MID that it scanned. So each supplement of an original is stored
+ * once more as a supplement of each copy that was made after it. Its identity follows from those two,
+ * so doing this again stores nothing. Ingest does it when a submission has been applied, and before it
+ * is acknowledged: whichever of scan, original and copy comes last finds the others.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_COPY_SCANS_H
+#define SERVER_COPY_SCANS_H
+
+#include "record_lookup.h"
+
+/* Zero-initialised has nothing to do. */
+struct copy_scans {
+    /* The messages of one generation that may have scans and copies, and the next to examine. */
+    struct buffer originals;
+    size_t next;
+    unsigned generation;
+    /* Those of the following generation. */
+    struct buffer waiting;
+    /* The result of a step, and its memory. */
+    struct buffer parts;
+    struct arena arena;
+};
+
+/* Note the originals that a batch concerns; it is applied before the first step. Borrows the serials of its
+ * records. STATUS_NO_MEMORY. */
+MUST_USE struct status copy_scans_note(struct copy_scans *scans, const struct record_batch *batch);
+
+bool copy_scans_is_done(const struct copy_scans *scans);
+
+/* Examine some of them. `out` gets the supplements that are missing, perhaps none. They are valid until the next
+ * step, and must be applied before it. */
+MUST_USE struct status copy_scans_step(struct copy_scans *scans, struct store *store,
+                                       struct codec_list *out);
+
+void copy_scans_release(struct copy_scans *scans);
+
+#endif
