@@ -547,6 +547,13 @@ static void keep_held(struct message_record *record)
     }
 }
 
+/* It says nothing of recipients, so a roster need not be worked out again for each of a message's files. */
+static bool is_bare_scan(const struct message_record *part)
+{
+    return part->supplement && part->roster.size == 0 && part->outcomes.count == 0 &&
+           part->overall.disposition.size == 0;
+}
+
 struct status message_merge(const struct message_record *one, const struct message_record *other,
                             struct arena *arena, struct message_record *out)
 {
@@ -586,7 +593,9 @@ struct status message_merge(const struct message_record *one, const struct messa
     }
     out->recipient_count = larger(out->recipient_count, out->recipients.count);
     keep_held(out);
-    if (one->roster.size > 0 || other->roster.size > 0) {
+    if (is_bare_scan(one) || is_bare_scan(other)) {
+        out->roster = is_bare_scan(one) ? other->roster : one->roster;
+    } else if (one->roster.size > 0 || other->roster.size > 0) {
         out->roster = one->roster;
         return roster_fold(out, other->roster, NULL, arena)
                    ? OK
