@@ -41,6 +41,7 @@ struct mail_logs {
     struct mail_memory memory;
     struct slice line; /* The one being read, and its host. */
     struct slice host;
+    struct slice text; /* Of the line that is being read, without its frame. */
     bool has_implausible_date;
     /* Whose file it is, only the next line says. */
     bool begins_file;
@@ -229,6 +230,7 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
     status = fill_copy(memory, event, message, other);
     event->flag = true;
     message->last_copy = event->other_mid;
+    message->copied_ms = memory->now_ms;
     other->is_copy = true;
     other->split_from = event->kind == MAIL_SPLIT ? event->mid : 0;
     other->released_from = is_spam_release(event) && !other->is_finished ? event->mid : 0;
@@ -299,7 +301,7 @@ static struct status follow_release(struct mail_memory *memory, struct message *
 /* Beyond this size, notes of a split could take the room of the original's own facts. */
 #define SPLIT_FACTS_SIZE_MAX ((size_t)16 << 10)
 
-/* The envelopes of the copies show which one is the last, and so inherits the rejected recipients.
+/* The envelopes of the copies show who has left the original, and which copy is the last and so inherits the rejected recipients.
  * The original's end shows that too, but may come after the copy's, or be read by another feed. */
 static struct status follow_split(struct mail_memory *memory, const struct message *copy,
                                   const struct mail_event *event)
@@ -309,8 +311,7 @@ static struct status follow_split(struct mail_memory *memory, const struct messa
     }
     struct message *original = mail_memory_find(memory, copy->split_from);
     if (original == NULL || !message_is_open(original) || original->is_finished ||
-        !original->facts.has_rejections || original->facts.is_large ||
-        original->facts.bytes.size > SPLIT_FACTS_SIZE_MAX) {
+        original->facts.is_large || original->facts.bytes.size > SPLIT_FACTS_SIZE_MAX) {
         return OK;
     }
     const struct status status = mail_memory_learn(
@@ -413,6 +414,11 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
         status = relate(logs, event, message);
     }
     status = failed(status) ? status : learn(logs, message, event);
+    /* A scanner's lines may lag behind the mail log's. The leader gives a supplement to the copies that missed it. */
+    if (!failed(status) && event->by_scanner && !logs->memory.options.once &&
+        logs->memory.now_ms <= message->copied_ms + MESSAGE_SKEW_MAX_MS) {
+        status = mail_memory_give_scan(&logs->memory, message, event, logs->text);
+    }
     return failed(status) ? status : close_ended(&logs->memory, message, event);
 }
 
@@ -818,6 +824,7 @@ static struct status read_line(struct mail_logs *logs, struct slice line, uint64
     logs->line = line;
     mail_appliances_continue(all, &frame);
     logs->host = frame.host;
+    logs->text = frame.text;
     logs->begins_file = event.kind == MAIL_LOG_BEGIN;
     if (all->is_open && event.kind != MAIL_VERSION && event.kind != MAIL_OFFSET &&
         mail_appliances_known(all, frame.host) == NULL) {

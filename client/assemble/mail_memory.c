@@ -78,7 +78,8 @@ static struct status give_out(struct mail_memory *memory, struct message *messag
     record->start_ms =
         message->start_ms > message->time_min_ms ? message->start_ms : message->time_min_ms;
     record->last_ms = message->last_ms > record->start_ms ? message->last_ms : record->start_ms;
-    record->revision = revision_of(message, record);
+    record->revision =
+        message->scan_revision != 0 ? message->scan_revision : revision_of(message, record);
     if (message->mid == 0) {
         record->icid = message->icid;
         record->started = record->sender_ip.size > 0;
@@ -94,6 +95,22 @@ static struct status give_out(struct mail_memory *memory, struct message *messag
     message->revision_min = record->revision + 1;
     message->has_news = false;
     return memory->on_record(memory->record_context, record, message->position);
+}
+
+struct status mail_memory_give_scan(struct mail_memory *memory, const struct message *message,
+                                    const struct mail_event *event, struct slice line)
+{
+    struct message scan = {.mid = message->mid,
+                           .appliance = message->appliance,
+                           .position = message->position,
+                           .start_ms = memory->now_ms,
+                           .last_ms = memory->now_ms};
+    scan.scan_revision = mail_supplement_revision(line, memory->now_ms);
+    const struct status status = mail_facts_add(&scan.facts, event, memory->now_ms)
+                                     ? give_out(memory, &scan, NULL)
+                                     : fail(STATUS_NO_MEMORY, "keep what a line says");
+    buffer_release(&scan.facts.bytes);
+    return status;
 }
 
 void mail_memory_discard(struct message *message)

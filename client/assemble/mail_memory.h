@@ -124,6 +124,11 @@ void mail_memory_hold(struct mail_memory *memory, struct message *message, uint6
 MUST_USE struct status mail_memory_close(struct mail_memory *memory, struct message *message,
                                          uint64_t *reason);
 
+/* Give a scanner's line about the message out as a supplement of its own, as the format `scanner` does. */
+MUST_USE struct status mail_memory_give_scan(struct mail_memory *memory,
+                                             const struct message *message,
+                                             const struct mail_event *event, struct slice line);
+
 /* Frees the message; what is new of it is given out first. */
 MUST_USE struct status mail_memory_forget(struct mail_memory *memory, struct message *message);
 

@@ -39,6 +39,10 @@ struct message {
     uint64_t split_from;
     /* The MID of its latest copy, until that has inherited its rejected recipients. */
     uint64_t last_copy;
+    /* When its latest copy was made; 0 if it has none. */
+    uint64_t copied_ms;
+    /* Of a scan that is given out by itself: its revision. */
+    uint64_t scan_revision;
     bool has_news;    /* That no record has told yet. */
     bool is_bound;    /* The facts of its connection are among its own. */
     bool is_waiting;  /* It has named a connection that had not begun. */

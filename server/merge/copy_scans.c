@@ -99,7 +99,7 @@ struct family {
     bool is_passed[MESSAGE_PARTS_MAX];
 };
 
-/* The copy gets each scan at its own start, with a revision as far below that as the scan's is below its time. */
+/* The copy gets each scan at its own start, under the scan's revision. */
 static bool give_scans(struct copy_scans *scans, struct family *family,
                        const struct message_record *copy, const struct revisions *stored)
 {
@@ -109,7 +109,6 @@ static bool give_scans(struct copy_scans *scans, struct family *family,
         if (is_scan_of(&part, family->original) &&
             part.start_ms <= copy->start_ms + MESSAGE_SKEW_MAX_MS) {
             part.mid = copy->mid;
-            part.revision = part.revision + copy->start_ms - part.last_ms;
             part.start_ms = copy->start_ms;
             part.last_ms = copy->start_ms;
             family->is_passed[i] = true;

@@ -8,9 +8,6 @@
 
 #include "protocol/record.h"
 
-/* No appliance uses a MID or an ICID again so soon. */
-#define MESSAGE_SKEW_MAX_MS 30000U
-
 /* The enum of a checked record's or outcome's disposition; MESSAGE_PENDING for any other text. */
 enum message_disposition disposition_of_name(struct slice name);
 

@@ -278,7 +278,8 @@ def scanned_before_it_was_copied(one: Gateway) -> None:
             "released": (at(3, *held_as_spam(1)) + at(5 * DAY, *released_by(1, 2, ANN), *released_by(1, 3, BOB)),
                          [2, 3])}
     for name, (end, copies) in ends.items():
-        orders = ([head + scan + end], [scan, head + end], [head + end, scan], [head, scan, end], [head, end, scan])
+        orders = ([head + scan + end], [scan, head + end], [head + end, scan], [head, scan, end], [head, end, scan],
+                  [head + end + scan], [head + end[:1] + scan + end[1:]])
         for number, files in enumerate(orders):
             gateway = Gateway(one.site, f"copied_{name}{number}")
             for lines in files:
@@ -287,7 +288,7 @@ def scanned_before_it_was_copied(one: Gateway) -> None:
             gateway.finds("class:threat", *copies)
             gateway.same("the threats", list(gateway.top("threat").values()), [len(copies)])
             last = one.site.node.call("export.status")["produced"]
-            gateway.feed(files[0] if number == 0 else scan)
+            gateway.feed(files[0] if len(files) == 1 else scan)
             gateway.same("the last record", one.site.node.call("export.status")["produced"], last)
 
 
@@ -300,6 +301,13 @@ def scanned_after_it_was_copied(one: Gateway) -> None:
     one.finds("file:late.exe", 1)
     one.finds("file:new.exe", 1, 2)
     one.finds("file:new.exe subject:New", 1, 2)
+
+
+def dropped_after_a_split(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Order", ANN, BOB), "MID 1 was split creating MID 2 due to per-recipient policy Sales "
+                "in the inbound table", f"MID 2 ICID 0 RID 0 To: <{BOB}>", *leaves(2),
+                "Message aborted MID 1 Dropped by amp", finishes(1)))
+    one.has("", (1, "Order", {ANN: "dropped", BOB: "split"}), (2, "Order", {BOB: "delivered"}))
 
 
 def many_files_in_one_batch(one: Gateway) -> None:
@@ -852,6 +860,7 @@ def a_name(one: Gateway) -> None:
     seen = [one.site.run("muster", *words, "--serial", one.serial), one.on_terminal(*words, "-o", "json"),
             one.on_terminal(*words)]
     one.same("who sees the browsing", ["news.test" in text for text in seen], [True, True, False])
+    one.same("the offer, unquoted", "news.test" in one.on_terminal("records", "search", "lena", "class:web"), True)
     one = Gateway(one.site, one.serial, hide_browsing=True)
     one.finds("Lena Fischer")
     one.same("the addresses", one.offers("Lena Fischer", "person"),
@@ -994,7 +1003,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     campaign_before_the_period, reset_after_a_cut_message, reset_in_every_order, part_in_japanese,
     known_from_sdr, reset_within_a_scanner_log, reset_after_the_last_release,
     counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one,
-    scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch)
+    scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:

@@ -397,6 +397,9 @@ void message_record_reduce(struct message_record *record, uint64_t level);
 
 #define MESSAGE_SILENCE_MAX_MS (UINT64_C(90) * 86400000) /* Beyond any retry, or quarantine. */
 
+/* No appliance uses a MID or an ICID again so soon. */
+#define MESSAGE_SKEW_MAX_MS 30000U
+
 /*
  * Whether a decoded record is one that muster-feed could have made: serial not empty, disposition
  * and observable types known, every observable and address normalised, times in order. For records
