@@ -77,16 +77,11 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
     return true;
 }
 
-/* Whether an argument is like `to:ann`, and no link. */
-static bool has_keyed_argument(const struct cli *cli)
+/* Like `to:ann`, and no link. */
+static bool has_key(const char *argument)
 {
-    bool found = false;
-    for (size_t i = 0; !found && i < cli->argument_count; i++) {
-        const char *argument = cli->arguments[i];
-        const size_t size = strspn(argument, "abcdefghijklmnopqrstuvwxyz_256");
-        found = size > 0 && argument[size] == ':' && argument[size + 1] != '/';
-    }
-    return found;
+    const size_t size = strspn(argument, "abcdefghijklmnopqrstuvwxyz_256");
+    return size > 0 && argument[size] == ':' && argument[size + 1] != '/';
 }
 
 /* `sendr ann` is a mistyped pair, and no text. */
@@ -95,7 +90,7 @@ static bool has_pairs(const struct cli *cli)
     enum record_key_kind kind;
     const char *first = cli->argument_count > 0 ? cli->arguments[0] : "";
     return cli->argument_count == 0 || record_key_kind_parse(slice_of(first), &kind) ||
-           (cli->argument_count > 1 && strcmp(first, "not") != 0 && !has_keyed_argument(cli) &&
+           (cli->argument_count > 1 && strcmp(first, "not") != 0 && !has_key(cli->arguments[1]) &&
             first[strspn(first, "abcdefghijklmnopqrstuvwxyz_")] == '\0');
 }
 
