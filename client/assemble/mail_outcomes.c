@@ -117,13 +117,14 @@ void mail_outcome_reject(struct mail_draft *draft, struct slice recipient, struc
     message_outcomes_cut(&draft->record);
 }
 
+/* With `at_ms` 0 the outcome keeps its time. */
 static void leave(struct mail_draft *draft, struct slice address, uint64_t at_ms)
 {
     for (size_t i = 0; i < draft->record.outcomes.count; i++) {
         struct message_outcome *outcome = &draft->outcomes[i];
         if (slice_equal(outcome->recipient, address) && !is(outcome, MESSAGE_REJECTED)) {
             outcome->disposition = mail_outcome_word(MESSAGE_SPLIT);
-            outcome->at_ms = at_ms;
+            outcome->at_ms = at_ms != 0 ? at_ms : outcome->at_ms;
         }
     }
 }
@@ -142,9 +143,10 @@ void mail_outcome_split(struct mail_draft *draft, const struct mail_fact *fact)
     }
 }
 
+/* The outcome is the same as if only the original's end showed the split, so that two readings of a log agree. */
 bool mail_outcome_split_to(struct mail_draft *draft, const struct mail_fact *fact)
 {
-    leave(draft, fact->text, fact->at_ms);
+    leave(draft, fact->text, 0);
     return true;
 }
 
