@@ -105,12 +105,23 @@ static bool give_scans(struct copy_scans *scans, struct family *family,
 {
     bool done = add_waiting(scans, copy->serial, copy->mid);
     for (size_t i = 0; done && i < family->revisions.count; i++) {
-        struct message_record part = family->revisions.items[i];
-        if (is_scan_of(&part, family->original) &&
-            part.start_ms <= copy->start_ms + MESSAGE_SKEW_MAX_MS) {
-            part.mid = copy->mid;
-            part.start_ms = copy->start_ms;
-            part.last_ms = copy->start_ms;
+        const struct message_record *scan = &family->revisions.items[i];
+        if (is_scan_of(scan, family->original) &&
+            scan->start_ms <= copy->start_ms + MESSAGE_SKEW_MAX_MS) {
+            const struct message_record part = {
+                .serial = copy->serial,
+                .mid = copy->mid,
+                .revision = scan->revision,
+                .start_ms = copy->start_ms,
+                .last_ms = copy->start_ms,
+                .disposition = slice_of(message_disposition_name(MESSAGE_PENDING)),
+                .supplement = true,
+                .cut = scan->cut,
+                .verdicts = scan->verdicts,
+                .attachments = scan->attachments,
+                .names_raw = scan->names_raw,
+                .observables = scan->observables,
+            };
             family->is_passed[i] = true;
             done = add_unless_stored(scans, stored, &part);
         }
