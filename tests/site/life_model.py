@@ -453,9 +453,9 @@ class Model:
         may have found room that was made before, unless it came first."""
         stored = self.state.stored
         first = set(self.first_log.items if self.first_log and not self.was_disturbed else ())
+        left = {item for item in left if item.key[2] not in self.dead_letters_ms}
         settled = [item for item in left if not (stored[item].may_be_pinned or stored[item].was_fed)]
-        imported = [item for item in left & first if stored[item].is_new and item.at < self.now - WEEK
-                    and item.key[2] not in self.dead_letters_ms]
+        imported = [item for item in left & first if stored[item].is_new and item.at < self.now - WEEK]
         for rank, kind in enumerate(KINDS):
             gone = [item for item in displaced if item.kind == kind and not stored[item].may_be_refused]
             for others, victims in ((settled, gone), (imported, [item for item in gone if not stored[item].was_fed])):
