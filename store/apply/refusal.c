@@ -114,7 +114,7 @@ static const struct refusal_row {
                                   "The cluster has the maximum number of API clients.",
                                   "Remove one first: muster credentials remove NAME."},
     [REFUSAL_OUTBOX_FULL] =
-        {"outbox_full", "The export queue is full; some or all of the records were not accepted.",
+        {"outbox_full", "The export queue is full; records were refused.",
          "Keep the records and try again later. To see what holds them up: muster status. If the "
          "pending records need not be exported: muster export "
          "discard-pending."},
