@@ -323,7 +323,9 @@ def dead_letters(site: Site, chance: random.Random) -> str:
     for feed_late_parts in chance.sample((amp_log, end_quarantine), 2):
         feed_late_parts(site, chance)
     refused = end_refusal(site)
+    dead_letters_ms = site.model.dead_letters_ms
     site.check()
+    site.model.dead_letters_ms = dead_letters_ms  # A check begins a new step, and they stay until the retry.
     retry(site, chance, refused)
     if is_watched:
         wait_alerter(site)
