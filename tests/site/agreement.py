@@ -134,7 +134,7 @@ class Round:
             self.same(f"the file by {key}", [(row["value"], int(row.get("messages") or row["requests"]))
                                              for row in csv_cells(text)], expected)
 
-    def affected(self) -> None:
+    def affected(self, has_remnants: bool = False) -> None:
         """Copies that a term excludes, and the words of requests, have rules of their own."""
         if re.search(r'(^| )-|\bsubject:', self.text):
             return
@@ -156,6 +156,9 @@ class Round:
         told = people_in_csv(self.muster("report", "affected", "-o", "csv"))
         expected = true_people(self.truth, self.where, True)
         told = with_familiar(told, expected)
+        # The file has no period, and a delivery whose message is gone has no address.
+        if has_remnants:
+            told = {name: people for name, people in told.items() if "so no list has them" not in name}
         # Each link is a request to the archive, so the time may run out. The file must then say so.
         if any("finds too much" in name for name in told):
             told = {name: people for name, people in told.items() if not name.startswith("ERROR")}

@@ -282,7 +282,9 @@ class Checker:
         yield from differences(f"{question}", self.truth.expected.flow(question),
                                flow_rows(self.flow(view, question.direction)))
         edges, remnants = question.edges_ms(), self.model.state.remnants
-        least = sum(isinstance(item.event, Message) and edges[0] <= item.key[2] < edges[-1] for item in view.rows)
+        least = len(self.truth.expected.rows(
+            "SELECT id FROM records WHERE kind = 'message' AND counts AND at_ms >= ? AND at_ms < ?",
+            edges[0], edges[-1]))
         most = least + sum(not has_expired_in_quarantine(key, remnants[key]) for key in
                            (remnants if self.is_archive_read else view.remnants))
         told = sum(step[name] for step in flow_rows(self.flow(view, "")) for name in CLASSES)
@@ -304,7 +306,8 @@ class Checker:
         mids = [mid for mid, items in by_mid.items() if items and mid[0] != BULK.serial]
         special = [mid for mid in mids if len(by_mid[mid]) > 1 or by_mid[mid][0].records_max > 1]
         for serial, mid in chance.choices(mids, k=HISTORIES // 2) + chance.choices(special or mids, k=HISTORIES // 2):
-            true = [self.truth.rows[item] for item in by_mid[serial, mid] if item in view.rows]
+            true = [self.truth.rows[relative] for item in by_mid[serial, mid] if item in view.rows
+                    for relative in item.family if relative in view.rows]
             code, out, err = self.site.world.muster(view.node, "records", "show", str(mid), "--serial", serial,
                                                     "-o", "json")
             rows = history_rows(json.loads(out)) if out else []
@@ -333,7 +336,7 @@ class Checker:
         mail = f"records WHERE {condition(FROM_SUPPLIER)}"
         true: People = {}
         for address, result in self.truth.database.execute(
-                f"SELECT address, result FROM recipients WHERE record IN (SELECT id FROM {mail})"):
+                f"SELECT address, result FROM recipients WHERE result != 'split' AND record IN (SELECT id FROM {mail})"):
             true.setdefault(LISTS[result], set()).add(address)
         for user, result in self.truth.database.execute(
                 f"SELECT user, result FROM records WHERE kind = 'request' AND {condition(TO_SUPPLIER)} "

@@ -25,7 +25,7 @@ from life_dead_letters import begin_refusal, end_refusal, retry
 from life_model import KINDS, Outlet
 from life_pause import check_pause
 from life_site import Site
-from life_traffic import BULK, GATEWAYS, SUPPLIER
+from life_traffic import BULK, GATEWAYS, SUPPLIER, logged_files
 from life_triage import send_wave
 from life_withheld import OMISSIONS
 
@@ -64,6 +64,11 @@ def switch_off(site: Site, chance: random.Random) -> str:
     return f"everything is off for {days} days"
 
 
+def make_copies(site: Site, chance: random.Random) -> str:
+    site.appliances.makes_copies = True
+    return f"mail is split and rewritten from now on; {live(site, chance)}"
+
+
 def amp_log(site: Site, _chance: random.Random) -> str:
     count = len(site.appliances.unscanned)
     site.feed_new(site.appliances.amp_logs(site.model.now))
@@ -73,7 +78,7 @@ def amp_log(site: Site, _chance: random.Random) -> str:
 def unconvicted_files(site: Site) -> list[File]:
     """Of the supplier, in the order of sending. Their messages may be gone."""
     return list(dict.fromkeys(item.event.mail.files[0] for item in site.model.fed if isinstance(item.event, Message)
-                              and item.event.mail.sender == SUPPLIER and item.verdict is None))
+                              and item.event.mail.sender == SUPPLIER and item.verdict is None and logged_files(item)))
 
 
 def late_verdict(site: Site, chance: random.Random) -> str:
@@ -472,6 +477,7 @@ class Operation:
 OPERATIONS = (
     Operation("live", live, 1, 2, is_harmless=True),
     Operation("off", switch_off, 0.3, 0.5),
+    Operation("copies", make_copies, 0.5, 20, lambda site: not site.appliances.makes_copies),
     Operation("amp-log", amp_log, 0.5, 1, lambda site: bool(site.appliances.unscanned), is_harmless=True),
     Operation("verdict", late_verdict, 0.5, 1, lambda site: bool(unconvicted_files(site)), is_harmless=True),
     Operation("quarantine", end_quarantine, 0.6, is_harmless=True),

@@ -68,6 +68,6 @@ def check_random_search(asked: AskedNode, truth: sqlite3.Connection, remnants_ms
         search.flow()
         for key in chance.sample([key for key in search.group_keys() if key not in unread_keys], TOP_LISTS):
             search.top(key)
-        search.affected()
+        search.affected(bool(remnants_ms))
     except Failure as difference:
         yield str(difference)

@@ -22,7 +22,7 @@ from events import Action, Answer, Appliance, Conviction, File, Mail, Message, P
 from fates import DAY, FATES, HOUR
 from log_files import Line, LogFiles
 from traffic import Plan, Traffic
-from truth import time_ms
+from truth import shows_content, time_ms
 
 GATEWAYS = (MX1, dataclasses.replace(MX2, logs=("mail_logs",)))
 # Its mail is so large that some thousand messages fill the smallest store.
@@ -32,6 +32,8 @@ BULK_LINKS, BULK_LINK_BYTES = 12, 660
 # Fates that make one message. A release or an expiry is added later, by an operation.
 SHARES = {"delivered": 10, "marketing": 2, "spam-dropped": 2, "virus-dropped": 1, "phishing-delivered": 1,
           "phishing-held": 2, "dmarc-failed": 2, "partly-bounced": 1, "outgoing": 3, "bounced": 1, "greylisted": 1}
+COPYING_SHARES = {"rewritten": 2, "rewritten-held": 1, "split": 1}
+COPIED_SHARE = 0.3  # Of all mail, once the gateways make copies.
 ANSWERS = {Answer.PASSED: 7, Answer.BLOCKED_CATEGORY: 1, Answer.BLOCKED_PHISHING: 1}
 MAILS_A_DAY, REQUESTS_A_DAY = 18, 12
 HANDLING_S = 1000  # No fate takes longer.
@@ -54,6 +56,7 @@ class Item:
     records_max: int = 1  # What was fed of it makes at most so many records.
     is_scanned_apart: bool = False  # The digests of its files are in the AMP log only.
     verdict: "Item | None" = None  # On one of its files.
+    family: list["Item"] = dataclasses.field(default_factory=list)  # Of a message: the original, then its copies.
 
     @property
     def at(self) -> float:
@@ -91,6 +94,11 @@ def message_of(item: Item) -> Message:
     return item.event
 
 
+def logged_files(item: Item) -> list[File]:
+    """A message that was split before any scan has none."""
+    return message_of(item).mail.files if shows_content(message_of(item)) else []
+
+
 class Appliances:
     """Two gateways, a proxy, and the gateway for bulky mail."""
 
@@ -106,7 +114,7 @@ class Appliances:
         self.taken: set[int] = set()  # Moments.
         self.held: list[Item] = []  # In a quarantine.
         self.unscanned: list[Item] = []  # The AMP log with their digests is not written yet.
-        self.has_amp_log = False
+        self.has_amp_log = self.makes_copies = False
         self.file_version = 0  # Of the supplier's attachment. No file is sent again after a verdict on it.
         self.log_numbers = itertools.count()
 
@@ -141,12 +149,14 @@ class Appliances:
         return len(self.by_mid[item.key[:2]]) == 1
 
     def mail(self, at: int) -> Mail:
+        if self.makes_copies and self.chance.random() < COPIED_SHARE:
+            return self.supplier_mail(at, self.traffic.pick(COPYING_SHARES))
         if self.chance.random() >= SUPPLIER_SHARE:
             return self.traffic.mail(at, self.traffic.pick(SHARES))
         return self.supplier_mail(at)
 
-    def supplier_mail(self, at: int) -> Mail:
-        mail = self.traffic.mail(at, self.chance.choice(("delivered", "delivered", "dmarc-failed")))
+    def supplier_mail(self, at: int, fate: str = "") -> Mail:
+        mail = self.traffic.mail(at, fate or self.chance.choice(("delivered", "delivered", "dmarc-failed")))
         file = outside.file_named(f"statement-{at // DAY // SUPPLIER_FILE_DAYS}.xlsm", self.file_version)
         return dataclasses.replace(mail, sender=SUPPLIER, from_address=SUPPLIER, files=[file],
                                    links=[INTERNAL_LINK, SUPPLIER_LINK])
@@ -155,16 +165,32 @@ class Appliances:
         (message,) = fates.handle(self.chance, mail, gateway, numbers, mail.at + HANDLING_S)
         while not self.is_free(gateway.serial, message.mid, message.at):
             message.mid = next(numbers.mids)
-        item = Item((gateway.serial, message.mid, time_ms(gateway, message.at)), "mail", message, len(message.steps))
-        self.by_mid[item.key[:2]].append(item)
-        return item
+        return self.add_family([message])[0]
+
+    def receive_with_copies(self, mail: Mail, gateway: Appliance, numbers: fates.Numbers) -> list[Item]:
+        if mail.fate not in COPYING_SHARES:
+            return [self.receive(mail, gateway, numbers)]
+        while True:
+            messages = fates.handle(self.chance, mail, gateway, numbers, mail.at + HANDLING_S)
+            if all(self.is_free(gateway.serial, message.mid, message.at) for message in messages):
+                return self.add_family(messages)
+
+    def add_family(self, messages: list[Message]) -> list[Item]:
+        family = [Item((one.gateway.serial, one.mid, time_ms(one.gateway, one.at)), "mail", one, len(one.steps))
+                  for one in messages]
+        for item in family:
+            item.family = family
+            self.by_mid[item.key[:2]].append(item)
+        return family
 
     def mail_log(self, gateway: Appliance, begin: int, end: int, numbers: fates.Numbers, count: float) -> Log:
-        items = [self.receive(self.mail(at), gateway, numbers) for at in self.moments(begin, end, count)]
+        items = [item for at in self.moments(begin, end, count)
+                 for item in self.receive_with_copies(self.mail(at), gateway, numbers)]
         lines: list[Line] = []
         for item in items:
             message = message_of(item)
-            item.is_scanned_apart = (self.has_amp_log and bool(message.mail.files) and self.is_only_use(item)
+            item.is_scanned_apart = (self.has_amp_log and bool(logged_files(item))
+                                     and all(map(self.is_only_use, item.family))
                                      and not FATES[message.mail.fate].findings)
             lines += (line for line in mail_log.message_lines(message)
                       if not (item.is_scanned_apart and is_digest(line[1])))
@@ -217,7 +243,7 @@ class Appliances:
         conviction = Conviction(now + self.clock_errors_s[gateway], gateway, file, self.chance.choice(outside.THREATS))
         verdict = Item((gateway.serial, 0, time_ms(gateway, conviction.at)), "mail", conviction)
         for item in itertools.chain.from_iterable(self.by_mid.values()):
-            if file in message_of(item).mail.files:
+            if file in logged_files(item):
                 item.verdict = verdict
         self.file_version += 1
         return self.write(gateway, "scanner", "whole", [verdict], mail_log.conviction_lines(conviction))
