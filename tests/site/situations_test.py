@@ -259,7 +259,8 @@ def reset_within_a_scanner_log(one: Gateway) -> None:
                      for mid, name, _, is_held in uses if name == wanted]
             gateway.has(f"subject:{wanted}", *whole)
             # Held mail that is stored behind a later scan of its MID has that file's keys too (docs/logs.md).
-            gateway.has(f"file:{wanted}.exe" + (f" subject:{wanted}" if order == "before" else ""), *whole)
+            is_exact = (order, wanted) != ("before", "new")
+            gateway.has(f"file:{wanted}.exe" + ("" if is_exact else " not result:quarantined"), *whole)
 
 
 def scanned_again_days_later(one: Gateway) -> None:
@@ -301,6 +302,17 @@ def scanned_after_it_was_copied(one: Gateway) -> None:
     one.finds("file:late.exe", 1)
     one.finds("file:new.exe", 1, 2)
     one.finds("file:new.exe subject:New", 1, 2)
+
+
+def scanned_with_many_copies(one: Gateway) -> None:
+    """As many as the manual promises, in width and in depth."""
+    copies = dict(enumerate(people(32), 2))
+    one.feed(at(0, *arrives(1, "Order", *copies.values()),
+                *(line for copy, to in copies.items() for line in (*split_off(1, copy, to), *leaves(copy))),
+                finishes(1), *arrives(50, "Order", ANN),
+                *(line for mid in range(50, 54) for line in rewritten(mid, mid + 1)), *leaves(54)))
+    one.feed(at(0, scanned(1, "a.exe"), scanned(50, "a.exe")))
+    one.finds("file:a.exe class:threat result:delivered", *copies, 54)
 
 
 def dropped_after_a_split(one: Gateway) -> None:
@@ -1003,7 +1015,8 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     campaign_before_the_period, reset_after_a_cut_message, reset_in_every_order, part_in_japanese,
     known_from_sdr, reset_within_a_scanner_log, reset_after_the_last_release,
     counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one,
-    scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split)
+    scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split,
+    scanned_with_many_copies)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:
