@@ -276,7 +276,7 @@ static bool is_folded(const struct codec_list *found, const struct message_recor
             const struct message_record *copy = &rows[row].record;
             has_copy = copy->mid == relations[i].mid &&
                        slice_equal(copy->serial, original->serial) &&
-                       copy->last_ms >= original->start_ms;
+                       message_is_made_from(copy, original);
         }
     }
     return has_copy;

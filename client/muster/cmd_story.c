@@ -357,7 +357,7 @@ static const struct rpc_record *find_copy(const struct message_record *original,
     }
     for (size_t i = 0; i < count; i++) {
         const struct message_record *copy = &rows[i].record;
-        if (copy->mid == relation->mid && copy->last_ms >= original->start_ms &&
+        if (copy->mid == relation->mid && message_is_made_from(copy, original) &&
             (first == NULL || copy->start_ms < first->record.start_ms)) {
             first = &rows[i];
         }

@@ -130,6 +130,45 @@ bool message_relation_is_to_copy(const struct message_relation *relation)
            slice_equal(relation->relation, slice_of("rewritten_as"));
 }
 
+static const struct message_relation *find_relation(const struct message_record *record,
+                                                    uint64_t mid, bool is_to_copy)
+{
+    const struct message_relation *relations = record->relations.items;
+    for (size_t i = 0; i < record->relations.count; i++) {
+        if (relations[i].mid == mid && message_relation_is_to_copy(&relations[i]) == is_to_copy) {
+            return &relations[i];
+        }
+    }
+    return NULL;
+}
+
+/* Between the lines of a message and those of one that is made from it. */
+#define MAKING_DELAY_MAX_MS UINT64_C(600000)
+
+/* The line that tells of a bounce or notice is not in the source's record, which may end long before it. */
+static bool may_have_generated(const struct message_record *source,
+                               const struct message_record *made)
+{
+    return made->last_ms + MAKING_DELAY_MAX_MS >= source->start_ms &&
+           (made->start_ms <= source->last_ms + MAKING_DELAY_MAX_MS ||
+            message_disposition_is(source->disposition, MESSAGE_PENDING) ||
+            message_disposition_is(source->disposition, MESSAGE_QUARANTINED) ||
+            message_disposition_is(source->disposition, MESSAGE_PARTIAL));
+}
+
+bool message_is_made_from(const struct message_record *made, const struct message_record *source)
+{
+    const struct message_relation *to_source = find_relation(made, source->mid, false);
+    const bool is_named = find_relation(source, made->mid, true) != NULL;
+    if (to_source != NULL && slice_equal(to_source->relation, slice_of("generated_from"))) {
+        return may_have_generated(source, made);
+    }
+    if (made->start_ms > source->last_ms + MAKING_DELAY_MAX_MS) {
+        return is_named && to_source != NULL && slice_equal(made->sender, source->sender);
+    }
+    return (is_named || to_source != NULL) && made->last_ms >= source->start_ms;
+}
+
 bool message_was_rewritten(const struct message_record *record)
 {
     return has_relation(record, "rewritten_as") && !has_relation(record, "split_into");

@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "handlers.h"
+#include "protocol/record_outcome.h"
 #include "search/record_page.h"
 
 #define SHOW_MESSAGES_MAX 64
@@ -36,7 +37,24 @@ static uint64_t distance(uint64_t one, uint64_t other)
     return one > other ? one - other : other - one;
 }
 
-/* Messages of this id: all, or, of an appliance that gave its numbers out anew, the one nearest to `near`. */
+/* Among the uses of one MID, the related one that is nearest in time, or NULL. */
+static const struct message_story *find_relative(const struct codec_list *uses,
+                                                 const struct message_record *near)
+{
+    const struct message_story *stories = uses->items;
+    const struct message_story *found = NULL;
+    for (size_t i = 0; i < uses->count; i++) {
+        const struct message_record *use = &stories[i].whole;
+        if ((message_is_made_from(use, near) || message_is_made_from(near, use)) &&
+            (found == NULL || distance(use->start_ms, near->start_ms) <
+                                  distance(found->whole.start_ms, near->start_ms))) {
+            found = &stories[i];
+        }
+    }
+    return found;
+}
+
+/* Messages of this id: all, or only the relative of `near`. */
 static struct status add_messages(struct show *show, uint64_t kind, struct slice serial,
                                   struct slice id, const struct message_record *near)
 {
@@ -46,16 +64,9 @@ static struct status add_messages(struct show *show, uint64_t kind, struct slice
     struct status status =
         archive_reach_stories(&show->page.job.reach, show->page.store, &arena, &query, &list);
     const struct message_story *stories = list.items;
-    size_t first = 0;
-    for (size_t i = 1; near != NULL && i < list.count; i++) {
-        if (distance(stories[i].whole.start_ms, near->start_ms) <
-            distance(stories[first].whole.start_ms, near->start_ms)) {
-            first = i;
-        }
-    }
-    size_t end = near == NULL || list.count == 0 ? list.count : first + 1;
-    for (size_t i = first; i < end && !failed(status); i++) {
-        if (!is_shown(show, &stories[i])) {
+    const struct message_story *relative = near != NULL ? find_relative(&list, near) : NULL;
+    for (size_t i = 0; i < list.count && !failed(status); i++) {
+        if ((near == NULL || &stories[i] == relative) && !is_shown(show, &stories[i])) {
             status = record_page_add(&show->page, &stories[i]);
         }
     }

@@ -255,7 +255,7 @@ static struct status read_stories(struct file_step *step, const struct story_que
     return status;
 }
 
-/* A scanner's log names only the original's MID, so a copy may lack the digest. */
+/* A copy lacks the digest if 0.3.0 stored it, or if it was made long before the scan. */
 static struct status check_copy(struct file_sweep *sweep, struct file_step *step,
                                 const struct message_record *original, uint64_t mid)
 {

@@ -5,19 +5,7 @@
  */
 #include "message_copies.h"
 
-#include "merge/message_inherit.h"
-
-/* From an original's last line to the first of its copy. */
-#define COPY_DELAY_MAX_MS UINT64_C(600000)
-
-/* The appliance may have used the MID before, or again later. */
-static bool is_copy_of(const struct message_record *copy, const struct message_record *original)
-{
-    return copy->last_ms >= original->start_ms &&
-           (copy->start_ms <= original->last_ms + COPY_DELAY_MAX_MS ||
-            (message_original(copy) == original->mid &&
-             slice_equal(copy->sender, original->sender)));
-}
+#include "protocol/record_outcome.h"
 
 struct status message_copies_find(const struct message_finder *finder,
                                   const struct message_story *original, uint64_t mid,
@@ -37,7 +25,7 @@ struct status message_copies_find(const struct message_finder *finder,
     const struct message_story *stories = list.items;
     *out = NULL;
     for (size_t i = 0; !failed(status) && i < list.count && *out == NULL; i++) {
-        *out = is_copy_of(&stories[i].whole, &original->whole) ? &stories[i] : NULL;
+        *out = message_is_made_from(&stories[i].whole, &original->whole) ? &stories[i] : NULL;
     }
     return status;
 }

@@ -162,6 +162,22 @@ def copy_then_reset(one: Gateway) -> None:
     one.has("mid:2", (2, "Contract", {ANN: "quarantined"}), (2, "Order", {BOB: "delivered"}))
 
 
+def relatives_after_a_reset(one: Gateway) -> None:
+    """The story of a message has no other use of its relatives' MIDs."""
+    def notice(mid: int, source: int) -> list[str]:
+        return [f"Start MID {mid} ICID 0", f"MID {mid} was generated based on MID {source} by notify filter 'Tell'",
+                *envelope(mid, 0, "gateway@corp.example", CARLA), *leaves(mid)]
+
+    one.feed(at(0, *(line for mid in (1, 2, 3) for line in (*arrives(mid, "Old", ANN), *leaves(mid))),
+                *arrives(4, "Held", ANN), *held_as_spam(4)) + at(DAY, *notice(5, 4)) +
+             at(17 * DAY, *arrives(1, "New", BOB), *notice(3, 1), *rewritten(1, 2), *leaves(2)))
+    new, held = [(17, 1), (17, 2), (17, 3)], [(0, 4), (1, 5)]
+    for mid, story in {1: [(0, 1), *new], 2: [(0, 2), *new], 3: [(0, 3), *new], 4: held, 5: held}.items():
+        rows = one.site.node.call("records.show", {"serial": one.serial, "mid": mid})["records"]
+        one.same(f"the days and MIDs in the story of {mid}",
+                 [((row["record"]["start_ms"] // 1000 - JUNE) // DAY, row["record"]["mid"]) for row in rows], story)
+
+
 def reset_and_end_first(one: Gateway) -> None:
     old = at(0, *arrives(1, "Order", ANN), *leaves(1))
     new = at(17 * DAY, *arrives(1, "Invoice", BOB), *leaves(1))
@@ -370,6 +386,8 @@ def spam_to_many_released_by_some(one: Gateway) -> None:
             for lines in runs:
                 gateway.feed(lines)
             gateway.finds("subject:Offer class:spam result:delivered", *range(2, len(releasers) + 2))
+            story = one.site.node.call("records.show", {"serial": gateway.serial, "mid": len(releasers) + 1})
+            gateway.same("where the story of the last release begins", story["records"][0]["record"]["mid"], 1)
             (original,) = gateway.rows("mid:1")
             told: collections.Counter[str] = collections.Counter()
             for end in original["results"]:
@@ -902,6 +920,17 @@ def no_dead_end(one: Gateway) -> None:
         check(words in seen, seen)
 
 
+def another_command(one: Gateway) -> None:
+    for command, advice in (("report top address", "group by sender, header_from or to"),
+                            ("report top category", "muster report web category"),
+                            ("records show icid 7", "(--serial)")):
+        _, _, said = one.site.world.muster(one.site.node, *command.split())
+        check(advice in said, f"{command}: {said}")
+    one.feed(at(0, *arrives(1, "Order", ANN), *leaves(1)))
+    for key in ("sender", "header_from", "to"):
+        one.site.run("muster", "report", "top", key)
+
+
 def delivered_then_removed(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Pay", ANN, BOB, CARLA), *leaves(1, 3)) + at(600, *(
         f"Message 1 was processed with 'Delete' remedial action for recipient '{recipient}' in batch 'june'. "
@@ -1016,7 +1045,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     known_from_sdr, reset_within_a_scanner_log, reset_after_the_last_release,
     counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one,
     scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split,
-    scanned_with_many_copies)
+    scanned_with_many_copies, relatives_after_a_reset, another_command)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:
@@ -1090,6 +1119,32 @@ def wrappers_and_tags_while_held(world: World, previous: str) -> None:
     check_senders()
 
 
+def scanned_before_the_upgrade(world: World, previous: str) -> None:
+    """0.3.0 gave a copy no scan. It gets one when the scanner's log is read again."""
+    cloud = Cloud(world)
+    current, world.build = world.build, previous
+    cluster = Cluster(world, 1, cloud)
+    cluster.form()
+    node = cluster.nodes[0]
+
+    def threats_after(lines: list[str], form: str) -> list[int]:
+        subprocess.run([world.program("muster-feed"), "--socket", node.socket, "--serial", "A", "--format", form, "-"],
+                       input="\n".join([*lines, ""]).encode(), env=world.environment(), capture_output=True, check=True)
+        found = node.call("records.search", {"key": "query", "value": "file:請求書.exe verdict:malware"})
+        return sorted(row["record"]["mid"] for row in found.get("records", []))
+
+    wait_for("the previous release has its level", lambda: node.status()["level"] == 3, 30, PASSING)
+    scan = at(1, scanned(1, "請求書.exe"))
+    threats_after(at(0, *arrives(1, "Order", ANN)) + at(3, *rewritten(1, 2), *leaves(2)), "mail_logs")
+    check(threats_after(scan, "scanner") == [1], "at first only the original has the scan")
+    node.stop()
+    world.build = current
+    node.binary = world.program("musterd")
+    node.start()
+    wait_for("the level has risen", lambda: node.status(stale=False)["level"] == 4, 30, PASSING)
+    check(threats_after(scan, "scanner") == [1, 2], "the copy has the scan too")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.partition("SPDX")[0], allow_abbrev=False)
     parser.add_argument("--previous", type=os.path.abspath, metavar="BUILD", help="a build of 0.3.0")
@@ -1101,9 +1156,9 @@ def main() -> None:
     for deleting in (reset_while_held, reset_with_scanner_ahead):
         with World("situations") as world:
             deleting(Gateway(Installation(world), deleting.__name__))
-    if options.previous:
+    for upgrading in (wrappers_and_tags_while_held, scanned_before_the_upgrade) if options.previous else ():
         with World("situations") as world:
-            wrappers_and_tags_while_held(world, options.previous)
+            upgrading(world, options.previous)
 
 
 if __name__ == "__main__":

@@ -31,6 +31,10 @@ bool message_outcome_is_schedule(const struct message_outcome *outcome,
 /* Whether the other message of the relation is a split or rewritten copy of this one. */
 bool message_relation_is_to_copy(const struct message_relation *relation);
 
+/* Whether `made` is a copy of `source`, or a bounce or notice about it. Both are of one appliance, which may have
+ * used each MID for other messages too. */
+bool message_is_made_from(const struct message_record *made, const struct message_record *source);
+
 /* Whether the message was rewritten and not split. MESSAGE_SPLIT stands for both. */
 bool message_was_rewritten(const struct message_record *record);
 
