@@ -144,6 +144,7 @@ class Round:
                 SELECT id, id, serial, number FROM records WHERE {self.in_period} AND kind = 'message' AND NOT counts
                 UNION SELECT original, copy.id, copy.serial, copy.number FROM records AS copy
                     JOIN family ON copy.serial = family.serial AND copy.origin = family.number
+                        AND copy.at_ms = (SELECT at_ms FROM records WHERE id = family.id)
                     WHERE (SELECT count(*) FROM recipients WHERE record = family.id AND result = 'split'))
             SELECT count(*) FROM (SELECT 1 FROM family WHERE id != original GROUP BY original
                                   HAVING NOT max(id IN (SELECT id FROM records WHERE {self.where})))""").fetchone()

@@ -216,6 +216,7 @@ def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool) -> 
             SELECT id, serial, number, at_ms FROM records WHERE kind = 'message' AND ({where}) UNION
             SELECT copy.id, copy.serial, copy.number, copy.at_ms FROM records AS copy
                 JOIN family ON copy.serial = family.serial AND copy.origin = family.number
+                    AND copy.at_ms = family.at_ms
                 WHERE (SELECT count(*) FROM recipients WHERE record = family.id AND result = 'split'))
         SELECT * FROM family;
         DROP TABLE IF EXISTS temp.clicks;

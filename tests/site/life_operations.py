@@ -352,6 +352,11 @@ def switch_archive(site: Site, chance: random.Random) -> str:
         one.is_unarchived = True
     model.allow()
     site.enable_archive(model.state.archive_prefix, "--yes")
+    # muster takes that for a move, in which the former archive's documents were lost.
+    wait_for("the archive has all records", lambda: not site.cluster.call("archive.status")["waiting"], 60)
+    if site.had_archive and site.world.muster(site.cluster.leader(), "archive", "verify")[0] == ARCHIVE_MISSING:
+        site.muster("archive", "forget", "--yes")
+    site.had_archive = True
     return "enable"
 
 
@@ -483,7 +488,9 @@ OPERATIONS = (
     Operation("quarantine", end_quarantine, 0.6, is_harmless=True),
     Operation("import", import_logs, 0.6),
     Operation("read-again", read_again, 0.4, 0.7, lambda site: not has_bulk(site), is_harmless=True),
-    Operation("reinstall", reinstall, 0.4, 0.7, is_harmless=True),
+    # 0.3.0 counts a scan for each use of its MID.
+    Operation("reinstall", reinstall, 0.4, 0.7, lambda site: site.is_upgraded or not site.appliances.has_amp_log,
+              is_harmless=True),
     Operation("backlog", backlog, 0.15, 1.5, lambda site: is_sound(site) and
               sum(log.items[0].key[0] == BULK.serial for log in site.logs if log.items) < BACKLOGS_MAX),
     Operation("retention", set_retention, 0.9, 2.5),

@@ -72,7 +72,7 @@ class Site:
         self.appliances = Appliances(seed, pathlib.Path(world.directory, "logs"))
         self.logs: list[Log] = []
         self.waves: list[Wave] = []
-        self.has_read_again = False
+        self.has_read_again = self.had_archive = False
         self.logged_until = self.imported_from = START
         self.snapshot: Snapshot | None = None
         self.key_path = ""  # One key opens all snapshots of a cluster.
