@@ -496,6 +496,14 @@ static struct slice host_after_sign(struct slice value)
                : (struct slice){0};
 }
 
+/* A scan, for one, has neither subject nor recipients to compare the name with. */
+static uint64_t omissions_of_attachment(const struct message_record *record, struct slice name)
+{
+    const bool may_have_address = name.size > 0 && memchr(name.data, '=', name.size) != NULL;
+    return (record->subject.size == 0 ? SIGHTING_OMIT_SUBJECTS : 0) |
+           (may_have_address && !lists_all_recipients(record) ? SIGHTING_OMIT_RECIPIENTS : 0);
+}
+
 /* The omissions that concern a value as a whole. */
 static uint64_t omissions_of_type(const struct message_record *record, struct slice type,
                                   struct slice value)
@@ -509,6 +517,9 @@ static uint64_t omissions_of_type(const struct message_record *record, struct sl
     } else if (is_type(type, "email") || is_type(type, "email_messageid")) {
         found = record == NULL && is_type(type, "email") ? SIGHTING_OMIT_RECIPIENTS : 0;
         host = host_after_sign(value);
+    } else if (is_type(type, "file_name") && record != NULL &&
+               record_form_of(record)->kind != RECORD_WEB) {
+        found = omissions_of_attachment(record, value);
     } else if (is_type(type, "email_subject")) {
         found = SIGHTING_OMIT_SUBJECTS;
     } else if (is_type(type, "domain") || is_type(type, "hostname")) {

@@ -331,6 +331,20 @@ def scanned_with_many_copies(one: Gateway) -> None:
     one.finds("file:a.exe class:threat result:delivered", *copies, 54)
 
 
+def withheld_in_a_scan(one: Gateway) -> None:
+    """A scan has neither the subject nor the recipients of its message."""
+    cloud = one.site.cloud
+    cases = (("subjects", "Dismissal"), ("subjects", "解雇通知書"), ("recipients", "ann=corp.example"))
+    for mid, (omission, secret) in zip((10, 20, 30), cases):
+        one.site.node.call("export.omit", {"omitted": omission})
+        cloud.post("/transcript", {})
+        one.feed(at(0, *arrives(mid, secret if omission == "subjects" else "Order", ANN), *rewritten(mid, mid + 1),
+                    scanned(mid, f"{secret}.htm"), *leaves(mid + 1)))
+        wait_for("all is exported", lambda: not one.site.node.call("export.status")["pending"])
+        sent = cloud.json("/transcript")["transcript"]
+        check(f"Message {mid + 1} of {one.serial}: scanned" in sent and secret not in sent, sent)
+
+
 def dropped_after_a_split(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN, BOB), "MID 1 was split creating MID 2 due to per-recipient policy Sales "
                 "in the inbound table", f"MID 2 ICID 0 RID 0 To: <{BOB}>", *leaves(2),
@@ -1153,9 +1167,9 @@ def main() -> None:
         site = Installation(world)
         for situation in SITUATIONS:
             situation(Gateway(site, situation.__name__))
-    for deleting in (reset_while_held, reset_with_scanner_ahead):
+    for alone in (reset_while_held, reset_with_scanner_ahead, withheld_in_a_scan):
         with World("situations") as world:
-            deleting(Gateway(Installation(world), deleting.__name__))
+            alone(Gateway(Installation(world), alone.__name__))
     for upgrading in (wrappers_and_tags_while_held, scanned_before_the_upgrade) if options.previous else ():
         with World("situations") as world:
             upgrading(world, options.previous)
