@@ -52,6 +52,9 @@ void mail_content_add_verdict(struct mail_draft *draft, struct slice text)
 static bool is_same_file(const struct message_attachment *known, struct slice name,
                          struct slice sha256)
 {
+    if (name.size == 0) {
+        return slice_equal(known->sha256, sha256);
+    }
     return slice_equal(known->name, name) &&
            (known->sha256.size == 0 || sha256.size == 0 || slice_equal(known->sha256, sha256));
 }

@@ -392,6 +392,13 @@ static struct status close_ended(struct mail_memory *memory, struct message *mes
     return failed(status) ? status : mail_memory_repeat_last_copy(memory, message);
 }
 
+/* A finding, or a file's name with its digest. The lines before and after it add nothing to that. */
+static bool is_scan_result(const struct mail_event *event)
+{
+    return event->by_scanner && event->kind == MAIL_FILE &&
+           (event->third.size > 0 || (event->text.size > 0 && event->more.size > 0));
+}
+
 static struct status on_message_event(struct mail_logs *logs, struct mail_event *event)
 {
     struct message *message = NULL;
@@ -415,7 +422,7 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
     }
     status = failed(status) ? status : learn(logs, message, event);
     /* A scanner's lines may lag behind the mail log's. The leader gives a supplement to the copies that missed it. */
-    if (!failed(status) && event->by_scanner && !logs->memory.options.once &&
+    if (!failed(status) && is_scan_result(event) && !logs->memory.options.once &&
         logs->memory.now_ms <= message->copied_ms + MESSAGE_SKEW_MAX_MS) {
         status = mail_memory_give_scan(&logs->memory, message, event, logs->text);
     }

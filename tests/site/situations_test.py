@@ -345,6 +345,24 @@ def withheld_in_a_scan(one: Gateway) -> None:
         check(f"Message {mid + 1} of {one.serial}: scanned" in sent and secret not in sent, sent)
 
 
+def idle_scanner_lines(one: Gateway) -> None:
+    """Of the four lines about each file, one is worth a record."""
+    def about(name: str) -> list[str]:
+        result = scanned(1, name)
+        return [f"File reputation query initiating. File Name = '{name}', MID = 1, File Size = 4096 bytes, "
+                "File Type = application/pdf", result.replace("MALICIOUS, Malware = W32.Test", "CLEAN, Malware = None"),
+                f"File not uploaded for analysis.  MID = 1, File SHA256[{result.partition('sha256 = ')[2][:64]}], "
+                "File mime[application/pdf], Reason: No active/dynamic contents exists",
+                "sophos antivirus - MID 1 - Result 'CLEAN' ()"]
+
+    names, before = [f"{number}.pdf" for number in range(10, 40)], one.site.node.call("export.status")["produced"]
+    one.feed(at(0, *arrives(1, "Order", ANN, BOB), *split_off(1, 2, BOB)) +
+             at(1, *(line for name in names for line in about(name)), *leaves(2), *leaves(1)))
+    one.same("the files", [sorted(file.get("name", "") for file in row["record"]["attachments"])
+                           for row in one.rows()], [names, names])
+    one.same("the records", one.site.node.call("export.status")["produced"] - before, 2 * (1 + len(names)))
+
+
 def dropped_after_a_split(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN, BOB), "MID 1 was split creating MID 2 due to per-recipient policy Sales "
                 "in the inbound table", f"MID 2 ICID 0 RID 0 To: <{BOB}>", *leaves(2),
@@ -1059,7 +1077,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     known_from_sdr, reset_within_a_scanner_log, reset_after_the_last_release,
     counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one,
     scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split,
-    scanned_with_many_copies, relatives_after_a_reset, another_command)
+    scanned_with_many_copies, relatives_after_a_reset, another_command, idle_scanner_lines)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:
