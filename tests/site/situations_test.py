@@ -363,6 +363,18 @@ def idle_scanner_lines(one: Gateway) -> None:
     one.same("the records", one.site.node.call("export.status")["produced"] - before, 2 * (1 + len(names)))
 
 
+def scanned_in_another_zone(one: Gateway) -> None:
+    for number, zones in enumerate((["+05:30"], ["-05:00"], ["UTC", "+02:00", "-01:00"], ["+01:00", "UTC"])):
+        gateway = Gateway(one.site, f"scanner_zone{number}")
+        gateway.feed(at(0, *arrives(1, "Order", ANN), *rewritten(1, 2), *arrives(3, "Order", BOB)) +
+                     at(3, *leaves(2), *leaves(3)))
+        for zone in zones:
+            gateway.feed(at(1, scanned(1, "a.exe"), scanned(3, "a.exe")), "--serial", gateway.serial,
+                         f"--timezone={zone}", "--format", "scanner")
+            gateway.finds("", 1, 2, 3)
+            gateway.finds("file:a.exe class:threat result:delivered", 2, 3)
+
+
 def dropped_after_a_split(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN, BOB), "MID 1 was split creating MID 2 due to per-recipient policy Sales "
                 "in the inbound table", f"MID 2 ICID 0 RID 0 To: <{BOB}>", *leaves(2),
@@ -1077,7 +1089,8 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     known_from_sdr, reset_within_a_scanner_log, reset_after_the_last_release,
     counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one,
     scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split,
-    scanned_with_many_copies, relatives_after_a_reset, another_command, idle_scanner_lines)
+    scanned_with_many_copies, relatives_after_a_reset, another_command, idle_scanner_lines,
+    scanned_in_another_zone)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:
