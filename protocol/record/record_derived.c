@@ -433,13 +433,18 @@ static void collect_origins(struct collector *to, const struct message_record *r
 
 /* ---------------------------------------------------------------------------------- a record's */
 
-static void collect_recipient(struct collector *to, struct slice address)
+static void collect_recipient_domains(struct collector *to, struct slice address)
 {
     struct slice name = record_mailbox_of(address);
-    collect_mailbox(to, address);
     if (name.size < address.size) {
         collect_parents(to, RECORD_KEY_PARENT_DOMAIN, part(address, name.size + 1, address.size));
     }
+}
+
+static void collect_recipient(struct collector *to, struct slice address)
+{
+    collect_mailbox(to, address);
+    collect_recipient_domains(to, address);
 }
 
 /* The sender's domain is usually an observable, and then it has its keys already. */
@@ -562,17 +567,26 @@ static void collect_route(struct collector *to, const struct message_record *rec
 }
 
 /* Who was rejected is no recipient, but is asked for. Most outcomes repeat the list of recipients. */
-static void collect_recipients(struct collector *to, const struct message_record *record)
+static void collect_each_recipient(struct collector *to, const struct message_record *record,
+                                   void (*collect_one)(struct collector *to, struct slice address))
 {
     const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
     for (size_t i = 0; i < record->recipients.count; i++) {
-        collect_recipient(to, recipients[i]);
+        collect_one(to, recipients[i]);
     }
     for (size_t i = 0; i < record->outcomes.count; i++) {
         if (i >= record->recipients.count || !slice_equal(outcomes[i].recipient, recipients[i])) {
-            collect_recipient(to, outcomes[i].recipient);
+            collect_one(to, outcomes[i].recipient);
         }
+    }
+}
+
+static void collect_files(struct collector *to, const struct message_record *record)
+{
+    const struct message_attachment *attachments = record->attachments.items;
+    for (size_t i = 0; !to->is_released && i < record->attachments.count; i++) {
+        collect_name(to, RECORD_KEY_FILE, attachments[i].name);
     }
 }
 
@@ -585,7 +599,6 @@ static void derive(struct collector *to, const struct message_record *stored,
     to->no_memory = to->no_memory || !record_add_caption(&shown, to->arena);
     const struct record_observable *observables = record->observables.items;
     const struct slice *urls = targets->items;
-    const struct message_attachment *attachments = record->attachments.items;
     collect_results(to, record);
     if (record_is_counted(record)) {
         collect_class(to, record); /* Reports count by these, so they come first. */
@@ -613,9 +626,14 @@ static void derive(struct collector *to, const struct message_record *stored,
     collect_words(to, RECORD_KEY_WORD, record_display_name(record->from));
     collect_words(to, RECORD_KEY_WORD, record->request.user);
     collect_words(to, RECORD_KEY_WORD, record->subject);
-    collect_recipients(to, record);
-    for (size_t i = 0; !to->is_released && i < record->attachments.count; i++) {
-        collect_name(to, RECORD_KEY_FILE, attachments[i].name);
+    if (to->level < MESSAGE_ROUTE_LEVEL) {
+        collect_each_recipient(to, record, collect_recipient);
+        collect_files(to, record);
+    } else {
+        /* Top lists count by domains and files. The beginnings of mailboxes only make a search faster. */
+        collect_each_recipient(to, record, collect_recipient_domains);
+        collect_files(to, record);
+        collect_each_recipient(to, record, collect_mailbox);
     }
 }
 

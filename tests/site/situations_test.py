@@ -705,6 +705,13 @@ def large_mailing(one: Gateway) -> None:
             check_mailing(gateway, mid, truth)
 
 
+def file_to_all_staff(one: Gateway) -> None:
+    staff = [f"{''.join(letters)}.lee@corp.example" for letters in itertools.product("abcdefg", repeat=3)]
+    one.feed(at(0, *arrives(1, "Plan", *staff), "MID 1 attachment 'plan.pdf'", *leaves(1, len(staff))))
+    one.same("the files", (one.top("file"), one.is_proven("file")), ({"plan.pdf": 1}, True))
+    one.finds("to:ggg", 1)
+
+
 def people(count: int) -> list[str]:
     return [f"person.number{rid}@d{rid % 7}.corp.example" for rid in range(count)]
 
@@ -1090,7 +1097,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one,
     scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split,
     scanned_with_many_copies, relatives_after_a_reset, another_command, idle_scanner_lines,
-    scanned_in_another_zone)
+    scanned_in_another_zone, file_to_all_staff)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:

@@ -176,9 +176,9 @@ static void test_keys(void **state)
         {RECORD_KEY_NETWORK, "2001:db8::/48"},
         {RECORD_KEY_MAILBOX, "bo"},
         {RECORD_KEY_PARENT_DOMAIN, "example.test"},
-        {RECORD_KEY_MAILBOX, "an"},
         {RECORD_KEY_PARENT_DOMAIN, "example.com"},
         {RECORD_KEY_FILE, "a.pdf"},
+        {RECORD_KEY_MAILBOX, "an"},
     };
     struct message_record record = sample();
     struct arena arena = {0};
