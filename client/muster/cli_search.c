@@ -197,8 +197,7 @@ static bool names_key(const struct search_terms *terms, const struct key_row *gr
     return found;
 }
 
-void cli_note_any_recipient(struct cli *cli, const struct rpc_search *search,
-                            struct slice grouped_by)
+void cli_note_keys(struct cli *cli, const struct rpc_search *search, struct slice grouped_by)
 {
     const struct key_row *group = grouped_by.size > 0 ? key_row_find_ranked(grouped_by) : NULL;
     struct search_terms terms = {0};
@@ -211,6 +210,14 @@ void cli_note_any_recipient(struct cli *cli, const struct rpc_search *search,
     const bool has_result = names_key(&terms, group, RECORD_KEY_DISPOSITION) ||
                             names_key(&terms, group, RECORD_KEY_REASON) ||
                             names_key(&terms, group, RECORD_KEY_TLS_OUT);
+    if (cli->terminal && (names_key(&terms, group, RECORD_KEY_TLS_OUT) ||
+                          names_key(&terms, group, RECORD_KEY_REPLY_TO))) {
+        (void)fflush(stdout);
+        (void)fputs(
+            "note: mail has no tls_out or reply_to if its log leaves them out, or if it was "
+            "stored before the upgrade to 0.4.0\n",
+            stderr);
+    }
     if (has_recipient && has_result) {
         (void)fflush(stdout);
         (void)fputs("note: a result, reason or TLS may be that of another recipient of the same "

@@ -16,9 +16,8 @@ bool record_search_read(struct cli *cli, struct rpc_search *search);
  * every command. */
 void cli_note_gaps(const struct cli *cli, const struct answer_gaps *gaps);
 
-/* After the rows: if the question names both a recipient and a result, say that the two need not
- * belong together. `grouped_by` is the key of a top list, or empty. */
-void cli_note_any_recipient(struct cli *cli, const struct rpc_search *search,
-                            struct slice grouped_by);
+/* After the rows: say what the keys of the question cannot tell, such as which recipient had a
+ * result. `grouped_by` is the key of a top list, or empty. */
+void cli_note_keys(struct cli *cli, const struct rpc_search *search, struct slice grouped_by);
 
 #endif

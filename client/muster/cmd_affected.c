@@ -283,7 +283,7 @@ static int run_report_held(struct cli *cli)
     exit_code = output_list(cli, &codec, &(struct codec_list){rows, held.places.count}, columns,
                             COUNT(columns), "No mail is held or waiting.");
     if (held.places.count > 0) {
-        cli_note_any_recipient(cli, &search, slice_of("disposition"));
+        cli_note_keys(cli, &search, slice_of("disposition"));
     }
     cli_note_gaps(cli, &(struct answer_gaps){held.freshness, .is_limited = !held.complete});
     return exit_code;

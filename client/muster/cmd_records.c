@@ -405,7 +405,7 @@ static int print_all(struct cli *cli, struct rpc_search *search)
         (void)fputs("\"" CSV_INCOMPLETE "\"\r\n", stdout);
     }
     if (exit_code == 0) {
-        cli_note_any_recipient(cli, search, (struct slice){0});
+        cli_note_keys(cli, search, (struct slice){0});
     }
     if (exit_code == 0 && search->since_ms != 0) {
         cli_note_gaps(cli, &(struct answer_gaps){.freshness = page.freshness});
@@ -589,7 +589,7 @@ static int run_records_search(struct cli *cli)
         print_offers(cli, &search, records.records.count == 0);
     }
     if (exit_code == 0) {
-        cli_note_any_recipient(cli, &search, (struct slice){0});
+        cli_note_keys(cli, &search, (struct slice){0});
         note_deleted(cli, search.since_ms, &records);
     }
     return exit_code;

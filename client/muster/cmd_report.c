@@ -259,7 +259,7 @@ static int run_report_flow(struct cli *cli)
     if (!has_mail(&flow) && !flow.searched) {
         point_to_newest(cli, "mail", query.from_ms, query.until_ms);
     }
-    cli_note_any_recipient(cli, &query.search, (struct slice){0});
+    cli_note_keys(cli, &query.search, (struct slice){0});
     cli_note_gaps(cli, &(struct answer_gaps){.freshness = flow.freshness});
     return exit_code;
 }
@@ -350,7 +350,7 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     }
     exit_code = list_top(cli, &top, columns, count);
     note_deliveries(query.kind, &top);
-    cli_note_any_recipient(cli, &query.search, query.kind);
+    cli_note_keys(cli, &query.search, query.kind);
     if (top.values.count == 0 && !top.searched) {
         point_to_newest(cli, query.direction.size > 0 ? "web" : "mail", query.from_ms,
                         query.until_ms);

@@ -246,10 +246,11 @@ uint64_t search_plan_key_level(const struct search_plan *plan)
 /* ---- What keys cannot find ---- */
 
 /* Whether RECORD_LINKS_LEVEL gives records more values of it. */
-static bool has_unwrapped_values(enum record_key_kind kind)
+static bool has_new_values(enum record_key_kind kind)
 {
-    return kind == RECORD_KEY_SENDER || kind == RECORD_KEY_MAILBOX || kind == RECORD_KEY_URL ||
-           kind == RECORD_KEY_DOMAIN || kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_IP;
+    return key_row_get(kind)->level >= RECORD_LINKS_LEVEL || kind == RECORD_KEY_SENDER ||
+           kind == RECORD_KEY_MAILBOX || kind == RECORD_KEY_URL || kind == RECORD_KEY_DOMAIN ||
+           kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_IP;
 }
 
 static bool is_key_of_recipient(enum record_key_kind kind)
@@ -339,7 +340,7 @@ static struct status find_overflow(const struct search_plan *plan,
 struct status search_plan_note_gaps(const struct search_plan *plan, const struct key_row *ranked,
                                     struct store *store, struct rpc_freshness *freshness)
 {
-    if (asks_for(plan, ranked, has_unwrapped_values) || needs_single_letters(&plan->terms)) {
+    if (asks_for(plan, ranked, has_new_values) || needs_single_letters(&plan->terms)) {
         /* With 0, store_is_reindexing() tells whether there are records at all. */
         const uint64_t level = store_key_level(store);
         freshness->reindexing = freshness->reindexing || (level != 0 && level < RECORD_LINKS_LEVEL);

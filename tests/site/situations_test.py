@@ -978,6 +978,7 @@ def another_command(one: Gateway) -> None:
         _, _, said = one.site.world.muster(one.site.node, *command.split())
         check(advice in said, f"{command}: {said}")
     one.feed(at(0, *arrives(1, "Order", ANN), *leaves(1)))
+    check("before the upgrade" in (shown := one.on_terminal("report", "top", "tls_out")), shown)
     for key in ("sender", "header_from", "to"):
         one.site.run("muster", "report", "top", key)
 
@@ -1155,7 +1156,7 @@ def wrappers_and_tags_while_held(world: World, previous: str) -> None:
 
     restart(MUSTER_HOLD_LEVEL="1")
     wait_for("a plain search has no note", lambda: ask("subject:Pay") == (1, {False}), 30, PASSING)
-    for text in (link, "domain:pay.test", "exact_domain:login.pay.test", "ip:192.0.2.99"):
+    for text in (link, "domain:pay.test", "exact_domain:login.pay.test", "ip:192.0.2.99", "tls_out:none"):
         check(ask(text) == (0, {True}), f"{text} at the held level: {ask(text)}")
     check([ask("第3回"), ask("会議")] == [(0, {True}), (1, {False})], "only a short Japanese part is missing, with a note")
     check(ask("from:al@signed.test") == (1, {True}), "a sender's tagged mail is missing, with a note")
