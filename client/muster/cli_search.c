@@ -77,11 +77,13 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
     return true;
 }
 
-/* Like `to:ann`, and no link. */
+/* Like `to:ann`, and not like a link or `re: order`. */
 static bool has_key(const char *argument)
 {
-    const size_t size = strspn(argument, "abcdefghijklmnopqrstuvwxyz_256");
-    return size > 0 && argument[size] == ':' && argument[size + 1] != '/';
+    const struct slice name = {argument, strcspn(argument, ":")};
+    return argument[name.size] == ':' &&
+           (key_row_find_in_text(name) != NULL || slice_equal(name, slice_of(SEARCH_KEY_ADDRESS)) ||
+            slice_equal(name, slice_of("since")) || slice_equal(name, slice_of("until")));
 }
 
 /* `sendr ann` is a mistyped pair, and no text. */

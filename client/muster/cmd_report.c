@@ -324,6 +324,17 @@ static void note_period(const struct cli *cli, uint64_t from_ms)
     }
 }
 
+static void point_to_web(struct slice kind)
+{
+    const struct key_row *key = key_row_find_ranked(kind);
+    if (key != NULL && !key->is_mail) {
+        (void)fflush(stdout);
+        (void)fprintf(stderr,
+                      "note: this report covers mail. For web requests: muster report web %.*s\n",
+                      SLICE_ARG(kind));
+    }
+}
+
 /* The first argument is the key, and the others are the search. */
 static int show_top(struct cli *cli, const char *direction, const struct column *columns,
                     size_t count)
@@ -355,11 +366,9 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
         point_to_newest(cli, query.direction.size > 0 ? "web" : "mail", query.from_ms,
                         query.until_ms);
     }
-    if (query.direction.size == 0 &&
-        key_row_find_ranked(query.kind) == key_row_get(RECORD_KEY_CATEGORY)) {
-        (void)fflush(stdout);
-        (void)fputs("note: this report covers mail. For web requests: muster report web category\n",
-                    stderr);
+    if (query.direction.size == 0 && top.values.count == 0 &&
+        (top.searched || key_row_find_ranked(query.kind) == key_row_get(RECORD_KEY_CATEGORY))) {
+        point_to_web(query.kind);
     }
     note_period(cli, query.from_ms);
     if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT && cli->terminal) {

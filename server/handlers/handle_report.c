@@ -367,7 +367,7 @@ static struct status plan_top(struct job *job)
                                            .limit = (size_t)asked->limit};
     if (slice_equal(asked->kind, slice_of(SEARCH_KEY_ADDRESS))) {
         return fail(STATUS_INVALID,
-                    "`address` stands for three keys: group by sender, header_from or to");
+                    "`address` stands for three keys: group by sender, from or recipient");
     }
     if (job->ranking.key == NULL) {
         return key_row_find_in_text(asked->kind) != NULL

@@ -972,14 +972,18 @@ def no_dead_end(one: Gateway) -> None:
 
 
 def another_command(one: Gateway) -> None:
-    for command, advice in (("report top address", "group by sender, header_from or to"),
+    for command, advice in (("report top address", "group by sender, from or recipient"),
                             ("report top category", "muster report web category"),
+                            ("report top domain class:web", "muster report web domain"),
                             ("records show icid 7", "(--serial)")):
         _, _, said = one.site.world.muster(one.site.node, *command.split())
         check(advice in said, f"{command}: {said}")
     one.feed(at(0, *arrives(1, "Order", ANN), *leaves(1)))
+    for *words, code in (("subjet", "re: order", 2), ("to", f"mailto:{ANN}", 2), ("order", "from:mia", 0),
+                         ("order", "to:ann", 0), ("order", "since:1d", 0)):
+        one.site.node.muster("records", "search", *words, expect=code)
     check("before the upgrade" in (shown := one.on_terminal("report", "top", "tls_out")), shown)
-    for key in ("sender", "header_from", "to"):
+    for key in ("sender", "from", "recipient"):
         one.site.run("muster", "report", "top", key)
 
 
