@@ -39,18 +39,20 @@ function(add_life name)
 endfunction()
 set(life ${CMAKE_CURRENT_SOURCE_DIR}/life.py)
 add_life(late_logs ${life} --seed 3 --also retention,amp-log,verdict,quarantine,import,dead-letters)
+add_life(copies ${life} --seed 1 --also copies,amp-log,verdict,reinstall,retention,snapshot,omit)
 add_life(clocks ${life} --seed 7 --also retention,node-clock,appliance-clock,off,reinstall,confirm
     --without dead-letters)
 add_life(nodes ${life} --seed 5 --also records-max,kill,join,snapshot,export,cloud --without wave,watch)
-add_life(full ${life} --seed 37 --steps 6 --also read-again,backlog --without records-max)
+add_life(full ${life} --seed 37 --steps 6 --also read-again,backlog --without records-max,copies)
 add_life(shrunk ${life} --seed 12 --steps 3 --also store-max,confirm
-    --without records-max,retention,kill,join,read-again)
+    --without records-max,retention,kill,join,read-again,copies)
 add_life(registration ${life} --seed 2 --also register,deregister,forget,by-hand,portal,client --without dead-letters)
 add_life(lost_machines ${life} --seed 4 --also register,hand-over,outage,remove,recover,rejoin
     --without wave,dead-letters)
 add_life(withheld ${life} --seed 6 --steps 8 --also omit,snapshot,register --without wave)
 # With this seed, a case and a closed alert outlast a restore, and the deletion of their waves.
-add_life(waves ${life} --seed 33394 --steps 7 --also retention,wave,contain,watch,done,snapshot --without dead-letters)
+add_life(waves ${life} --seed 33394 --steps 7 --also retention,wave,contain,watch,done,snapshot
+    --without dead-letters,copies)
 add_life(registration_days ${CMAKE_CURRENT_SOURCE_DIR}/registration_days_test.py)
 set_tests_properties(site.life_registration_days PROPERTIES COST 90)
 add_life(retried ${CMAKE_CURRENT_SOURCE_DIR}/life_retried_test.py)
