@@ -10,6 +10,7 @@ import { clock, fullDay } from '../show/time';
 import { call } from '../wire/call';
 import type { Case, CaseChange, Observable } from '../wire/types';
 import { t } from '../words/words';
+import { bare } from './verdicts';
 
 const CALL_MAX = 100;
 
@@ -36,8 +37,6 @@ function keyOf({ type, value }: Observable): string {
     return `${type} ${value}`;
   }
 }
-
-const bare = ({ type, value }: Observable): Observable => ({ type, value });
 
 export const isIn = (one: Case | null | undefined, observable: Observable) =>
   one?.observables.some(other => keyOf(other) === keyOf(observable)) ?? false;

@@ -29,7 +29,7 @@ let calls = 0;
 /* When the organisation's quota lets verdicts through again. */
 export const quotaUntil = signal<string | null>(null);
 
-const bare = ({ type, value }: Observable): Observable => ({ type, value });
+export const bare = ({ type, value }: Observable): Observable => ({ type, value });
 
 function entryOf(observable: Observable): Known {
   const key = `${observable.type} ${observable.value}`;

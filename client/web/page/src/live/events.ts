@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { computed, signal } from '@preact/signals';
+import { wait } from '../wire/call';
 import { session } from '../wire/session';
 import { now } from './now';
 
@@ -55,8 +56,6 @@ async function follow(stream: ReadableStream<Uint8Array>): Promise<void> {
     blocks.forEach(tellAll);
   }
 }
-
-const wait = (ms: number) => new Promise(resolve => setTimeout(resolve, ms));
 
 async function holdStream(): Promise<void> {
   for (;;) {

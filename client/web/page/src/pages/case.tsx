@@ -21,7 +21,7 @@ import { attempt, tell } from '../show/notice';
 import { address, go, refine, route } from '../show/route';
 import { clock, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
-import { caseFile } from '../wire/files';
+import { caseFile, download } from '../wire/files';
 import { exists, mayCall } from '../wire/session';
 import type { Answer, Case, CaseObservable, Wave } from '../wire/types';
 import { actorName } from '../words/audit_text';
@@ -503,13 +503,6 @@ function Remove({ of, onClose }: { of: Case; onClose: () => void }) {
       )}
     </Dialog>
   );
-}
-
-function download(href: string): void {
-  const link = document.createElement('a');
-  link.href = href;
-  link.download = '';
-  link.click();
 }
 
 function People({ of }: { of: Case }) {

@@ -16,11 +16,16 @@ export const affectedFile = (query: Params<'report.affected'>) => file('report/a
 
 export const reportFile = (top: Params<'report.top'>) => file('report/top.csv', top);
 
-/* For a file that has no address. */
-export function saveFile(name: string, content: Blob): void {
+export function download(href: string, name = ''): void {
   const link = document.createElement('a');
-  link.href = URL.createObjectURL(content);
+  link.href = href;
   link.download = name;
   link.click();
-  URL.revokeObjectURL(link.href);
+}
+
+/* For a file that has no address. */
+export function saveFile(name: string, content: Blob): void {
+  const href = URL.createObjectURL(content);
+  download(href, name);
+  URL.revokeObjectURL(href);
 }
