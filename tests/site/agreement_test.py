@@ -135,6 +135,17 @@ def check_local_days(site: Installation, _truth: sqlite3.Connection) -> None:
         check(told == (["13", "12"], 24, 2) or time.time() >= today.timestamp() + DAY, f"{period}: {told}")
 
 
+def searches_to_group(site: Installation, truth: sqlite3.Connection) -> list[tuple[str, int]]:
+    """Searches of web requests alone and of any time, each with the size of its largest group by appliance."""
+    (requests,) = truth.execute(
+        "SELECT count(*) FROM records WHERE kind = 'request' GROUP BY serial ORDER BY 1 DESC").fetchone()
+    now_ms = round(1000 * time.time())
+    for mid, at_ms in enumerate((now_ms - 500 * DAY_MS, now_ms, now_ms + DAY_MS // 4), 21):
+        submit(site, mid, at_ms, sender="a@ages.example")
+    return [("q=class:web&from=2025-01-01T00:00Z&until=2100-01-01T00:00Z", requests), ("q=from:a@ages.example", 3),
+            ("q=class:web", requests)]
+
+
 def check_page(site: Installation, truth: sqlite3.Connection) -> None:
     """A search is grouped, and a row opens as many messages as it says."""
     where = where_of(("verdict", "spam"))
@@ -176,6 +187,16 @@ def check_page(site: Installation, truth: sqlite3.Connection) -> None:
         until("undelivered mail is asked for", "location.hash = '#/messages?q=-class:web -result:delivered'")
         press(".offers span", "No originals, as in reports")
         until("the offer opens it", f"/\\b{undelivered} found/.test(document.body.innerText)")
+        grouped = searches_to_group(site, truth)
+        for language, group_by, key, found in (("en", "Group by", "appliance", "found"),
+                                               ("ja", "グループ化", "アプライアンス", "件、")):
+            until("the language is chosen", f"localStorage.language = '{language}'")
+            for search, total in grouped:
+                shown_at(command, f"{address}#/messages?{search}", found)
+                press("main button", group_by)
+                press("[role=menuitem]", key)
+                press("main .rep tbody tr:first-child td:nth-last-child(2)", str(total))
+                until(f"the row of {search} opens them", f"/\\b{total} {found}/.test(document.body.innerText)")
 
 
 def check_access_log(site: Installation, _truth: sqlite3.Connection) -> None:

@@ -28,14 +28,12 @@ import { Failed, Freshness, feedCommand } from './freshness';
 import { Findings, Results } from './result_text';
 import { Reach } from './retention';
 import { Offers, SearchForm, TermChip } from './search_box';
-import { addressKey, criteriaOf, groupKeys, type Key, searchKeys as keys, searchOf } from './search_key';
+import { addressKey, criteriaOf, groupKeys, type Key, searchKeys as keys, periodWithin, searchOf } from './search_key';
 import { TimeMenu } from './time_menu';
 
 const STEP = 100;
 const SHOWN_MAX = 1000;
 const PAGES_MAX = 20;
-/* A report has a period, so that of a search without one is the longest of the time menu. */
-const GROUPED_HOURS = '720';
 
 const related = (record: Pick<MessageRecord, 'relations'>, name: string) =>
   record.relations?.find(one => one.relation === name)?.mid;
@@ -509,9 +507,12 @@ export function GroupMenu({ chosen, choose }: { chosen?: Key; choose: (key: Key)
   );
 }
 
-function showGroups(query: Query, key: Key): void {
-  const period = periodOf({ last: GROUPED_HOURS, ...query });
-  const direction = query.direction === 'mail' ? undefined : query.direction;
+/* A report needs a period, and covers either mail or web requests. The newest record may be ahead of our clock. */
+function showGroups(query: Query, key: Key, records: StoredRecord[], count: Counted): void {
+  const newest = Date.parse(records[0]?.record.start ?? '') || 0;
+  const period = periodOf(rangeOf() ? query : periodWithin({}, Math.max(newest, Date.now())));
+  const isOnlyWeb = !count?.mail && records.every(one => isWeb(one.record));
+  const direction = isOnlyWeb ? 'web' : query.direction === 'mail' ? undefined : query.direction;
   go(address('reports', 'groups', { ...criteriaOf(query), serial: query.serial, direction, ...period, key }));
 }
 
@@ -564,7 +565,7 @@ export function MessagesPage() {
           </Button>
         )}
         {narrowed && records.length > 0 && !people && exists('report.top') && (
-          <GroupMenu choose={by => showGroups(query, by)} />
+          <GroupMenu choose={by => showGroups(query, by, records, count)} />
         )}
         {records.length > 0 && !people && (
           <a class="btn wide" href={messagesFile(search)} download="messages.csv">

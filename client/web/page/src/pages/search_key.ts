@@ -151,6 +151,13 @@ function timeOf(text: string, now: number): [number, number] | undefined {
   return Number.isNaN(at) ? undefined : [at, at];
 }
 
+/* An address names both ends of a period, even if `times` lacks them. */
+export function periodWithin(times: Record<string, number>, now: number): Query {
+  const { since = 0, until = Math.max(since, now) + (UNITS_MS.h ?? 0) } = times;
+  const stamp = (at: number) => new Date(Math.max(at, 0)).toISOString();
+  return { from: stamp(since), until: stamp(until) };
+}
+
 /*
  * The address of a typed text. Only the browser knows its time zone, so since: and until: become the page's period.
  * What is not understood stays in the text, and the node says what is wrong with it.
@@ -170,7 +177,5 @@ export function queryOfText(text: string, now: number): Query {
   if (Object.keys(times).length === 0) {
     return { q: text };
   }
-  const { since = 0, until = Math.max(since, now) + (UNITS_MS.h ?? 0) } = times;
-  const stamp = (at: number) => new Date(Math.max(at, 0)).toISOString();
-  return { q: q.trim(), from: stamp(since), until: stamp(until) };
+  return { q: q.trim(), ...periodWithin(times, now) };
 }
