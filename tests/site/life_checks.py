@@ -336,7 +336,8 @@ class Checker:
         mail = f"records WHERE {condition(FROM_SUPPLIER)}"
         true: People = {}
         for address, result in self.truth.database.execute(
-                f"SELECT address, result FROM recipients WHERE result != 'split' AND record IN (SELECT id FROM {mail})"):
+                f"SELECT address, result FROM recipients WHERE record IN (SELECT id FROM {mail}) "
+                "AND result != 'split'"):
             true.setdefault(LISTS[result], set()).add(address)
         for user, result in self.truth.database.execute(
                 f"SELECT user, result FROM records WHERE kind = 'request' AND {condition(TO_SUPPLIER)} "
