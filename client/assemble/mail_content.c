@@ -103,7 +103,7 @@ void mail_content_join_files(struct mail_draft *draft)
         while (place < count && !is_same_file(&files[place], files[i].name, files[i].sha256)) {
             place++;
         }
-        if (place == count || files[i].sha256.size > 0) {
+        if (place == count || (files[i].name.size > 0 && files[i].sha256.size > 0)) {
             files[place] = files[i];
         }
         count += place == count;

@@ -361,6 +361,10 @@ def idle_scanner_lines(one: Gateway) -> None:
     one.same("the files", [sorted(file.get("name", "") for file in row["record"]["attachments"])
                            for row in one.rows()], [names, names])
     one.same("the records", one.site.node.call("export.status")["produced"] - before, 2 * (1 + len(names)))
+    asked, answered, not_uploaded, _ = about("a.exe")
+    one.feed(at(9 * DAY, *arrives(1, "Swapped", ANN), "MID 1 attachment '=?utf-8?Q?b=C3=A4r.pdf?='", asked,
+                not_uploaded, answered, *leaves(1)))
+    one.finds("file:a.exe", 1)
 
 
 def scanned_in_another_zone(one: Gateway) -> None:
