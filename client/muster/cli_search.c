@@ -77,13 +77,14 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
     return true;
 }
 
-/* Like `to:ann`, and not like a link or `re: order`. */
+/* Like `to:ann`, even if mistyped, and not like a link or `re: order`. */
 static bool has_key(const char *argument)
 {
-    const struct slice name = {argument, strcspn(argument, ":")};
-    return argument[name.size] == ':' &&
-           (key_row_find_in_text(name) != NULL || slice_equal(name, slice_of(SEARCH_KEY_ADDRESS)) ||
-            slice_equal(name, slice_of("since")) || slice_equal(name, slice_of("until")));
+    const struct slice name = {argument, strspn(argument, "abcdefghijklmnopqrstuvwxyz_256")};
+    const char *rest = argument + name.size;
+    return name.size > 0 && rest[0] == ':' && rest[1] != '/' &&
+           !slice_equal(name, slice_of("mailto")) &&
+           (rest[1] != ' ' || key_row_find_in_text(name) != NULL);
 }
 
 /* `sendr ann` is a mistyped pair, and no text. */

@@ -979,6 +979,7 @@ def another_command(one: Gateway) -> None:
     for command, advice in (("report top address", "group by sender, from or recipient"),
                             ("report top category", "muster report web category"),
                             ("report top domain class:web", "muster report web domain"),
+                            ("records search order sendr:mia", "Did you mean sender?"),
                             ("records show icid 7", "(--serial)")):
         _, _, said = one.site.world.muster(one.site.node, *command.split())
         check(advice in said, f"{command}: {said}")
