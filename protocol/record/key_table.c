@@ -88,5 +88,7 @@ const struct key_row *key_row_find_ranked(struct slice name)
     enum record_key_kind kind;
     const struct key_row *row =
         record_key_kind_parse(name, &kind) ? key_row_get(kind) : key_row_find_in_text(name);
+    /* One user has several short names, and would get a row for each. */
+    row = row == key_row_get(RECORD_KEY_USER_NAME) ? key_row_get(RECORD_KEY_USER) : row;
     return row != NULL && !row->is_unranked ? row : NULL;
 }

@@ -187,6 +187,12 @@ def check_page(site: Installation, truth: sqlite3.Connection) -> None:
         until("undelivered mail is asked for", "location.hash = '#/messages?q=-class:web -result:delivered'")
         press(".offers span", "No originals, as in reports")
         until("the offer opens it", f"/\\b{undelivered} found/.test(document.body.innerText)")
+        (visits,) = truth.execute("SELECT count(*) FROM facts WHERE kind = 'category' GROUP BY value "
+                                  "ORDER BY 1 DESC").fetchone()
+        shown_at(command, f"{address}#/messages?q=-mid:1", "web requests found")
+        press("main button", "Group by")
+        press("[role=menuitem]", "category")
+        press("main .rep tbody tr:first-child td:nth-last-child(2)", str(visits))
         grouped = searches_to_group(site, truth)
         for language, group_by, key, found in (("en", "Group by", "appliance", "found"),
                                                ("ja", "グループ化", "アプライアンス", "件、")):

@@ -919,6 +919,13 @@ def request(seconds: int, user: str, url: str) -> str:
             "DEFAULT_CASE_12-Staff-Office-NONE-NONE-NONE-DefaultGroup <IW_news,5.0> -")
 
 
+def one_row_for_a_user(one: Gateway) -> None:
+    one.feed([request(0, "ann", "http://news.test/")])
+    top = one.site.node.call("report.top", {"kind": "user_name", "direction": "web", "serial": one.serial,
+                                            "from_ms": 1, "until_ms": round(JUNE + DAY) * 1000})
+    one.same("the users", [(row["value"], row["messages"]) for row in top["values"]], [("corp\\ann@ad", 1)])
+
+
 def decrypted_tunnel(one: Gateway) -> None:
     """A proxy that decrypts logs the connection, and then each page."""
     link = "https://login.tunnel.test/sso"
@@ -1107,7 +1114,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one,
     scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split,
     scanned_with_many_copies, relatives_after_a_reset, another_command, idle_scanner_lines,
-    scanned_in_another_zone, file_to_all_staff)
+    scanned_in_another_zone, file_to_all_staff, one_row_for_a_user)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:

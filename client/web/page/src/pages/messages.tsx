@@ -511,8 +511,8 @@ export function GroupMenu({ chosen, choose }: { chosen?: Key; choose: (key: Key)
 function showGroups(query: Query, key: Key, records: StoredRecord[], count: Counted): void {
   const newest = Date.parse(records[0]?.record.start ?? '') || 0;
   const period = periodOf(rangeOf() ? query : periodWithin({}, Math.max(newest, Date.now())));
-  const isOnlyWeb = !count?.mail && records.every(one => isWeb(one.record));
-  const direction = isOnlyWeb ? 'web' : query.direction === 'mail' ? undefined : query.direction;
+  const isOfWeb = count?.mail ? count.web && /user|category/.test(key) : records.every(one => isWeb(one.record));
+  const direction = isOfWeb ? 'web' : query.direction === 'mail' ? undefined : query.direction;
   go(address('reports', 'groups', { ...criteriaOf(query), serial: query.serial, direction, ...period, key }));
 }
 

@@ -62,8 +62,8 @@ const chosenKeys: string[] = ['disposition', 'class', 'serial'];
 /* What an address may name beside `q`; an address is looked for as sender, recipient and From header. */
 export const searchKeys = ['address', ...keys.filter(key => !chosenKeys.includes(key)).map(addressKey)];
 
-/* The flow is by class already, and the beginnings of addresses have no top list. */
-export const groupKeys = keys.filter(key => key !== 'class' && key !== 'mailbox');
+/* The flow is by class already, and parts of addresses and user names have no top list. */
+export const groupKeys = keys.filter(key => !/class|mailbox|user_/.test(key));
 
 /* The part of an address that a report takes as its search. Appliance and direction are the report's own. */
 export const criteriaOf = (query: Query): Query =>

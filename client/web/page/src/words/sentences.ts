@@ -968,11 +968,11 @@ export const sentences = {
   ],
   recipients_cut: [
     'A message of this period has more recipients than are stored, so this answer may lack them.',
-    'この期間には、保存できる数を超える受信者を持つメッセージがあるため、一部の受信者が表示されないことがあります。',
+    'この期間には、受信者の数が保存の上限を超えるメッセージがあるため、一部が表示されないことがあります。',
   ],
   reindexing: [
     'The upgrade has not indexed all older records yet, so some may be missing.',
-    'アップグレードによる古いレコードの索引付けが終わっていないため、一部が表示されないことがあります。',
+    'アップグレード後の索引の再作成が完了していないため、一部が表示されないことがあります。',
   ],
   deleted_mail: ['Mail from before {time} has been deleted.', '{time} より前のメールは削除されています。'],
   deleted_web: [
