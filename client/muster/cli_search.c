@@ -77,14 +77,17 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
     return true;
 }
 
-/* Like `to:ann`, even if mistyped, and not like a link or `re: order`. */
+/* Like `To:ann`, or the mistyped `sendr:ann`; not like a link or `re: order`. */
 static bool has_key(const char *argument)
 {
-    const struct slice name = {argument, strspn(argument, "abcdefghijklmnopqrstuvwxyz_256")};
-    const char *rest = argument + name.size;
-    return name.size > 0 && rest[0] == ':' && rest[1] != '/' &&
-           !slice_equal(name, slice_of("mailto")) &&
-           (rest[1] != ' ' || key_row_find_in_text(name) != NULL);
+    const struct slice name = {argument, strcspn(argument, ":")};
+    const char *colon = argument + name.size;
+    if (name.size == 0 || *colon != ':' || slice_equal(name, slice_of("mailto"))) {
+        return false;
+    }
+    return key_row_find_in_text(name) != NULL || slice_equal(name, slice_of(SEARCH_KEY_ADDRESS)) ||
+           (strspn(argument, "abcdefghijklmnopqrstuvwxyz_256") == name.size && colon[1] != '/' &&
+            colon[1] != ' ');
 }
 
 /* `sendr ann` is a mistyped pair, and no text. */

@@ -992,7 +992,7 @@ def another_command(one: Gateway) -> None:
         check(advice in said, f"{command}: {said}")
     one.feed(at(0, *arrives(1, "Order", ANN), *leaves(1)))
     for *words, code in (("subjet", "re: order", 2), ("to", f"mailto:{ANN}", 2), ("order", "from:mia", 0),
-                         ("order", "to:ann", 0), ("order", "since:1d", 0)):
+                         ("order", "to:ann", 0), ("order", "since:1d", 0), ("order", "From: mia", 0)):
         one.site.node.muster("records", "search", *words, expect=code)
     check("before the upgrade" in (shown := one.on_terminal("report", "top", "tls_out")), shown)
     for key in ("sender", "from", "recipient"):
