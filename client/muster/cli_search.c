@@ -77,27 +77,33 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
     return true;
 }
 
-/* Like `To:ann`, or the mistyped `sendr:ann`; not like a link or `re: order`. */
+/* Like `To:ann`, or the mistyped `sendr:ann`; not like a link or `re: order`. Only a key in lower case
+ * gets the quotes of its value back. */
 static bool has_key(const char *argument)
 {
     const struct slice name = {argument, strcspn(argument, ":")};
     const char *colon = argument + name.size;
-    if (name.size == 0 || *colon != ':' || slice_equal(name, slice_of("mailto"))) {
+    if (name.size == 0 || *colon != ':' || colon[1] == '/' || colon[1] == ' ' ||
+        slice_equal(name, slice_of("mailto"))) {
         return false;
     }
-    return key_row_find_in_text(name) != NULL || slice_equal(name, slice_of(SEARCH_KEY_ADDRESS)) ||
-           (strspn(argument, "abcdefghijklmnopqrstuvwxyz_256") == name.size && colon[1] != '/' &&
-            colon[1] != ' ');
+    return strspn(argument, "abcdefghijklmnopqrstuvwxyz_256") == name.size ||
+           (key_row_find_in_text(name) != NULL && strchr(colon, ' ') == NULL);
 }
 
-/* `sendr ann` is a mistyped pair, and no text. */
+/* `sendr ann` is a mistyped pair, and no text. `reason` alone stays a text, as before it was a key. */
 static bool has_pairs(const struct cli *cli)
 {
     enum record_key_kind kind;
-    const char *first = cli->argument_count > 0 ? cli->arguments[0] : "";
-    return cli->argument_count == 0 || record_key_kind_parse(slice_of(first), &kind) ||
-           (cli->argument_count > 1 && strcmp(first, "not") != 0 && !has_key(cli->arguments[1]) &&
-            first[strspn(first, "abcdefghijklmnopqrstuvwxyz_")] == '\0');
+    if (cli->argument_count == 0) {
+        return true;
+    }
+    const char *first = cli->arguments[0];
+    if (record_key_kind_parse(slice_of(first), &kind)) {
+        return cli->argument_count > 1 || key_row_get(kind)->level < MESSAGE_ROUTE_LEVEL;
+    }
+    return cli->argument_count > 1 && strcmp(first, "not") != 0 && !has_key(cli->arguments[1]) &&
+           first[strspn(first, "abcdefghijklmnopqrstuvwxyz_")] == '\0';
 }
 
 /* The shell has taken the quotes off `file:"a b.pdf"`, if that is one argument of several. */

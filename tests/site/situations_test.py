@@ -991,9 +991,12 @@ def another_command(one: Gateway) -> None:
         _, _, said = one.site.world.muster(one.site.node, *command.split())
         check(advice in said, f"{command}: {said}")
     one.feed(at(0, *arrives(1, "Order", ANN), *leaves(1)))
-    for *words, code in (("subjet", "re: order", 2), ("to", f"mailto:{ANN}", 2), ("order", "from:mia", 0),
-                         ("order", "to:ann", 0), ("order", "since:1d", 0), ("order", "From: mia", 0)):
-        one.site.node.muster("records", "search", *words, expect=code)
+    for words in (("subjet", "re: order"), ("to", f"mailto:{ANN}"), ("order", "Class:incoming clean"), ("sender",)):
+        one.site.node.muster("records", "search", *words, expect=2)
+    one.feed(at(9, *arrives(2, "The reason why", ANN), *leaves(2)))
+    for words in (("why", "from:mia"), ("why", "To:ann"), ("why", "since:2025-06-01"), ("reason",)):
+        found = json.loads(one.site.run("muster", "records", "search", *words, "--serial", one.serial, "-o", "json"))
+        one.same(" ".join(words), [row["record"]["mid"] for row in found["records"]], [2])
     check("before the upgrade" in (shown := one.on_terminal("report", "top", "tls_out")), shown)
     for key in ("sender", "from", "recipient"):
         one.site.run("muster", "report", "top", key)
