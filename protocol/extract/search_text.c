@@ -111,13 +111,16 @@ static bool looks_like_key(struct slice name, const char *value, const char *wor
 static const char since_key[] = "since";
 static const char until_key[] = "until";
 
-/* "Valid until: Friday" is a subject, so these keys have one spelling, and no blank after them. */
-static const char *find_period_key(struct slice name, bool has_value)
+/* "Valid until: Friday" and "Reason: late" are subjects, so these keys have one spelling, and no blank after them. */
+static const char *find_key(struct slice name, bool has_value)
 {
-    if (has_value && slice_equal(name, slice_of(since_key))) {
-        return since_key;
+    const char *const words[] = {since_key, until_key, key_row_get(RECORD_KEY_REASON)->text_name};
+    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+        if (says(name, words[i])) {
+            return has_value && slice_equal(name, slice_of(words[i])) ? words[i] : NULL;
+        }
     }
-    return has_value && slice_equal(name, slice_of(until_key)) ? until_key : NULL;
+    return search_key_find(name);
 }
 
 /* Blanks may follow the colon, as in a pasted header. */
@@ -129,10 +132,7 @@ static const char *read_key(struct reader *reader)
         return NULL;
     }
     const struct slice name = between(reader->at, colon);
-    const char *key = find_period_key(name, colon + 1 < word_end);
-    if (key == NULL) {
-        key = search_key_find(name);
-    }
+    const char *key = find_key(name, colon + 1 < word_end);
     if ((says(name, "cc") || says(name, "bcc")) &&
         memchr(colon, '@', (size_t)(reader->end - colon)) != NULL) {
         key = "to";

@@ -123,6 +123,8 @@ static const char *const understood[][2] = {
     {"your new\ninvoice", "word your new\ninvoice;"},
     /* The period is no term. */
     {"a.pdf since:2h until:today", "file a.pdf;"},
+    {"Reason: policy offer", "word Reason: policy offer;"},
+    {"reason: late", "word reason: late;"},
     {"Valid until: Friday", "word Valid until: Friday;"},
 };
 
