@@ -196,6 +196,7 @@ add_room(server
         reports/triage_identify.c
         reports/triage_wave.c
         reports/search_count.c
+        reports/search_gaps.c
         reports/search_offers.c
         reports/search_similar.c
         reports/search_select.c

@@ -251,6 +251,22 @@ static bool may_be_misfiled(const struct selection *selection, const struct reco
     return selection->may_be_misfiled != NULL && selection->may_be_misfiled(&view);
 }
 
+/* Whether `row` joined a scan that was stored before it. Where scanners' logs come first, most mail does. */
+static bool has_joined_scan(const struct selection *selection, struct txn *txn,
+                            const struct record_row *row, const struct record_row *scan)
+{
+    if (selection->find_beginnings == NULL || !record_row_may_be_scan(scan) ||
+        scan->observed_at_ms > row->observed_at_ms + STORE_SCAN_REACH_MS ||
+        row->observed_at_ms > scan->observed_at_ms + STORE_SCAN_REACH_MS) {
+        return false;
+    }
+    uint64_t sequences[RECORD_REVISIONS_MAX];
+    bool begins[RECORD_REVISIONS_MAX] = {false};
+    const size_t count = record_revisions(txn, row, selection->last + 1, sequences);
+    find_beginnings(selection, txn, sequences, count, begins);
+    return count > 1 && memchr(&begins[1], true, count - 1) == NULL;
+}
+
 /* Add the successor to the summary if what it replaced cannot change any more. An unindexed record
  * may still be retried without leaving a trace. */
 static void examine_successor(struct pruning *pruning, struct txn *txn, uint64_t sequence,
@@ -272,10 +288,12 @@ static void examine_successor(struct pruning *pruning, struct txn *txn, uint64_t
     if ((row.flags & RECORD_FLAG_MOVED) != 0) {
         note_retried(pruning, txn, row.observed_at_ms);
         (void)examine_id(pruning, txn, &row);
-    } else if (before != 0 && before != sequence && replaced.observed_at_ms == row.observed_at_ms) {
+    } else if (before != 0 && before != sequence &&
+               (replaced.observed_at_ms == row.observed_at_ms ||
+                has_joined_scan(pruning->selection, txn, &row, &replaced))) {
         is_final = is_indexed && add_replaced(&summary->content, before);
         drop(pruning, before);
-    } else if (before != 0) {
+    } else if (before != 0 && record_row_get(txn, sequence, &row)) {
         is_final = !examine_id(pruning, txn, &row);
     }
     if (is_final && is_indexed) {

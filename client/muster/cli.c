@@ -251,7 +251,7 @@ static void note_gaps(struct cli *cli, struct rpc_freshness freshness)
     }
     const struct answer_gaps said = {.freshness = cli->freshness};
     const struct answer_gaps gaps = {.freshness = freshness};
-    for (enum answer_gap gap = GAP_REINDEXING; gap <= GAP_RECIPIENTS_CUT; gap++) {
+    for (enum answer_gap gap = GAP_REINDEXING; gap < GAP_COUNT; gap++) {
         if (!answer_gap_text(&said, gap, output_time, text) &&
             answer_gap_text(&gaps, gap, output_time, text)) {
             (void)fprintf(stderr, "note: %s\n", text);

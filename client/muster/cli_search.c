@@ -222,14 +222,6 @@ void cli_note_keys(struct cli *cli, const struct rpc_search *search, struct slic
     const bool has_result = names_key(&terms, group, RECORD_KEY_DISPOSITION) ||
                             names_key(&terms, group, RECORD_KEY_REASON) ||
                             names_key(&terms, group, RECORD_KEY_TLS_OUT);
-    if (cli->terminal && (names_key(&terms, group, RECORD_KEY_TLS_OUT) ||
-                          names_key(&terms, group, RECORD_KEY_REPLY_TO))) {
-        (void)fflush(stdout);
-        (void)fputs(
-            "note: mail has no tls_out or reply_to if its log leaves them out, or if it was "
-            "stored before the upgrade to 0.4.0\n",
-            stderr);
-    }
     if (has_recipient && has_result) {
         (void)fflush(stdout);
         (void)fputs("note: a result, reason or TLS may be that of another recipient of the same "
@@ -243,7 +235,7 @@ void cli_note_gaps(const struct cli *cli, const struct answer_gaps *gaps)
     for (int i = 0; i < GAP_COUNT; i++) {
         const enum answer_gap gap = (enum answer_gap)i;
         char text[ANSWER_GAP_TEXT_SIZE];
-        if (gap == GAP_ARCHIVE || gap == GAP_REINDEXING || gap == GAP_RECIPIENTS_CUT ||
+        if (gap == GAP_ARCHIVE || gap >= GAP_REINDEXING ||
             !answer_gap_text(gaps, gap, output_time, text)) {
             continue;
         }

@@ -86,7 +86,8 @@ uint64_t search_terms_key_level(const struct search_terms *terms)
     for (size_t i = 0; i < terms->count; i++) {
         for (size_t k = 0; k < terms->items[i].count; k++) {
             const uint64_t level = key_row_get(terms->items[i].choices[k].kind)->level;
-            highest = level > highest ? level : highest;
+            highest =
+                level > highest && !search_choice_is_implied(&terms->items[i], k) ? level : highest;
         }
     }
     return highest;

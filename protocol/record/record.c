@@ -134,6 +134,7 @@ static const struct codec request_codec =
 static const struct codec_field message_fields[] = {
     MESSAGE_FIELDS,
     RECORD_OPTIONAL(45, roster, CODEC_TEXT, ROSTER_SIZE_MAX),
+    RECORD_OPTIONAL(47, any_zone, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
@@ -189,6 +190,7 @@ void message_record_reduce(struct message_record *record, uint64_t level)
         record->from_domain = (struct slice){0};
         record->tls_out = (struct codec_list){0};
         record->roster = (struct slice){0};
+        record->any_zone = false;
     }
     if (level >= MESSAGE_RECORD_LEVEL) {
         return;

@@ -539,6 +539,29 @@ static bool lacks_recipients(const struct message_record *record)
            message_listed_count(record) < record->recipient_count;
 }
 
+/* What its log left out, or an earlier release did not keep. The SDR line also tells that there is no Reply-To, and
+ * mail that was not accepted has no headers. */
+static void collect_not_stored(struct collector *to, const struct message_record *record)
+{
+    if (record->supplement) {
+        collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_MESSAGE));
+        return;
+    }
+    if (record->tls_out.count == 0 &&
+        (message_disposition_is(record->disposition, MESSAGE_DELIVERED) ||
+         message_disposition_is(record->disposition, MESSAGE_PARTIAL))) {
+        collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_TLS_OUT));
+    }
+    if (record->reply_to.size > 0 && record_address_domain(record->reply_to).size == 0) {
+        collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_REPLY_ADDRESS));
+    }
+    if (record->reply_to.size == 0 && record->from_domain.size == 0 && record->mid != 0 &&
+        !message_disposition_is(record->disposition, MESSAGE_REJECTED) &&
+        !message_disposition_is(record->disposition, MESSAGE_ABORTED)) {
+        collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_REPLY_TO));
+    }
+}
+
 /* The kinds of MESSAGE_ROUTE_LEVEL that few bytes hold. A message came without TLS only if its
  * connection was seen to begin; a connection that was rejected got no chance. */
 static void collect_route(struct collector *to, const struct message_record *record)
@@ -610,6 +633,7 @@ static void derive(struct collector *to, const struct message_record *stored,
         collect_details(to, stored);
     }
     if (to->level >= MESSAGE_ROUTE_LEVEL && record_form_of(stored)->kind == RECORD_MESSAGE) {
+        collect_not_stored(to, stored);
         collect_route(to, stored);
     }
     collect_origins(to, record);

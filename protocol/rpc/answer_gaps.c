@@ -25,6 +25,10 @@ void rpc_freshness_merge(struct rpc_freshness *all, struct rpc_freshness one)
     one.missing = join_missing(all->missing, one.missing);
     one.reindexing = one.reindexing || all->reindexing;
     one.recipients_cut = one.recipients_cut || all->recipients_cut;
+    one.lacks_tls_out = one.lacks_tls_out || all->lacks_tls_out;
+    one.lacks_reply_to = one.lacks_reply_to || all->lacks_reply_to;
+    one.lacks_reply_address = one.lacks_reply_address || all->lacks_reply_address;
+    one.lone_scans = one.lone_scans > all->lone_scans ? one.lone_scans : all->lone_scans;
     rpc_deleted_add(&one.deleted, all->deleted);
     *all = one;
 }
@@ -107,6 +111,28 @@ bool answer_gap_text(const struct answer_gaps *gaps, enum answer_gap gap,
                    "a message of this period has more recipients than are stored, so this answer "
                    "may lack them",
                    out);
+    case GAP_TLS_OUT:
+        return say(gaps->freshness.lacks_tls_out,
+                   "the TLS of some deliveries is not stored, so this answer may be wrong about "
+                   "them; search for not_stored:tls_out",
+                   out);
+    case GAP_REPLY_TO:
+        return say(gaps->freshness.lacks_reply_to,
+                   "the Reply-To of some mail is not stored, so this answer may be wrong about it; "
+                   "search for not_stored:reply_to",
+                   out);
+    case GAP_REPLY_ADDRESS:
+        return say(gaps->freshness.lacks_reply_address,
+                   "of some mail only the domain of Reply-To is stored, so this answer may be "
+                   "wrong about it; search for reply_to:DOMAIN",
+                   out);
+    case GAP_LONE_SCANS:
+        (void)snprintf(out, ANSWER_GAP_TEXT_SIZE,
+                       "%llu %s known only from a scanner's log, and may count twice or be missed; "
+                       "search for not_stored:message",
+                       (unsigned long long)gaps->freshness.lone_scans,
+                       gaps->freshness.lone_scans == 1 ? "message is" : "messages are");
+        return gaps->freshness.lone_scans > 0;
     case GAP_COUNT: break;
     }
     return false;

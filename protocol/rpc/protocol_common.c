@@ -67,6 +67,10 @@ static const struct codec_field freshness_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_freshness, 5, deleted, CODEC_MESSAGE, 0, &rpc_deleted_codec),
     CODEC_OPTIONAL(struct rpc_freshness, 6, reindexing, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_freshness, 7, recipients_cut, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_freshness, 8, lacks_tls_out, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_freshness, 9, lacks_reply_to, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_freshness, 10, lacks_reply_address, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_freshness, 11, lone_scans, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_freshness_codec = CODEC(struct rpc_freshness, "freshness", freshness_fields);
 

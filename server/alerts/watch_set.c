@@ -56,14 +56,15 @@ static struct status add_entry(struct watch_set *set, struct watch_entry entry, 
 }
 
 /* A case holds no network, but a list may. */
-static bool choice_of(const struct observable *observable, struct search_choice *out)
+static size_t choices_of(const struct observable *observable,
+                         struct search_choice out[CASE_CHOICES_MAX])
 {
     *out = (struct search_choice){RECORD_KEY_NETWORK, observable->value};
-    return slice_equal(observable->type, slice_of("network")) ||
-           case_choice_of(observable->type, observable->value, out);
+    return slice_equal(observable->type, slice_of("network"))
+               ? 1
+               : case_choices_of(observable->type, observable->value, RECORD_KEYS_LEVEL_MAX, out);
 }
 
-/* An address is that of the envelope or of the From header. */
 static struct status add_entries(struct watch_set *set, size_t watch, struct arena *arena)
 {
     const struct codec_list *list = &set->watches[watch].observables;
@@ -71,12 +72,10 @@ static struct status add_entries(struct watch_set *set, size_t watch, struct are
     for (size_t i = 0; !failed(status) && i < list->count; i++) {
         const struct case_observable *one = (const struct case_observable *)list->items + i;
         struct watch_entry entry = {.watch = watch, .added_ms = one->at_ms};
-        if (!choice_of(&one->observable, &entry.choice)) {
-            continue;
-        }
-        status = add_entry(set, entry, arena);
-        if (!failed(status) && entry.choice.kind == RECORD_KEY_SENDER) {
-            entry.choice.kind = RECORD_KEY_FROM;
+        struct search_choice choices[CASE_CHOICES_MAX];
+        const size_t count = choices_of(&one->observable, choices);
+        for (size_t k = 0; !failed(status) && k < count; k++) {
+            entry.choice = choices[k];
             status = add_entry(set, entry, arena);
         }
     }
@@ -91,7 +90,7 @@ struct status watch_set_init(struct watch_set *set, struct codec_list watched, s
         count += set->watches[i].observables.count;
     }
     set->terms = arena_alloc(arena, set->count, sizeof *set->terms);
-    set->entries = arena_alloc(arena, 2 * count, sizeof *set->entries);
+    set->entries = arena_alloc(arena, CASE_CHOICES_MAX * count, sizeof *set->entries);
     if (set->terms == NULL || set->entries == NULL) {
         return no_memory();
     }

@@ -23,10 +23,10 @@
 #include "protocol/answer_gaps.h"
 #include "protocol/record_result.h"
 #include "repair/restore_pause.h"
+#include "reports/search_gaps.h"
 #include "reports/wave_blocks.h"
 #include "reports/wave_likeness.h"
 #include "search/reads.h"
-#include "search/search_archive.h"
 #include "store/entry.h"
 
 /* Of the copies in one answer, with their searches. */

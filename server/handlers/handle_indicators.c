@@ -14,9 +14,9 @@
 #include "protocol/answer_gaps.h"
 #include "protocol/indicators.h"
 #include "reports/search_count.h"
+#include "reports/search_gaps.h"
 #include "search/message_finder.h"
 #include "search/reads.h"
-#include "search/search_archive.h"
 
 /* No entry of the list is begun after so long, so that other reads get their turn. */
 #define PART_MS 2000

@@ -25,9 +25,9 @@
 #include "protocol/rpc_frame.h"
 #include "protocol/sender_tag.h"
 #include "protocol/sighting.h"
+#include "reports/search_gaps.h"
 #include "search/message_finder.h"
 #include "search/reads.h"
-#include "search/search_archive.h"
 
 /* Longer than an election. A node that is cut off would not learn of a new secret. */
 #define CUT_OFF_MS 30000U
@@ -252,7 +252,8 @@ static void on_read(struct read_job *job)
                                             .missing = job->reach.missing,
                                             .deleted = job->reach.deleted,
                                             .reindexing = observation->gaps.reindexing,
-                                            .recipients_cut = observation->gaps.recipients_cut};
+                                            .recipients_cut = observation->gaps.recipients_cut,
+                                            .lone_scans = observation->gaps.lone_scans};
     if (!job->call->answered && failed(job->status)) {
         call_fail(job->call, job->status);
     } else if (!job->call->answered) {

@@ -17,9 +17,9 @@
 #include "reports/held_mail.h"
 #include "reports/report.h"
 #include "reports/search_count.h"
+#include "reports/search_gaps.h"
 #include "reports/search_offers.h"
 #include "search/reads.h"
-#include "search/search_archive.h"
 
 /* A count that must read records gives up soon. */
 #define COUNT_READING_MS 500
@@ -174,19 +174,6 @@ void handle_records_explain(struct call *call)
 
 /* ---- report.affected and report.held ---- */
 
-/* An address counts as sender and as From header. */
-static void add_observable(struct search_term *term, const struct observable *observable)
-{
-    struct search_choice choice;
-    if (!case_choice_of(observable->type, observable->value, &choice)) {
-        return;
-    }
-    term->choices[term->count++] = choice;
-    if (choice.kind == RECORD_KEY_SENDER) {
-        term->choices[term->count++] = (struct search_choice){RECORD_KEY_FROM, choice.text};
-    }
-}
-
 /* Add a term for any one of the case's observables. */
 static struct status add_case(struct job *job, struct slice name)
 {
@@ -201,9 +188,13 @@ static struct status add_case(struct job *job, struct slice name)
     }
     const struct case_observable *items = view.observables.items;
     struct search_term term = {
-        .choices = arena_alloc(arena, 2 * view.observables.count, sizeof *term.choices)};
+        .choices =
+            arena_alloc(arena, CASE_CHOICES_MAX * view.observables.count, sizeof *term.choices),
+        .implies_reply_to = true};
+    const uint64_t key_level = store_key_level(job->read.call->daemon->store);
     for (size_t i = 0; term.choices != NULL && i < view.observables.count; i++) {
-        add_observable(&term, &items[i].observable);
+        const struct observable *one = &items[i].observable;
+        term.count += case_choices_of(one->type, one->value, key_level, &term.choices[term.count]);
     }
     if (term.choices == NULL) {
         return fail(STATUS_NO_MEMORY, "make a report");

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "handlers.h"
+#include "reports/search_gaps.h"
 #include "search/message_finder.h"
 #include "search/record_page.h"
 

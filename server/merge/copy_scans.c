@@ -76,8 +76,8 @@ static struct status read_revisions(struct revision_reader *reader, struct origi
 static bool is_scan_of(const struct message_record *part, const struct message_record *original)
 {
     return part->supplement && part->passed_on.count == 0 &&
-           part->start_ms + MESSAGE_SKEW_MAX_MS >= original->start_ms &&
-           part->start_ms <= original->last_ms + MESSAGE_SKEW_MAX_MS;
+           part->start_ms + message_scan_reach_ms(part) >= original->start_ms &&
+           part->start_ms <= original->last_ms + message_scan_reach_ms(part);
 }
 
 static bool add_unless_stored(struct copy_scans *scans, const struct revisions *stored,
@@ -107,7 +107,7 @@ static bool give_scans(struct copy_scans *scans, struct family *family,
     for (size_t i = 0; done && i < family->revisions.count; i++) {
         const struct message_record *scan = &family->revisions.items[i];
         if (is_scan_of(scan, family->original) &&
-            scan->start_ms <= copy->start_ms + MESSAGE_SKEW_MAX_MS) {
+            scan->start_ms <= copy->start_ms + message_scan_reach_ms(scan)) {
             const struct message_record part = {
                 .serial = copy->serial,
                 .mid = copy->mid,

@@ -2,7 +2,7 @@
  * Giving a scanner's findings to the split and rewritten copies of a message.
  *
  * A scanner's log names only the MID that it scanned. So each supplement of an original is stored
- * once more as a supplement of each copy that was made after it. Its identity follows from those two,
+ * once more as a supplement of each copy that may have been made after it. Its identity follows from those two,
  * so doing this again stores nothing. Ingest does it when a submission has been applied, and before it
  * is acknowledged: whichever of scan, original and copy comes last finds the others.
  *

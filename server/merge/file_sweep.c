@@ -187,7 +187,7 @@ static struct status add_part(struct file_sweep *sweep, struct file_step *step,
     step->parts[step->part_count++] = (struct message_record){
         .serial = message->serial,
         .mid = message->mid,
-        .revision = story->newest.revision + REVISION_STEP,
+        .revision = message->revision + REVISION_STEP,
         .start_ms = message->start_ms,
         .last_ms = message->last_ms,
         .disposition = slice_of(message_disposition_name(MESSAGE_PENDING)),
@@ -239,7 +239,10 @@ static struct status check_message(struct file_sweep *sweep, struct file_step *s
     }
     bool lacks_note = message_first_copy(&story->whole) != 0 &&
                       !record_has_passed_on(&story->whole, slice_of(FILE_FINDING));
-    return lacks_note || lacks_verdict(sweep, &newest) ? add_part(sweep, step, story) : OK;
+    /* A scan in another zone stays above the part that is added. */
+    const struct message_record *told =
+        message_dates_scan(&story->whole, &newest) ? &story->whole : &newest;
+    return lacks_note || lacks_verdict(sweep, told) ? add_part(sweep, step, story) : OK;
 }
 
 static struct status read_stories(struct file_step *step, const struct story_query *query,

@@ -24,6 +24,8 @@
  *   its batch (record_lookup.c). On reading, all stored revisions are merged (message_story.c).
  *   Even a complete record is looked up: another log may tell of its message, or a later line.
  *   A part that was read in another time zone first takes that of the others (zone_shift.h).
+ *   A scan keeps its zone, and does not date its message. So its revision may be the highest;
+ *   parts that arrive after it get STORE_KEY_LATE, but are not late otherwise.
  *
  * What is stored? (record_puts.c)
  *   The search keys and the start time are always those of the merged message. So is the body,

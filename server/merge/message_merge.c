@@ -13,6 +13,7 @@
 
 #include "protocol/record_outcome.h"
 #include "protocol/roster.h"
+#include "store/store.h"
 
 static bool was_started(const struct message_record *record)
 {
@@ -66,9 +67,33 @@ static bool is_stamped_twice(const struct message_record *earlier,
            later->start_ms - earlier->last_ms <= MESSAGE_SILENCE_MAX_MS;
 }
 
+uint64_t message_scan_reach_ms(const struct message_record *part)
+{
+    if (!part->supplement) {
+        return 0;
+    }
+    return part->any_zone ? STORE_SCAN_REACH_MS : MESSAGE_SKEW_MAX_MS;
+}
+
+bool message_dates_scan(const struct message_record *message, const struct message_record *part)
+{
+    return part->any_zone && !message->supplement &&
+           part->start_ms + STORE_SCAN_REACH_MS >= message->start_ms &&
+           part->last_ms <= message->last_ms + STORE_SCAN_REACH_MS;
+}
+
+bool message_part_is_of_next(const struct message_record *part,
+                             const struct message_record *message, uint64_t next_start_ms)
+{
+    const uint64_t lead_ms = next_start_ms > part->start_ms ? next_start_ms - part->start_ms : 0;
+    return lead_ms <= message_scan_reach_ms(part) &&
+           (lead_ms <= MESSAGE_SKEW_MAX_MS || message->last_ms + lead_ms < part->start_ms);
+}
+
 bool message_continues(const struct message_record *earlier, const struct message_record *later)
 {
-    if (later->start_ms <= earlier->last_ms || is_stamped_twice(earlier, later)) {
+    const uint64_t reach_ms = earlier->any_zone || later->any_zone ? STORE_SCAN_REACH_MS : 0;
+    if (later->start_ms <= earlier->last_ms + reach_ms || is_stamped_twice(earlier, later)) {
         return true;
     }
     const bool ends_again = (later->finished || later->deliveries.count > 0) &&
@@ -139,18 +164,30 @@ static void merge_origin(const struct message_record *one, const struct message_
     }
 }
 
+static void merge_times(const struct message_record *one, const struct message_record *other,
+                        struct message_record *out)
+{
+    if (message_dates_scan(one, other)) {
+        other = one;
+    } else if (message_dates_scan(other, one)) {
+        one = other;
+    }
+    out->revision = larger(one->revision, other->revision);
+    out->start_ms = smaller(one->start_ms, other->start_ms);
+    out->last_ms = larger(one->last_ms, other->last_ms);
+}
+
 static void merge_scalars(const struct message_record *one, const struct message_record *other,
                           struct message_record *out)
 {
     out->serial = one->serial;
     out->mid = one->mid;
-    out->revision = larger(one->revision, other->revision);
-    out->start_ms = smaller(one->start_ms, other->start_ms);
-    out->last_ms = larger(one->last_ms, other->last_ms);
+    merge_times(one, other, out);
     out->started = was_started(one) || was_started(other);
     out->finished = was_finished(one) || was_finished(other);
     out->complete = out->started && out->finished;
     out->supplement = one->supplement && other->supplement;
+    out->any_zone = out->supplement && (one->any_zone || other->any_zone);
     out->request = one->revision >= other->revision ? one->request : other->request;
     if (record_form_of(one)->kind == RECORD_MESSAGE) {
         out->request.user = longer(one->request.user, other->request.user);

@@ -15,11 +15,22 @@ enum message_disposition disposition_of_name(struct slice name);
  * is not final, or it has relatives. */
 bool message_may_change(const struct message_record *record);
 
+/* How far before or after its message a part may be dated. A scanner's line has nothing by which its zone could be
+ * worked out, so it reaches a day. 0 for a part that is no supplement. */
+uint64_t message_scan_reach_ms(const struct message_record *part);
+
+/* Whether `part` is a scan in any zone, and within reach of `message`. It then changes none of the message's times. */
+bool message_dates_scan(const struct message_record *message, const struct message_record *part);
+
+/* Whether a part is of the use of its MID that begins at `next_start_ms`, and not of `message`. */
+bool message_part_is_of_next(const struct message_record *part,
+                             const struct message_record *message, uint64_t next_start_ms);
+
 /*
  * Whether two records with the same serial and MID are parts of one message. Appliances reuse MIDs
  * after a reset. `later` is another message if it was seen to start after the last line of
- * `earlier`, if more than MESSAGE_SILENCE_MAX_MS lie between them, or if it was scanned after
- * `earlier` had left the appliance.
+ * `earlier`, if more than MESSAGE_SILENCE_MAX_MS lie between them, or if it is a scan that does not
+ * reach back to when `earlier` left the appliance.
  */
 bool message_continues(const struct message_record *earlier, const struct message_record *later);
 

@@ -76,7 +76,7 @@ static bool continues(const struct message_record *message, const struct message
     const size_t next = count_supplements(records, count);
     const bool is_of_next = next > 0 && next < count &&
                             !message_continues(message, &records[next]) &&
-                            records[next].start_ms <= records[0].last_ms + MESSAGE_SKEW_MAX_MS &&
+                            message_part_is_of_next(records, message, records[next].start_ms) &&
                             records[0].start_ms > message->last_ms;
     return !is_of_next && message_continues(message, records);
 }
@@ -98,17 +98,31 @@ static struct status add_revision(const struct record_view *view,
     }
     story->newest = *view;
     story->revision_count++;
-    const struct record_position at = {view->observed_at_ms, view->sequence};
-    const struct record_position place = {story->place_ms, story->place};
-    /* A misfiled supplement has another message's keys too. It gives a place only while no other revision can. */
-    const size_t next = count_supplements(records, count);
-    const bool gives_way = next > 0 && next < count && message_story_is_misfiled(story, view) &&
-                           message_continues(&story->whole, &records[next]);
-    if (view->fits && !gives_way && (story->place == 0 || record_position_is_before(at, place))) {
-        story->place = at.sequence;
-        story->place_ms = at.time_ms;
-    }
     return status;
+}
+
+/* A scan that was stored before its message has a time of its own, or the time and keys of another message. */
+static bool is_scan_ahead(const struct message_story *story, const struct record_view *view,
+                          const struct message_record *record)
+{
+    return record->supplement && !story->whole.supplement &&
+           (message_story_is_misfiled(story, view) ||
+            (message_dates_scan(&story->whole, record) &&
+             view->observed_at_ms != story->whole.start_ms));
+}
+
+static void find_place(struct message_story *story, const struct record_view *views,
+                       const struct message_record *records)
+{
+    for (size_t i = 0; i < story->revision_count; i++) {
+        const struct record_position at = {views[i].observed_at_ms, views[i].sequence};
+        const struct record_position place = {story->place_ms, story->place};
+        if (views[i].fits && !is_scan_ahead(story, &views[i], &records[i]) &&
+            (story->place == 0 || record_position_is_before(at, place))) {
+            story->place = at.sequence;
+            story->place_ms = at.time_ms;
+        }
+    }
 }
 
 struct status message_stories_group(const struct codec_list *revisions, struct arena *arena,
@@ -125,8 +139,11 @@ struct status message_stories_group(const struct codec_list *revisions, struct a
     for (size_t i = 0; i < revisions->count && !failed(status); i++) {
         status = add_revision(&views[i], &records[i], revisions->count - i, arena, out);
     }
-    for (size_t i = 0; i < out->count && !failed(status); i++) {
-        if (!roster_expand(&((struct message_story *)out->items)[i].whole, arena)) {
+    struct message_story *stories = out->items;
+    for (size_t i = 0, first = 0; i < out->count && !failed(status);
+         first += stories[i++].revision_count) {
+        find_place(&stories[i], &views[first], &records[first]);
+        if (!roster_expand(&stories[i].whole, arena)) {
             status = fail(STATUS_NO_MEMORY, "merge messages");
         }
     }
@@ -139,11 +156,8 @@ bool message_story_is_misfiled(const struct message_story *story,
     return revision->observed_at_ms + MESSAGE_MISFILED_MIN_MS < story->whole.start_ms;
 }
 
-bool message_revision_may_be_misfiled(const struct record_view *revision)
+static bool may_be_scan(const struct record_view *revision)
 {
-    if (revision->observed_at_ms + MESSAGE_MISFILED_MIN_MS >= revision->revision) {
-        return false;
-    }
     struct arena arena = {0};
     struct message_record record;
     const bool may_be =
@@ -151,6 +165,19 @@ bool message_revision_may_be_misfiled(const struct record_view *revision)
         record.supplement;
     arena_release(&arena);
     return may_be;
+}
+
+bool message_revision_may_be_misfiled(const struct record_view *revision)
+{
+    return revision->observed_at_ms + MESSAGE_MISFILED_MIN_MS < revision->revision &&
+           may_be_scan(revision);
+}
+
+bool message_story_begins_after(const struct message_story *story,
+                                const struct record_view *revision)
+{
+    return message_story_is_misfiled(story, revision) ||
+           (revision->observed_at_ms < story->whole.start_ms && may_be_scan(revision));
 }
 
 struct status message_stories(struct store *store, struct arena *arena,

@@ -10,7 +10,7 @@
 #include "store/store.h"
 
 /* Uses of a MID that are closer are not told apart in a scanner's log. */
-#define MESSAGE_MISFILED_MIN_MS UINT64_C(86400000)
+#define MESSAGE_MISFILED_MIN_MS STORE_SCAN_REACH_MS
 
 /* Of a message that has more, the newest are read: each tells most of what was before. */
 #define STORY_REVISIONS_MAX 100
@@ -44,5 +44,10 @@ bool message_story_is_misfiled(const struct message_story *story,
 
 /* Whether it may turn out to be so once more of its MID is stored. */
 bool message_revision_may_be_misfiled(const struct record_view *revision);
+
+/* Whether this revision is a scan with an earlier time than its message: misfiled, or read in another zone. It was
+ * stored first, so the message's own records have what it says. */
+bool message_story_begins_after(const struct message_story *story,
+                                const struct record_view *revision);
 
 #endif

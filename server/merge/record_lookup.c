@@ -21,6 +21,7 @@ struct lookup_entry {
     const struct message_record *record;
     /* With all parts that were submitted before it; NULL if it was not looked up. */
     const struct message_record *merged;
+    uint64_t top_revision;
     const struct lookup_entry *older;
 };
 
@@ -67,7 +68,7 @@ static bool is_of_message(const struct message_record *part, struct lookup_resul
 {
     const struct message_record *known = found->merged;
     if ((part->revision < found->earlier_revision && part->last_ms < known->start_ms) ||
-        part->start_ms + (part->supplement ? MESSAGE_SKEW_MAX_MS : 0) >= found->later_start_ms) {
+        message_part_is_of_next(part, known, found->later_start_ms)) {
         return false;
     }
     const bool is_later = part->revision > known->revision;
@@ -84,7 +85,7 @@ static bool is_of_message(const struct message_record *part, struct lookup_resul
 
 /* Merge `part` into what was found for a record, unless it is of another message with the MID. */
 static struct status merge_part(struct record_lookup *lookup, size_t index,
-                                const struct message_record *part)
+                                const struct message_record *part, uint64_t top_revision)
 {
     struct lookup_result *found = &lookup->batch->found[index];
     const struct message_record *known = found->merged;
@@ -97,6 +98,7 @@ static struct status merge_part(struct record_lookup *lookup, size_t index,
         return fail(STATUS_NO_MEMORY, "merge a message");
     }
     found->merged = both;
+    found->top_revision = top_revision > found->top_revision ? top_revision : found->top_revision;
     lookup->roster_size += known->roster.size;
     return message_merge(part, known, lookup->reader.arena, both);
 }
@@ -126,8 +128,10 @@ static bool enter_records(struct record_lookup *lookup, const struct record_batc
     struct lookup_entry *entries = arena_alloc(lookup->reader.arena, end - first, sizeof *entries);
     for (size_t i = first; entries != NULL && i < end; i++) {
         struct lookup_entry **bucket = bucket_of(lookup, &batch->records[i]);
-        entries[i - first] = (struct lookup_entry){
-            .record = &batch->records[i], .merged = batch->found[i].merged, .older = *bucket};
+        entries[i - first] = (struct lookup_entry){.record = &batch->records[i],
+                                                   .merged = batch->found[i].merged,
+                                                   .top_revision = batch->found[i].top_revision,
+                                                   .older = *bucket};
         *bucket = &entries[i - first];
     }
     return entries != NULL;
@@ -186,6 +190,7 @@ static struct status copy_merged(struct record_lookup *lookup, struct lookup_res
 
 struct unapplied_part {
     const struct message_record *record;
+    uint64_t top_revision;
     /* How many of the list were submitted after it. */
     size_t age;
     /* It includes the older parts of its message. */
@@ -220,7 +225,9 @@ static struct unapplied_part unapplied_part_of(const struct lookup_entry *entry,
     const bool is_merged =
         merged != NULL && (merged->last_ms <= merged->start_ms + MESSAGE_MISFILED_MIN_MS ||
                            record_stored_body(entry->record, merged) == merged);
-    return (struct unapplied_part){is_merged ? merged : entry->record, age, is_merged};
+    return (struct unapplied_part){is_merged ? merged : entry->record,
+                                   is_merged ? entry->top_revision : entry->record->revision, age,
+                                   is_merged};
 }
 
 static void list_unapplied(const struct record_lookup *lookup, const struct message_record *record,
@@ -252,7 +259,9 @@ static struct status merge_unapplied(struct record_lookup *lookup, size_t index,
            parts->items[parts->next].record->revision >= revision) {
         const struct unapplied_part *part = &parts->items[parts->next++];
         const struct message_record *before = found->merged;
-        status = part->age > parts->age_max ? OK : merge_part(lookup, index, part->record);
+        status = part->age > parts->age_max
+                     ? OK
+                     : merge_part(lookup, index, part->record, part->top_revision);
         if (found->merged != before) {
             parts->any_taken = true;
             parts->age_max = part->is_merged ? part->age : parts->age_max;
@@ -280,7 +289,7 @@ static struct status merge_stored(struct record_lookup *lookup, size_t index,
     while (!failed(status)) {
         status = merge_unapplied(lookup, index, unapplied, part.revision);
         const struct message_record *before = found->merged;
-        status = failed(status) ? status : merge_part(lookup, index, &part);
+        status = failed(status) ? status : merge_part(lookup, index, &part, part.revision);
         if (failed(status)) {
             return status;
         }

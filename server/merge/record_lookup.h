@@ -17,6 +17,8 @@ struct lookup_result {
     uint64_t later_start_ms;
     /* All that is known of the message; the record itself if nothing else is. */
     const struct message_record *merged;
+    /* The highest revision of its parts. That of a scan may lie above the merged message's. */
+    uint64_t top_revision;
     /* An earlier record that is not applied yet has the same identity. */
     bool is_duplicate;
     /* Another part shows the same event; of several, the nearest counts. See zone_shift.h. */

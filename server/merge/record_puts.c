@@ -92,14 +92,14 @@ static struct status write_body(const struct record_puts_options *options,
     return status;
 }
 
-/* `merged` is all that is known of the record's message, or the record itself. */
 static struct status make_put(const struct record_puts_options *options,
                               const struct message_record *record,
-                              const struct message_record *merged, struct record_put *out)
+                              const struct lookup_result *found, struct record_put *out)
 {
     char id[RECORD_ID_SIZE];
     size_t start = options->bodies->size;
-    bool is_late = merged->revision > record->revision;
+    const struct message_record *merged = found->merged;
+    bool is_late = found->top_revision > record->revision;
     *out = (struct record_put){
         .kind = record_form_of(record)->kind,
         .serial = record->serial,
@@ -160,6 +160,7 @@ static struct status make_merged_put(const struct record_puts_options *options,
                                      struct record_lookup *lookup, size_t index,
                                      struct message_record *record, struct record_put *out)
 {
+    record->any_zone = record->supplement && options->level >= MESSAGE_ROUTE_LEVEL;
     const bool is_merged = options->looks_up_all || record_needs_lookup(record);
     const bool may_shift = options->shifted_count != NULL && zone_shift_is_possible(record);
     struct status status = is_merged || may_shift ? look_up(options, lookup, index, record) : OK;
@@ -168,10 +169,10 @@ static struct status make_merged_put(const struct record_puts_options *options,
     }
     if (!is_merged) {
         lookup->batch->found[index] = (struct lookup_result){0};
-        return make_put(options, record, record, out);
+        return make_put(options, record, &(struct lookup_result){.merged = record}, out);
     }
     const struct message_record *merged = lookup->batch->found[index].merged;
-    status = make_put(options, record, merged, out);
+    status = make_put(options, record, &lookup->batch->found[index], out);
     if (!failed(status) && merged->revision > record->revision) {
         status = record_revision_of_late(&lookup->reader, record, &out->revision);
     }

@@ -119,12 +119,12 @@ struct highest {
     uint64_t top;
 };
 
-/* The revision of `above` if that is a supplement of the stored message; else its own. */
+/* The revision of `above` if that is a supplement that dates the stored message; else its own. */
 static uint64_t top_of(const struct message_record *stored, const struct message_record *above,
                        uint64_t later_start_ms)
 {
-    const bool is_own = above->supplement &&
-                        above->start_ms + MESSAGE_SKEW_MAX_MS < later_start_ms &&
+    const bool is_own = above->supplement && !message_dates_scan(stored, above) &&
+                        !message_part_is_of_next(above, stored, later_start_ms) &&
                         message_continues(stored, above);
     return is_own ? above->revision : stored->revision;
 }

@@ -25,9 +25,9 @@ bool zone_shift_is_possible(const struct message_record *record)
 {
     /* Programs other than muster-feed may count revisions 1, 2, 3. */
     return record_form_of(record)->kind == RECORD_MESSAGE &&
-           (record->mid != 0 || record->icid != 0) &&
-           (record->supplement || record->revision >= record->last_ms) &&
-           is_shiftable(record->start_ms) && is_shiftable(record->revision);
+           (record->mid != 0 || record->icid != 0) && !record->supplement &&
+           record->revision >= record->last_ms && is_shiftable(record->start_ms) &&
+           is_shiftable(record->revision);
 }
 
 static bool are_zones_apart(uint64_t known_ms, uint64_t own_ms, int64_t skew_max_ms,
@@ -207,25 +207,11 @@ static bool show_same_end(const struct message_record *known, const struct messa
     return are_same_fragment(known, record);
 }
 
-/* A message is scanned as it arrives, and perhaps again while the appliance has it. */
-static bool find_scan_shift(const struct message_record *known, const struct message_record *scan,
-                            int64_t *shift_ms)
-{
-    const bool is_in_time =
-        scan->start_ms <= known->last_ms + MESSAGE_SKEW_MAX_MS || message_continues(known, scan);
-    *shift_ms = 0;
-    return (scan->start_ms >= known->start_ms && is_in_time) ||
-           are_zones_apart(known->start_ms, scan->start_ms, MESSAGE_SKEW_MAX_MS, shift_ms);
-}
-
 bool zone_shift_find(const struct message_record *known, const struct message_record *record,
                      int64_t *shift_ms)
 {
     if (!zone_shift_is_possible(known)) {
         return false;
-    }
-    if (known->supplement || record->supplement) {
-        return !known->supplement && known->started && find_scan_shift(known, record, shift_ms);
     }
     const int64_t skew_max_ms = is_identified(known, record) ? MESSAGE_SKEW_MAX_MS : SAME_SECOND_MS;
     /* The revisions of a fragment begin with the same line, whenever they end. */

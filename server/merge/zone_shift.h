@@ -16,7 +16,7 @@
 
 #include "protocol/record.h"
 
-/* Whether the record has a MID or an ICID, and times that can be shifted. */
+/* Whether the record has a MID or an ICID, and times that can be shifted. A scan needs no shift. */
 bool zone_shift_is_possible(const struct message_record *record);
 
 /* Whether two records with the same serial and id show the same event. `*shift_ms` then leads from the times of

@@ -17,6 +17,7 @@
 #include "report_overlap.h"
 #include "search/reads.h"
 #include "search/search_archive.h"
+#include "search_gaps.h"
 #include "search_select.h"
 
 #define TREND_MS_MAX 200U
@@ -108,7 +109,8 @@ static void count_in_cluster(struct trend *trend, struct search_term term, uint6
     arena_release(&arena);
 }
 
-bool case_choice_of(struct slice type, struct slice value, struct search_choice *out)
+size_t case_choices_of(struct slice type, struct slice value, uint64_t key_level,
+                       struct search_choice out[CASE_CHOICES_MAX])
 {
     static const struct {
         const char *type;
@@ -127,7 +129,14 @@ bool case_choice_of(struct slice type, struct slice value, struct search_choice 
             is_known = true;
         }
     }
-    return is_known && search_choice_is_key(out);
+    size_t count = is_known && search_choice_is_key(out) ? 1 : 0;
+    if (count > 0 && out->kind == RECORD_KEY_SENDER) {
+        out[count++] = (struct search_choice){RECORD_KEY_FROM, value};
+        if (key_level >= key_row_get(RECORD_KEY_REPLY_TO)->level) {
+            out[count++] = (struct search_choice){RECORD_KEY_REPLY_TO, value};
+        }
+    }
+    return count;
 }
 
 /* `observables` is as for report_archive_totals(). */
@@ -165,18 +174,18 @@ static void run(struct read_job *job)
 {
     struct trend *trend = (struct trend *)job;
     struct rpc_case_observable *all = trend->casebook->observables.items;
-    struct rpc_case_observable *observables[2 * RPC_CASE_OBSERVABLES_MAX];
-    struct search_choice choices[2 * RPC_CASE_OBSERVABLES_MAX];
-    struct search_term term = {.choices = choices};
+    struct rpc_case_observable *observables[CASE_CHOICES_MAX * RPC_CASE_OBSERVABLES_MAX];
+    struct search_choice choices[CASE_CHOICES_MAX * RPC_CASE_OBSERVABLES_MAX];
+    struct search_term term = {.choices = choices, .implies_reply_to = true};
+    const uint64_t key_level = store_key_level(trend->report.store);
     for (size_t i = 0; i < trend->casebook->observables.count && i < RPC_CASE_OBSERVABLES_MAX;
          i++) {
-        if (!case_choice_of(all[i].type, all[i].value, &choices[term.count])) {
-            continue;
+        const size_t count =
+            case_choices_of(all[i].type, all[i].value, key_level, &choices[term.count]);
+        if (count > 0) {
+            clear_counts(&all[i]);
         }
-        clear_counts(&all[i]);
-        observables[term.count++] = &all[i];
-        if (choices[term.count - 1].kind == RECORD_KEY_SENDER) {
-            choices[term.count] = (struct search_choice){RECORD_KEY_FROM, all[i].value};
+        for (size_t k = 0; k < count; k++) {
             observables[term.count++] = &all[i];
         }
     }

@@ -12,6 +12,7 @@
 #include "protocol/answer_gaps.h"
 #include "protocol/markdown.h"
 #include "protocol/withheld.h"
+#include "search_gaps.h"
 
 #define VALID_MS UINT64_C(300000)
 
@@ -239,9 +240,14 @@ static json_t *fill_top(const struct filling *filling)
     const struct report_ranking asked = {.key = key_row_get(tile->kind), .by = tile->by};
     struct rpc_top top = {0};
     report_top(filling->report, &plan, asked, &top);
-    const struct answer_gaps gaps = {.freshness = {.deleted = filling->report->reach->deleted,
-                                                   .reindexing = filling->is_reindexing},
-                                     .is_unproven = !top.exact};
+    struct answer_gaps gaps = {.freshness = {.deleted = filling->report->reach->deleted,
+                                             .reindexing = filling->is_reindexing},
+                               .is_unproven = !top.exact};
+    struct report *report = filling->report;
+    if (!failed(report->status)) {
+        report->status =
+            search_note_gaps(report->reach, &plan, asked.key, report->store, &gaps.freshness);
+    }
     json_t *lines = json_array();
     for (int gap = 0; gap < GAP_COUNT; gap++) {
         char text[ANSWER_GAP_TEXT_SIZE];

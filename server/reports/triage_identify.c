@@ -10,7 +10,7 @@
 #include "affected_links.h"
 #include "base/clock.h"
 #include "protocol/sender_tag.h"
-#include "search/search_archive.h"
+#include "search_gaps.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 

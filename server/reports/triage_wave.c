@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "malware.h"
 #include "protocol/sender_tag.h"
-#include "search/search_archive.h"
+#include "search_gaps.h"
 #include "triage_features.h"
 #include "triage_identify.h"
 #include "wave_author.h"

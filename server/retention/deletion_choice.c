@@ -94,14 +94,14 @@ static struct status keep_own_message(struct arena *arena, struct record_view *r
     }
     story += count - 1;
     /* Such a record is due early, and so goes by itself. */
-    if (message_story_is_misfiled(story, record)) {
+    if (message_story_begins_after(story, record)) {
         *revisions = (struct codec_list){.items = record, .count = 1};
         return OK;
     }
     struct record_view *views = own.items;
     *revisions = (struct codec_list){.items = views};
     for (size_t i = 0; i < own.count; i++) {
-        if (!message_story_is_misfiled(story, &views[i])) {
+        if (!message_story_begins_after(story, &views[i])) {
             views[revisions->count++] = views[i];
         }
     }

@@ -231,7 +231,7 @@ void search_archive_note_unkeyed(struct archive_reach *reach, const struct searc
     }
 }
 
-/* ---- Recipients that are not stored ---- */
+/* ---- What is not stored ---- */
 
 static json_t *full_recipient_list(void)
 {
@@ -242,41 +242,55 @@ static json_t *full_recipient_list(void)
                      (int)MESSAGE_RECIPIENTS_MAX);
 }
 
-/* Documents of 0.3.0 have no overflow of recipients. Those that fit `suspects` count as cut. */
-static struct status find_cut(struct archive_link *link, const struct search_plan *plan,
-                              json_t *suspects, bool *out)
+static bool was_read(const struct archive_reach *reach, const struct search_plan *plan)
+{
+    return plan->period.from_ms < archive_reach_cut_ms(reach, ARCHIVE_MAIL) && reach->is_counted &&
+           !failed(reach->status);
+}
+
+/* Whether a document of the plan fits `filter`, which is taken over. True after a failure. */
+static struct status find_any(struct archive_reach *reach, struct search_plan plan, json_t *filter,
+                              bool *out)
 {
     json_t *answer = NULL;
-    json_t *older = json_pack("{s:{s:[o,o],s:{s:{s:s}}}}", "bool", "filter",
-                              archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)),
-                              suspects, "must_not", "exists", "field", ARCHIVE_FIELD_KEY_LEVEL);
-    json_t *cut = archive_query_any(json_pack("[o,o]", overflow_of(RECORD_KEY_RECIPIENT), older));
-    json_t *query = archive_query_all(json_pack("[o,o]", search_archive_query(plan), cut));
+    plan.period = period_before(plan.period, archive_reach_cut_ms(reach, ARCHIVE_MAIL));
+    json_t *query = archive_query_all(json_pack("[o,o]", search_archive_query(&plan), filter));
     const struct status status = archive_query_send(
-        link, json_pack("{s:i,s:i,s:o}", "size", 0, "terminate_after", 1, "query", query), &answer);
+        reach->link, json_pack("{s:i,s:i,s:o}", "size", 0, "terminate_after", 1, "query", query),
+        &answer);
     *out = failed(status) ||
            json_number(json_object_get(json_object_get(answer, "hits"), "total"), "value", 0) > 0;
     json_decref(answer);
     return status;
 }
 
-struct status search_note_gaps(struct archive_reach *reach, const struct search_plan *plan,
-                               const struct key_row *ranked, struct store *store,
-                               struct rpc_freshness *freshness)
+bool search_archive_may_have(struct archive_reach *reach, const struct search_plan *plan)
 {
-    const struct status status = search_plan_note_gaps(plan, ranked, store, freshness);
-    const uint64_t cut_ms = archive_reach_cut_ms(reach, ARCHIVE_MAIL);
-    if (failed(status) || freshness->recipients_cut || plan->period.from_ms >= cut_ms ||
-        !reach->is_counted || failed(reach->status) ||
-        !search_plan_needs_recipients(plan, ranked)) {
-        return status;
+    bool found = false;
+    if (was_read(reach, plan)) {
+        (void)failed(find_any(reach, *plan, json_pack("{s:{}}", "match_all"), &found));
     }
-    struct search_plan wider = search_plan_any_recipient(plan);
-    wider.period = period_before(plan->period, cut_ms);
-    /* An archive may forbid scripts. If it fails without one, too, the answer keeps the note. */
-    if (failed(find_cut(reach->link, &wider, full_recipient_list(), &freshness->recipients_cut))) {
-        (void)failed(find_cut(reach->link, &wider, json_pack("{s:{}}", "match_all"),
-                              &freshness->recipients_cut));
+    return found;
+}
+
+/* Documents of 0.3.0 have no overflow of recipients. Those that fit `suspects` count as cut. */
+static json_t *cut_recipients(json_t *suspects)
+{
+    json_t *older = json_pack("{s:{s:[o,o],s:{s:{s:s}}}}", "bool", "filter",
+                              archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)),
+                              suspects, "must_not", "exists", "field", ARCHIVE_FIELD_KEY_LEVEL);
+    return archive_query_any(json_pack("[o,o]", overflow_of(RECORD_KEY_RECIPIENT), older));
+}
+
+bool search_archive_may_cut_recipients(struct archive_reach *reach, const struct search_plan *plan)
+{
+    const struct search_plan wider = search_plan_any_recipient(plan);
+    bool found = false;
+    /* An archive may forbid scripts. */
+    if (was_read(reach, plan) &&
+        failed(find_any(reach, wider, cut_recipients(full_recipient_list()), &found))) {
+        (void)failed(
+            find_any(reach, wider, cut_recipients(json_pack("{s:{}}", "match_all")), &found));
     }
-    return OK;
+    return found;
 }

@@ -27,9 +27,12 @@ json_t *search_archive_keys(const struct search_choice *choice);
 void search_archive_note_unkeyed(struct archive_reach *reach, const struct search_plan *plan,
                                  const struct key_row *ranked);
 
-/* After a read: search_plan_note_gaps(), and the same for the archive if the read went there. */
-MUST_USE struct status search_note_gaps(struct archive_reach *reach, const struct search_plan *plan,
-                                        const struct key_row *ranked, struct store *store,
-                                        struct rpc_freshness *freshness);
+/* The next two are asked after a read, and are false unless that went to the archive. If it fails now, they are true. */
+
+/* Whether a document has the plan's keys. */
+bool search_archive_may_have(struct archive_reach *reach, const struct search_plan *plan);
+
+/* Whether a document lacks recipients that could change the plan's answer. */
+bool search_archive_may_cut_recipients(struct archive_reach *reach, const struct search_plan *plan);
 
 #endif

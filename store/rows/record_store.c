@@ -601,6 +601,7 @@ static size_t find_own_revisions(struct txn *txn, const struct record_row *row,
 {
     const size_t count = record_revisions(txn, row, UINT64_MAX, out);
     uint64_t start_ms = row->observed_at_ms;
+    const uint64_t slack_ms = record_row_may_be_scan(row) ? STORE_SCAN_REACH_MS : START_SLACK_MS;
     size_t first = count;
     for (size_t i = count; i-- > 0;) {
         struct record_row other;
@@ -611,8 +612,8 @@ static size_t find_own_revisions(struct txn *txn, const struct record_row *row,
         if (other.revision > row->revision && other.observed_at_ms < start_ms) {
             start_ms = other.observed_at_ms;
         }
-        if (other.observed_at_ms + START_SLACK_MS >= start_ms &&
-            other.observed_at_ms <= row->observed_at_ms + START_SLACK_MS) {
+        if (other.observed_at_ms + slack_ms >= start_ms &&
+            other.observed_at_ms <= row->observed_at_ms + slack_ms) {
             out[--first] = out[i];
         }
     }

@@ -155,6 +155,33 @@ def check_late_part(cluster: Cluster, archive: Archive) -> None:
     check(hit["_source"]["event"]["action"] == "delivered", "a log that is fed again takes nothing back")
 
 
+def check_scans(cluster: Cluster, archive: Archive) -> None:
+    """Scans in other zones are archived before their messages, and after them."""
+    hours = {501: -9, 502: 9, 503: -9, 504: 9}
+
+    def scans(*chosen: int) -> list[dict[str, Any]]:
+        times = {mid: OLD - 3 * DAY + hours[mid] * 3600000 for mid in chosen}
+        return [{"serial": "S1", "mid": mid, "revision": at_ms - 60000, "start_ms": at_ms, "last_ms": at_ms,
+                 "complete": False, "disposition": "pending", "supplement": True, "attachments": [{"name": "zone.exe"}]}
+                for mid, at_ms in times.items()]
+
+    for records in (scans(501, 502), [message(mid, OLD - 3 * DAY) for mid in hours], scans(503, 504)):
+        submit(cluster, records)
+        archive.wait_complete()
+    asked = {"key": "query", "value": "file:zone.exe"}
+    rows = sorted((row["record"]["mid"], row["record"]["start_ms"]) for row in search(cluster, **asked))
+    check(rows == [(mid, OLD - 3 * DAY) for mid in hours], f"each has its scan and its own time: {rows}")
+    check(ask_whole(cluster, "report.count", asked)["count"] == len(hours), "each counts once")
+    check(len(archive.search({"terms": {"email.local_id": list(hours)}})) == len(hours), "each is one document")
+
+
+def check_not_stored(cluster: Cluster, _archive: Archive) -> None:
+    """Only the archive has MID 5, and nothing has MID 999."""
+    answers = [ask_whole(cluster, "report.count", {"key": "query", "value": f"tls_out:none mid:{mid}"})
+               for mid in (5, 999)]
+    check([one["freshness"].get("lacks_tls_out", False) for one in answers] == [True, False], f"{answers}")
+
+
 def check_missing(cluster: Cluster) -> None:
     period = {"from_ms": OLD - DAY, "until_ms": NOW}
     asked = {"key": "sender", "value": "list@example.org", "since_ms": OLD - DAY}
@@ -190,5 +217,6 @@ def test(ports: list[int]) -> None:
         cluster = Cluster(world, 1, log_level="info", **STEADY)
         cluster.form()
         archive = Archive(cluster, ports[:1])
-        for step in (fill, check_pages, check_text, check_large_case, check_mailings, check_late_part, check_failures):
+        for step in (fill, check_pages, check_text, check_large_case, check_not_stored, check_mailings, check_late_part,
+                     check_failures, check_scans):
             step(cluster, archive)

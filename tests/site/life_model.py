@@ -109,13 +109,19 @@ def end_key(item: Item) -> Key:
     return *item.key[:2], time_ms(message.gateway, message.steps[-1].at)
 
 
+def scan_key(item: Item) -> Key:
+    """Of the row that a scan makes without its message."""
+    return *item.key[:2], item.key[2] + 1000 * item.scan_shift_s
+
+
 def has_expired_in_quarantine(key: Key, item: Item) -> bool:
-    return key != item.key and bool(message_of(item).did(Action.EXPIRE))
+    return key != scan_key(item) and bool(message_of(item).did(Action.EXPIRE))
 
 
 def logged_from(key: Key, item: Item) -> str:
     """The From address of a remnant. A gateway logs it with the delivery."""
-    return message_of(item).mail.from_address if key != item.key and message_of(item).did(Action.DELIVER) else ""
+    is_delivery = key != scan_key(item) and message_of(item).did(Action.DELIVER)
+    return message_of(item).mail.from_address if is_delivery else ""
 
 
 class Model:
@@ -327,7 +333,7 @@ class Model:
         if one is None or one.may_expire or self.limits_met:
             # It may be stored anew.
             one = self.state.stored.setdefault(item, Stored(has_digests=()))
-            one.has_digests += (not item.is_scanned_apart,) + ((True,) if item.key in self.state.remnants else ())
+            one.has_digests += (not item.is_scanned_apart,) + (True,) * (scan_key(item) in self.state.remnants)
             one.is_surely_confirmed = one.is_surely_called_misdated = False
             self.note_storing(item, one)
         if item in self.fed and item.records_max > 1:
@@ -337,7 +343,7 @@ class Model:
     def feed_late_part(self, item: Item, role: str) -> None:
         item.records_max += 2
         one = self.state.stored.get(item)
-        self.state.remnants[item.key if role == "scan" else end_key(item)] = item
+        self.state.remnants[scan_key(item) if role == "scan" else end_key(item)] = item
         if role == "scan" and item in self.archived:
             self.archived[item].has_digests = (False, True)
         if one is not None:

@@ -71,6 +71,9 @@ def make_copies(site: Site, chance: random.Random) -> str:
 
 def amp_log(site: Site, _chance: random.Random) -> str:
     count = len(site.appliances.unscanned)
+    for item in site.appliances.unscanned:
+        if site.is_upgraded and item.family[0].at + DAY < site.model.now:
+            item.scan_shift_s = (0, 9, -5)[count % 3] * 3600
     site.feed_new(site.appliances.amp_logs(site.model.now))
     return f"the digests of {count} messages"
 

@@ -55,6 +55,7 @@ class Item:
     event: Message | Request | Conviction
     records_max: int = 1  # What was fed of it makes at most so many records.
     is_scanned_apart: bool = False  # The digests of its files are in the AMP log only.
+    scan_shift_s: int = 0  # By so much the zone of that log is wrong.
     verdict: "Item | None" = None  # On one of its files.
     family: list["Item"] = dataclasses.field(default_factory=list)  # Of a message: the original, then its copies.
 
@@ -216,7 +217,8 @@ class Appliances:
         for gateway, is_ahead in itertools.product(GATEWAYS, (False, True)):
             items = [item for item in self.unscanned
                      if item.key[0] == gateway.serial and (item.at > now + 7 * DAY) == is_ahead]
-            lines = [line for item in items for line in mail_log.message_lines(message_of(item)) if is_digest(line[1])]
+            lines = [(at + item.scan_shift_s, text) for item in items
+                     for at, text in mail_log.message_lines(message_of(item)) if is_digest(text)]
             logs += [self.write(gateway, "scanner", "scan", items, lines)] if items else []
         self.unscanned = []
         return logs

@@ -310,11 +310,11 @@ def scanned_before_it_was_copied(one: Gateway) -> None:
 
 
 def scanned_after_it_was_copied(one: Gateway) -> None:
-    """Nor is the scan of the copy that the same MIDs had before a reset."""
+    """By more than zones differ. Nor is the scan of the copy that the same MIDs had before a reset."""
     for start, subject in ((0, "Old"), (10 * DAY, "New")):
         one.feed(at(start, *arrives(1, subject, ANN, BOB), *split_off(1, 2, BOB), *leaves(2)) +
-                 at(start + 3600, *leaves(1)))
-    one.feed(at(3000, scanned(1, "late.exe")) + at(10 * DAY, scanned(1, "new.exe")))
+                 at(start + 2 * DAY, *leaves(1)))
+    one.feed(at(DAY + 60, scanned(1, "late.exe")) + at(10 * DAY, scanned(1, "new.exe")))
     one.finds("file:late.exe", 1)
     one.finds("file:new.exe", 1, 2)
     one.finds("file:new.exe subject:New", 1, 2)
@@ -377,6 +377,85 @@ def scanned_in_another_zone(one: Gateway) -> None:
                          f"--timezone={zone}", "--format", "scanner")
             gateway.finds("", 1, 2, 3)
             gateway.finds("file:a.exe class:threat result:delivered", 2, 3)
+
+
+def scanned_in_any_zone_and_order(one: Gateway) -> None:
+    """Each family has a zone of its own. There are more than a count examines one by one."""
+    zones = dict(zip(range(1, 400, 4), itertools.cycle(range(-23, 24))))
+    head = at(0, *(line for mid in zones for line in (*arrives(mid, "Order", ANN), *arrives(mid + 2, "Held", BOB))))
+    end = at(100, *(line for mid in zones
+                    for line in (*rewritten(mid, mid + 1), *leaves(mid + 1), *held_as_spam(mid + 2))))
+    scans = [line for mid in sorted(zones, key=lambda mid: zones[mid])
+             for line in at(90 + 3600 * zones[mid], scanned(mid, "a.exe"), scanned(mid + 2, "a.exe"))]
+    june_ms = round(JUNE * 1000)
+    for number, files in enumerate(([scans, head + end], [scans, head, end], [head, scans, end], [head + end, scans])):
+        gateway = Gateway(one.site, f"any_zone{number}")
+        for lines in files:
+            gateway.feed(lines, "--serial", gateway.serial, "--format", "scanner" if lines is scans else "mail_logs")
+            gateway.rows()
+        gateway.has("file:a.exe class:threat result:delivered",
+                    *((mid + 1, "Order", {ANN: "delivered"}) for mid in zones))
+        gateway.has("file:a.exe subject:Held", *((mid + 2, "Held", {BOB: "quarantined"}) for mid in zones))
+        gateway.same("the times", {(row["record"]["start_ms"] - june_ms, row["record"]["last_ms"] - june_ms)
+                                   for row in gateway.rows()}, {(0, 100_000), (100_000, 100_000)})
+        gateway.same("the files", gateway.top("file"), {"a.exe": 2 * len(zones)})
+        gateway.same("the gaps", gaps_of(gateway, "file:a.exe"), {})
+        for period in ("until:2025-06-03T09:59:00Z", "since:2025-06-03T10:05:00Z"):
+            gateway.finds(f"file:a.exe {period}")
+        last = one.site.node.call("export.status")["produced"]
+        gateway.feed(scans, "--serial", gateway.serial, "--format", "scanner")
+        gateway.same("the last record", one.site.node.call("export.status")["produced"], last)
+
+
+def scanned_before_retention(one: Gateway) -> None:
+    """The scan is dated before what is kept, and its message is not."""
+    edge = datetime.datetime.now(datetime.timezone.utc).timestamp() - JUNE - 30 * DAY
+    one.feed(at(edge - 5 * 3600, scanned(2, "a.exe")))
+    one.feed(at(edge - 4 * 3600, *arrives(1, "Old", ANN), *leaves(1)) +
+             at(edge + 4 * 3600, *arrives(2, "New", BOB), *leaves(2)))
+    one.site.node.muster("retention", "set", "mail", "30", "--yes")
+    wait_for("the old mail is deleted", lambda: not one.call("records.search", "mid:1").get("records"), 60)
+    one.has("file:a.exe", (2, "New", {BOB: "delivered"}))
+
+
+def gaps_in(answer: Row) -> Row:
+    return {name: value for name, value in answer["freshness"].items() if value and name.startswith(("lacks", "lone"))}
+
+
+def gaps_of(one: Gateway, text: str) -> Row:
+    """List, count, top list and affected people agree."""
+    told = [gaps_in(answer) for answer in (one.call("records.search", text), one.call("report.count", text),
+                                           one.ranking("sender", text), one.affected(text))]
+    one.same(f"the gaps of {text}", told, [told[0]] * len(told))
+    return told[0]
+
+
+def scanned_without_a_message(one: Gateway) -> None:
+    one.feed(at(0, scanned(1, "a.exe"), scanned(2, "b.exe")))
+    for text, count in (("class:mail", 2), ("file:a.exe result:delivered", 1), ("file:c.exe", 0), (f"to:{ANN}", 0)):
+        one.same(text, gaps_of(one, text).get("lone_scans", 0), count)
+    one.same("the note", "2 messages are known only from" in one.on_terminal("records", "search", "class:mail"), True)
+    one.feed(at(9 * 3600, *arrives(1, "Order", ANN), *leaves(1)))
+    one.finds("not_stored:message", 2)
+    one.same("what is left", gaps_of(one, "class:mail"), {"lone_scans": 1})
+
+
+def facts_not_stored(one: Gateway) -> None:
+    """An answer has a note only if mail without the fact fits the rest of the question."""
+    sdr = "SDR: Domains for which SDR is requested: header-from: partner.test, reply-to:"
+    one.feed(at(0, *arrives(1, "Plain", ANN), f"MID 1 {sdr} Not Present", *leaves(1),
+                *arrives(2, "Desk", ANN), f"MID 2 {sdr} desk.test", *held_as_spam(2),
+                *arrives(3, "Unknown", BOB), *leaves(3)[1:]))
+    for fact, mid in (("tls_out", 3), ("reply_to", 3), ("reply_address", 2)):
+        one.finds(f"not_stored:{fact}", mid)
+    for text, gap in (("tls_out:none", "lacks_tls_out"), ("-tls_out:1.3", "lacks_tls_out"), (f"to:{BOB}", ""),
+                      (f"tls_out:none to:{ANN}", ""), ("reply_to:desk.test", "lacks_reply_to"),
+                      (f"reply_to:desk.test to:{ANN}", ""), (f"reply_to:help@other.test to:{ANN}", ""),
+                      (f"reply_to:help@desk.test to:{ANN}", "lacks_reply_address"),
+                      (f"reply_to:help@desk.test or reply_to:desk.test to:{ANN}", "")):
+        one.same(text, gaps_of(one, text), {gap: True} if gap else {})
+    one.same("a top list", gaps_in(one.ranking("tls_out")), {"lacks_tls_out": True})
+    one.same("the note", one.on_terminal("records", "search", "tls_out:none").count("not_stored:tls_out"), 1)
 
 
 def dropped_after_a_split(one: Gateway) -> None:
@@ -649,6 +728,21 @@ def one_wave(one: Gateway) -> None:
 
 def case_of(one: Gateway, kind: str, value: str) -> Row:
     return one.site.node.call("case.new", {"title": value, "observables": [{"type": kind, "value": value}]})["case"]
+
+
+def reply_to_in_a_case(one: Gateway) -> None:
+    """A triage puts that address into its case. A mail log has only the domain, which the case says."""
+    one.feed(["CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID=1 ESAICID=101 "
+              f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 duser={ANN} act=DELIVERED "
+              "ESAReplyTo=pay@replies.test"])
+    one.feed(at(0, *arrives(2, "Pay", BOB), "MID 2 SDR: Domains for which SDR is requested: "
+                "header-from: partner.test, reply-to: replies.test", *leaves(2)))
+    one.finds("from:pay@replies.test or reply_to:pay@replies.test", 1)
+    case = case_of(one, "email", "pay@replies.test")["id"]
+    affected = one.site.node.call("report.affected", {"case_id": case})
+    one.same("who is affected", (affected["messages"], gaps_in(affected)), (1, {"lacks_reply_address": True}))
+    wait_for("the case counts it",
+             lambda: one.site.node.call("case.show", {"case": case})["observables"][0]["messages"] == 1)
 
 
 def alias_after_rotation(one: Gateway) -> None:
@@ -1117,7 +1211,8 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one,
     scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split,
     scanned_with_many_copies, relatives_after_a_reset, another_command, idle_scanner_lines,
-    scanned_in_another_zone, file_to_all_staff, one_row_for_a_user)
+    scanned_in_another_zone, file_to_all_staff, one_row_for_a_user, scanned_in_any_zone_and_order,
+    scanned_without_a_message, facts_not_stored, reply_to_in_a_case)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:
@@ -1209,12 +1304,18 @@ def scanned_before_the_upgrade(world: World, previous: str) -> None:
     scan = at(1, scanned(1, "請求書.exe"))
     threats_after(at(0, *arrives(1, "Order", ANN)) + at(3, *rewritten(1, 2), *leaves(2)), "mail_logs")
     check(threats_after(scan, "scanner") == [1], "at first only the original has the scan")
+    threats_after(at(0, *arrives(5, "Order", ANN), *leaves(5)), "mail_logs")
+    threats_after(at(-9 * 3600, scanned(5, "b.exe")), "scanner")
     node.stop()
     world.build = current
     node.binary = world.program("musterd")
     node.start()
     wait_for("the level has risen", lambda: node.status(stale=False)["level"] == 4, 30, PASSING)
     check(threats_after(scan, "scanner") == [1, 2], "the copy has the scan too")
+    for text, gaps in (("tls_out:none", {"lacks_tls_out": True}), ("reply_to:desk.test", {"lacks_reply_to": True}),
+                       ("mid:5", {"lone_scans": 1})):
+        wait_for(f"{text} says what 0.3.0 did not store or join",
+                 lambda: gaps_in(node.call("report.count", {"key": "query", "value": text})) == gaps, 60, PASSING)
 
 
 def main() -> None:
@@ -1225,7 +1326,7 @@ def main() -> None:
         site = Installation(world)
         for situation in SITUATIONS:
             situation(Gateway(site, situation.__name__))
-    for alone in (reset_while_held, reset_with_scanner_ahead, withheld_in_a_scan):
+    for alone in (reset_while_held, reset_with_scanner_ahead, withheld_in_a_scan, scanned_before_retention):
         with World("situations") as world:
             alone(Gateway(Installation(world), alone.__name__))
     for upgrading in (wrappers_and_tags_while_held, scanned_before_the_upgrade) if options.previous else ():

@@ -367,6 +367,20 @@ test('a report says that an upgrade is still indexing, until it has ended', asyn
   });
 });
 
+test('a report says what is not stored, and how many messages may count twice', async () => {
+  await stage.visit({ at: 'reports' }, async page => {
+    const { status } = stage.mock.world;
+    const before = status.freshness;
+    status.freshness = { ...before, lacks_tls_out: true, lone_scans: 12 };
+    await page.reload();
+    await page.getByText(/TLS of some deliveries is not stored/).waitFor();
+    await page.getByText(/only from a scanner’s log: 12\./).waitFor();
+    status.freshness = before;
+    await page.getByRole('link', { name: 'Recipients' }).click();
+    await page.getByText(/not_stored/).waitFor({ state: 'detached' });
+  });
+});
+
 test('who is affected says that older clicks have been deleted', async () => {
   await stage.visit({ at: 'messages?q=invoice-portal.example&view=affected' }, async page => {
     const { status } = stage.mock.world;

@@ -3,7 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { gzipSync } from 'node:zlib';
+import { execFileSync } from 'node:child_process';
 
-/* Less memory makes shorter blocks, so that code, English and Japanese each get Huffman codes of their own. */
-export const gzip = content => gzipSync(content, { level: 9, memLevel: 6 });
+/* The program packs tighter than the zlib of Node.js. */
+export const gzip = content => execFileSync('gzip', ['-9n'], { input: content });

@@ -18,14 +18,20 @@ enum answer_gap {
 
     GAP_DELETED,
     GAP_UNPROVEN,
+
+    /* The rest are flags of `freshness`, which any answer may have. */
     GAP_REINDEXING,
     GAP_RECIPIENTS_CUT,
+    GAP_TLS_OUT,
+    GAP_REPLY_TO,
+    GAP_REPLY_ADDRESS,
+    GAP_LONE_SCANS,
     GAP_COUNT,
 };
 
 /* Of one answer, or of all that make one result. Zero has none. */
 struct answer_gaps {
-    /* Its `missing`, `deleted`, `reindexing` and `recipients_cut`. */
+    /* All but its index and age. */
     struct rpc_freshness freshness;
     /* The node stopped reading before the end. */
     bool is_limited;

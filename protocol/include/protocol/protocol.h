@@ -160,6 +160,12 @@ struct rpc_freshness {
     bool reindexing;
     /* Of a question about recipients: a message that fits the rest of it has more than are stored. */
     bool recipients_cut;
+    /* Of a question about this fact: it is not stored of a message that fits the rest. */
+    bool lacks_tls_out;
+    bool lacks_reply_to;
+    bool lacks_reply_address;
+    /* Scans without their message that bear on the answer, at least. */
+    uint64_t lone_scans;
 };
 extern const struct codec rpc_freshness_codec;
 

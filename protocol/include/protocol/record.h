@@ -312,6 +312,9 @@ struct message_record {
     struct codec_list tls_out;
     /* Since level 4. All recipients, if `outcomes` cannot list them: see roster.h. */
     struct slice roster;
+    /* Since level 4, the leader sets it in each supplement: see message_scan_reach_ms(). Older ones were not merged
+     * by that rule when they were stored, so they must not be when they are read. */
+    bool any_zone;
 
     /* RECORD_WEB only. Of the fields above it uses serial, revision, times, disposition, direction, icid (its
      * number), sender_ip (the client), size, policy, verdicts, attachments and observables.

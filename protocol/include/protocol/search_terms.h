@@ -35,6 +35,8 @@ struct search_term {
     bool excludes;
     struct search_choice *choices;
     size_t count;
+    /* Of a case, whose addresses count as Reply-To where that is stored. Mail without one is no gap. */
+    bool implies_reply_to;
 
     /* The rest is set only for a term of a text. This is its part of the text. */
     struct slice typed;
@@ -70,7 +72,12 @@ MUST_USE struct status search_terms_of(const struct rpc_search *search, struct a
 /* The period of since: and until:, with days in UTC. As with --until, its day or moment is included. */
 struct period search_terms_period(const struct search_terms *terms, uint64_t now_ms);
 
-/* The highest level of their keys (key_table.h); 0 without a term. */
+static inline bool search_choice_is_implied(const struct search_term *term, size_t choice)
+{
+    return term->implies_reply_to && term->choices[choice].kind == RECORD_KEY_REPLY_TO;
+}
+
+/* The highest level of the keys that they ask for (key_table.h); 0 without a term. */
 uint64_t search_terms_key_level(const struct search_terms *terms);
 
 /* Whether a node before level 4 would refuse or misread a text of the request. */

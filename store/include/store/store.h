@@ -508,6 +508,9 @@ MUST_USE struct status store_filter_step(struct store *store, bool *more);
  * Retrying a dead letter does not change which record is current. */
 #define STORE_KEY_LATE ((struct index_key){.kind = STORE_KEY_KIND_MAX, .value = {"late", 4}})
 
+/* A scanner's record that was stored before its message may have a time so far from the message's. */
+#define STORE_SCAN_REACH_MS UINT64_C(86400000)
+
 /* Which records: those that fit all of it. Zero is every record. */
 struct record_query {
     struct index_key keys[STORE_QUERY_KEYS_MAX];

@@ -34,7 +34,11 @@ static void test_rows(void **state)
                "\"missing\":{\"since\":null,\"until\":null,\"reason\":\"\"},"
                "\"deleted\":{\"mail_before\":null,\"web_before\":null,\"misdated\":false},"
                "\"reindexing\":false,"
-               "\"recipients_cut\":false}");
+               "\"recipients_cut\":false,"
+               "\"lacks_tls_out\":false,"
+               "\"lacks_reply_to\":false,"
+               "\"lacks_reply_address\":false,"
+               "\"lone_scans\":0}");
     struct slice texts[] = {slice_of("a: number"), slice_of("b")};
     struct rpc_method_view method = {.method = slice_of("m"),
                                      .params = {.items = texts, .count = 2}};

@@ -50,7 +50,7 @@ export function WaveFacts({ of: { messages = [], lists = [], malware, has_web, c
         return time && <p class="danger">{t(`deleted_${kind}`, { time: moment(time) })}</p>;
       })}
       {gaps?.deleted?.misdated && <p class="danger">{t('misdated')}</p>}
-      {FLAGS.map(flag => gaps?.[flag] && <p class="danger">{t(flag)}</p>)}
+      {FLAGS.map(flag => !!gaps?.[flag] && <p class="danger">{t(flag, { n: Number(gaps[flag]) })}</p>)}
       {!complete && <p class="danger">{t('affected_incomplete')}</p>}
     </>
   );

@@ -10,10 +10,16 @@ import type { Deleted, Freshness, Missing } from '../wire/types';
 export const missing = signal<Record<string, Missing>>({});
 export const deleted = signal<Record<string, Deleted>>({});
 /* Flags of an answer that are said in the sentence of the same name. */
-export const FLAGS = ['reindexing', 'recipients_cut'] as const;
-type Flag = (typeof FLAGS)[number];
-/* By question: those of its last answer. */
-export const flagged = signal<Record<string, Flag[]>>({});
+export const FLAGS = [
+  'reindexing',
+  'recipients_cut',
+  'lacks_tls_out',
+  'lacks_reply_to',
+  'lacks_reply_address',
+  'lone_scans',
+] as const;
+/* By question: its last answer that changed a flag. */
+export const flagged = signal<Record<string, Freshness | undefined>>({});
 
 /* A search without a period asks for what is kept, and the page says below it how far back that is. */
 const WITH_PERIOD =
@@ -25,9 +31,8 @@ export function noteMissing(question: string, answer: unknown): void {
   if (WITH_PERIOD.test(question) && (gone?.mail_before || gone?.web_before || gone?.misdated)) {
     deleted.value = { ...deleted.value, [question]: gone };
   }
-  const flags = FLAGS.filter(flag => freshness?.[flag]);
-  if (flags.join() !== (flagged.value[question] ?? []).join()) {
-    flagged.value = { ...flagged.value, [question]: flags };
+  if (FLAGS.some(flag => (freshness?.[flag] || 0) !== (flagged.value[question]?.[flag] || 0))) {
+    flagged.value = { ...flagged.value, [question]: freshness };
   }
   const found = freshness?.missing;
   const { [question]: before, ...others } = missing.value;

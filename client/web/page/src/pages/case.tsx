@@ -139,7 +139,8 @@ function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
 
 /* Mail and web requests are never added up. */
 function Matches({ of: { type, value, messages, requests = 0, uncounted } }: { of: CaseObservable }) {
-  const search = type === 'email' ? { q: criterion('from', value) } : { [keyOf(type)]: value };
+  const q = `${criterion('from', value)} or ${criterion('reply_to', value)}`;
+  const search = type === 'email' ? { q } : { [keyOf(type)]: value };
   const link = (direction: string) => address('messages', '', { ...search, direction });
   if (typeof messages !== 'number') {
     return <>–</>;

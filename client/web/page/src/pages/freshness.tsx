@@ -57,8 +57,12 @@ function Notes() {
   if (Object.values(deleted.value).some(one => one.misdated)) {
     sentences.push(t('misdated'));
   }
-  const flags = Object.values(flagged.value).flat();
-  sentences.push(...FLAGS.filter(flag => flags.includes(flag)).map(flag => t(flag)));
+  for (const flag of FLAGS) {
+    const n = Math.max(...Object.values(flagged.value).map(one => Number(one?.[flag] ?? 0)));
+    if (n > 0) {
+      sentences.push(t(flag, { n }));
+    }
+  }
   return sentences.length > 0 ? (
     <div class="note" role="status">
       <Icon name="warn" />

@@ -28,6 +28,7 @@ const textNames = {
   reason: 'reason',
   tls_in: 'tls_in',
   tls_out: 'tls_out',
+  not_stored: 'not_stored',
   verdict: 'verdict',
   class: 'class',
   threat: 'threat',

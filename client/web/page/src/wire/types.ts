@@ -15,6 +15,10 @@ export interface Freshness {
   missing?: Missing;
   deleted?: Deleted;
   reindexing?: boolean;
+  lacks_tls_out?: boolean;
+  lacks_reply_to?: boolean;
+  lacks_reply_address?: boolean;
+  lone_scans?: number;
   recipients_cut?: boolean;
 }
 

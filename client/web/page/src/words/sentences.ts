@@ -970,6 +970,22 @@ export const sentences = {
     'A message of this period has more recipients than are stored, so this answer may lack them.',
     'この期間には、受信者の数が保存の上限を超えるメッセージがあるため、一部が表示されないことがあります。',
   ],
+  lacks_tls_out: [
+    'The TLS of some deliveries is not stored. Search for not_stored:tls_out.',
+    '一部のメールは配信時の TLS が保存されていません。not_stored:tls_out で検索してください。',
+  ],
+  lacks_reply_to: [
+    'The Reply-To of some mail is not stored. Search for not_stored:reply_to.',
+    '一部のメールは Reply-To が保存されていません。not_stored:reply_to で検索してください。',
+  ],
+  lacks_reply_address: [
+    'The Reply-To of some mail is stored only as a domain. Search for the domain.',
+    '一部のメールは Reply-To のアドレスが保存されていません。ドメインで検索してください。',
+  ],
+  lone_scans: [
+    'Messages known only from a scanner’s log: {n}. They may count twice or be missed. Search for not_stored:message.',
+    'スキャナーのログにしかないメッセージが {n} 件あり、重複や漏れの可能性があります。not_stored:message で検索してください。',
+  ],
   reindexing: [
     'The upgrade has not indexed all older records yet, so some may be missing.',
     'アップグレード後の索引の再作成が完了していないため、一部が表示されないことがあります。',
@@ -1035,6 +1051,7 @@ export const sentences = {
   key_sender_domain: ['sender domain', '送信者ドメイン'],
   key_recipient_domain: ['recipient domain', '受信者ドメイン'],
   key_reply_to: ['Reply-To', 'Reply-To'],
+  key_not_stored: ['not stored', '未保存の項目'],
   key_reason: ['reason of the failure', '失敗の理由'],
   key_tls_in: ['TLS on arrival', '受信時の TLS'],
   key_tls_out: ['TLS on delivery', '配信時の TLS'],

@@ -1,0 +1,202 @@
+/*
+ * Mail that might answer a question, if its log had told more. It has the key not_stored.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "search_gaps.h"
+
+#include "base/clock.h"
+#include "search/search_archive.h"
+#include "search_count.h"
+
+/* For reading messages whose keys do not decide. */
+#define READING_MS_MAX 50U
+
+/* A scanner's line often arrives before the mail log's. */
+#define SCAN_WAIT_MS UINT64_C(900000)
+
+struct gap_search {
+    /* Of the cluster alone. */
+    struct report report;
+    struct archive_reach *reach;
+    const struct search_plan *plan;
+};
+
+/* The plan's period and appliance, with one term. */
+static struct search_plan plan_lacking(struct gap_search *search, const char *fact)
+{
+    struct search_plan plan = search_plan_all(search->plan->period, "");
+    plan.serial = search->plan->serial;
+    plan.counted = search->plan->counted;
+    if (!failed(search->report.status)) {
+        const struct search_choice choice = {.kind = RECORD_KEY_NOT_STORED, .text = slice_of(fact)};
+        search->report.status = search_terms_add(&plan.terms, choice, &search->report.arena);
+    }
+    return plan;
+}
+
+/* Without a term that has no space, the plan finds more. */
+static void add_term(struct search_plan *plan, const struct search_term *term)
+{
+    if (plan->terms.count < SEARCH_TERMS_MAX) {
+        plan->terms.items[plan->terms.count++] = *term;
+    }
+}
+
+/* Whether any record of the period has the key of the plan's first term. Most periods have none. */
+static bool has_candidate(struct report *report, const struct search_plan *plan)
+{
+    struct record_query query = search_plan_query(plan, NULL);
+    struct codec_list found = {0};
+    query.keys[query.key_count++] = (struct index_key){
+        .kind = RECORD_KEY_NOT_STORED, .value = plan->terms.items[0].choices[0].text};
+    do {
+        report->status =
+            store_find(report->store, &report->arena, &query, 1, &found, &query.before_sequence);
+    } while (!failed(report->status) && found.count == 0 && query.before_sequence != 0);
+    return found.count > 0;
+}
+
+static struct search_count count(struct report *report, struct search_plan *plan)
+{
+    const bool has_any = !failed(report->status) && has_candidate(report, plan);
+    if (has_any && !failed(report->status)) {
+        report->status = search_plan_branch(plan, &report->arena);
+    }
+    return has_any && !failed(report->status) ? search_count(report, plan, READING_MS_MAX)
+                                              : (struct search_count){.is_exact = true};
+}
+
+/* ---- TLS and Reply-To ---- */
+
+/* True, too, if the time runs out. */
+static bool may_exist(struct gap_search *search, struct search_plan *lacking)
+{
+    const struct search_count found = count(&search->report, lacking);
+    return found.count > 0 || !found.is_exact || search_archive_may_have(search->reach, lacking);
+}
+
+static bool has_kind(const struct search_term *term, enum record_key_kind kind)
+{
+    bool found = false;
+    for (size_t i = 0; i < term->count; i++) {
+        found = found || (term->choices[i].kind == kind && !search_choice_is_implied(term, i));
+    }
+    return found;
+}
+
+static bool asks_for(const struct search_plan *plan, const struct key_row *ranked,
+                     enum record_key_kind kind)
+{
+    bool found = ranked != NULL && ranked->kind == kind;
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        found = found || has_kind(&plan->terms.items[i], kind);
+    }
+    return found;
+}
+
+/* Whether a message of `lacking` fits all that was asked beside this kind. */
+static bool may_fit_rest(struct gap_search *search, struct search_plan lacking,
+                         enum record_key_kind kind)
+{
+    const struct search_terms *terms = &search->plan->terms;
+    for (size_t i = 0; i < terms->count; i++) {
+        if (!has_kind(&terms->items[i], kind)) {
+            add_term(&lacking, &terms->items[i]);
+        }
+    }
+    return may_exist(search, &lacking);
+}
+
+/* Whether mail whose log has only the domain of Reply-To may have one of the term's addresses. */
+static bool may_have_address(struct gap_search *search, const struct search_term *term)
+{
+    struct search_term domains = {
+        .choices = arena_alloc(&search->report.arena, term->count, sizeof *term->choices)};
+    if (domains.choices == NULL) {
+        search->report.status = fail(STATUS_NO_MEMORY, "check an answer");
+        return false;
+    }
+    for (size_t i = 0; i < term->count; i++) {
+        const struct search_choice *choice = &term->choices[i];
+        const struct slice domain = record_address_domain(choice->text);
+        if (choice->kind == RECORD_KEY_REPLY_TO && domain.size > 0 &&
+            domain.size + 1 < choice->text.size) {
+            domains.choices[domains.count++] =
+                (struct search_choice){.kind = RECORD_KEY_REPLY_TO, .text = domain};
+        }
+    }
+    if (domains.count == 0) {
+        return false;
+    }
+    struct search_plan lacking = plan_lacking(search, NOT_STORED_REPLY_ADDRESS);
+    add_term(&lacking, &domains);
+    for (size_t i = 0; i < search->plan->terms.count; i++) {
+        if (&search->plan->terms.items[i] != term) {
+            add_term(&lacking, &search->plan->terms.items[i]);
+        }
+    }
+    /* What the term finds in another way is in the answer, or is surely excluded. */
+    add_term(&lacking, &(struct search_term){
+                           .excludes = true, .choices = term->choices, .count = term->count});
+    return may_exist(search, &lacking);
+}
+
+/* ---- Scans without their message ---- */
+
+static bool is_about_scan(const struct search_term *term)
+{
+    return !term->excludes &&
+           (has_kind(term, RECORD_KEY_FILE) || has_kind(term, RECORD_KEY_SHA256) ||
+            has_kind(term, RECORD_KEY_THREAT) || has_kind(term, RECORD_KEY_VERDICT));
+}
+
+/* Those in the answer. If it asks for a file or a finding: all that have it, for their messages may fit the rest. */
+static uint64_t count_lone_scans(struct gap_search *search)
+{
+    const struct search_terms *terms = &search->plan->terms;
+    struct search_plan lone = plan_lacking(search, NOT_STORED_MESSAGE);
+    const uint64_t due_ms = clock_now_ms() - SCAN_WAIT_MS;
+    bool asks_for_scan = false;
+    for (size_t i = 0; i < terms->count; i++) {
+        asks_for_scan = asks_for_scan || is_about_scan(&terms->items[i]);
+    }
+    for (size_t i = 0; i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        if (!asks_for_scan || is_about_scan(term) || has_kind(term, RECORD_KEY_SERIAL) ||
+            has_kind(term, RECORD_KEY_MID)) {
+            add_term(&lone, term);
+        }
+    }
+    lone.period = period_before(lone.period, due_ms);
+    return search->plan->period.from_ms < due_ms ? count(&search->report, &lone).count : 0;
+}
+
+struct status search_note_gaps(struct archive_reach *reach, const struct search_plan *plan,
+                               const struct key_row *ranked, struct store *store,
+                               struct rpc_freshness *freshness)
+{
+    const struct status status = search_plan_note_gaps(plan, ranked, store, freshness);
+    if (failed(status) || search_plan_is_web(plan)) {
+        return status;
+    }
+    struct gap_search search = {
+        {.store = store, .end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX}, reach, plan};
+    freshness->recipients_cut =
+        freshness->recipients_cut || (search_plan_needs_recipients(plan, ranked) &&
+                                      search_archive_may_cut_recipients(reach, plan));
+    freshness->lacks_tls_out |=
+        asks_for(plan, ranked, RECORD_KEY_TLS_OUT) &&
+        may_fit_rest(&search, plan_lacking(&search, NOT_STORED_TLS_OUT), RECORD_KEY_TLS_OUT);
+    freshness->lacks_reply_to |=
+        asks_for(plan, ranked, RECORD_KEY_REPLY_TO) &&
+        may_fit_rest(&search, plan_lacking(&search, NOT_STORED_REPLY_TO), RECORD_KEY_REPLY_TO);
+    for (size_t i = 0; i < plan->terms.count && !freshness->lacks_reply_address; i++) {
+        freshness->lacks_reply_address = may_have_address(&search, &plan->terms.items[i]);
+    }
+    const uint64_t lone_count =
+        asks_for(plan, ranked, RECORD_KEY_NOT_STORED) ? 0 : count_lone_scans(&search);
+    freshness->lone_scans = lone_count > freshness->lone_scans ? lone_count : freshness->lone_scans;
+    arena_release(&search.report.arena);
+    return search.report.status.code == STATUS_BUSY ? OK : search.report.status;
+}

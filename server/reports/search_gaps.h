@@ -1,0 +1,17 @@
+/*
+ * Finding out what the answer to a plan may lack. protocol/answer_gaps.h has the words for it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_SEARCH_GAPS_H
+#define SERVER_SEARCH_GAPS_H
+
+#include "report.h"
+
+/* After a read, add its gaps to `freshness`: those of the cluster, and of the archive if the read went there.
+ * `ranked` is the key of a top list, or NULL. */
+MUST_USE struct status search_note_gaps(struct archive_reach *reach, const struct search_plan *plan,
+                                        const struct key_row *ranked, struct store *store,
+                                        struct rpc_freshness *freshness);
+
+#endif
