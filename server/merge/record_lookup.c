@@ -529,6 +529,7 @@ struct status record_lookup(struct record_lookup *lookup, size_t index)
     lookup->batch->found[index] =
         (struct lookup_result){.later_start_ms = UINT64_MAX,
                                .merged = record,
+                               .top_revision = record->revision,
                                .is_duplicate = is_duplicate(lookup, record)};
     struct status status = merge_parts(lookup, index);
     if (!failed(status)) {
