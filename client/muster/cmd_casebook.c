@@ -164,7 +164,8 @@ static void tell_address_counts(const struct rpc_case *casebook)
     const struct rpc_case_observable *items = casebook->observables.items;
     for (size_t i = 0; i < casebook->observables.count; i++) {
         if (slice_equal(items[i].type, slice_of("email"))) {
-            (void)fputs("MESSAGES counts the mail from an address. For the mail to it, run "
+            (void)fputs("MESSAGES counts the mail from an address, or with it as a stored "
+                        "Reply-To. For the mail to it, run "
                         "`muster records search to:ADDRESS`.\n",
                         stderr);
             return;

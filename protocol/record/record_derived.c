@@ -539,6 +539,15 @@ static bool lacks_recipients(const struct message_record *record)
            message_listed_count(record) < record->recipient_count;
 }
 
+/* Only the last of them gets keys. */
+static bool lists_addresses(struct slice header)
+{
+    const struct slice rest = record_mailbox_of(header);
+    const struct slice first = record_mailbox_of(rest);
+    return first.size < rest.size &&
+           memchr((const char *)rest.data + first.size, ',', rest.size - first.size) != NULL;
+}
+
 /* What its log left out, or an earlier release did not keep. The SDR line also tells that there is no Reply-To, and
  * mail that was not accepted has no headers. */
 static void collect_not_stored(struct collector *to, const struct message_record *record)
@@ -555,7 +564,8 @@ static void collect_not_stored(struct collector *to, const struct message_record
     if (record->reply_to.size > 0 && record_address_domain(record->reply_to).size == 0) {
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_REPLY_ADDRESS));
     }
-    if (record->reply_to.size == 0 && record->from_domain.size == 0 && record->mid != 0 &&
+    const bool is_unlogged = record->reply_to.size == 0 && record->from_domain.size == 0;
+    if ((is_unlogged || lists_addresses(record->reply_to)) && record->mid != 0 &&
         !message_disposition_is(record->disposition, MESSAGE_REJECTED) &&
         !message_disposition_is(record->disposition, MESSAGE_ABORTED)) {
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_REPLY_TO));

@@ -387,7 +387,10 @@ static struct status is_news(const struct alert_look *look, const struct record_
     if (failed(status) || record_is_file_verdict(&record)) {
         return status;
     }
-    *out = record.last_ms + ALERT_NEWS_MS >= look->now_ms;
+    /* A scan in a wrong zone may be dated before its message, whose time it is stored with. */
+    const uint64_t last_ms =
+        view->observed_at_ms > record.last_ms ? view->observed_at_ms : record.last_ms;
+    *out = last_ms + ALERT_NEWS_MS >= look->now_ms;
     if (!*out && record_verdicts_have(record.verdicts.items, record.verdicts.count, "malware")) {
         struct convicted_files files;
         status = convicted_files_find(look->store, &record, arena, &files);

@@ -95,13 +95,14 @@ static bool asks_for(const struct search_plan *plan, const struct key_row *ranke
     return found;
 }
 
-/* Whether a message of `lacking` fits all that was asked beside this kind. */
-static bool may_fit_rest(struct gap_search *search, struct search_plan lacking,
-                         enum record_key_kind kind)
+/* Whether a message without this fact fits the terms about other things. Older mail lacks both facts. */
+static bool may_fit_rest(struct gap_search *search, const char *fact)
 {
     const struct search_terms *terms = &search->plan->terms;
+    struct search_plan lacking = plan_lacking(search, fact);
     for (size_t i = 0; i < terms->count; i++) {
-        if (!has_kind(&terms->items[i], kind)) {
+        if (!has_kind(&terms->items[i], RECORD_KEY_TLS_OUT) &&
+            !has_kind(&terms->items[i], RECORD_KEY_REPLY_TO)) {
             add_term(&lacking, &terms->items[i]);
         }
     }
@@ -146,9 +147,29 @@ static bool may_have_address(struct gap_search *search, const struct search_term
 
 static bool is_about_scan(const struct search_term *term)
 {
-    return !term->excludes &&
-           (has_kind(term, RECORD_KEY_FILE) || has_kind(term, RECORD_KEY_SHA256) ||
-            has_kind(term, RECORD_KEY_THREAT) || has_kind(term, RECORD_KEY_VERDICT));
+    bool found = false;
+    for (size_t i = 0; i < term->count; i++) {
+        const enum record_key_kind kind = term->choices[i].kind;
+        found =
+            found || kind == RECORD_KEY_FILE || kind == RECORD_KEY_SHA256 ||
+            kind == RECORD_KEY_THREAT || kind == RECORD_KEY_VERDICT ||
+            (kind == RECORD_KEY_CLASS && slice_equal(term->choices[i].text, slice_of("threat")));
+    }
+    return found && !term->excludes;
+}
+
+/* Of the plan's messages, those that are not dated about now. */
+static uint64_t count_overdue(struct report *report, struct search_plan plan)
+{
+    const uint64_t now_ms = clock_now_ms();
+    const uint64_t all = count(report, &plan).count;
+    plan.period = period_before(plan.period, now_ms + SCAN_WAIT_MS);
+    if (plan.period.from_ms + SCAN_WAIT_MS < now_ms) {
+        plan.period.from_ms = now_ms - SCAN_WAIT_MS;
+    }
+    const uint64_t recent =
+        all > 0 && plan.period.from_ms < plan.period.until_ms ? count(report, &plan).count : 0;
+    return all > recent ? all - recent : 0;
 }
 
 /* Those in the answer. If it asks for a file or a finding: all that have it, for their messages may fit the rest. */
@@ -156,7 +177,6 @@ static uint64_t count_lone_scans(struct gap_search *search)
 {
     const struct search_terms *terms = &search->plan->terms;
     struct search_plan lone = plan_lacking(search, NOT_STORED_MESSAGE);
-    const uint64_t due_ms = clock_now_ms() - SCAN_WAIT_MS;
     bool asks_for_scan = false;
     for (size_t i = 0; i < terms->count; i++) {
         asks_for_scan = asks_for_scan || is_about_scan(&terms->items[i]);
@@ -168,8 +188,7 @@ static uint64_t count_lone_scans(struct gap_search *search)
             add_term(&lone, term);
         }
     }
-    lone.period = period_before(lone.period, due_ms);
-    return search->plan->period.from_ms < due_ms ? count(&search->report, &lone).count : 0;
+    return count_overdue(&search->report, lone);
 }
 
 struct status search_note_gaps(struct archive_reach *reach, const struct search_plan *plan,
@@ -186,11 +205,9 @@ struct status search_note_gaps(struct archive_reach *reach, const struct search_
         freshness->recipients_cut || (search_plan_needs_recipients(plan, ranked) &&
                                       search_archive_may_cut_recipients(reach, plan));
     freshness->lacks_tls_out |=
-        asks_for(plan, ranked, RECORD_KEY_TLS_OUT) &&
-        may_fit_rest(&search, plan_lacking(&search, NOT_STORED_TLS_OUT), RECORD_KEY_TLS_OUT);
+        asks_for(plan, ranked, RECORD_KEY_TLS_OUT) && may_fit_rest(&search, NOT_STORED_TLS_OUT);
     freshness->lacks_reply_to |=
-        asks_for(plan, ranked, RECORD_KEY_REPLY_TO) &&
-        may_fit_rest(&search, plan_lacking(&search, NOT_STORED_REPLY_TO), RECORD_KEY_REPLY_TO);
+        asks_for(plan, ranked, RECORD_KEY_REPLY_TO) && may_fit_rest(&search, NOT_STORED_REPLY_TO);
     for (size_t i = 0; i < plan->terms.count && !freshness->lacks_reply_address; i++) {
         freshness->lacks_reply_address = may_have_address(&search, &plan->terms.items[i]);
     }

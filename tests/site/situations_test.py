@@ -432,12 +432,24 @@ def gaps_of(one: Gateway, text: str) -> Row:
 
 def scanned_without_a_message(one: Gateway) -> None:
     one.feed(at(0, scanned(1, "a.exe"), scanned(2, "b.exe")))
-    for text, count in (("class:mail", 2), ("file:a.exe result:delivered", 1), ("file:c.exe", 0), (f"to:{ANN}", 0)):
+    for text, count in (("class:mail", 2), ("file:a.exe result:delivered", 1), ("file:c.exe", 0), (f"to:{ANN}", 0),
+                        ("class:threat result:delivered", 2)):
         one.same(text, gaps_of(one, text).get("lone_scans", 0), count)
     one.same("the note", "2 messages are known only from" in one.on_terminal("records", "search", "class:mail"), True)
     one.feed(at(9 * 3600, *arrives(1, "Order", ANN), *leaves(1)))
     one.finds("not_stored:message", 2)
     one.same("what is left", gaps_of(one, "class:mail"), {"lone_scans": 1})
+    now = datetime.datetime.now(datetime.timezone.utc).timestamp() - JUNE
+    one.feed(at(now, scanned(3, "new.exe")) + at(now + 5 * 3600, scanned(4, "new.exe")))
+    one.same("the newest may still be joined", gaps_in(one.call("report.count", "file:new.exe")), {"lone_scans": 1})
+
+
+def scanned_as_if_yesterday(one: Gateway) -> None:
+    """The mail is two hours old, so its malware is news."""
+    start = datetime.datetime.now(datetime.timezone.utc).timestamp() - JUNE - 7200
+    one.feed(at(start, *arrives(1, "Order", ANN), *leaves(1)))
+    one.feed(at(start - 23 * 3600, scanned(1, "a.exe")))
+    wait_for("there is an alert", lambda: "W32.Test" in str(one.site.node.call("alert.list")))
 
 
 def facts_not_stored(one: Gateway) -> None:
@@ -454,6 +466,7 @@ def facts_not_stored(one: Gateway) -> None:
                       (f"reply_to:help@desk.test to:{ANN}", "lacks_reply_address"),
                       (f"reply_to:help@desk.test or reply_to:desk.test to:{ANN}", "")):
         one.same(text, gaps_of(one, text), {gap: True} if gap else {})
+    one.same("both", gaps_of(one, "tls_out:none reply_to:desk.test"), {"lacks_tls_out": True, "lacks_reply_to": True})
     one.same("a top list", gaps_in(one.ranking("tls_out")), {"lacks_tls_out": True})
     one.same("the note", one.on_terminal("records", "search", "tls_out:none").count("not_stored:tls_out"), 1)
 
@@ -732,9 +745,10 @@ def case_of(one: Gateway, kind: str, value: str) -> Row:
 
 def reply_to_in_a_case(one: Gateway) -> None:
     """A triage puts that address into its case. A mail log has only the domain, which the case says."""
-    one.feed(["CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID=1 ESAICID=101 "
+    one.feed([f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID=101 "
               f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 duser={ANN} act=DELIVERED "
-              "ESAReplyTo=pay@replies.test"])
+              f"ESAReplyTo={header}" for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"))])
+    one.finds("not_stored:reply_to", 3)
     one.feed(at(0, *arrives(2, "Pay", BOB), "MID 2 SDR: Domains for which SDR is requested: "
                 "header-from: partner.test, reply-to: replies.test", *leaves(2)))
     one.finds("from:pay@replies.test or reply_to:pay@replies.test", 1)
@@ -1326,7 +1340,8 @@ def main() -> None:
         site = Installation(world)
         for situation in SITUATIONS:
             situation(Gateway(site, situation.__name__))
-    for alone in (reset_while_held, reset_with_scanner_ahead, withheld_in_a_scan, scanned_before_retention):
+    for alone in (reset_while_held, reset_with_scanner_ahead, withheld_in_a_scan, scanned_before_retention,
+                  scanned_as_if_yesterday):
         with World("situations") as world:
             alone(Gateway(Installation(world), alone.__name__))
     for upgrading in (wrappers_and_tags_while_held, scanned_before_the_upgrade) if options.previous else ():
