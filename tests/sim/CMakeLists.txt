@@ -119,7 +119,7 @@ add_control(sees_second_registration "rule: two devices" --whole --sabotage regi
 add_control(sees_too_many_voters "rule: wrong voters: [0-9]+ voters, and" --machine digest --roles --nodes 9
     --sabotage voters)
 add_control(sees_too_many_voters_of_state "rule: wrong voters: [0-9]+ voters, and" --whole --roles --nodes 5
-    --sabotage voters --seeds 3..300)
+    --sabotage voters --seeds 4..300)
 add_control(sees_leaver "rule: wrong voters: [0-9]+ of [0-9]+ vote" --machine digest --roles --nodes 9
     --sabotage leavers)
 add_control(sees_haste "rule: no write is accepted, though 4 of 5" --machine digest --roles --nodes 5

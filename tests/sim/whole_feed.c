@@ -132,6 +132,9 @@ static void submit(struct feed *feed)
     submission->asked = feed->asked;
     submission->site = site;
     bool is_alone = world->options.sabotage == SABOTAGE_IN_FLIGHT;
+    /* The worker for verdicts still hears of the batch: to keep that from it is SABOTAGE_WATCH. */
+    submission->own_list = site->ingests;
+    submission->own_list.in_flight = NULL;
     const struct ingest_request request = {
         .store = site->node->store,
         .list = is_alone ? &submission->own_list : &site->ingests,

@@ -386,7 +386,8 @@ def scanned_in_any_zone_and_order(one: Gateway) -> None:
     end = at(100, *(line for mid in zones
                     for line in (*rewritten(mid, mid + 1), *leaves(mid + 1), *held_as_spam(mid + 2))))
     scans = [line for mid in sorted(zones, key=lambda mid: zones[mid])
-             for line in at(90 + 3600 * zones[mid], scanned(mid, "a.exe"), scanned(mid + 2, "a.exe"))]
+             for line in at(90 + 3600 * zones[mid], scanned(mid, "a.exe"), scanned(mid + 2, "a.exe"),
+                            scanned(mid, "b.exe"))]
     june_ms = round(JUNE * 1000)
     for number, files in enumerate(([scans, head + end], [scans, head, end], [head, scans, end], [head + end, scans])):
         gateway = Gateway(one.site, f"any_zone{number}")
@@ -398,7 +399,7 @@ def scanned_in_any_zone_and_order(one: Gateway) -> None:
         gateway.has("file:a.exe subject:Held", *((mid + 2, "Held", {BOB: "quarantined"}) for mid in zones))
         gateway.same("the times", {(row["record"]["start_ms"] - june_ms, row["record"]["last_ms"] - june_ms)
                                    for row in gateway.rows()}, {(0, 100_000), (100_000, 100_000)})
-        gateway.same("the files", gateway.top("file"), {"a.exe": 2 * len(zones)})
+        gateway.same("the files", gateway.top("file"), {"a.exe": 2 * len(zones), "b.exe": len(zones)})
         gateway.same("the gaps", gaps_of(gateway, "file:a.exe"), {})
         for period in ("until:2025-06-03T09:59:00Z", "since:2025-06-03T10:05:00Z"):
             gateway.finds(f"file:a.exe {period}")

@@ -169,6 +169,8 @@ static void test_keys(void **state)
         {RECORD_KEY_CLASS, "incoming spam"},
         {RECORD_KEY_SERIAL, "0A1B2C-3D4E5F"},
         {RECORD_KEY_SENDER_DOMAIN, "example.test"},
+        {RECORD_KEY_NOT_STORED, "tls_out"},
+        {RECORD_KEY_NOT_STORED, "reply_to"},
         {RECORD_KEY_TLS_IN, "none"},
         {RECORD_KEY_NETWORK, "10.0.0.0/24"},
         {RECORD_KEY_NETWORK, "10.0.0.0/16"},
