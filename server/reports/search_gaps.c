@@ -5,12 +5,16 @@
  */
 #include "search_gaps.h"
 
+#include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "search/search_archive.h"
 #include "search_count.h"
 
 /* For reading messages whose keys do not decide. */
 #define READING_MS_MAX 50U
+
+/* Every list waits for the count of lone scans. What that has examined is cached, so the next gets further. */
+#define SCANS_MS_MAX 1000U
 
 /* A scanner's line often arrives before the mail log's. */
 #define SCAN_WAIT_MS UINT64_C(900000)
@@ -188,7 +192,14 @@ static uint64_t count_lone_scans(struct gap_search *search)
             add_term(&lone, term);
         }
     }
-    return count_overdue(&search->report, lone);
+    /* The message of an older scan may be in the archive. */
+    const uint64_t cut_ms = archive_reach_cut_ms(search->reach, ARCHIVE_MAIL);
+    if (cut_ms != 0 && lone.period.from_ms < cut_ms + STORE_SCAN_REACH_MS) {
+        lone.period.from_ms = cut_ms + STORE_SCAN_REACH_MS;
+    }
+    search->report.end_at_ms = clock_monotonic_ms() + SCANS_MS_MAX;
+    const bool is_empty = lone.period.until_ms != 0 && lone.period.from_ms >= lone.period.until_ms;
+    return is_empty ? 0 : count_overdue(&search->report, lone);
 }
 
 struct status search_note_gaps(struct archive_reach *reach, const struct search_plan *plan,

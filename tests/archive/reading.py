@@ -172,6 +172,9 @@ def check_scans(cluster: Cluster, archive: Archive) -> None:
     rows = sorted((row["record"]["mid"], row["record"]["start_ms"]) for row in search(cluster, **asked))
     check(rows == [(mid, OLD - 3 * DAY) for mid in hours], f"each has its scan and its own time: {rows}")
     check(ask_whole(cluster, "report.count", asked)["count"] == len(hours), "each counts once")
+    submit(cluster, [{**scans(501)[0], "mid": 7, "start_ms": OLD, "last_ms": OLD, "revision": OLD - 60000}])
+    count = ask_whole(cluster, "report.count", asked)
+    check(not count["freshness"].get("lone_scans"), f"a scan of archived mail is not alone: {count}")
     check(len(archive.search({"terms": {"email.local_id": list(hours)}})) == len(hours), "each is one document")
 
 

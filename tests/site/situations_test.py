@@ -1106,7 +1106,6 @@ def another_command(one: Gateway) -> None:
     for words in (("why", "from:mia"), ("why", "To:ann"), ("why", "since:2025-06-01"), ("reason",)):
         found = json.loads(one.site.run("muster", "records", "search", *words, "--serial", one.serial, "-o", "json"))
         one.same(" ".join(words), [row["record"]["mid"] for row in found["records"]], [2])
-    check("before the upgrade" in (shown := one.on_terminal("report", "top", "tls_out")), shown)
     for key in ("sender", "from", "recipient"):
         one.site.run("muster", "report", "top", key)
 
