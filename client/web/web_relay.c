@@ -180,10 +180,8 @@ static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question 
         if (json_array_size(sightings) == 0) {
             rpc_deleted_add(&inquiry->deleted, answer.deleted);
         }
-        rpc_freshness_merge(&inquiry->gaps.freshness,
-                            (struct rpc_freshness){.reindexing = answer.reindexing,
-                                                   .recipients_cut = answer.recipients_cut,
-                                                   .lone_scans = answer.lone_scans});
+        inquiry->gaps.freshness.reindexing |= answer.reindexing;
+        inquiry->gaps.freshness.recipients_cut |= answer.recipients_cut;
         json_decref(sightings);
         inquiry->size += answer.sightings.size;
         status = unless_out_of_memory(added);

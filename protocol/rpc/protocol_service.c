@@ -118,7 +118,6 @@ static const struct codec_field relay_answer_fields[] = {
                           &rpc_deleted_codec),
     CODEC_OPTIONAL(struct rpc_relay_answer, 5, reindexing, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_relay_answer, 6, recipients_cut, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct rpc_relay_answer, 7, lone_scans, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_relay_answer_codec =
     CODEC(struct rpc_relay_answer, "relay_answer", relay_answer_fields);

@@ -119,10 +119,12 @@ bool record_is_message(struct slice identity, struct slice other);
 /* See STORE_KEY_KIND_BARE_MAX. */
 bool record_row_is_bare(const struct record_row *row);
 
-/* A scan that is stored before its message has a revision below its time. */
+/* A scan that is stored before its message has a revision from a minute to a day below its time. */
 static inline bool record_row_may_be_scan(const struct record_row *row)
 {
-    return row->revision < row->observed_at_ms;
+    const uint64_t lead_min_ms = 60000;
+    return row->revision + lead_min_ms <= row->observed_at_ms &&
+           row->observed_at_ms - row->revision <= STORE_SCAN_REACH_MS;
 }
 
 #endif

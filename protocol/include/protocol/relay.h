@@ -30,7 +30,6 @@ struct rpc_relay_answer {
     /* As in struct rpc_freshness. */
     bool reindexing;
     bool recipients_cut;
-    uint64_t lone_scans;
 };
 extern const struct codec rpc_relay_answer_codec;
 
