@@ -544,8 +544,10 @@ static bool lists_addresses(struct slice header)
 {
     const struct slice rest = record_mailbox_of(header);
     const struct slice first = record_mailbox_of(rest);
-    return first.size < rest.size &&
-           memchr((const char *)rest.data + first.size, ',', rest.size - first.size) != NULL;
+    const struct slice between =
+        first.size < rest.size ? part(rest, first.size, rest.size) : slice_of("");
+    return memchr(between.data, ',', between.size) != NULL ||
+           memchr(between.data, ';', between.size) != NULL;
 }
 
 /* What its log left out, or an earlier release did not keep. The SDR line also tells that there is no Reply-To, and

@@ -247,13 +247,13 @@ static void run(struct read_job *job)
 static void on_read(struct read_job *job)
 {
     struct observation *observation = (struct observation *)job;
+    /* The number of lone scans would tell of withheld file names. Their sightings say "scanned". */
     const struct rpc_relay_answer answer = {.sightings = buffer_slice(&observation->sightings),
                                             .more = observation->more,
                                             .missing = job->reach.missing,
                                             .deleted = job->reach.deleted,
                                             .reindexing = observation->gaps.reindexing,
-                                            .recipients_cut = observation->gaps.recipients_cut,
-                                            .lone_scans = observation->gaps.lone_scans};
+                                            .recipients_cut = observation->gaps.recipients_cut};
     if (!job->call->answered && failed(job->status)) {
         call_fail(job->call, job->status);
     } else if (!job->call->answered) {

@@ -5,6 +5,8 @@
  */
 #include "search_gaps.h"
 
+#include <string.h>
+
 #include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "search/search_archive.h"
@@ -149,15 +151,34 @@ static bool may_have_address(struct gap_search *search, const struct search_term
 
 /* ---- Scans without their message ---- */
 
-static bool is_about_scan(const struct search_term *term)
+static bool is_key_of_scan(enum record_key_kind kind)
+{
+    return kind == RECORD_KEY_FILE || kind == RECORD_KEY_SHA256 || kind == RECORD_KEY_THREAT ||
+           kind == RECORD_KEY_VERDICT;
+}
+
+static bool has_value(const struct search_term *term, enum record_key_kind kind, const char *part)
 {
     bool found = false;
     for (size_t i = 0; i < term->count; i++) {
-        const enum record_key_kind kind = term->choices[i].kind;
-        found =
-            found || kind == RECORD_KEY_FILE || kind == RECORD_KEY_SHA256 ||
-            kind == RECORD_KEY_THREAT || kind == RECORD_KEY_VERDICT ||
-            (kind == RECORD_KEY_CLASS && slice_equal(term->choices[i].text, slice_of("threat")));
+        const struct slice text = term->choices[i].text;
+        found = found || (term->choices[i].kind == kind &&
+                          memmem(text.data, text.size, part, strlen(part)) != NULL);
+    }
+    return found;
+}
+
+/* Makes the term one that a scan can answer, if it asks for a file or a finding. A scan has no direction. */
+static bool adapt_to_scan(struct search_term *term, struct search_choice *threat)
+{
+    bool found = false;
+    for (size_t i = 0; i < term->count; i++) {
+        found = found || is_key_of_scan(term->choices[i].kind);
+    }
+    if (!found && !term->excludes && has_value(term, RECORD_KEY_CLASS, "threat") &&
+        !has_value(term, RECORD_KEY_CLASS, RECORD_DIRECTION_WEB)) {
+        *term = (struct search_term){.choices = threat, .count = 1};
+        found = true;
     }
     return found && !term->excludes;
 }
@@ -177,17 +198,23 @@ static uint64_t count_overdue(struct report *report, struct search_plan plan)
 }
 
 /* Those in the answer. If it asks for a file or a finding: all that have it, for their messages may fit the rest. */
-static uint64_t count_lone_scans(struct gap_search *search)
+static uint64_t count_lone_scans(struct gap_search *search, const struct key_row *ranked)
 {
-    const struct search_terms *terms = &search->plan->terms;
+    struct search_terms terms = search->plan->terms;
     struct search_plan lone = plan_lacking(search, NOT_STORED_MESSAGE);
-    bool asks_for_scan = false;
-    for (size_t i = 0; i < terms->count; i++) {
-        asks_for_scan = asks_for_scan || is_about_scan(&terms->items[i]);
+    struct search_choice threat = {RECORD_KEY_CLASS, slice_of("threat")};
+    bool is_about_scan[SEARCH_TERMS_MAX] = {false};
+    bool asks_for_scan = ranked != NULL && is_key_of_scan(ranked->kind);
+    for (size_t i = 0; i < terms.count; i++) {
+        if (has_value(&terms.items[i], RECORD_KEY_NOT_STORED, NOT_STORED_MESSAGE)) {
+            return 0;
+        }
+        is_about_scan[i] = adapt_to_scan(&terms.items[i], &threat);
+        asks_for_scan = asks_for_scan || is_about_scan[i];
     }
-    for (size_t i = 0; i < terms->count; i++) {
-        const struct search_term *term = &terms->items[i];
-        if (!asks_for_scan || is_about_scan(term) || has_kind(term, RECORD_KEY_SERIAL) ||
+    for (size_t i = 0; i < terms.count; i++) {
+        const struct search_term *term = &terms.items[i];
+        if (!asks_for_scan || is_about_scan[i] || has_kind(term, RECORD_KEY_SERIAL) ||
             has_kind(term, RECORD_KEY_MID)) {
             add_term(&lone, term);
         }
@@ -222,8 +249,7 @@ struct status search_note_gaps(struct archive_reach *reach, const struct search_
     for (size_t i = 0; i < plan->terms.count && !freshness->lacks_reply_address; i++) {
         freshness->lacks_reply_address = may_have_address(&search, &plan->terms.items[i]);
     }
-    const uint64_t lone_count =
-        asks_for(plan, ranked, RECORD_KEY_NOT_STORED) ? 0 : count_lone_scans(&search);
+    const uint64_t lone_count = count_lone_scans(&search, ranked);
     freshness->lone_scans = lone_count > freshness->lone_scans ? lone_count : freshness->lone_scans;
     arena_release(&search.report.arena);
     return search.report.status.code == STATUS_BUSY ? OK : search.report.status;

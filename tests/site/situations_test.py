@@ -343,6 +343,11 @@ def withheld_in_a_scan(one: Gateway) -> None:
         wait_for("all is exported", lambda: not one.site.node.call("export.status")["pending"])
         sent = cloud.json("/transcript")["transcript"]
         check(f"Message {mid + 1} of {one.serial}: scanned" in sent and secret not in sent, sent)
+        one.feed(at(0, scanned(mid + 5, f"{secret}.pdf")))
+        headers = {"Authorization": one.site.relay_secret, "Origin": None, "Sec-Fetch-Site": None}
+        told = [one.site.relay.ask("POST", "/observe/observables", [{"type": "file_name", "value": name}], headers)[2]
+                for name in (f"{secret}.pdf", "unknown.pdf")]
+        one.same("the relay's answer on a scan without its message", *told)
 
 
 def idle_scanner_lines(one: Gateway) -> None:
@@ -434,8 +439,10 @@ def gaps_of(one: Gateway, text: str) -> Row:
 def scanned_without_a_message(one: Gateway) -> None:
     one.feed(at(0, scanned(1, "a.exe"), scanned(2, "b.exe")))
     for text, count in (("class:mail", 2), ("file:a.exe result:delivered", 1), ("file:c.exe", 0), (f"to:{ANN}", 0),
-                        ("class:threat result:delivered", 2)):
+                        ("class:threat result:delivered", 2), ('class:"incoming threat"', 2),
+                        ("file:a.exe -not_stored:tls_out", 1), ("not_stored:message", 0)):
         one.same(text, gaps_of(one, text).get("lone_scans", 0), count)
+    one.same("a top list", gaps_in(one.ranking("threat", f"to:{ANN}")), {"lone_scans": 2})
     one.same("the note", "2 messages are known only from" in one.on_terminal("records", "search", "class:mail"), True)
     one.feed(at(9 * 3600, *arrives(1, "Order", ANN), *leaves(1)))
     one.finds("not_stored:message", 2)
@@ -748,8 +755,9 @@ def reply_to_in_a_case(one: Gateway) -> None:
     """A triage puts that address into its case. A mail log has only the domain, which the case says."""
     one.feed([f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID=101 "
               f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 duser={ANN} act=DELIVERED "
-              f"ESAReplyTo={header}" for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"))])
-    one.finds("not_stored:reply_to", 3)
+              f"ESAReplyTo={header}"
+              for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"), (4, "a@x.test; b@y.test"))])
+    one.finds("not_stored:reply_to", 3, 4)
     one.feed(at(0, *arrives(2, "Pay", BOB), "MID 2 SDR: Domains for which SDR is requested: "
                 "header-from: partner.test, reply-to: replies.test", *leaves(2)))
     one.finds("from:pay@replies.test or reply_to:pay@replies.test", 1)
