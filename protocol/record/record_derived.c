@@ -539,15 +539,15 @@ static bool lacks_recipients(const struct message_record *record)
            message_listed_count(record) < record->recipient_count;
 }
 
-/* Only the last of them gets keys. */
+/* Of a list or a group, at most the last address gets keys. */
 static bool lists_addresses(struct slice header)
 {
-    const struct slice rest = record_mailbox_of(header);
-    const struct slice first = record_mailbox_of(rest);
-    const struct slice between =
-        first.size < rest.size ? part(rest, first.size, rest.size) : slice_of("");
-    return memchr(between.data, ',', between.size) != NULL ||
-           memchr(between.data, ';', between.size) != NULL;
+    const char *at = header.size == 0 ? NULL : memchr(header.data, '@', header.size);
+    if (at == NULL) {
+        return false;
+    }
+    const size_t left = header.size - (size_t)(at - (const char *)header.data);
+    return memchr(at, ',', left) != NULL || memchr(at, ';', left) != NULL;
 }
 
 /* What its log left out, or an earlier release did not keep. The SDR line also tells that there is no Reply-To, and

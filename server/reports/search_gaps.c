@@ -5,8 +5,6 @@
  */
 #include "search_gaps.h"
 
-#include <string.h>
-
 #include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "search/search_archive.h"
@@ -157,30 +155,43 @@ static bool is_key_of_scan(enum record_key_kind kind)
            kind == RECORD_KEY_VERDICT;
 }
 
-static bool has_value(const struct search_term *term, enum record_key_kind kind, const char *part)
+static bool is_choice(struct search_choice choice, enum record_key_kind kind, const char *text)
+{
+    return choice.kind == kind && slice_equal(choice.text, slice_of(text));
+}
+
+static bool names_lone_scans(const struct search_term *term)
 {
     bool found = false;
     for (size_t i = 0; i < term->count; i++) {
-        const struct slice text = term->choices[i].text;
-        found = found || (term->choices[i].kind == kind &&
-                          memmem(text.data, text.size, part, strlen(part)) != NULL);
+        found = found || is_choice(term->choices[i], RECORD_KEY_NOT_STORED, NOT_STORED_MESSAGE);
     }
     return found;
 }
 
-/* Makes the term one that a scan can answer, if it asks for a file or a finding. A scan has no direction. */
-static bool adapt_to_scan(struct search_term *term, struct search_choice *threat)
+/* Whether the term asks for a file or a finding. It gets new choices: a scan is a threat without a direction. */
+static bool adapt_to_scan(struct report *report, struct search_term *term)
 {
+    if (term->excludes) {
+        return false;
+    }
+    struct search_choice *choices = arena_alloc(&report->arena, term->count, sizeof *choices);
+    if (choices == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "check an answer");
+        return false;
+    }
     bool found = false;
     for (size_t i = 0; i < term->count; i++) {
-        found = found || is_key_of_scan(term->choices[i].kind);
+        choices[i] = term->choices[i];
+        if (is_choice(choices[i], RECORD_KEY_CLASS, "incoming threat") ||
+            is_choice(choices[i], RECORD_KEY_CLASS, "outgoing threat")) {
+            choices[i].text = slice_of("threat");
+        }
+        found = found || is_key_of_scan(choices[i].kind) ||
+                is_choice(choices[i], RECORD_KEY_CLASS, "threat");
     }
-    if (!found && !term->excludes && has_value(term, RECORD_KEY_CLASS, "threat") &&
-        !has_value(term, RECORD_KEY_CLASS, RECORD_DIRECTION_WEB)) {
-        *term = (struct search_term){.choices = threat, .count = 1};
-        found = true;
-    }
-    return found && !term->excludes;
+    term->choices = choices;
+    return found;
 }
 
 /* Of the plan's messages, those that are not dated about now. */
@@ -202,14 +213,13 @@ static uint64_t count_lone_scans(struct gap_search *search, const struct key_row
 {
     struct search_terms terms = search->plan->terms;
     struct search_plan lone = plan_lacking(search, NOT_STORED_MESSAGE);
-    struct search_choice threat = {RECORD_KEY_CLASS, slice_of("threat")};
     bool is_about_scan[SEARCH_TERMS_MAX] = {false};
     bool asks_for_scan = ranked != NULL && is_key_of_scan(ranked->kind);
     for (size_t i = 0; i < terms.count; i++) {
-        if (has_value(&terms.items[i], RECORD_KEY_NOT_STORED, NOT_STORED_MESSAGE)) {
+        if (names_lone_scans(&terms.items[i])) {
             return 0;
         }
-        is_about_scan[i] = adapt_to_scan(&terms.items[i], &threat);
+        is_about_scan[i] = adapt_to_scan(&search->report, &terms.items[i]);
         asks_for_scan = asks_for_scan || is_about_scan[i];
     }
     for (size_t i = 0; i < terms.count; i++) {

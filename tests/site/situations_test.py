@@ -440,7 +440,8 @@ def scanned_without_a_message(one: Gateway) -> None:
     one.feed(at(0, scanned(1, "a.exe"), scanned(2, "b.exe")))
     for text, count in (("class:mail", 2), ("file:a.exe result:delivered", 1), ("file:c.exe", 0), (f"to:{ANN}", 0),
                         ("class:threat result:delivered", 2), ('class:"incoming threat"', 2),
-                        ("file:a.exe -not_stored:tls_out", 1), ("not_stored:message", 0)):
+                        ("file:a.exe -not_stored:tls_out", 1), ("not_stored:message", 0),
+                        ('class:"incoming threat" or file:c.exe', 2)):
         one.same(text, gaps_of(one, text).get("lone_scans", 0), count)
     one.same("a top list", gaps_in(one.ranking("threat", f"to:{ANN}")), {"lone_scans": 2})
     one.same("the note", "2 messages are known only from" in one.on_terminal("records", "search", "class:mail"), True)
@@ -756,7 +757,7 @@ def reply_to_in_a_case(one: Gateway) -> None:
     one.feed([f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID=101 "
               f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 duser={ANN} act=DELIVERED "
               f"ESAReplyTo={header}"
-              for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"), (4, "a@x.test; b@y.test"))])
+              for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"), (4, "Desk: a@x.test;"))])
     one.finds("not_stored:reply_to", 3, 4)
     one.feed(at(0, *arrives(2, "Pay", BOB), "MID 2 SDR: Domains for which SDR is requested: "
                 "header-from: partner.test, reply-to: replies.test", *leaves(2)))
