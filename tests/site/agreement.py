@@ -114,11 +114,20 @@ class Round:
         self.same(f"the top list by {key}", [(row["value"], row["messages"], row["threats"], row["last_seen_ms"])
                                              for row in top.get("values", [])], expected)
         self.same(f"the proof of the list by {key}", top.get("exact"), True)
+        lacks_tls = top["freshness"].get("lacks_tls_out", False)
+        if self.site.page and "tls_out" not in self.text:
+            self.same(f"the note of the list by {key}", lacks_tls, key == "tls_out" and self.has_unknown_tls())
         if expected:
-            self.row_and_files(key, [(value, messages) for value, messages, *_ in expected])
+            self.row_and_files(key, [(value, messages) for value, messages, *_ in expected], lacks_tls)
         return len(expected)
 
-    def row_and_files(self, key: str, expected: list[tuple[str, int]]) -> None:
+    def has_unknown_tls(self) -> bool:
+        return bool(self.truth.execute(f"""
+            WITH named (record, value, label) AS ({GROUPS["tls_out"]})
+            SELECT 1 FROM records WHERE {self.counted} AND result IN ('delivered', 'partial')
+            AND id NOT IN (SELECT record FROM named WHERE value != '')""").fetchone())
+
+    def row_and_files(self, key: str, expected: list[tuple[str, int]], lacks_tls: bool) -> None:
         value, messages = self.chance.choice(expected)
         quoted = value.replace('"', '""')
         opened = f'{TEXT_KEYS.get(key, key)}:"{quoted}" class:{"web" if self.is_web else "mail"} {self.text}'
@@ -130,6 +139,9 @@ class Round:
                   for name, one in {**self.params, "kind": key, "limit": ROWS}.items()}
         query = urllib.parse.urlencode({"params": json.dumps(params)})
         downloads = [self.site.page.ask("GET", f"/api/v1/file/report/top.csv?{query}")[2]] if self.site.page else []
+        if downloads:
+            downloads[0], notes = re.subn(r'"NOTE: the TLS of some deliveries.*\n', "", downloads[0])
+            self.same(f"the notes of the file by {key}", notes, int(lacks_tls))
         for text in (file, *downloads):
             self.same(f"the file by {key}", [(row["value"], int(row.get("messages") or row["requests"]))
                                              for row in csv_cells(text)], expected)
