@@ -140,9 +140,9 @@ def test_overlapping(ports: list[int]) -> None:
         submit(cluster, [message(4, MARCH + 1, recipients=["copy@example.com"],
                                  relations=[{"relation": "split_from", "mid": 3}])])
         submit(cluster, [message(1, JANUARY), head(2, MARCH + 10 * DAY), message(9, NOW - DAY),
-                         message(3, MARCH, last_ms=MARCH + 60000, relations=[{"relation": "split_into", "mid": 4}])])
+                         message(3, MARCH, last_ms=MARCH + 2 * DAY, relations=[{"relation": "split_into", "mid": 4}])])
         # Too long after the split for the copy to get it.
-        submit(cluster, [message(3, MARCH + 60000, revision=MARCH + 2, supplement=True, **FILE)])
+        submit(cluster, [message(3, MARCH + 2 * DAY, revision=MARCH + 2, supplement=True, **FILE)])
         keep(cluster, 7)
         wait_stored(cluster, 1)
         (copy,) = archive.search({"term": {"email.local_id": 4}})
