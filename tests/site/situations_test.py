@@ -94,7 +94,12 @@ class Gateway:
     def rows(self, text: str = "") -> list[Row]:
         """Oldest first. The count agrees."""
         text = text or f"serial:{self.serial}"
-        rows = self.call("records.search", text, limit=500).get("records", [])
+        page = self.call("records.search", text, limit=500)
+        rows = page.get("records", [])
+        while page.get("more"):
+            page = self.call("records.search", text, limit=500, before_sequence=page["next"],
+                             before_time_ms=page["next_time_ms"])
+            rows += page.get("records", [])
         wait_for(f"{text} is counted as {len(rows)}", lambda: self.call("report.count", text)["count"] == len(rows), 20)
         return sorted(rows, key=lambda row: (row["record"]["start_ms"], row["record"]["mid"]))
 
