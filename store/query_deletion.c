@@ -65,10 +65,27 @@ bool store_tidying_due(struct store *store)
     return !failed(reader_end(&txn, store, true, "record")) && is_due;
 }
 
+/* The next record that the inventory has not taken in; `sequence` begins as 0. They are under INDEX_STEP, except after
+ * an upgrade: then the leader lets the inventory catch up before it deletes. */
+static bool next_in_tail(struct txn *txn, uint64_t *sequence, struct record_row *out)
+{
+    const struct export_counters *export = &txn->head->export;
+    const uint64_t after = export->counted > export->trimmed ? export->counted : export->trimmed;
+    *sequence = *sequence > after ? *sequence : after;
+    while (*sequence < export->last_sequence && *sequence - after < LOT_SIZE) {
+        if (record_row_get(txn, ++*sequence, out)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void store_oldest(struct store *store, struct oldest_lot out[RETENTION_CLASS_COUNT])
 {
+    struct arena arena = {0};
+    struct record_row row;
     struct txn txn;
-    reader_begin(&txn, store, NULL);
+    reader_begin(&txn, store, &arena);
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
         struct lot_due first = {0};
         out[i] = (struct oldest_lot){.time_ms = UINT64_MAX};
@@ -76,7 +93,16 @@ void store_oldest(struct store *store, struct oldest_lot out[RETENTION_CLASS_COU
             out[i] = (struct oldest_lot){first.due_ms, first.number * LOT_SIZE};
         }
     }
+    for (uint64_t sequence = 0;
+         inventory_is_possible(&txn) && next_in_tail(&txn, &sequence, &row);) {
+        struct oldest_lot *oldest = &out[record_retention_class(&row)];
+        const uint64_t time_ms = record_retention_time(&row);
+        if (time_ms < oldest->time_ms) {
+            *oldest = (struct oldest_lot){time_ms, lot_of(sequence) * LOT_SIZE};
+        }
+    }
     reader_close(&txn, store);
+    arena_release(&arena);
 }
 
 /* ---- Walking over the records that are due ---- */
@@ -132,16 +158,11 @@ static void walk_lot(struct walk *walk, uint64_t number)
     }
 }
 
-/* The records that the inventory has not taken in. If they are many, the leader lets it catch up first. */
 static void walk_tail(struct walk *walk)
 {
-    const struct export_counters *export = &walk->txn->head->export;
-    const uint64_t after = export->counted > export->trimmed ? export->counted : export->trimmed;
-    for (uint64_t sequence = after + 1;
-         sequence <= export->last_sequence && sequence - after <= LOT_SIZE; sequence++) {
-        struct record_row row;
-        if (record_row_get(walk->txn, sequence, &row) &&
-            record_retention_class(&row) == walk->query->retention_class) {
+    struct record_row row;
+    for (uint64_t sequence = 0; next_in_tail(walk->txn, &sequence, &row);) {
+        if (record_retention_class(&row) == walk->query->retention_class) {
             offer(walk, (struct dated_record){sequence, record_age_time(&row, 0)});
         }
     }

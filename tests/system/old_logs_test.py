@@ -32,6 +32,11 @@ def messages(first: int, count: int, days_ago: int, ends: bool = True) -> bytes:
                    ).encode()
 
 
+def request(days_ago: int, result: str = "TCP_MISS/200", decision: str = "DEFAULT_CASE_12") -> str:
+    return (f"{NOON_S - days_ago * DAY_S}.000 97 10.0.0.7 {result} 8 GET http://a.example/ - DIRECT/a.example "
+            f'text/plain {decision}-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,"-",-,-,-,-> -\n')
+
+
 def feed(cluster: Cluster, *arguments: object) -> tuple[int, dict, str]:
     done = run(cluster.world, "muster-feed", "--socket", cluster.nodes[0].socket, "--serial=S", "--timezone=UTC",
                "-o", "json", *arguments)
@@ -55,6 +60,30 @@ def test_limit(world: World, cluster: Cluster) -> None:
     check("invalid" not in said, said)
     said = feed(cluster, "--remove", "--state", f"{folder}.state", folder)[2]
     check({"1", "2.zip", "3"} <= set(os.listdir(folder)) and "--dry-run" not in said, f"a second run:\n{said}")
+
+
+def fill_with(cluster: Cluster, mail_days_ago: int, last: str | bytes) -> None:
+    """Exactly to the limit. The inventory takes records in by the 256, so it lacks the last one."""
+    wait_for("the limit is in force", lambda: cluster.call("retention.status").get("records_max") == 1000)
+    for lines in messages(1, 999, mail_days_ago), last:
+        check_equal("below the limit", stored_and_refused(cluster, lines)[1], 0)
+
+
+def stored_and_refused(cluster: Cluster, lines: str | bytes) -> tuple[int, int]:
+    summary = feed(cluster, write(pathlib.Path(cluster.world.directory, "log"), lines))[1]
+    return summary["accepted"], summary["too_old"]
+
+
+def test_last_record_makes_room(_world: World, cluster: Cluster) -> None:
+    fill_with(cluster, 0, messages(2000, 1, 30))
+    check_equal("mail older than all", stored_and_refused(cluster, messages(2001, 1, 40)), (0, 1))
+    check_equal("mail newer than the last record", stored_and_refused(cluster, messages(2002, 1, 20)), (1, 0))
+
+
+def test_last_record_is_not_pushed_out(_world: World, cluster: Cluster) -> None:
+    fill_with(cluster, 30, request(0))
+    check_equal("mail much older than the only request", stored_and_refused(cluster, messages(2000, 1, 20)), (0, 1))
+    check_equal("this week's mail", stored_and_refused(cluster, messages(2001, 1, 2)), (1, 0))
 
 
 def test_outgrowing(world: World, cluster: Cluster) -> None:
@@ -85,10 +114,7 @@ def test_retention(world: World, cluster: Cluster) -> None:
     check(done.returncode == 0 and done.stderr.count("warning") == 1 and
           "700 records arrived older than the retention of 30 days. Such records may be deleted 7 days" in done.stderr,
           f"{done}")
-    requests = write(log.with_name("access"), "".join(
-        f"{NOON_S - 10 * DAY_S}.000 97 10.0.0.7 {result} 8 GET http://a.example/ - DIRECT/a.example text/plain "
-        f'{decision}-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,"-",-,-,-,-> -\n'
-        for result, decision in (("TCP_MISS/200", "DEFAULT_CASE_12"), ("TCP_DENIED/403", "BLOCK_WEBCAT_12"))))
+    requests = write(log.with_name("access"), request(10) + request(10, "TCP_DENIED/403", "BLOCK_WEBCAT_12"))
     _, summary, said = feed(cluster, requests)
     check_equal("a blocked request is kept like mail", (summary["accepted"], summary["expired"]), (2, 1))
     check("1 record arrived older than the retention of 3 days. Such records may be deleted 3 days" in said, said)
@@ -170,7 +196,7 @@ def main() -> None:
         cluster.form()
         test_retention(world, cluster)
         test_zones_of_a_cluster(world, cluster)
-    for test in (test_limit, test_outgrowing):
+    for test in (test_limit, test_last_record_makes_room, test_last_record_is_not_pushed_out, test_outgrowing):
         with World("old-logs-limit") as world:
             cluster = Cluster(world, 1, records_max=1000)
             cluster.form()

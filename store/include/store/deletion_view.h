@@ -44,8 +44,8 @@ struct oldest_lot {
     uint64_t after_sequence;
 };
 
-/* For each class, the lot of 1,024 sequences that has its oldest record. The newest some hundred records may be left
- * out. It reads no record. */
+/* For each class, the lot of 1,024 sequences that has its oldest record. It reads only the records that the
+ * inventory has not taken in yet, at most 1,024. */
 void store_oldest(struct store *store, struct oldest_lot out[RETENTION_CLASS_COUNT]);
 
 /* Lines that the deletion log keeps: 15 years of one a day for each class. */
