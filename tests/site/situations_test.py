@@ -20,7 +20,7 @@ from collections.abc import Callable
 from typing import Any
 
 from answers import csv_cells
-from installation import PASSING, Cloud, Cluster, Installation, World, check, wait_for
+from installation import PASSING, Browser, Cloud, Cluster, Installation, World, check, password_of, wait_for
 
 JUNE = datetime.datetime(2025, 6, 3, 10, tzinfo=datetime.timezone.utc).timestamp()
 DAY = 86400
@@ -485,6 +485,25 @@ def facts_not_stored(one: Gateway) -> None:
     one.same("the note", one.on_terminal("records", "search", "tls_out:none").count("not_stored:tls_out"), 1)
 
 
+def gaps_by_role(one: Gateway) -> None:
+    """A note would tell the help desk that a file exists."""
+    one.feed(at(0, scanned(1, "salaries.exe"), *arrives(2, "Order", "desk@roles.test"), *leaves(2)[1:]))
+    node, browser = one.site.node, Browser(one.site.page.address)
+    for role in ("viewer", "helpdesk"):
+        node.muster("operator", "add", role, role, "--directory", node.directory)
+        node.muster("operator", "password", role, "--password-file", "-", secret=password_of(role))
+    search = {"key": "query", "value": "file:salaries.exe or tls_out:none", "serial": one.serial}
+    browser.sign_in("viewer")
+    one.same("a viewer's notes", gaps_in(browser.call("report.count", search)[1]),
+             {"lone_scans": 1, "lacks_tls_out": True})
+    browser.sign_in("helpdesk")
+    one.same("the help desk's count", browser.call("report.count", search)[0], 403)
+    known, unknown = (browser.call("delivery.search", {"text": f"{name}.exe or desk@roles.test"})[1]
+                      for name in ("salaries", "unknown"))
+    one.same("the help desk's mail", [message["mid"] for message in known["messages"]], [2])
+    one.same("the help desk's answer on the file", known, unknown)
+
+
 def dropped_after_a_split(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN, BOB), "MID 1 was split creating MID 2 due to per-recipient policy Sales "
                 "in the inbound table", f"MID 2 ICID 0 RID 0 To: <{BOB}>", *leaves(2),
@@ -772,6 +791,20 @@ def reply_to_in_a_case(one: Gateway) -> None:
     one.same("who is affected", (affected["messages"], gaps_in(affected)), (1, {"lacks_reply_address": True}))
     wait_for("the case counts it",
              lambda: one.site.node.call("case.show", {"case": case})["observables"][0]["messages"] == 1)
+
+
+def reply_to_in_a_watch(one: Gateway) -> None:
+    """The mail with another address is stored first, so the alerter has passed it."""
+    node, now = one.site.node, datetime.datetime.now(datetime.timezone.utc).ctime()
+    node.call("watch.add", {"name": "listed", "indicators": "pay@replies.test"})
+    node.muster("watch", "add", "case", "--case", str(case_of(one, "email", "pay@replies.test")["id"]))
+    one.feed([f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID=101 "
+              f"start={now} end={now} suser=mia@partner.test duser={to} act=DELIVERED ESAReplyTo={name}@replies.test"
+              for mid, to, name in ((1, BOB, "help"), (2, ANN, "pay"))])
+    wait_for("each watch has one alert, on Ann's mail",
+             lambda: sorted((alert["watch"], alert["count"], alert["people"])
+                            for alert in node.call("alert.list").get("alerts", []))
+             == [("case", 1, [ANN]), ("listed", 1, [ANN])])
 
 
 def alias_after_rotation(one: Gateway) -> None:
@@ -1240,7 +1273,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split,
     scanned_with_many_copies, relatives_after_a_reset, another_command, idle_scanner_lines,
     scanned_in_another_zone, file_to_all_staff, one_row_for_a_user, scanned_in_any_zone_and_order,
-    scanned_without_a_message, facts_not_stored, reply_to_in_a_case)
+    scanned_without_a_message, facts_not_stored, reply_to_in_a_case, gaps_by_role)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:
@@ -1355,7 +1388,7 @@ def main() -> None:
         for situation in SITUATIONS:
             situation(Gateway(site, situation.__name__))
     for alone in (reset_while_held, reset_with_scanner_ahead, withheld_in_a_scan, scanned_before_retention,
-                  scanned_as_if_yesterday):
+                  scanned_as_if_yesterday, reply_to_in_a_watch):
         with World("situations") as world:
             alone(Gateway(Installation(world), alone.__name__))
     for upgrading in (wrappers_and_tags_while_held, scanned_before_the_upgrade) if options.previous else ():
