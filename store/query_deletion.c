@@ -82,10 +82,8 @@ static bool next_in_tail(struct txn *txn, uint64_t *sequence, struct record_row 
 
 void store_oldest(struct store *store, struct oldest_lot out[RETENTION_CLASS_COUNT])
 {
-    struct arena arena = {0};
-    struct record_row row;
     struct txn txn;
-    reader_begin(&txn, store, &arena);
+    reader_begin(&txn, store, NULL);
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
         struct lot_due first = {0};
         out[i] = (struct oldest_lot){.time_ms = UINT64_MAX};
@@ -93,16 +91,25 @@ void store_oldest(struct store *store, struct oldest_lot out[RETENTION_CLASS_COU
             out[i] = (struct oldest_lot){first.due_ms, first.number * LOT_SIZE};
         }
     }
-    for (uint64_t sequence = 0;
-         inventory_is_possible(&txn) && next_in_tail(&txn, &sequence, &row);) {
-        struct oldest_lot *oldest = &out[record_retention_class(&row)];
-        const uint64_t time_ms = record_retention_time(&row);
-        if (time_ms < oldest->time_ms) {
-            *oldest = (struct oldest_lot){time_ms, lot_of(sequence) * LOT_SIZE};
-        }
-    }
     reader_close(&txn, store);
+}
+
+struct status store_oldest_in_tail(struct store *store, uint64_t out[RETENTION_CLASS_COUNT])
+{
+    struct arena arena = {0};
+    struct record_row row;
+    struct txn txn;
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        out[i] = UINT64_MAX;
+    }
+    reader_begin(&txn, store, &arena);
+    for (uint64_t sequence = 0; next_in_tail(&txn, &sequence, &row);) {
+        uint64_t *oldest_ms = &out[record_retention_class(&row)];
+        const uint64_t time_ms = record_retention_time(&row);
+        *oldest_ms = time_ms < *oldest_ms ? time_ms : *oldest_ms;
+    }
     arena_release(&arena);
+    return reader_end(&txn, store, true, "record");
 }
 
 /* ---- Walking over the records that are due ---- */

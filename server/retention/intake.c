@@ -40,7 +40,7 @@ static bool is_current(const struct record_put *put, uint64_t now_ms)
 
 /* The time from which on this record pushes out nothing newer; 0 if none does. It must be no older than all that
  * could make room for it. Unless it is current, it must not be much older than what goes first either. */
-static uint64_t find_oldest_taken(const struct oldest_lot oldest[RETENTION_CLASS_COUNT],
+static uint64_t find_oldest_taken(const uint64_t oldest_ms[RETENTION_CLASS_COUNT],
                                   const struct record_put *put, uint64_t now_ms)
 {
     const unsigned last = put->kind == RECORD_WEB ? RETENTION_BLOCKED : RETENTION_MAIL;
@@ -48,10 +48,10 @@ static uint64_t find_oldest_taken(const struct oldest_lot oldest[RETENTION_CLASS
     uint64_t any_ms = UINT64_MAX;
     for (unsigned i = RETENTION_CLASS_COUNT; i-- > last;) {
         if (first_ms == UINT64_MAX) {
-            first_ms = oldest[i].time_ms;
+            first_ms = oldest_ms[i];
         }
-        if (oldest[i].time_ms < any_ms) {
-            any_ms = oldest[i].time_ms;
+        if (oldest_ms[i] < any_ms) {
+            any_ms = oldest_ms[i];
         }
     }
     if (any_ms == UINT64_MAX) {
@@ -80,18 +80,37 @@ static bool is_of_stored_message(struct store *store, const struct record_put *p
     return is_stored;
 }
 
-/* What is left of a deleted period, such as a dead letter, makes no room. */
-static void read_oldest(struct store *store, struct oldest_lot oldest[RETENTION_CLASS_COUNT])
+/* The oldest time of each class, as arriving mail and arriving requests meet it; UINT64_MAX if it has none. */
+struct oldest_times {
+    uint64_t for_mail_ms[RETENTION_CLASS_COUNT];
+    uint64_t for_web_ms[RETENTION_CLASS_COUNT];
+};
+
+/* What is left of a deleted period, such as a dead letter, makes no room.
+ *
+ * The records stored last may be beyond the limit already, and about to go. So they only let in more of their own
+ * kind: they cause no refusal, and do not let old mail push out requests. */
+static struct status read_oldest(struct store *store, struct oldest_times *out)
 {
+    struct oldest_lot oldest[RETENTION_CLASS_COUNT];
+    uint64_t tail_ms[RETENTION_CLASS_COUNT];
     uint64_t complete_from_ms[RETENTION_CLASS_COUNT];
     const uint64_t now_ms = clock_now_ms();
+    const struct status status = store_oldest_in_tail(store, tail_ms);
     store_oldest(store, oldest);
     store_complete_from(store, now_ms, complete_from_ms);
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
-        if (oldest[i].time_ms < complete_from_ms[i] && complete_from_ms[i] < now_ms) {
-            oldest[i].time_ms = complete_from_ms[i] - 1;
+        const uint64_t floor_ms =
+            complete_from_ms[i] > 0 && complete_from_ms[i] < now_ms ? complete_from_ms[i] - 1 : 0;
+        const uint64_t time_ms = oldest[i].time_ms > floor_ms ? oldest[i].time_ms : floor_ms;
+        out->for_mail_ms[i] = time_ms;
+        out->for_web_ms[i] = time_ms;
+        if (time_ms != UINT64_MAX && tail_ms[i] < time_ms) {
+            uint64_t *own_ms = i == RETENTION_MAIL ? out->for_mail_ms : out->for_web_ms;
+            own_ms[i] = tail_ms[i] > floor_ms ? tail_ms[i] : floor_ms;
         }
     }
+    return status;
 }
 
 bool intake_is_filled_by(const struct deletion_plan *plan, struct store *store)
@@ -141,11 +160,16 @@ static struct status check_ages(struct store *store, const struct records_put *p
 {
     const uint64_t now_ms = clock_now_ms();
     const struct record_put *records = put->records.items;
-    struct oldest_lot oldest[RETENTION_CLASS_COUNT];
+    struct oldest_times oldest;
     char time[CLOCK_TEXT_SIZE];
-    read_oldest(store, oldest);
+    const struct status status = read_oldest(store, &oldest);
+    if (failed(status)) {
+        return status;
+    }
     for (size_t i = 0; i < put->records.count; i++) {
-        const uint64_t from_ms = find_oldest_taken(oldest, &records[i], now_ms);
+        const uint64_t *oldest_ms =
+            records[i].kind == RECORD_WEB ? oldest.for_web_ms : oldest.for_mail_ms;
+        const uint64_t from_ms = find_oldest_taken(oldest_ms, &records[i], now_ms);
         if (records[i].observed_at_ms < from_ms && !is_of_stored_message(store, &records[i])) {
             return fail(STATUS_INVALID,
                         RPC_SUBMIT_TOO_OLD "the cluster is at %s, and takes none from before %s",

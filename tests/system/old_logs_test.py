@@ -62,28 +62,32 @@ def test_limit(world: World, cluster: Cluster) -> None:
     check({"1", "2.zip", "3"} <= set(os.listdir(folder)) and "--dry-run" not in said, f"a second run:\n{said}")
 
 
-def fill_with(cluster: Cluster, mail_days_ago: int, last: str | bytes) -> None:
-    """Exactly to the limit. The inventory takes records in by the 256, so it lacks the last one."""
-    wait_for("the limit is in force", lambda: cluster.call("retention.status").get("records_max") == 1000)
-    for lines in messages(1, 999, mail_days_ago), last:
-        check_equal("below the limit", stored_and_refused(cluster, lines)[1], 0)
-
-
 def stored_and_refused(cluster: Cluster, lines: str | bytes) -> tuple[int, int]:
     summary = feed(cluster, write(pathlib.Path(cluster.world.directory, "log"), lines))[1]
     return summary["accepted"], summary["too_old"]
 
 
-def test_last_record_makes_room(_world: World, cluster: Cluster) -> None:
-    fill_with(cluster, 0, messages(2000, 1, 30))
+def fill(cluster: Cluster, *logs: str | bytes) -> None:
+    """Exactly to the limit. The inventory takes in 256 records at a time, so it lacks the last ones."""
+    wait_for("the limit is in force", lambda: cluster.call("retention.status").get("records_max") == 1000)
+    check_equal("the records", sum(stored_and_refused(cluster, lines)[0] for lines in logs), 1000)
+
+
+def test_old_mail_stored_last(_world: World, cluster: Cluster) -> None:
+    fill(cluster, messages(1, 999, 0), messages(2000, 1, 30))
     check_equal("mail older than all", stored_and_refused(cluster, messages(2001, 1, 40)), (0, 1))
     check_equal("mail newer than the last record", stored_and_refused(cluster, messages(2002, 1, 20)), (1, 0))
 
 
-def test_last_record_is_not_pushed_out(_world: World, cluster: Cluster) -> None:
-    fill_with(cluster, 30, request(0))
-    check_equal("mail much older than the only request", stored_and_refused(cluster, messages(2000, 1, 20)), (0, 1))
-    check_equal("this week's mail", stored_and_refused(cluster, messages(2001, 1, 2)), (1, 0))
+def test_old_request_stored_last(_world: World, cluster: Cluster) -> None:
+    fill(cluster, request(0), messages(1, 998, 0), request(25))
+    check_equal("mail that would push out both requests", stored_and_refused(cluster, messages(2000, 9, 20)), (0, 9))
+    check_equal("a request newer than the last record", stored_and_refused(cluster, request(20)), (1, 0))
+
+
+def test_only_request_stored_last(_world: World, cluster: Cluster) -> None:
+    fill(cluster, messages(1, 999, 30), request(0))
+    check_equal("the request of a proxy that lags", stored_and_refused(cluster, request(1)), (1, 0))
 
 
 def test_outgrowing(world: World, cluster: Cluster) -> None:
@@ -196,7 +200,8 @@ def main() -> None:
         cluster.form()
         test_retention(world, cluster)
         test_zones_of_a_cluster(world, cluster)
-    for test in (test_limit, test_last_record_makes_room, test_last_record_is_not_pushed_out, test_outgrowing):
+    for test in (test_limit, test_old_mail_stored_last, test_old_request_stored_last, test_only_request_stored_last,
+                 test_outgrowing):
         with World("old-logs-limit") as world:
             cluster = Cluster(world, 1, records_max=1000)
             cluster.form()

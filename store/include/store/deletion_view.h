@@ -44,9 +44,13 @@ struct oldest_lot {
     uint64_t after_sequence;
 };
 
-/* For each class, the lot of 1,024 sequences that has its oldest record. It reads only the records that the
- * inventory has not taken in yet, at most 1,024. */
+/* For each class, the lot of 1,024 sequences that has its oldest record. The newest some hundred records may be left
+ * out. It reads no record. */
 void store_oldest(struct store *store, struct oldest_lot out[RETENTION_CLASS_COUNT]);
+
+/* For each class, the oldest time among the records that store_oldest() leaves out, or UINT64_MAX. It reads them. */
+MUST_USE struct status store_oldest_in_tail(struct store *store,
+                                            uint64_t out[RETENTION_CLASS_COUNT]);
 
 /* Lines that the deletion log keeps: 15 years of one a day for each class. */
 #define DELETION_LINES_MAX 16384U
