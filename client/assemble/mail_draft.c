@@ -708,6 +708,7 @@ static bool finish(struct mail_draft *draft, const struct mail_facts *facts)
     if (!mail_roster_finish(draft)) {
         return false;
     }
+    mail_origin_infer_direction(record);
     mail_deliveries_join(draft);
     mail_outcomes_limit(draft);
     return decode_all(draft) && collect_observables(draft, buffer_slice(&facts->bytes));

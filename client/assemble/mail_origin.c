@@ -82,6 +82,15 @@ bool mail_origin_group(struct mail_draft *draft, const struct mail_fact *fact)
     return true;
 }
 
+void mail_origin_infer_direction(struct message_record *record)
+{
+    if (record->direction.size == 0 && record->request.user.size == 0 &&
+        slice_equal(record->sender_action, slice_of("ACCEPT")) &&
+        slice_equal(record->disposition, mail_outcome_word(MESSAGE_REJECTED))) {
+        record->direction = slice_of("incoming");
+    }
+}
+
 bool mail_origin_refuse(struct mail_draft *draft, const struct mail_fact *fact)
 {
     draft->record.sender = fact->text;

@@ -54,7 +54,9 @@ class Handling:
 
     def end_early(self, action: Action, reason: str) -> None:
         self.message.is_received = self.message.is_scanned = False
-        self.message.direction = self.message.policy = ""
+        self.message.policy = ""
+        if action is not Action.REFUSE:
+            self.message.direction = ""
         self.step(action, reason=reason)
 
 

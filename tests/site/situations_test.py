@@ -504,6 +504,20 @@ def gaps_by_role(one: Gateway) -> None:
     one.same("the help desk's answer on the file", known, unknown)
 
 
+def rejected_before_a_policy(one: Gateway) -> None:
+    """No line names the direction. The senders of 2 and 3 may relay."""
+    login = "SMTP Auth: (ICID 103) succeeded for user: ann using AUTH mechanism: PLAIN with profile: staff"
+    for mid, action, more in (1, "ACCEPT", []), (2, "RELAY", []), (3, "ACCEPT", [login]):
+        icid = 100 + mid
+        one.feed(at(mid, connects(icid), f"ICID {icid} {action} SG HOSTS match ALL SBRS 2.0", *more,
+                    f"Start MID {mid} ICID {icid}", *envelope(mid, icid, "mia@partner.test", ANN),
+                    f"MID {mid} DMARC: Verification failed.", f"MID {mid} rejected by DMARC policy",
+                    f"Message aborted MID {mid} Receiving aborted", f"Message finished MID {mid} aborted"))
+    one.finds("verdict:dmarc result:rejected", 1, 2, 3)
+    one.finds("class:incoming", 1)
+    one.same("who fails", one.top("sender_domain", "verdict:dmarc class:incoming"), {"partner.test": 1})
+
+
 def dropped_after_a_split(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN, BOB), "MID 1 was split creating MID 2 due to per-recipient policy Sales "
                 "in the inbound table", f"MID 2 ICID 0 RID 0 To: <{BOB}>", *leaves(2),
@@ -1273,7 +1287,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split,
     scanned_with_many_copies, relatives_after_a_reset, another_command, idle_scanner_lines,
     scanned_in_another_zone, file_to_all_staff, one_row_for_a_user, scanned_in_any_zone_and_order,
-    scanned_without_a_message, facts_not_stored, reply_to_in_a_case, gaps_by_role)
+    scanned_without_a_message, facts_not_stored, reply_to_in_a_case, gaps_by_role, rejected_before_a_policy)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:
