@@ -86,10 +86,25 @@ struct oldest_times {
     uint64_t for_web_ms[RETENTION_CLASS_COUNT];
 };
 
-/* What is left of a deleted period, such as a dead letter, makes no room.
- *
- * The records stored last may be beyond the limit already, and about to go. So they only let in more of their own
- * kind: they cause no refusal, and do not let old mail push out requests. */
+static bool has_requests(const struct oldest_lot oldest[RETENTION_CLASS_COUNT],
+                         const uint64_t tail_ms[RETENTION_CLASS_COUNT])
+{
+    for (unsigned i = RETENTION_BLOCKED; i < RETENTION_CLASS_COUNT; i++) {
+        if (oldest[i].time_ms != UINT64_MAX || tail_ms[i] != UINT64_MAX) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What is left of a deleted period, such as a dead letter, makes no room. */
+static uint64_t find_floor(uint64_t complete_from_ms, uint64_t now_ms)
+{
+    return complete_from_ms > 0 && complete_from_ms < now_ms ? complete_from_ms - 1 : 0;
+}
+
+/* The records stored last may be beyond the limit already, and about to go. So they only let in more of their own
+ * kind: they cause no refusal. Mail among them lets in nothing while there are requests to push out. */
 static struct status read_oldest(struct store *store, struct oldest_times *out)
 {
     struct oldest_lot oldest[RETENTION_CLASS_COUNT];
@@ -99,9 +114,11 @@ static struct status read_oldest(struct store *store, struct oldest_times *out)
     const struct status status = store_oldest_in_tail(store, tail_ms);
     store_oldest(store, oldest);
     store_complete_from(store, now_ms, complete_from_ms);
+    if (has_requests(oldest, tail_ms)) {
+        tail_ms[RETENTION_MAIL] = UINT64_MAX;
+    }
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
-        const uint64_t floor_ms =
-            complete_from_ms[i] > 0 && complete_from_ms[i] < now_ms ? complete_from_ms[i] - 1 : 0;
+        const uint64_t floor_ms = find_floor(complete_from_ms[i], now_ms);
         const uint64_t time_ms = oldest[i].time_ms > floor_ms ? oldest[i].time_ms : floor_ms;
         out->for_mail_ms[i] = time_ms;
         out->for_web_ms[i] = time_ms;

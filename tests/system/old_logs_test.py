@@ -79,6 +79,11 @@ def test_old_mail_stored_last(_world: World, cluster: Cluster) -> None:
     check_equal("mail newer than the last record", stored_and_refused(cluster, messages(2002, 1, 20)), (1, 0))
 
 
+def test_old_mail_stored_after_requests(_world: World, cluster: Cluster) -> None:
+    fill(cluster, request(0), messages(1, 998, 0), messages(2000, 1, 30))
+    check_equal("mail that would push out the request", stored_and_refused(cluster, messages(2001, 9, 4)), (0, 9))
+
+
 def test_old_request_stored_last(_world: World, cluster: Cluster) -> None:
     fill(cluster, request(0), messages(1, 998, 0), request(25))
     check_equal("mail that would push out both requests", stored_and_refused(cluster, messages(2000, 9, 20)), (0, 9))
@@ -200,8 +205,8 @@ def main() -> None:
         cluster.form()
         test_retention(world, cluster)
         test_zones_of_a_cluster(world, cluster)
-    for test in (test_limit, test_old_mail_stored_last, test_old_request_stored_last, test_only_request_stored_last,
-                 test_outgrowing):
+    for test in (test_limit, test_old_mail_stored_last, test_old_mail_stored_after_requests,
+                 test_old_request_stored_last, test_only_request_stored_last, test_outgrowing):
         with World("old-logs-limit") as world:
             cluster = Cluster(world, 1, records_max=1000)
             cluster.form()
