@@ -1,6 +1,7 @@
 add_room(protocol
     SOURCES
         record/csv.c
+        record/header_address.c
         record/key_table.c
         record/link.c
         record/network.c
@@ -8,7 +9,6 @@ add_room(protocol
         record/record.c
         record/record_answer.c
         record/record_class.c
-        record/header_address.c
         record/record_derived.c
         record/record_form.c
         record/record_key.c

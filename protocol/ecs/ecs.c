@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "base/clock.h"
+#include "protocol/header_address.h"
 #include "protocol/record_names.h"
 
 #define ECS_VERSION "8.17.0"
@@ -199,16 +200,6 @@ static struct slice after_last(struct slice text, char mark)
                : (struct slice){at + 1, text.size - (size_t)(at + 1 - (const char *)text.data)};
 }
 
-/* The address of "Ann <ann@example.com>", or of "ann@example.com". */
-static struct slice header_address(struct slice from)
-{
-    struct slice inner = after_last(from, '<');
-    if (inner.size > 0 && ((const char *)inner.data)[inner.size - 1] == '>') {
-        return (struct slice){inner.data, inner.size - 1};
-    }
-    return after_last(from, '@').size > 0 ? from : (struct slice){0};
-}
-
 static void put_attachment(struct json_writer *json, const struct message_attachment *attachment)
 {
     struct writer writer = {.json = json, .path = ""};
@@ -243,8 +234,11 @@ static void put_email(struct writer *writer, const struct message_record *record
     put_text(writer, FIELD_EMAIL_DIRECTION,
              slice_of(is(record->direction, "incoming") ? "inbound" : outbound));
     const struct slice header = header_address(record->from);
+    const bool is_name =
+        header.size == record->from.size && record_address_domain(header).size == 0;
     put_item(writer, FIELD_EMAIL_FROM,
-             normal_form(RECORD_KEY_SENDER, header.size > 0 ? header : record->sender, room));
+             normal_form(RECORD_KEY_SENDER, header.size == 0 || is_name ? record->sender : header,
+                         room));
     put_end(writer, FIELD_EMAIL_FROM);
     put_text(writer, FIELD_EMAIL_LOCAL_ID,
              slice_of(record->mid == 0 ? "" : message_record_id(record, room)));

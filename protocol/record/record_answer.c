@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "network.h"
+#include "protocol/header_address.h"
 #include "protocol/record_outcome.h"
 #include "protocol/sender_tag.h"
 #include "record_derived.h"
@@ -120,8 +121,7 @@ bool record_answers(const struct message_record *record, enum record_key_kind ki
     }
     if (kind == RECORD_KEY_WORD) {
         return has_words(record->subject, text) || has_words(record->request.user, text) ||
-               has_words(record->request.url, text) ||
-               has_words(record_display_name(record->from), text);
+               has_words(record->request.url, text) || has_words(header_name(record->from), text);
     }
     if (kind == RECORD_KEY_DISPOSITION) {
         return !slice_equal(text, slice_of("rewritten")) || message_was_rewritten(record);

@@ -13,8 +13,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "header_address.h"
 #include "network.h"
+#include "protocol/header_address.h"
 #include "protocol/link.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
@@ -275,23 +275,7 @@ static void collect_words(struct collector *to, enum record_key_kind kind, struc
     }
 }
 
-struct slice record_display_name(struct slice from)
-{
-    const char *open = from.size == 0 ? NULL : memrchr(from.data, '<', from.size);
-    return open == NULL ? (struct slice){0}
-                        : part(from, 0, (size_t)(open - (const char *)from.data));
-}
-
 /* ------------------------------------------------------------------------------- the From header */
-
-/* What stands in the last angle brackets, or all of it. */
-static struct slice address_in(struct slice from)
-{
-    const char *bytes = from.data;
-    const char *open = from.size == 0 ? NULL : memrchr(bytes, '<', from.size);
-    const char *close = open == NULL ? NULL : memchr(open, '>', from.size - (size_t)(open - bytes));
-    return close == NULL ? from : part(from, (size_t)(open + 1 - bytes), (size_t)(close - bytes));
-}
 
 static struct slice without_quotes(struct slice name)
 {
@@ -317,12 +301,13 @@ static bool collect_from_address(struct collector *to, struct slice text)
     return is_address;
 }
 
-/* Addresses have an "@", domains have dots only, and words have neither: one kind holds them all. */
+/* Addresses have an "@", domains have dots only, and words have neither: one kind holds them all.
+ * These are the keys of level 3; collect_from_domains() adds the addresses that they miss. */
 static void collect_from(struct collector *to, struct slice from)
 {
-    struct slice address = address_in(from);
+    struct slice address = header_in_brackets(from);
     struct slice mailbox = record_mailbox_of(address);
-    struct slice name = record_display_name(from);
+    struct slice name = header_name(from);
     (void)collect_from_address(to, address);
     if (mailbox.size < address.size) {
         collect_parents(to, RECORD_KEY_FROM, part(address, mailbox.size + 1, address.size));
@@ -337,7 +322,7 @@ static void collect_from(struct collector *to, struct slice from)
 static void collect_reply_to(struct collector *to, struct slice reply_to)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice address = address_in(reply_to);
+    struct slice address = header_address(reply_to);
     struct slice domain = record_address_domain(address);
     collect_parents(to, RECORD_KEY_REPLY_TO, domain.size > 0 ? domain : address);
     (void)record_key_normalise(RECORD_KEY_SENDER, address, buffer, &address);
@@ -514,19 +499,11 @@ static void collect_from_domain(struct collector *to, struct slice logged)
 static void collect_from_domains(struct collector *to, const struct message_record *record)
 {
     const struct slice *verdicts = record->verdicts.items;
-    struct slice header = record->from;
+    struct slice list = header_address_list(record->from);
     struct slice address;
-    /* Names are stored decoded, so all before a final "<address>" may be a name, whatever it looks like. */
-    const bool ends_in_bracket =
-        header.size > 0 && ((const char *)header.data)[header.size - 1] == '>';
-    if (ends_in_bracket || !header_address_next(&header, &address)) {
-        header = address_in(record->from);
-        (void)header_address_next(&header, &address);
-    }
-    while (address.size > 0) {
+    while (header_address_next(&list, &address)) {
         (void)collect_from_address(to, address);
         collect_from_domain(to, record_address_domain(address));
-        (void)header_address_next(&header, &address);
     }
     collect_from_domain(to, record->from_domain);
     for (size_t i = 0; i < record->verdicts.count; i++) {
@@ -694,7 +671,7 @@ static void derive(struct collector *to, const struct message_record *stored,
         collect_parents(to, RECORD_KEY_PARENT_DOMAIN, record_url_host(urls[i]));
     }
     collect_sender(to, record);
-    collect_words(to, RECORD_KEY_WORD, record_display_name(record->from));
+    collect_words(to, RECORD_KEY_WORD, header_name(record->from));
     collect_words(to, RECORD_KEY_WORD, record->request.user);
     collect_words(to, RECORD_KEY_WORD, record->subject);
     if (to->level < MESSAGE_ROUTE_LEVEL) {
@@ -801,7 +778,7 @@ static void collect_from_asked(struct collector *to, struct slice text)
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice domain = record_domain_asked(text, room);
     collect(to, RECORD_KEY_FROM, domain);
-    if (domain.size == 0 && !collect_from_address(to, address_in(text))) {
+    if (domain.size == 0 && !collect_from_address(to, header_in_brackets(text))) {
         collect_words(to, RECORD_KEY_FROM, text);
     }
 }
@@ -812,7 +789,7 @@ static void collect_reply_to_asked(struct collector *to, struct slice text)
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice value = record_domain_asked(text, buffer);
     if (value.size == 0 &&
-        !record_key_normalise(RECORD_KEY_SENDER, address_in(text), buffer, &value)) {
+        !record_key_normalise(RECORD_KEY_SENDER, header_in_brackets(text), buffer, &value)) {
         (void)record_key_normalise(RECORD_KEY_DOMAIN, text, buffer, &value);
     }
     collect(to, RECORD_KEY_REPLY_TO, value);

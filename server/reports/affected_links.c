@@ -82,15 +82,6 @@ struct search_choice affected_host_choice(struct slice host)
     return (struct search_choice){is_address ? RECORD_KEY_IP : RECORD_KEY_PARENT_DOMAIN, host};
 }
 
-struct slice affected_address_in(struct slice header)
-{
-    const char *bytes = header.data;
-    const char *open = header.size == 0 ? NULL : memrchr(bytes, '<', header.size);
-    const char *close =
-        open == NULL ? NULL : memchr(open, '>', header.size - (size_t)(open - bytes));
-    return close == NULL ? header : (struct slice){open + 1, (size_t)(close - open - 1)};
-}
-
 struct period affected_memory_before(uint64_t at_ms)
 {
     /* An end of 0 would be none. */

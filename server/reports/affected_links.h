@@ -78,9 +78,6 @@ struct slice affected_link_target(struct slice url, char buffer[RECORD_KEY_SIZE_
 /* The key that finds a host with its subdomains, or the address that stands in its place. */
 struct search_choice affected_host_choice(struct slice host);
 
-/* The address in a header such as "Ann <ann@example.com>". It borrows. */
-struct slice affected_address_in(struct slice header);
-
 /* The time in which something must have been seen to be familiar at `at_ms`. */
 struct period affected_memory_before(uint64_t at_ms);
 

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "link_history.h"
 #include "merge/message_inherit.h"
+#include "protocol/header_address.h"
 #include "protocol/link.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
@@ -376,10 +377,10 @@ static void add_links(struct gathering *gathering, const struct message_record *
     }
 }
 
-static void add_address(struct gathering *gathering, struct slice header, uint64_t at_ms)
+static void add_address(struct gathering *gathering, struct slice address, uint64_t at_ms)
 {
     (void)affected_links_add(&gathering->addresses, gathering->report, RECORD_KEY_RECIPIENT,
-                             affected_address_in(header), at_ms);
+                             address, at_ms);
 }
 
 static void add_member(struct gathering *gathering, const struct message_record *record)
@@ -387,8 +388,8 @@ static void add_member(struct gathering *gathering, const struct message_record 
     /* Automatic replies go to the envelope sender as it is, and people write to it without its tag. */
     add_address(gathering, record->sender, record->start_ms);
     add_address(gathering, sender_strip_batv(record->sender), record->start_ms);
-    add_address(gathering, record->from, record->start_ms);
-    add_address(gathering, record->reply_to, record->start_ms);
+    add_address(gathering, header_address(record->from), record->start_ms);
+    add_address(gathering, header_address(record->reply_to), record->start_ms);
     if (record->start_ms < gathering->first_ms) {
         gathering->first_ms = record->start_ms;
     }

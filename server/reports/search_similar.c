@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "protocol/header_address.h"
 #include "protocol/sender_tag.h"
 #include "search/message_finder.h"
 
@@ -76,18 +77,12 @@ static void add_value(struct comparing *comparing, struct slice value)
 
 /* ---- The walk ---- */
 
-/* "ann@example.com", or "Ann Lee <ann@example.com>". */
-static void compare_address(struct comparing *comparing, struct slice text)
+static void compare_address(struct comparing *comparing, struct slice text, struct slice name)
 {
     char buffers[2][RECORD_KEY_SIZE_MAX + 1];
-    const size_t open = find_last(text, '<');
-    struct slice name = {0};
     struct slice address;
-    if (open < text.size) {
-        (void)record_key_normalise(RECORD_KEY_USER, part(text, 0, open), buffers[0], &name);
-        text = part(text, open, text.size);
-    }
-    if (record_key_normalise(RECORD_KEY_SENDER, text, buffers[1], &address)) {
+    if (record_key_normalise(RECORD_KEY_SENDER, text, buffers[0], &address)) {
+        (void)record_key_normalise(RECORD_KEY_USER, name, buffers[1], &name);
         comparing->compare(comparing, address, name);
     }
 }
@@ -99,10 +94,11 @@ static struct status visit(void *context, const struct message_story *story)
     /* These include rejected recipients and all of a large mailing. Records of 0.1.0 have none. */
     const struct message_outcome *outcomes = record->outcomes.items;
     const bool has_outcomes = record->outcomes.count > 0;
-    compare_address(context, sender_strip_batv(record->sender));
-    compare_address(context, record->from);
+    const struct slice no_name = {0};
+    compare_address(context, sender_strip_batv(record->sender), no_name);
+    compare_address(context, header_address(record->from), header_name(record->from));
     for (size_t i = 0; i < (has_outcomes ? record->outcomes : record->recipients).count; i++) {
-        compare_address(context, has_outcomes ? outcomes[i].recipient : recipients[i]);
+        compare_address(context, has_outcomes ? outcomes[i].recipient : recipients[i], no_name);
     }
     return OK;
 }

@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "malware.h"
+#include "protocol/header_address.h"
 #include "protocol/sender_tag.h"
 #include "search_count.h"
 #include "triage_identify.h"
@@ -349,7 +350,7 @@ static struct slice one_form(struct report *report, enum record_key_kind kind, s
 /* What the log says, or else the file. */
 static struct slice address_of(struct report *report, struct slice logged, struct slice read)
 {
-    const struct slice address = one_form(report, RECORD_KEY_SENDER, affected_address_in(logged));
+    const struct slice address = one_form(report, RECORD_KEY_SENDER, logged);
     return address.size > 0 ? address : one_form(report, RECORD_KEY_SENDER, read);
 }
 
@@ -597,14 +598,15 @@ void triage_features_find(struct triage_features *features)
                                     ? address_of(report, record->sender, mail->sender)
                                     : address_of(report, sender_strip_batv(record->sender),
                                                  sender_strip_batv(mail->sender));
-    const struct slice from = address_of(report, record->from, mail->from);
+    const struct slice from = address_of(report, header_address(record->from), mail->from);
     report->end_at_ms -= PEOPLE_MS;
     features->is_cut |= record->cut;
     add_sender(features, sender);
     if (!slice_equal(sender_strip_tag(from), sender_strip_tag(sender))) {
         add_header(features, FEATURE_FROM, from);
     }
-    add_header(features, FEATURE_REPLY_TO, address_of(report, record->reply_to, mail->reply_to));
+    add_header(features, FEATURE_REPLY_TO,
+               address_of(report, header_address(record->reply_to), mail->reply_to));
     add_links(features, FEATURE_HOST);
     add_files(features, &mail->files);
     add_files(features, &record->attachments);

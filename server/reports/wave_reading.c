@@ -10,6 +10,7 @@
 #include "affected_people.h"
 #include "base/clock.h"
 #include "malware.h"
+#include "protocol/header_address.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "search/message_copies.h"
@@ -197,7 +198,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
                     .quarantine_count = count_quarantines(holds)},
         .last_ms = record->last_ms,
         .whole_subject = subject,
-        .from = keep(walk, affected_address_in(record->from), WAVE_TEXT_SIZE_MAX),
+        .from = keep(walk, header_address(record->from), WAVE_TEXT_SIZE_MAX),
         .from_domain = keep(walk, record_logged_from_domain(record), WAVE_TEXT_SIZE_MAX),
         .has_sdr_line = record->from_domain.size > 0,
         .reply_to = keep(walk, record->reply_to, WAVE_TEXT_SIZE_MAX),

@@ -94,9 +94,6 @@ struct slice record_url_host(struct slice url);
 /* What follows the last "@", as written; empty if there is none. Borrows. */
 struct slice record_address_domain(struct slice address);
 
-/* "Ann Lee" of "Ann Lee <ann@example.com>", or of "\"Lee, Ann\" <...>". */
-struct slice record_display_name(struct slice from);
-
 /* Whether the name is that domain or lies below it, ignoring ASCII case. */
 bool record_is_in_domain(struct slice name, struct slice domain);
 

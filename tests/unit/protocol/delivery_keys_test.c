@@ -108,6 +108,8 @@ static void test_addresses(void **state)
     check_keys(&record, RECORD_KEY_REPLY_TO, "free.test|mx.free.test|ann@mx.free.test|");
     CHECK(record_answers(&record, RECORD_KEY_REPLY_TO, slice_of("@free.test")));
     CHECK(!record_answers(&record, RECORD_KEY_REPLY_TO, slice_of("bob@mx.free.test")));
+    record.reply_to = slice_of("ann@free.test (Ann)");
+    check_keys(&record, RECORD_KEY_REPLY_TO, "free.test|ann@free.test|");
     record.reply_to = slice_of("free.test");
     check_keys(&record, RECORD_KEY_REPLY_TO, "free.test|");
 }
