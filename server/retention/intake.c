@@ -80,15 +80,14 @@ static bool is_of_stored_message(struct store *store, const struct record_put *p
     return is_stored;
 }
 
-static bool has_requests(const struct oldest_lot oldest[RETENTION_CLASS_COUNT],
-                         const uint64_t tail_ms[RETENTION_CLASS_COUNT])
+static bool has_mail_alone(const uint64_t oldest_ms[RETENTION_CLASS_COUNT])
 {
     for (unsigned i = RETENTION_BLOCKED; i < RETENTION_CLASS_COUNT; i++) {
-        if (oldest[i].time_ms != UINT64_MAX || tail_ms[i] != UINT64_MAX) {
-            return true;
+        if (oldest_ms[i] != UINT64_MAX) {
+            return false;
         }
     }
-    return false;
+    return oldest_ms[RETENTION_MAIL] != UINT64_MAX;
 }
 
 /* What is left of a deleted period, such as a dead letter, makes no room. */
@@ -105,19 +104,25 @@ static struct status read_oldest(struct store *store, uint64_t out_ms[RETENTION_
     uint64_t tail_ms[RETENTION_CLASS_COUNT];
     uint64_t complete_from_ms[RETENTION_CLASS_COUNT];
     const uint64_t now_ms = clock_now_ms();
-    const struct status status = store_oldest_in_tail(store, tail_ms);
     store_oldest(store, oldest);
-    store_complete_from(store, now_ms, complete_from_ms);
-    uint64_t *mail_ms = &oldest[RETENTION_MAIL].time_ms;
-    if (!has_requests(oldest, tail_ms) && *mail_ms != UINT64_MAX &&
-        tail_ms[RETENTION_MAIL] < *mail_ms) {
-        *mail_ms = tail_ms[RETENTION_MAIL];
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        out_ms[i] = oldest[i].time_ms;
     }
+    if (has_mail_alone(out_ms)) {
+        const struct status status = store_oldest_in_tail(store, tail_ms);
+        if (failed(status)) {
+            return status;
+        }
+        if (has_mail_alone(tail_ms) && tail_ms[RETENTION_MAIL] < out_ms[RETENTION_MAIL]) {
+            out_ms[RETENTION_MAIL] = tail_ms[RETENTION_MAIL];
+        }
+    }
+    store_complete_from(store, now_ms, complete_from_ms);
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
         const uint64_t floor_ms = find_floor(complete_from_ms[i], now_ms);
-        out_ms[i] = oldest[i].time_ms > floor_ms ? oldest[i].time_ms : floor_ms;
+        out_ms[i] = out_ms[i] > floor_ms ? out_ms[i] : floor_ms;
     }
-    return status;
+    return OK;
 }
 
 bool intake_is_filled_by(const struct deletion_plan *plan, struct store *store)
