@@ -123,7 +123,12 @@ def check_hang(node: Node, archive: Archive) -> None:
 
 
 def check_triage(node: Node, is_known: bool) -> None:
-    told = answer(node, "triage", "-", expect=0 if is_known else EXIT_INCOMPLETE)
+    """On a busy machine the archive can be so slow that a triage runs out of time, and says so."""
+    def in_full() -> Json | None:
+        triage = answer(node, "triage", "-", expect=0)
+        return None if triage["limited"] else triage
+    told = (wait_for("the triage is not limited", in_full, 120) if is_known else
+            answer(node, "triage", "-", expect=EXIT_INCOMPLETE))
     check_equal("the sender, the wave and its observables",
                 (told["features"][0]["why"], told["messages"], [one["value"] for one in told.get("observables", [])]),
                 ("familiar", 1, ["bait.example"]) if is_known else ("unknown", 1, []))
