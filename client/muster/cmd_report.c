@@ -311,16 +311,6 @@ static void note_deliveries(struct slice kind, const struct rpc_top *top)
     }
 }
 
-static void note_unlogged_from(struct slice kind)
-{
-    if (key_row_find_ranked(kind) == key_row_get(RECORD_KEY_FROM_DOMAIN)) {
-        (void)fflush(stdout);
-        (void)fputs("note: this list leaves out any mail whose From domain is not stored. For the "
-                    "envelope's domain, use sender_domain\n",
-                    stderr);
-    }
-}
-
 static void note_period(const struct cli *cli, uint64_t from_ms)
 {
     /* A search with only an end has no beginning, so a pipe is told too. */
@@ -371,7 +361,6 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     }
     exit_code = list_top(cli, &top, columns, count);
     note_deliveries(query.kind, &top);
-    note_unlogged_from(query.kind);
     cli_note_keys(cli, &query.search, query.kind);
     if (top.values.count == 0 && !top.searched) {
         point_to_newest(cli, query.direction.size > 0 ? "web" : "mail", query.from_ms,

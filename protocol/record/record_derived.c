@@ -484,15 +484,28 @@ static void collect_details(struct collector *to, const struct message_record *r
     }
 }
 
-static void collect_from_domain(struct collector *to, struct slice logged)
+/* Mail may be rejected or aborted before its headers arrive, or after. */
+static bool has_had_headers(const struct message_record *record)
+{
+    const bool is_accepted = !message_disposition_is(record->disposition, MESSAGE_REJECTED) &&
+                             !message_disposition_is(record->disposition, MESSAGE_ABORTED);
+    return record->mid != 0 && !record->supplement &&
+           (is_accepted || record->message_id.size > 0 || record->subject.size > 0 ||
+            record_verdicts_have(record->verdicts.items, record->verdicts.count, "dmarc"));
+}
+
+/* False if the text is no domain. */
+static bool collect_from_domain(struct collector *to, struct slice logged)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice domain;
-    if (logged.size > 0 && record_key_normalise(RECORD_KEY_DOMAIN, logged, buffer, &domain)) {
-        collect(to, RECORD_KEY_FROM_DOMAIN, domain);
-        collect_parents(to, RECORD_KEY_FROM, logged);
-        collect_parents(to, RECORD_KEY_PARENT_DOMAIN, logged);
+    if (logged.size == 0 || !record_key_normalise(RECORD_KEY_DOMAIN, logged, buffer, &domain)) {
+        return false;
     }
+    collect(to, RECORD_KEY_FROM_DOMAIN, domain);
+    collect_parents(to, RECORD_KEY_FROM, logged);
+    collect_parents(to, RECORD_KEY_PARENT_DOMAIN, logged);
+    return true;
 }
 
 /* The header itself, SDR and DMARC may each name it. */
@@ -501,13 +514,17 @@ static void collect_from_domains(struct collector *to, const struct message_reco
     const struct slice *verdicts = record->verdicts.items;
     struct slice list = header_address_list(record->from);
     struct slice address;
+    bool has_domain = false;
     while (header_address_next(&list, &address)) {
         (void)collect_from_address(to, address);
-        collect_from_domain(to, record_address_domain(address));
+        has_domain |= collect_from_domain(to, record_address_domain(address));
     }
-    collect_from_domain(to, record->from_domain);
+    has_domain |= collect_from_domain(to, record->from_domain);
     for (size_t i = 0; i < record->verdicts.count; i++) {
-        collect_from_domain(to, record_verdict_from_domain(verdicts[i]));
+        has_domain |= collect_from_domain(to, record_verdict_from_domain(verdicts[i]));
+    }
+    if (!has_domain && has_had_headers(record)) {
+        collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_FROM_DOMAIN));
     }
 }
 
@@ -561,8 +578,7 @@ static bool lists_addresses(struct slice header)
     return memchr(at, ',', left) != NULL || memchr(at, ';', left) != NULL;
 }
 
-/* What its log left out, or an earlier release did not keep. The SDR line also tells that there is no Reply-To, and
- * mail that was not accepted has no headers. */
+/* What its log left out, or an earlier release did not keep. The SDR line also tells that there is no Reply-To. */
 static void collect_not_stored(struct collector *to, const struct message_record *record)
 {
     if (record->supplement) {
@@ -578,9 +594,7 @@ static void collect_not_stored(struct collector *to, const struct message_record
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_REPLY_ADDRESS));
     }
     const bool is_unlogged = record->reply_to.size == 0 && record->from_domain.size == 0;
-    if ((is_unlogged || lists_addresses(record->reply_to)) && record->mid != 0 &&
-        !message_disposition_is(record->disposition, MESSAGE_REJECTED) &&
-        !message_disposition_is(record->disposition, MESSAGE_ABORTED)) {
+    if ((is_unlogged || lists_addresses(record->reply_to)) && has_had_headers(record)) {
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_REPLY_TO));
     }
 }

@@ -26,6 +26,7 @@ void rpc_freshness_merge(struct rpc_freshness *all, struct rpc_freshness one)
     one.reindexing = one.reindexing || all->reindexing;
     one.recipients_cut = one.recipients_cut || all->recipients_cut;
     one.lacks_tls_out = one.lacks_tls_out || all->lacks_tls_out;
+    one.lacks_from_domain = one.lacks_from_domain || all->lacks_from_domain;
     one.lacks_reply_to = one.lacks_reply_to || all->lacks_reply_to;
     one.lacks_reply_address = one.lacks_reply_address || all->lacks_reply_address;
     one.lone_scans = one.lone_scans > all->lone_scans ? one.lone_scans : all->lone_scans;
@@ -115,6 +116,11 @@ bool answer_gap_text(const struct answer_gaps *gaps, enum answer_gap gap,
         return say(gaps->freshness.lacks_tls_out,
                    "the TLS of some deliveries is not stored, so this answer may be wrong about "
                    "them; search for not_stored:tls_out",
+                   out);
+    case GAP_FROM_DOMAIN:
+        return say(gaps->freshness.lacks_from_domain,
+                   "the From domain of some mail is not stored, so this answer may be wrong about "
+                   "it; search for not_stored:from_domain",
                    out);
     case GAP_REPLY_TO:
         return say(gaps->freshness.lacks_reply_to,

@@ -71,6 +71,7 @@ static const struct codec_field freshness_fields[] = {
     CODEC_OPTIONAL(struct rpc_freshness, 9, lacks_reply_to, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_freshness, 10, lacks_reply_address, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_freshness, 11, lone_scans, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_freshness, 12, lacks_from_domain, CODEC_BOOL, 1),
 };
 const struct codec rpc_freshness_codec = CODEC(struct rpc_freshness, "freshness", freshness_fields);
 

@@ -71,7 +71,7 @@ static struct search_count count(struct report *report, struct search_plan *plan
                                               : (struct search_count){.is_exact = true};
 }
 
-/* ---- TLS and Reply-To ---- */
+/* ---- TLS, From and Reply-To ---- */
 
 /* True, too, if the time runs out. */
 static bool may_exist(struct gap_search *search, struct search_plan *lacking)
@@ -99,15 +99,43 @@ static bool asks_for(const struct search_plan *plan, const struct key_row *ranke
     return found;
 }
 
-/* Whether a message without this fact fits the terms about other things. Older mail lacks both facts. */
-static bool may_fit_rest(struct gap_search *search, const char *fact)
+/* Adds the term so that it also finds mail which lacks a fact that the term asks for. */
+static void add_term_or_lacking(struct gap_search *search, struct search_plan *plan,
+                                const struct search_term *term)
 {
+    static const enum record_key_kind kinds[] = {RECORD_KEY_TLS_OUT, RECORD_KEY_FROM_DOMAIN,
+                                                 RECORD_KEY_REPLY_TO};
+    const size_t kind_count = sizeof kinds / sizeof kinds[0];
+    struct search_term wider = *term;
+    wider.choices =
+        arena_alloc(&search->report.arena, term->count + kind_count, sizeof *wider.choices);
+    if (wider.choices == NULL) {
+        search->report.status = fail(STATUS_NO_MEMORY, "check an answer");
+        return;
+    }
+    memcpy(wider.choices, term->choices, term->count * sizeof *wider.choices);
+    for (size_t i = 0; !term->excludes && i < kind_count; i++) {
+        if (has_kind(term, kinds[i])) {
+            wider.choices[wider.count++] = (struct search_choice){
+                .kind = RECORD_KEY_NOT_STORED, .text = slice_of(record_key_kind_name(kinds[i]))};
+        }
+    }
+    add_term(plan, &wider);
+}
+
+/* Whether the question is about this key, and a message without it may fit the other terms. Such a message has the
+ * key's name as a value of not_stored. */
+static bool may_lack(struct gap_search *search, const struct key_row *ranked,
+                     enum record_key_kind kind)
+{
+    if (!asks_for(search->plan, ranked, kind)) {
+        return false;
+    }
     const struct search_terms *terms = &search->plan->terms;
-    struct search_plan lacking = plan_lacking(search, fact);
+    struct search_plan lacking = plan_lacking(search, record_key_kind_name(kind));
     for (size_t i = 0; i < terms->count; i++) {
-        if (!has_kind(&terms->items[i], RECORD_KEY_TLS_OUT) &&
-            !has_kind(&terms->items[i], RECORD_KEY_REPLY_TO)) {
-            add_term(&lacking, &terms->items[i]);
+        if (!has_kind(&terms->items[i], kind)) {
+            add_term_or_lacking(search, &lacking, &terms->items[i]);
         }
     }
     return may_exist(search, &lacking);
@@ -138,7 +166,7 @@ static bool may_have_address(struct gap_search *search, const struct search_term
     add_term(&lacking, &domains);
     for (size_t i = 0; i < search->plan->terms.count; i++) {
         if (&search->plan->terms.items[i] != term) {
-            add_term(&lacking, &search->plan->terms.items[i]);
+            add_term_or_lacking(search, &lacking, &search->plan->terms.items[i]);
         }
     }
     /* What the term finds in another way is in the answer, or is surely excluded. */
@@ -252,10 +280,9 @@ struct status search_note_gaps(struct archive_reach *reach, const struct search_
     freshness->recipients_cut =
         freshness->recipients_cut || (search_plan_needs_recipients(plan, ranked) &&
                                       search_archive_may_cut_recipients(reach, plan));
-    freshness->lacks_tls_out |=
-        asks_for(plan, ranked, RECORD_KEY_TLS_OUT) && may_fit_rest(&search, NOT_STORED_TLS_OUT);
-    freshness->lacks_reply_to |=
-        asks_for(plan, ranked, RECORD_KEY_REPLY_TO) && may_fit_rest(&search, NOT_STORED_REPLY_TO);
+    freshness->lacks_tls_out |= may_lack(&search, ranked, RECORD_KEY_TLS_OUT);
+    freshness->lacks_from_domain |= may_lack(&search, ranked, RECORD_KEY_FROM_DOMAIN);
+    freshness->lacks_reply_to |= may_lack(&search, ranked, RECORD_KEY_REPLY_TO);
     for (size_t i = 0; i < plan->terms.count && !freshness->lacks_reply_address; i++) {
         freshness->lacks_reply_address = may_have_address(&search, &plan->terms.items[i]);
     }

@@ -30,6 +30,8 @@ struct comparing {
     size_t word_count;
     /* Gets each address of a message, in its one form, and the folded name that stands before it. */
     void (*compare)(struct comparing *comparing, struct slice address, struct slice name);
+    /* Gets a From domain that was logged without its address. May be NULL. */
+    void (*compare_domain)(struct comparing *comparing, struct slice domain);
 };
 
 static struct slice part(struct slice text, size_t from, size_t to)
@@ -87,6 +89,19 @@ static void compare_address(struct comparing *comparing, struct slice text, stru
     }
 }
 
+static void compare_from(struct comparing *comparing, const struct message_record *record)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice domain;
+    if (record->from.size > 0) {
+        compare_address(comparing, header_address(record->from), header_name(record->from));
+    } else if (comparing->compare_domain != NULL &&
+               record_key_normalise(RECORD_KEY_DOMAIN, record_logged_from_domain(record), buffer,
+                                    &domain)) {
+        comparing->compare_domain(comparing, domain);
+    }
+}
+
 static struct status visit(void *context, const struct message_story *story)
 {
     const struct message_record *record = &story->whole;
@@ -96,7 +111,7 @@ static struct status visit(void *context, const struct message_story *story)
     const bool has_outcomes = record->outcomes.count > 0;
     const struct slice no_name = {0};
     compare_address(context, sender_strip_batv(record->sender), no_name);
-    compare_address(context, header_address(record->from), header_name(record->from));
+    compare_from(context, record);
     for (size_t i = 0; i < (has_outcomes ? record->outcomes : record->recipients).count; i++) {
         compare_address(context, has_outcomes ? outcomes[i].recipient : recipients[i], no_name);
     }
@@ -245,6 +260,15 @@ static bool contains(struct slice text, struct slice value)
            memmem(text.data, text.size, value.data, value.size) != NULL;
 }
 
+/* "quillpark.example" is near "quillpark-legal.example" and "quillpark.test". */
+static void compare_domain(struct comparing *comparing, struct slice domain)
+{
+    const struct slice value = comparing->words[0];
+    if (contains(domain, part(value, 0, find_last(value, '.'))) || search_is_slip(value, domain)) {
+        add_value(comparing, domain);
+    }
+}
+
 static void compare_value(struct comparing *comparing, struct slice address, struct slice name)
 {
     const struct slice value = comparing->words[0];
@@ -257,10 +281,7 @@ static void compare_value(struct comparing *comparing, struct slice address, str
         }
         return;
     }
-    /* "quillpark.example" is near "quillpark-legal.example" and "quillpark.test". */
-    if (contains(domain, part(value, 0, find_last(value, '.'))) || search_is_slip(value, domain)) {
-        add_value(comparing, domain);
-    }
+    compare_domain(comparing, domain);
     if (contains(part(address, 0, at), value) || search_is_slip(value, part(address, 0, at))) {
         add_value(comparing, address);
     }
@@ -276,7 +297,8 @@ void search_similar_to_value(struct report *report, const struct rpc_search *wid
                                   .found = out,
                                   .words = {fold(value, &report->arena)},
                                   .word_count = 1,
-                                  .compare = compare_value};
+                                  .compare = compare_value,
+                                  .compare_domain = compare_domain};
     if (comparing.words[0].size >= PART_SIZE_MIN) {
         walk(&comparing, wider);
     }

@@ -180,9 +180,10 @@ def check_scans(cluster: Cluster, archive: Archive) -> None:
 
 def check_not_stored(cluster: Cluster, _archive: Archive) -> None:
     """Only the archive has MID 5, and nothing has MID 999."""
-    answers = [ask_whole(cluster, "report.count", {"key": "query", "value": f"tls_out:none mid:{mid}"})
-               for mid in (5, 999)]
-    check([one["freshness"].get("lacks_tls_out", False) for one in answers] == [True, False], f"{answers}")
+    text = "tls_out:none from_domain:bank.example"
+    answers = [ask_whole(cluster, "report.count", {"key": "query", "value": f"{text} mid:{mid}"}) for mid in (5, 999)]
+    for gap in "lacks_tls_out", "lacks_from_domain":
+        check([one["freshness"].get(gap, False) for one in answers] == [True, False], f"{gap}: {answers}")
 
 
 def check_missing(cluster: Cluster) -> None:

@@ -36,6 +36,7 @@ EXPRESSIONS = {
     "parent_domain": "unnest(domains)",  # Without their parents, which spares it work.
     "domain": "unnest(domains)",
     "sender_domain": SENDER_DOMAIN,
+    "from_domain": """rtrim(split_part("from", '@', 2), '>')""",
     "recipient_domain": "unnest(list_distinct([split_part(one, '@', 2) FOR one IN recipients]))",
     "url": "unnest(urls)",
     "ip": "sender_ip",

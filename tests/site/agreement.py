@@ -35,6 +35,8 @@ GROUPS = {
     "network": "SELECT DISTINCT id, network_of(ip), '' FROM (" + values_of("ip") + ")",
 }
 WEB_GROUPS = {key: values_of(key) for key in WEB_TOPS}
+# The records that cause a note if they have no value of the key.
+SHOULD_HAVE = {"tls_out": "result IN ('delivered', 'partial')", "from_domain": "message_id != ''"}
 
 
 class Asked(Protocol):
@@ -114,20 +116,20 @@ class Round:
         self.same(f"the top list by {key}", [(row["value"], row["messages"], row["threats"], row["last_seen_ms"])
                                              for row in top.get("values", [])], expected)
         self.same(f"the proof of the list by {key}", top.get("exact"), True)
-        lacks_tls = top["freshness"].get("lacks_tls_out", False)
+        lacking = [fact for fact in SHOULD_HAVE if top["freshness"].get(f"lacks_{fact}")]
         if self.site.page and "tls_out" not in self.text:
-            self.same(f"the note of the list by {key}", lacks_tls, key == "tls_out" and self.has_unknown_tls())
+            self.same(f"the note of the list by {key}", lacking, [key] if self.lacks(key) else [])
         if expected:
-            self.row_and_files(key, [(value, messages) for value, messages, *_ in expected], lacks_tls)
+            self.row_and_files(key, [(value, messages) for value, messages, *_ in expected], lacking)
         return len(expected)
 
-    def has_unknown_tls(self) -> bool:
-        return bool(self.truth.execute(f"""
-            WITH named (record, value, label) AS ({GROUPS["tls_out"]})
-            SELECT 1 FROM records WHERE {self.counted} AND result IN ('delivered', 'partial')
+    def lacks(self, key: str) -> bool:
+        return key in SHOULD_HAVE and bool(self.truth.execute(f"""
+            WITH named (record, value, label) AS ({GROUPS[key]})
+            SELECT 1 FROM records WHERE {self.counted} AND {SHOULD_HAVE[key]}
             AND id NOT IN (SELECT record FROM named WHERE value != '')""").fetchone())
 
-    def row_and_files(self, key: str, expected: list[tuple[str, int]], lacks_tls: bool) -> None:
+    def row_and_files(self, key: str, expected: list[tuple[str, int]], lacking: list[str]) -> None:
         value, messages = self.chance.choice(expected)
         quoted = value.replace('"', '""')
         opened = f'{TEXT_KEYS.get(key, key)}:"{quoted}" class:{"web" if self.is_web else "mail"} {self.text}'
@@ -140,8 +142,8 @@ class Round:
         query = urllib.parse.urlencode({"params": json.dumps(params)})
         downloads = [self.site.page.ask("GET", f"/api/v1/file/report/top.csv?{query}")[2]] if self.site.page else []
         if downloads:
-            downloads[0], notes = re.subn(r'"NOTE: the TLS of some deliveries.*\n', "", downloads[0])
-            self.same(f"the notes of the file by {key}", notes, int(lacks_tls))
+            downloads[0], notes = re.subn(r'"NOTE: the (TLS|From domain) of some .*\n', "", downloads[0])
+            self.same(f"the notes of the file by {key}", notes, len(lacking))
         for text in (file, *downloads):
             self.same(f"the file by {key}", [(row["value"], int(row.get("messages") or row["requests"]))
                                              for row in csv_cells(text)], expected)

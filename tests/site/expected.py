@@ -110,6 +110,8 @@ def condition(criterion: Criterion) -> str:
             return f"{is_address('sender', text)} OR {has_recipient(is_address('address', text))}"
         case "subject":
             return f"{has_words('subject_words', text)} OR {has_words('name_words', text)}"
+        case "from" if text.startswith("@"):
+            return has_fact(("from_domain",), is_below("value", text[1:]))
         case "from" if "@" in text:
             return is_address("from_address", text)
         case "from":

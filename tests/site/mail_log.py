@@ -30,7 +30,8 @@ FINDINGS = {
                              "{domain}"],
     Found.SPF_FAILED: ["SPF: mailfrom identity {sender} Fail (v=spf1)"],
     Found.DKIM_FAILED: ["DKIM: permfail body hash did not verify [final]"],
-    Found.DMARC_FAILED: ["DMARC: Verification failed"],
+    Found.DMARC_FAILED: ["DMARC: Message from domain {from_domain}, DMARC fail, (SPF aligned False, DKIM aligned "
+                         "False)", "DMARC: Verification failed"],
     Found.DATA_LOSS: ["DLP violation. Severity: HIGH (Risk Factor: 72). DLP policy match: 'Bank Accounts'."],
     Found.TOO_BIG_TO_SCAN: ["was too big (9437184/2097152) for scanning by CASE"],
 }
@@ -119,7 +120,8 @@ def verdicts(message: Message) -> Iterator[str]:
     for finding in message.findings:
         for text in FINDINGS[finding]:
             yield f"MID {message.mid} " + text.format(threat=mail.threat, link=mail.links and mail.links[-1],
-                                                      sender=mail.sender, domain=mail.sender.partition("@")[2])
+                                                      sender=mail.sender, domain=mail.sender.partition("@")[2],
+                                                      from_domain=mail.from_address.partition("@")[2])
 
 
 def dcid_of(message: Message, step: Step) -> int:

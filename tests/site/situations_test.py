@@ -492,10 +492,10 @@ def gaps_by_role(one: Gateway) -> None:
     for role in ("viewer", "helpdesk"):
         node.muster("operator", "add", role, role, "--directory", node.directory)
         node.muster("operator", "password", role, "--password-file", "-", secret=password_of(role))
-    search = {"key": "query", "value": "file:salaries.exe or tls_out:none", "serial": one.serial}
+    search = {"key": "query", "value": "file:salaries.exe or tls_out:none or from_domain:x.test", "serial": one.serial}
     browser.sign_in("viewer")
     one.same("a viewer's notes", gaps_in(browser.call("report.count", search)[1]),
-             {"lone_scans": 1, "lacks_tls_out": True})
+             {"lone_scans": 1, "lacks_tls_out": True, "lacks_from_domain": True})
     browser.sign_in("helpdesk")
     one.same("the help desk's count", browser.call("report.count", search)[0], 403)
     known, unknown = (browser.call("delivery.search", {"text": f"{name}.exe or desk@roles.test"})[1]
@@ -528,13 +528,51 @@ def domain_that_dmarc_judged(one: Gateway) -> None:
         one.feed(at(mid, *arrives(mid, "Account", ANN, sender="bounce@bulk.test"),
                     *(f"MID {mid} {line}" for line in lines), *leaves(mid)))
     one.same("who fails", one.top("from_domain", "verdict:dmarc"), {"bank.test": 3, "news.bank.test": 1})
-    one.same("the note", one.on_terminal("report", "top", "from_domain").count("leaves out any mail"), 1)
+    one.same("the notes", gaps_in(one.ranking("from_domain")), {})
+    one.same("a near miss", one.offers("from_domain:shpo.test", "near_miss"), {"shop.test": 1})
     one.finds("from_domain:bank.test", 1, 2, 3)
     one.finds("from_domain:shop.test", 5)
     one.finds("from_domain:bulk.test")
     for text in "from:bank.test", "domain:bank.test":
         one.finds(text, 1, 2, 3, 4)
     one.finds("not_stored:reply_to", 1, 4, 5)
+    one.feed(at(6, *arrives(6, "口座", ANN), f"MID 6 {fails.format('xn--r8jz45g.test')}", *leaves(6)))
+    one.finds("from_domain:例え.test", 6)
+    search = {"key": "from_domain", "value": "shop.test", "serial": one.serial}
+    case = one.site.node.call("case.contain", {"search": search, "title": "Shop", "reason": "test"})["case"]
+    one.same("the case", [(seen["type"], seen["value"]) for seen in one.site.node.call(
+        "case.show", {"case": case["id"]})["observables"]], [("domain", "shop.test")])
+
+
+def from_domain_not_stored(one: Gateway) -> None:
+    """DMARC rejects 3 after its headers have arrived. 4 ends before that."""
+    one.feed(at(0, *arrives(1, "Known", ANN), "MID 1 DMARC: Message from domain known.test, DMARC pass", *leaves(1)[1:],
+                *arrives(2, "Unknown", BOB), *leaves(2)))
+    for mid, lines in (3, ["MID 3 DMARC: Verification failed.", "MID 3 rejected by DMARC policy"]), (4, []):
+        one.feed(at(mid, connects(mid), f"Start MID {mid} ICID {mid}", *envelope(mid, mid, "mia@partner.test", CARLA),
+                    *lines, f"Message aborted MID {mid} Receiving aborted", f"Message finished MID {mid} aborted"))
+    one.finds("not_stored:from_domain", 2, 3)
+    for text, facts in (("from_domain:known.test", {"from_domain"}), ("-from_domain:known.test", {"from_domain"}),
+                        (f"from_domain:known.test to:{ANN}", set()), ("from:known.test", set()),
+                        ("from_domain:known.test tls_out:1.3", {"tls_out"}),
+                        ("from_domain:other.test tls_out:1.3", set()),
+                        ("from_domain:other.test reply_to:desk.test", {"from_domain", "reply_to"})):
+        one.same(text, set(gaps_of(one, text)), {f"lacks_{fact}" for fact in facts})
+    one.same("who fails", gaps_in(one.ranking("from_domain", "verdict:dmarc")), {"lacks_from_domain": True})
+    one.same("the note", one.on_terminal("records", "search", "from_domain:x.test").count("not_stored:from_domain"), 1)
+    one.feed(at(0, "MID 2 DMARC: Message from domain late.test, DMARC pass"))
+    one.finds("not_stored:from_domain", 3)
+
+
+def from_domain_withheld(one: Gateway) -> None:
+    """The cloud learns of a domain that only DMARC logged, but not of the mail's subject and recipient."""
+    one.site.node.call("export.omit", {"omitted": "subjects,recipients"})
+    one.site.cloud.post("/transcript", {})
+    one.feed(at(0, *arrives(1, "Dismissal", ANN), "MID 1 DMARC: Message from domain bank.test, DMARC pass", *leaves(1)))
+    wait_for("all is exported", lambda: not one.site.node.call("export.status")["pending"])
+    sent = one.site.cloud.json("/transcript")["transcript"]
+    check("bank.test" in sent and "Dismissal" not in sent and ANN not in sent, sent)
+    one.finds("from_domain:bank.test", 1)
 
 
 def dropped_after_a_split(one: Gateway) -> None:
@@ -1307,7 +1345,7 @@ SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
     scanned_with_many_copies, relatives_after_a_reset, another_command, idle_scanner_lines,
     scanned_in_another_zone, file_to_all_staff, one_row_for_a_user, scanned_in_any_zone_and_order,
     scanned_without_a_message, facts_not_stored, reply_to_in_a_case, gaps_by_role, rejected_before_a_policy,
-    domain_that_dmarc_judged)
+    domain_that_dmarc_judged, from_domain_not_stored)
 
 
 def wrappers_and_tags_while_held(world: World, previous: str) -> None:
@@ -1400,7 +1438,8 @@ def scanned_before_the_upgrade(world: World, previous: str) -> None:
     scan = at(1, scanned(1, "請求書.exe"))
     threats_after(at(0, *arrives(1, "Order", ANN)) + at(3, *rewritten(1, 2), *leaves(2)), "mail_logs")
     check(threats_after(scan, "scanner") == [1], "at first only the original has the scan")
-    threats_after(at(0, *arrives(5, "Order", ANN), *leaves(5)), "mail_logs")
+    dmarc = "MID 5 DMARC: Message from domain bank.test, DMARC pass"
+    threats_after(at(0, *arrives(5, "Order", ANN), dmarc, *leaves(5)), "mail_logs")
     threats_after(at(-9 * 3600, scanned(5, "b.exe")), "scanner")
     node.stop()
     world.build = current
@@ -1409,9 +1448,12 @@ def scanned_before_the_upgrade(world: World, previous: str) -> None:
     wait_for("the level has risen", lambda: node.status(stale=False)["level"] == 4, 30, PASSING)
     check(threats_after(scan, "scanner") == [1, 2], "the copy has the scan too")
     for text, gaps in (("tls_out:none", {"lacks_tls_out": True}), ("reply_to:desk.test", {"lacks_reply_to": True}),
-                       ("mid:5", {"lone_scans": 1})):
+                       ("mid:5", {"lone_scans": 1}), ("from_domain:bank.test", {"lacks_from_domain": True})):
         wait_for(f"{text} says what 0.3.0 did not store or join",
                  lambda: gaps_in(node.call("report.count", {"key": "query", "value": text})) == gaps, 60, PASSING)
+    counts = {key: node.call("report.count", {"key": "query", "value": f"{key}:bank.test"})["count"]
+              for key in ("from_domain", "from", "domain", "exact_domain")}
+    check(counts == {"from_domain": 1, "from": 1, "domain": 1, "exact_domain": 0}, f"DMARC's domain: {counts}")
 
 
 def main() -> None:
@@ -1423,7 +1465,7 @@ def main() -> None:
         for situation in SITUATIONS:
             situation(Gateway(site, situation.__name__))
     for alone in (reset_while_held, reset_with_scanner_ahead, withheld_in_a_scan, scanned_before_retention,
-                  scanned_as_if_yesterday, reply_to_in_a_watch):
+                  scanned_as_if_yesterday, reply_to_in_a_watch, from_domain_withheld):
         with World("situations") as world:
             alone(Gateway(Installation(world), alone.__name__))
     for upgrading in (wrappers_and_tags_while_held, scanned_before_the_upgrade) if options.previous else ():

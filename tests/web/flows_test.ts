@@ -381,6 +381,13 @@ test('a report says what is not stored, and how many messages may count twice', 
   });
 });
 
+test('a list of From domains has pivot menus', async () => {
+  await stage.visit({ at: 'reports/groups?key=from_domain', who: 'analyst' }, async page => {
+    await page.locator('tbody button.pivot').first().click();
+    await page.getByRole('dialog').waitFor();
+  });
+});
+
 test('who is affected says that older clicks have been deleted', async () => {
   await stage.visit({ at: 'messages?q=invoice-portal.example&view=affected' }, async page => {
     const { status } = stage.mock.world;

@@ -263,10 +263,10 @@ test('Japanese: a failure goes with the next attempt, and does not follow to ano
 test('the notes on what is not stored are Japanese', async () => {
   await stage.visit({ at: 'reports', ...ja }, async page => {
     const { status } = stage.mock.world;
-    const gaps = { lacks_tls_out: true, lacks_reply_to: true, lacks_reply_address: true, lone_scans: 12 };
-    status.freshness = { ...status.freshness, ...gaps };
+    const gaps = { lacks_tls_out: true, lacks_reply_to: true, lacks_reply_address: true, lacks_from_domain: true };
+    status.freshness = { ...status.freshness, ...gaps, lone_scans: 12 };
     await page.reload();
-    for (const note of [/TLS が保存されて/, /Reply-To が保存されて/, /アドレスが保存されて/, /メッセージが 12 件/]) {
+    for (const note of [/TLS が保存されて/, /Reply-To が保存されて/, /From ドメインが/, /アドレスが保存されて/, /メッセージが 12 件/]) {
       await page.getByText(note).waitFor();
     }
   });

@@ -37,6 +37,7 @@ enum key_form {
 #define KEY_TLS_TERMS "none, ssl, 1.0, 1.1, 1.2, 1.3 or other"
 
 #define NOT_STORED_TLS_OUT "tls_out"
+#define NOT_STORED_FROM_DOMAIN "from_domain"
 #define NOT_STORED_REPLY_TO "reply_to"
 #define NOT_STORED_REPLY_ADDRESS "reply_address"
 #define NOT_STORED_MESSAGE "message"
@@ -89,7 +90,7 @@ enum key_form {
     ROW(TLS_OUT, 32, "tls_out", "tls_out", FORM_TERM, 4, KEY_TLS_TERMS,                            \
         .is_mail = true, .is_broad = true, .lists_terms = true, .is_outcome = true)                \
     ROW(NOT_STORED, 33, "not_stored", "not_stored", FORM_TERM, 4,                                  \
-        "tls_out, reply_to, reply_address or message",                                             \
+        "tls_out, from_domain, reply_to, reply_address or message",                                \
         .is_mail = true, .is_broad = true, .lists_terms = true, .may_change = true)                \
     ROW(VERDICT, 14, "verdict", "verdict", FORM_TERM, 2,                                           \
         "spam, suspect, marketing, virus, malware, phishing, outbreak, forged, unscanned, link, "  \

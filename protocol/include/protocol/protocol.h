@@ -162,6 +162,7 @@ struct rpc_freshness {
     bool recipients_cut;
     /* Of a question about this fact: it is not stored of a message that fits the rest. */
     bool lacks_tls_out;
+    bool lacks_from_domain;
     bool lacks_reply_to;
     bool lacks_reply_address;
     /* Scans without their message that bear on the answer, at least. */

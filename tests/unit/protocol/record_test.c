@@ -172,6 +172,7 @@ static void test_keys(void **state)
         {RECORD_KEY_NOT_STORED, "tls_out"},
         {RECORD_KEY_NOT_STORED, "reply_to"},
         {RECORD_KEY_TLS_IN, "none"},
+        {RECORD_KEY_NOT_STORED, "from_domain"},
         {RECORD_KEY_NETWORK, "10.0.0.0/24"},
         {RECORD_KEY_NETWORK, "10.0.0.0/16"},
         {RECORD_KEY_NETWORK, "2001:db8::/64"},

@@ -67,6 +67,8 @@ function valuesOf({ record, class: kindOf }: StoredRecord, kind: string): string
       return [record.sender ?? ''];
     case 'sender_domain':
       return record.sender?.split('@').slice(1) ?? [];
+    case 'from_domain':
+      return /@([^>]*)/.exec(record.from ?? '')?.slice(1) ?? [];
     case 'threat':
       return (record.verdicts ?? []).flatMap(one => /positive '(.*)'/.exec(one)?.[1] ?? []);
     case 'from':

@@ -14,6 +14,7 @@ export const FLAGS = [
   'reindexing',
   'recipients_cut',
   'lacks_tls_out',
+  'lacks_from_domain',
   'lacks_reply_to',
   'lacks_reply_address',
   'lone_scans',

@@ -16,6 +16,7 @@ export interface Freshness {
   deleted?: Deleted;
   reindexing?: boolean;
   lacks_tls_out?: boolean;
+  lacks_from_domain?: boolean;
   lacks_reply_to?: boolean;
   lacks_reply_address?: boolean;
   lone_scans?: number;

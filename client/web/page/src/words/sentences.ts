@@ -974,6 +974,10 @@ export const sentences = {
     'The TLS of some deliveries is not stored. Search for not_stored:tls_out.',
     '一部のメールは配信時の TLS が保存されていません。not_stored:tls_out で検索してください。',
   ],
+  lacks_from_domain: [
+    'The From domain of some mail is not stored. Search for not_stored:from_domain.',
+    '一部のメールは From ドメインが保存されていません。not_stored:from_domain で検索してください。',
+  ],
   lacks_reply_to: [
     'The Reply-To of some mail is not stored. Search for not_stored:reply_to.',
     '一部のメールは Reply-To が保存されていません。not_stored:reply_to で検索してください。',
@@ -1048,7 +1052,7 @@ export const sentences = {
   key_sha256: ['file hash', 'ファイルのハッシュ'],
   key_file: ['file name', 'ファイル名'],
   key_parent_domain: ['domain and subdomains', 'ドメインとサブドメイン'],
-  key_from_domain: ['From domain (if logged)', 'From ドメイン（記録分のみ）'],
+  key_from_domain: ['From domain', 'From ドメイン'],
   key_sender_domain: ['sender domain', '送信者ドメイン'],
   key_recipient_domain: ['recipient domain', '受信者ドメイン'],
   key_reply_to: ['Reply-To', 'Reply-To'],
