@@ -200,7 +200,8 @@ void handle_records_search(struct call *call)
         status = codec_decode(&paging_codec, CODEC_NAMES, buffer_slice(&call->params), &call->arena,
                               &search->paging);
     }
-    if (!failed(status) && search->plan.branch_count == 1) {
+    if (!failed(status) && search->plan.branch_count == 1 &&
+        !search_may_lack_facts(&search->plan)) {
         search->query = search_plan_query(&search->plan, search->plan.branches);
         search->page.job.query = &search->query;
     }

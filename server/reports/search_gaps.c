@@ -73,6 +73,18 @@ static struct search_count count(struct report *report, struct search_plan *plan
 
 /* ---- TLS, From and Reply-To ---- */
 
+/* The keys that mail can lack, with their values of not_stored. */
+static const struct {
+    enum record_key_kind kind;
+    const char *name;
+} facts[] = {
+    {RECORD_KEY_TLS_OUT, NOT_STORED_TLS_OUT},
+    {RECORD_KEY_FROM_DOMAIN, NOT_STORED_FROM_DOMAIN},
+    {RECORD_KEY_REPLY_TO, NOT_STORED_REPLY_TO},
+    {RECORD_KEY_REPLY_TO, NOT_STORED_REPLY_ADDRESS},
+};
+#define FACT_COUNT (sizeof facts / sizeof facts[0])
+
 /* True, too, if the time runs out. */
 static bool may_exist(struct gap_search *search, struct search_plan *lacking)
 {
@@ -99,25 +111,31 @@ static bool asks_for(const struct search_plan *plan, const struct key_row *ranke
     return found;
 }
 
+bool search_may_lack_facts(const struct search_plan *plan)
+{
+    bool found = false;
+    for (size_t i = 0; i < FACT_COUNT; i++) {
+        found = found || asks_for(plan, NULL, facts[i].kind);
+    }
+    return found;
+}
+
 /* Adds the term so that it also finds mail which lacks a fact that the term asks for. */
 static void add_term_or_lacking(struct gap_search *search, struct search_plan *plan,
                                 const struct search_term *term)
 {
-    static const enum record_key_kind kinds[] = {RECORD_KEY_TLS_OUT, RECORD_KEY_FROM_DOMAIN,
-                                                 RECORD_KEY_REPLY_TO};
-    const size_t kind_count = sizeof kinds / sizeof kinds[0];
     struct search_term wider = *term;
     wider.choices =
-        arena_alloc(&search->report.arena, term->count + kind_count, sizeof *wider.choices);
+        arena_alloc(&search->report.arena, term->count + FACT_COUNT, sizeof *wider.choices);
     if (wider.choices == NULL) {
         search->report.status = fail(STATUS_NO_MEMORY, "check an answer");
         return;
     }
     memcpy(wider.choices, term->choices, term->count * sizeof *wider.choices);
-    for (size_t i = 0; !term->excludes && i < kind_count; i++) {
-        if (has_kind(term, kinds[i])) {
-            wider.choices[wider.count++] = (struct search_choice){
-                .kind = RECORD_KEY_NOT_STORED, .text = slice_of(record_key_kind_name(kinds[i]))};
+    for (size_t i = 0; !term->excludes && i < FACT_COUNT; i++) {
+        if (has_kind(term, facts[i].kind)) {
+            wider.choices[wider.count++] = (struct search_choice){.kind = RECORD_KEY_NOT_STORED,
+                                                                  .text = slice_of(facts[i].name)};
         }
     }
     add_term(plan, &wider);

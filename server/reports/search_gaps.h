@@ -14,4 +14,7 @@ MUST_USE struct status search_note_gaps(struct archive_reach *reach, const struc
                                         const struct key_row *ranked, struct store *store,
                                         struct rpc_freshness *freshness);
 
+/* Whether it asks for a fact that logs may leave out. Its notes then depend on mail that it does not find. */
+bool search_may_lack_facts(const struct search_plan *plan);
+
 #endif
