@@ -222,6 +222,12 @@ void cli_note_keys(struct cli *cli, const struct rpc_search *search, struct slic
     const bool has_result = names_key(&terms, group, RECORD_KEY_DISPOSITION) ||
                             names_key(&terms, group, RECORD_KEY_REASON) ||
                             names_key(&terms, group, RECORD_KEY_TLS_OUT);
+    if (group == key_row_get(RECORD_KEY_FROM)) {
+        (void)fflush(stdout);
+        (void)fputs("note: this list has only logged From headers. For the domains that DMARC and "
+                    "SDR log, group by from_domain\n",
+                    stderr);
+    }
     if (has_recipient && has_result) {
         (void)fflush(stdout);
         (void)fputs("note: a result, reason or TLS may be that of another recipient of the same "

@@ -235,7 +235,7 @@ static void put_email(struct writer *writer, const struct message_record *record
              slice_of(is(record->direction, "incoming") ? "inbound" : outbound));
     const struct slice header = header_address(record->from);
     const bool is_name =
-        header.size == record->from.size && record_address_domain(header).size == 0;
+        header.data == record->from.data && record_address_domain(header).size == 0;
     put_item(writer, FIELD_EMAIL_FROM,
              normal_form(RECORD_KEY_SENDER, header.size == 0 || is_name ? record->sender : header,
                          room));

@@ -5,59 +5,14 @@
  */
 #include "protocol/header_address.h"
 
-static bool is_delimiter(char byte)
-{
-    return strchr(" \t\r\n()<>,;:", byte) != NULL;
-}
+#include "protocol/record.h"
 
-/* `text` begins with a quoted string or a comment. Comments nest. */
-static size_t measure_enclosed(const char *text, size_t size)
-{
-    const char close = text[0] == '(' ? ')' : '"';
-    size_t depth = 1;
-    size_t at = 1;
-    for (; at < size && depth > 0; at++) {
-        if (text[at] == '\\') {
-            at++;
-        } else if (text[at] == close) {
-            depth--;
-        } else if (text[at] == text[0]) {
-            depth++;
-        }
-    }
-    return at < size ? at : size;
-}
+/* A text is cut between letters of UTF-8. */
+#define LETTER_SIZE_MAX 4
 
-/* A comment, a delimiter, or a word, which is an address if it has an "@" outside quotes. */
-static size_t measure_token(const char *text, size_t size, bool *is_address)
+static bool ends_in(struct slice text, char byte)
 {
-    size_t at = 0;
-    *is_address = false;
-    if (text[0] == '(') {
-        return measure_enclosed(text, size);
-    }
-    while (at < size && !is_delimiter(text[at])) {
-        *is_address = *is_address || text[at] == '@';
-        at += text[at] == '"' ? measure_enclosed(text + at, size - at) : 1;
-    }
-    return at > 0 ? at : 1;
-}
-
-bool header_address_next(struct slice *list, struct slice *out)
-{
-    *out = (struct slice){0};
-    while (list->size > 0) {
-        const char *token = list->data;
-        bool is_address = false;
-        const size_t size = measure_token(token, list->size, &is_address);
-        *list = (struct slice){.data = token + size, .size = list->size - size};
-        if (is_address) { /* An earlier one was a name. */
-            *out = (struct slice){.data = token, .size = size};
-        } else if (out->size > 0 && (*token == '>' || *token == ',' || *token == ';')) {
-            break;
-        }
-    }
-    return out->size > 0;
+    return text.size > 0 && ((const char *)text.data)[text.size - 1] == byte;
 }
 
 struct slice header_name(struct slice header)
@@ -76,22 +31,57 @@ struct slice header_in_brackets(struct slice header)
     return close == NULL ? header : (struct slice){open + 1, (size_t)(close - open - 1)};
 }
 
-/* Names are stored decoded, so all before a final "<address>" may be a name, whatever it looks like. */
-struct slice header_address_list(struct slice header)
+bool header_is_cut(struct slice header)
 {
-    const bool ends_in_bracket =
-        header.size > 0 && ((const char *)header.data)[header.size - 1] == '>';
-    struct slice rest = header;
-    struct slice first;
-    return !ends_in_bracket && header_address_next(&rest, &first) ? header
-                                                                  : header_in_brackets(header);
+    return header.size + LETTER_SIZE_MAX > MESSAGE_SUBJECT_SIZE_MAX;
 }
 
 struct slice header_address(struct slice header)
 {
-    struct slice list = header_address_list(header);
-    struct slice first;
-    struct slice second;
-    const bool has_one = header_address_next(&list, &first) && !header_address_next(&list, &second);
-    return has_one ? first : header_in_brackets(header);
+    if (header_is_cut(header)) {
+        return header;
+    }
+    struct slice address = header_in_brackets(header);
+    const char *comment = ends_in(header, ')') ? memchr(address.data, '(', address.size) : NULL;
+    if (comment != NULL) {
+        address.size = (size_t)(comment - (const char *)address.data);
+    }
+    while (ends_in(address, ' ')) {
+        address.size--;
+    }
+    return address;
+}
+
+static bool looks_like_list(struct slice header)
+{
+    const char *bytes = header.data;
+    const char *at = memchr(bytes, '@', header.size);
+    return at != NULL && memchr(at, ',', header.size - (size_t)(at - bytes)) != NULL;
+}
+
+struct slice header_address_list(struct slice header)
+{
+    if (!ends_in(header, '>') || looks_like_list(header)) {
+        return header;
+    }
+    const size_t name_size = header_name(header).size;
+    return (struct slice){(const char *)header.data + name_size, header.size - name_size};
+}
+
+bool header_address_next(struct slice *list, struct slice *out)
+{
+    while (list->size > 0) {
+        const char *word = list->data;
+        size_t size = 0;
+        while (size < list->size && strchr(" \t\r\n\"()<>,;:", word[size]) == NULL) {
+            size++;
+        }
+        const size_t taken = size < list->size ? size + 1 : size;
+        *list = (struct slice){word + taken, list->size - taken};
+        if (memchr(word, '@', size) != NULL) {
+            *out = (struct slice){word, size};
+            return true;
+        }
+    }
+    return false;
 }

@@ -318,15 +318,20 @@ static void collect_from(struct collector *to, struct slice from)
     collect_words(to, RECORD_KEY_FROM, mailbox);
 }
 
-/* The address, if it was logged, and its domain as collect_from() has it. */
+/* Each address with its domain, as collect_from() has it; or the domain alone, if only that was logged. */
 static void collect_reply_to(struct collector *to, struct slice reply_to)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice address = header_address(reply_to);
-    struct slice domain = record_address_domain(address);
-    collect_parents(to, RECORD_KEY_REPLY_TO, domain.size > 0 ? domain : address);
-    (void)record_key_normalise(RECORD_KEY_SENDER, address, buffer, &address);
-    collect(to, RECORD_KEY_REPLY_TO, address);
+    struct slice list = header_address_list(reply_to);
+    struct slice address;
+    if (record_address_domain(reply_to).size == 0) {
+        collect_parents(to, RECORD_KEY_REPLY_TO, reply_to);
+    }
+    while (header_address_next(&list, &address)) {
+        collect_parents(to, RECORD_KEY_REPLY_TO, record_address_domain(address));
+        (void)record_key_normalise(RECORD_KEY_SENDER, address, buffer, &address);
+        collect(to, RECORD_KEY_REPLY_TO, address);
+    }
 }
 
 /* ----------------------------------------------------------------------------------------- names */
@@ -484,14 +489,17 @@ static void collect_details(struct collector *to, const struct message_record *r
     }
 }
 
-/* Mail may be rejected or aborted before its headers arrive, or after. */
-static bool has_had_headers(const struct message_record *record)
+/* Mail may be rejected or aborted before its headers arrive. An original leaves them to its copies. */
+static bool should_have_headers(const struct message_record *record)
 {
+    if (record->mid == 0 || record->supplement ||
+        message_disposition_is(record->disposition, MESSAGE_SPLIT)) {
+        return false;
+    }
     const bool is_accepted = !message_disposition_is(record->disposition, MESSAGE_REJECTED) &&
                              !message_disposition_is(record->disposition, MESSAGE_ABORTED);
-    return record->mid != 0 && !record->supplement &&
-           (is_accepted || record->message_id.size > 0 || record->subject.size > 0 ||
-            record_verdicts_have(record->verdicts.items, record->verdicts.count, "dmarc"));
+    return is_accepted || record->message_id.size > 0 || record->subject.size > 0 ||
+           record_verdicts_have(record->verdicts.items, record->verdicts.count, "dmarc");
 }
 
 /* False if the text is no domain. */
@@ -519,11 +527,12 @@ static void collect_from_domains(struct collector *to, const struct message_reco
         (void)collect_from_address(to, address);
         has_domain |= collect_from_domain(to, record_address_domain(address));
     }
+    has_domain = has_domain && !header_is_cut(record->from);
     has_domain |= collect_from_domain(to, record->from_domain);
     for (size_t i = 0; i < record->verdicts.count; i++) {
         has_domain |= collect_from_domain(to, record_verdict_from_domain(verdicts[i]));
     }
-    if (!has_domain && has_had_headers(record)) {
+    if (!has_domain && should_have_headers(record)) {
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_FROM_DOMAIN));
     }
 }
@@ -567,17 +576,6 @@ static bool lacks_recipients(const struct message_record *record)
            message_listed_count(record) < record->recipient_count;
 }
 
-/* Of a list or a group, at most the last address gets keys. */
-static bool lists_addresses(struct slice header)
-{
-    const char *at = header.size == 0 ? NULL : memchr(header.data, '@', header.size);
-    if (at == NULL) {
-        return false;
-    }
-    const size_t left = header.size - (size_t)(at - (const char *)header.data);
-    return memchr(at, ',', left) != NULL || memchr(at, ';', left) != NULL;
-}
-
 /* What its log left out, or an earlier release did not keep. The SDR line also tells that there is no Reply-To. */
 static void collect_not_stored(struct collector *to, const struct message_record *record)
 {
@@ -593,8 +591,8 @@ static void collect_not_stored(struct collector *to, const struct message_record
     if (record->reply_to.size > 0 && record_address_domain(record->reply_to).size == 0) {
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_REPLY_ADDRESS));
     }
-    const bool is_unlogged = record->reply_to.size == 0 && record->from_domain.size == 0;
-    if ((is_unlogged || lists_addresses(record->reply_to)) && has_had_headers(record)) {
+    if (record->reply_to.size == 0 && record->from_domain.size == 0 &&
+        should_have_headers(record)) {
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_REPLY_TO));
     }
 }

@@ -78,6 +78,15 @@ static bool say(bool applies, const char *text, char *out)
     return applies;
 }
 
+static bool say_lacking(bool applies, const char *title, const char *fact, char *out)
+{
+    (void)snprintf(out, ANSWER_GAP_TEXT_SIZE,
+                   "the %s of some mail is not stored, so this answer may be wrong about it; "
+                   "search for not_stored:%s",
+                   title, fact);
+    return applies;
+}
+
 bool answer_gap_text(const struct answer_gaps *gaps, enum answer_gap gap,
                      answer_time_format format_time, char out[ANSWER_GAP_TEXT_SIZE])
 {
@@ -118,15 +127,9 @@ bool answer_gap_text(const struct answer_gaps *gaps, enum answer_gap gap,
                    "them; search for not_stored:tls_out",
                    out);
     case GAP_FROM_DOMAIN:
-        return say(gaps->freshness.lacks_from_domain,
-                   "the From domain of some mail is not stored, so this answer may be wrong about "
-                   "it; search for not_stored:from_domain",
-                   out);
+        return say_lacking(gaps->freshness.lacks_from_domain, "From domain", "from_domain", out);
     case GAP_REPLY_TO:
-        return say(gaps->freshness.lacks_reply_to,
-                   "the Reply-To of some mail is not stored, so this answer may be wrong about it; "
-                   "search for not_stored:reply_to",
-                   out);
+        return say_lacking(gaps->freshness.lacks_reply_to, "Reply-To", "reply_to", out);
     case GAP_REPLY_ADDRESS:
         return say(gaps->freshness.lacks_reply_address,
                    "of some mail only the domain of Reply-To is stored, so this answer may be "

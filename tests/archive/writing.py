@@ -67,7 +67,7 @@ def check_fields(cluster: Cluster, archive: Archive) -> None:
     submit(cluster, [
         message(1, MARCH, subject='Pay "now"\n', message_id="<1@example.org>", sender="Ann@Example.ORG",
                 sender_ip="192.0.2.7", observables=seen, attachments=[{"name": "a.pdf", "sha256": DIGEST}],
-                **{"from": "Boss <boss@example.net>"}),
+                **{"from": "Boss <boss@example.net> (Board)"}),
         {"serial": "W1", "mid": 0, "icid": 5, "revision": MARCH, "start_ms": MARCH, "last_ms": MARCH, "complete": True,
          "disposition": "dropped", "direction": "web", "sender_ip": "192.0.2.7", "observables": seen,
          "request": {"user": "CORP\\ann@AD", "method": "GET", "url": url, "status": 403}}])

@@ -483,6 +483,9 @@ def facts_not_stored(one: Gateway) -> None:
     one.same("both", gaps_of(one, "tls_out:none reply_to:desk.test"), {"lacks_tls_out": True, "lacks_reply_to": True})
     one.same("a top list", gaps_in(one.ranking("tls_out")), {"lacks_tls_out": True})
     one.same("the note", one.on_terminal("records", "search", "tls_out:none").count("not_stored:tls_out"), 1)
+    one.feed(at(9, *arrives(4, "Both", CARLA), f"MID 4 {sdr} desk.test", *leaves(4)[1:]))
+    one.same("one mail lacks both", gaps_of(one, f"tls_out:none reply_to:help@desk.test to:{CARLA}"),
+             {"lacks_tls_out": True, "lacks_reply_address": True})
 
 
 def gaps_by_role(one: Gateway) -> None:
@@ -561,7 +564,10 @@ def from_domain_not_stored(one: Gateway) -> None:
     one.same("who fails", gaps_in(one.ranking("from_domain", "verdict:dmarc")), {"lacks_from_domain": True})
     one.same("the note", one.on_terminal("records", "search", "from_domain:x.test").count("not_stored:from_domain"), 1)
     one.feed(at(0, "MID 2 DMARC: Message from domain late.test, DMARC pass"))
+    delivery = [line.replace("to RID [0]", "to RID [0] [('from', 'a@shop.test')]") for line in leaves(6)]
+    one.feed(at(9, *arrives(5, "Banner", ANN), *rewritten(5, 6), *delivery))
     one.finds("not_stored:from_domain", 3)
+    one.same("the hint", one.on_terminal("report", "top", "from").count("from_domain"), 1)
 
 
 def from_domain_withheld(one: Gateway) -> None:
@@ -853,7 +859,8 @@ def reply_to_in_a_case(one: Gateway) -> None:
               f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 duser={ANN} act=DELIVERED "
               f"ESAReplyTo={header}"
               for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"), (4, "Desk: a@x.test;"))])
-    one.finds("not_stored:reply_to", 3, 4)
+    one.finds("reply_to:a@one.test reply_to:two.test", 3)
+    one.finds("reply_to:a@x.test", 4)
     one.feed(at(0, *arrives(2, "Pay", BOB), "MID 2 SDR: Domains for which SDR is requested: "
                 "header-from: partner.test, reply-to: replies.test", *leaves(2)))
     one.finds("from:pay@replies.test or reply_to:pay@replies.test", 1)

@@ -416,6 +416,7 @@ class Test:
         copies = [("Desk <no@mailer.example>", sdr), ('"desk" <NO@mailer.example>', sdr), ("no@mailer.example", sdr),
                   ("no@mailer.example (Desk)", ""), ("", sdr), ("", "")]
         others = [("Desk <shop@mailer.example>", sdr), ("Shop <no@mailer.example>", sdr),
+                  ("Shop: no@mailer.example;", sdr), ("no@mailer.example (Shop)", sdr),
                   ("", sdr.replace("mailer", "shop")), ("", sdr.replace("desk", "shop")),
                   ("", sdr.replace("desk.example", "Not Present"))]
         for first, sender, link, likes in ((8900, known, site, copies), (8920, "bounce@mailer2.example", site, copies),

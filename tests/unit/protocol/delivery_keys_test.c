@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "protocol/header_address.h"
 #include "protocol/search_terms.h"
 #include "scratch.h"
 
@@ -142,12 +143,14 @@ static void test_from_domains(void **state)
         {"a@bank.test (Ann)", "bank.test|"},
         {"Ann < a@Bank.test >", "bank.test|"},
         {"Desk: a@bank.test;", "bank.test|"},
-        {"Ann <a@bank.test> ((old) <x@other.test>)", "bank.test|"},
-        {"\"Lee \\\", <x@other.test>\" <a@bank.test> (Ann)", "bank.test|"},
+        {"Ann <a@bank.test> ((old) <x@other.test>)", "bank.test|other.test|"},
+        {"\"Lee \\\", <x@other.test>\" <a@bank.test> (Ann)", "other.test|bank.test|"},
+        {"x@other.test :( <a@bank.test> (Ann)", "other.test|bank.test|"},
+        {"Ann <\"a>b\"@bank.test>", "bank.test|"},
         {"x@other.test <a@bank.test>", "bank.test|"},
         {"Lee, Ann :( <a@bank.test>", "bank.test|"},
         {"x@other.test :( <a@bank.test>", "bank.test|"},
-        {"Other <x@other.test>, <a@bank.test>", "bank.test|"},
+        {"Other <x@other.test>, <a@bank.test>", "other.test|bank.test|"},
         {"Ann <a@bank.test>, b@other.test", "bank.test|other.test|"},
         {"Ann \"\\", ""},
         {"", ""},
@@ -162,11 +165,39 @@ static void test_from_domains(void **state)
     }
 }
 
+static void test_one_address(void **state)
+{
+    static const char *const rows[][2] = {
+        {"a@bank.test (Ann)", "a@bank.test"},
+        {"x@other.test :( <a@bank.test> (Ann)", "a@bank.test"},
+        {"Desk: a@bank.test;", "Desk: a@bank.test;"},
+        {"a@bank.test, b@bank.test", "a@bank.test, b@bank.test"},
+        {"", ""},
+    };
+    (void)state;
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        check_row(rows[i][0]);
+        CHECK(slice_equal(header_address(slice_of(rows[i][0])), slice_of(rows[i][1])));
+    }
+}
+
+/* A long name has pushed the real address out of the record. */
+static void test_cut_header(void **state)
+{
+    char text[MESSAGE_SUBJECT_SIZE_MAX + 1];
+    (void)state;
+    (void)snprintf(text, sizeof text, "%-*s", MESSAGE_SUBJECT_SIZE_MAX, "Ann <a@bank.test>");
+    const struct message_record record = {.mid = 1, .from = slice_of(text)};
+    CHECK(slice_equal(header_address(record.from), record.from));
+    check_keys(&record, RECORD_KEY_NOT_STORED, "reply_to|from_domain|");
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_reasons), cmocka_unit_test(test_tls),
-                                       cmocka_unit_test(test_addresses),
-                                       cmocka_unit_test(test_from_domains),
-                                       cmocka_unit_test(test_texts)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_reasons),     cmocka_unit_test(test_tls),
+        cmocka_unit_test(test_addresses),   cmocka_unit_test(test_from_domains),
+        cmocka_unit_test(test_one_address), cmocka_unit_test(test_cut_header),
+        cmocka_unit_test(test_texts)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -65,10 +65,9 @@ function valuesOf({ record, class: kindOf }: StoredRecord, kind: string): string
       return [record.serial];
     case 'sender':
       return [record.sender ?? ''];
+    case 'from_domain':
     case 'sender_domain':
       return record.sender?.split('@').slice(1) ?? [];
-    case 'from_domain':
-      return /@([^>]*)/.exec(record.from ?? '')?.slice(1) ?? [];
     case 'threat':
       return (record.verdicts ?? []).flatMap(one => /positive '(.*)'/.exec(one)?.[1] ?? []);
     case 'from':
