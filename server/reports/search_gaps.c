@@ -73,16 +73,9 @@ static struct search_count count(struct report *report, struct search_plan *plan
 
 /* ---- TLS, From and Reply-To ---- */
 
-/* The keys that mail can lack, with their values of not_stored. */
-static const struct {
-    enum record_key_kind kind;
-    const char *name;
-} facts[] = {
-    {RECORD_KEY_TLS_OUT, NOT_STORED_TLS_OUT},
-    {RECORD_KEY_FROM_DOMAIN, NOT_STORED_FROM_DOMAIN},
-    {RECORD_KEY_REPLY_TO, NOT_STORED_REPLY_TO},
-    {RECORD_KEY_REPLY_TO, NOT_STORED_REPLY_ADDRESS},
-};
+/* The keys that mail can lack. It then has the key's name as a value of not_stored. */
+static const enum record_key_kind facts[] = {RECORD_KEY_TLS_OUT, RECORD_KEY_FROM_DOMAIN,
+                                             RECORD_KEY_REPLY_TO};
 #define FACT_COUNT (sizeof facts / sizeof facts[0])
 
 /* True, too, if the time runs out. */
@@ -115,34 +108,52 @@ bool search_may_lack_facts(const struct search_plan *plan)
 {
     bool found = false;
     for (size_t i = 0; i < FACT_COUNT; i++) {
-        found = found || asks_for(plan, NULL, facts[i].kind);
+        found = found || asks_for(plan, NULL, facts[i]);
     }
     return found;
+}
+
+/* Adds the domain of each of the term's Reply-To addresses. `out` has space for them. */
+static void add_reply_domains(const struct search_term *term, struct search_term *out)
+{
+    for (size_t i = 0; i < term->count; i++) {
+        const struct search_choice *choice = &term->choices[i];
+        const struct slice domain = record_address_domain(choice->text);
+        if (choice->kind == RECORD_KEY_REPLY_TO && domain.size > 0 &&
+            domain.size + 1 < choice->text.size) {
+            out->choices[out->count++] =
+                (struct search_choice){.kind = RECORD_KEY_REPLY_TO, .text = domain};
+        }
+    }
 }
 
 /* Adds the term so that it also finds mail which lacks a fact that the term asks for. */
 static void add_term_or_lacking(struct gap_search *search, struct search_plan *plan,
                                 const struct search_term *term)
 {
+    if (term->excludes) {
+        add_term(plan, term);
+        return;
+    }
     struct search_term wider = *term;
     wider.choices =
-        arena_alloc(&search->report.arena, term->count + FACT_COUNT, sizeof *wider.choices);
+        arena_alloc(&search->report.arena, 2 * term->count + FACT_COUNT, sizeof *wider.choices);
     if (wider.choices == NULL) {
         search->report.status = fail(STATUS_NO_MEMORY, "check an answer");
         return;
     }
     memcpy(wider.choices, term->choices, term->count * sizeof *wider.choices);
-    for (size_t i = 0; !term->excludes && i < FACT_COUNT; i++) {
-        if (has_kind(term, facts[i].kind)) {
-            wider.choices[wider.count++] = (struct search_choice){.kind = RECORD_KEY_NOT_STORED,
-                                                                  .text = slice_of(facts[i].name)};
+    add_reply_domains(term, &wider);
+    for (size_t i = 0; i < FACT_COUNT; i++) {
+        if (has_kind(term, facts[i])) {
+            wider.choices[wider.count++] = (struct search_choice){
+                .kind = RECORD_KEY_NOT_STORED, .text = slice_of(record_key_kind_name(facts[i]))};
         }
     }
     add_term(plan, &wider);
 }
 
-/* Whether the question is about this key, and a message without it may fit the other terms. Such a message has the
- * key's name as a value of not_stored. */
+/* Whether the question is about this key, and a message without it may fit the other terms. */
 static bool may_lack(struct gap_search *search, const struct key_row *ranked,
                      enum record_key_kind kind)
 {
@@ -168,15 +179,7 @@ static bool may_have_address(struct gap_search *search, const struct search_term
         search->report.status = fail(STATUS_NO_MEMORY, "check an answer");
         return false;
     }
-    for (size_t i = 0; i < term->count; i++) {
-        const struct search_choice *choice = &term->choices[i];
-        const struct slice domain = record_address_domain(choice->text);
-        if (choice->kind == RECORD_KEY_REPLY_TO && domain.size > 0 &&
-            domain.size + 1 < choice->text.size) {
-            domains.choices[domains.count++] =
-                (struct search_choice){.kind = RECORD_KEY_REPLY_TO, .text = domain};
-        }
-    }
+    add_reply_domains(term, &domains);
     if (domains.count == 0) {
         return false;
     }

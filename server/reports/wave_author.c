@@ -7,7 +7,7 @@
 
 #include <ctype.h>
 
-#include "protocol/header_address.h"
+#include "affected_links.h"
 
 /* Each part can be empty. */
 struct author {
@@ -19,11 +19,13 @@ struct author {
 /* "Ann <ann@example.com>", "ann@example.com (Ann)", the address alone, or its domain. */
 static struct author parse_header(struct slice header)
 {
-    struct slice name = header_name(header);
-    const struct slice address = header_address(header);
-    const char *comment = header.size > 0 ? memchr(header.data, '(', header.size) : NULL;
-    if (name.size == 0 && comment != NULL) {
-        name = (struct slice){comment, header.size - (size_t)(comment - (const char *)header.data)};
+    struct slice name = record_display_name(header);
+    struct slice address = affected_address_in(header);
+    const char *comment = address.size > 0 ? memchr(address.data, '(', address.size) : NULL;
+    if (comment != NULL) {
+        name =
+            (struct slice){comment, address.size - (size_t)(comment - (const char *)address.data)};
+        address.size -= name.size;
     }
     const struct slice domain = record_address_domain(address);
     return domain.size > 0 ? (struct author){name, address, domain}

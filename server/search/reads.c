@@ -144,14 +144,18 @@ static void begin_next(struct reads *reads)
     }
 }
 
-/* A message that lacks recipients concerns a search that does not find it, too: the answer warns of it. */
+/* An answer warns of missing recipients and of lone scans, even if the search does not find those records. */
 static struct status flush_for(struct store *store, const struct record_query *query)
 {
-    const struct record_query cut = {
-        .keys = {{.kind = RECORD_KEY_RECIPIENT, .value = slice_of(RECORD_KEY_OVERFLOW)}},
-        .key_count = 1};
-    const struct status status = store_flush_for(store, query);
-    return failed(status) ? status : store_flush_for(store, &cut);
+    const struct index_key gaps[] = {
+        {.kind = RECORD_KEY_RECIPIENT, .value = slice_of(RECORD_KEY_OVERFLOW)},
+        {.kind = RECORD_KEY_NOT_STORED, .value = slice_of(NOT_STORED_MESSAGE)},
+    };
+    struct status status = store_flush_for(store, query);
+    for (size_t i = 0; !failed(status) && i < sizeof gaps / sizeof gaps[0]; i++) {
+        status = store_flush_for(store, &(struct record_query){.keys = {gaps[i]}, .key_count = 1});
+    }
+    return status;
 }
 
 void reads_begin(struct read_job *job)
