@@ -1,14 +1,9 @@
 /*
- * Splitting a header into its addresses.
+ * Finding the name and the address in a header.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "protocol/header_address.h"
-
-#include "protocol/record.h"
-
-/* A text is cut between letters of UTF-8. */
-#define LETTER_SIZE_MAX 4
 
 static bool ends_in(struct slice text, char byte)
 {
@@ -31,57 +26,33 @@ struct slice header_in_brackets(struct slice header)
     return close == NULL ? header : (struct slice){open + 1, (size_t)(close - open - 1)};
 }
 
-bool header_is_cut(struct slice header)
-{
-    return header.size + LETTER_SIZE_MAX > MESSAGE_SUBJECT_SIZE_MAX;
-}
-
 struct slice header_address(struct slice header)
 {
-    if (header_is_cut(header)) {
-        return header;
-    }
     struct slice address = header_in_brackets(header);
-    const char *comment = ends_in(header, ')') ? memchr(address.data, '(', address.size) : NULL;
+    const char *comment = address.size == 0 ? NULL : memchr(address.data, '(', address.size);
     if (comment != NULL) {
         address.size = (size_t)(comment - (const char *)address.data);
     }
     while (ends_in(address, ' ')) {
         address.size--;
     }
+    while (address.size > 0 && *(const char *)address.data == ' ') {
+        address = (struct slice){(const char *)address.data + 1, address.size - 1};
+    }
     return address;
 }
 
-static bool looks_like_list(struct slice header)
+bool header_is_plain(struct slice header)
 {
-    const char *bytes = header.data;
-    const char *at = memchr(bytes, '@', header.size);
-    return at != NULL && memchr(at, ',', header.size - (size_t)(at - bytes)) != NULL;
-}
-
-struct slice header_address_list(struct slice header)
-{
-    if (!ends_in(header, '>') || looks_like_list(header)) {
-        return header;
+    const char *at = header.size == 0 ? NULL : memchr(header.data, '@', header.size);
+    if (at == NULL) {
+        return true;
     }
-    const size_t name_size = header_name(header).size;
-    return (struct slice){(const char *)header.data + name_size, header.size - name_size};
-}
-
-bool header_address_next(struct slice *list, struct slice *out)
-{
-    while (list->size > 0) {
-        const char *word = list->data;
-        size_t size = 0;
-        while (size < list->size && strchr(" \t\r\n\"()<>,;:", word[size]) == NULL) {
-            size++;
-        }
-        const size_t taken = size < list->size ? size + 1 : size;
-        *list = (struct slice){word + taken, list->size - taken};
-        if (memchr(word, '@', size) != NULL) {
-            *out = (struct slice){word, size};
-            return true;
-        }
+    const char *rest = at + 1;
+    const size_t size = header.size - (size_t)(rest - (const char *)header.data);
+    if (ends_in(header, '>')) {
+        return memchr(rest, ',', size) == NULL && memchr(rest, ';', size) == NULL;
     }
-    return false;
+    return memchr(rest, '@', size) == NULL &&
+           (ends_in(header, ')') || header_address(header).size == header.size);
 }

@@ -302,7 +302,7 @@ static bool collect_from_address(struct collector *to, struct slice text)
 }
 
 /* Addresses have an "@", domains have dots only, and words have neither: one kind holds them all.
- * These are the keys of level 3; collect_from_domains() adds the addresses that they miss. */
+ * These are the keys of level 3; collect_from_domains() adds an address that a comment follows. */
 static void collect_from(struct collector *to, struct slice from)
 {
     struct slice address = header_in_brackets(from);
@@ -318,19 +318,22 @@ static void collect_from(struct collector *to, struct slice from)
     collect_words(to, RECORD_KEY_FROM, mailbox);
 }
 
-/* Each address with its domain, as collect_from() has it; or the domain alone, if only that was logged. */
+/* The address, if it was logged, and its domain as collect_from() has it. */
 static void collect_reply_to(struct collector *to, struct slice reply_to)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice list = header_address_list(reply_to);
-    struct slice address;
-    if (record_address_domain(reply_to).size == 0) {
-        collect_parents(to, RECORD_KEY_REPLY_TO, reply_to);
+    const struct slice address = header_address(reply_to);
+    const bool has_address = record_address_domain(reply_to).size > 0;
+    const struct slice domain = has_address ? record_address_domain(address) : reply_to;
+    struct slice value;
+    bool is_read = record_key_normalise(RECORD_KEY_DOMAIN, domain, buffer, &value);
+    collect_parents(to, RECORD_KEY_REPLY_TO, domain);
+    if (has_address) {
+        is_read &= record_key_normalise(RECORD_KEY_SENDER, address, buffer, &value);
+        collect(to, RECORD_KEY_REPLY_TO, value);
     }
-    while (header_address_next(&list, &address)) {
-        collect_parents(to, RECORD_KEY_REPLY_TO, record_address_domain(address));
-        (void)record_key_normalise(RECORD_KEY_SENDER, address, buffer, &address);
-        collect(to, RECORD_KEY_REPLY_TO, address);
+    if (!is_read || !header_is_plain(reply_to)) {
+        collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_REPLY_TO));
     }
 }
 
@@ -520,14 +523,12 @@ static bool collect_from_domain(struct collector *to, struct slice logged)
 static void collect_from_domains(struct collector *to, const struct message_record *record)
 {
     const struct slice *verdicts = record->verdicts.items;
-    struct slice list = header_address_list(record->from);
-    struct slice address;
-    bool has_domain = false;
-    while (header_address_next(&list, &address)) {
+    const struct slice address = header_address(record->from);
+    bool has_domain =
+        collect_from_domain(to, record_address_domain(address)) && header_is_plain(record->from);
+    if (address.size > 0) {
         (void)collect_from_address(to, address);
-        has_domain |= collect_from_domain(to, record_address_domain(address));
     }
-    has_domain = has_domain && !header_is_cut(record->from);
     has_domain |= collect_from_domain(to, record->from_domain);
     for (size_t i = 0; i < record->verdicts.count; i++) {
         has_domain |= collect_from_domain(to, record_verdict_from_domain(verdicts[i]));

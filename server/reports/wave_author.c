@@ -7,7 +7,7 @@
 
 #include <ctype.h>
 
-#include "affected_links.h"
+#include "protocol/header_address.h"
 
 /* Each part can be empty. */
 struct author {
@@ -19,13 +19,12 @@ struct author {
 /* "Ann <ann@example.com>", "ann@example.com (Ann)", the address alone, or its domain. */
 static struct author parse_header(struct slice header)
 {
-    struct slice name = record_display_name(header);
-    struct slice address = affected_address_in(header);
-    const char *comment = address.size > 0 ? memchr(address.data, '(', address.size) : NULL;
+    struct slice name = header_name(header);
+    const struct slice address = header_address(header);
+    const struct slice inner = header_in_brackets(header);
+    const char *comment = inner.size > 0 ? memchr(inner.data, '(', inner.size) : NULL;
     if (comment != NULL) {
-        name =
-            (struct slice){comment, address.size - (size_t)(comment - (const char *)address.data)};
-        address.size -= name.size;
+        name = (struct slice){comment, inner.size - (size_t)(comment - (const char *)inner.data)};
     }
     const struct slice domain = record_address_domain(address);
     return domain.size > 0 ? (struct author){name, address, domain}

@@ -456,6 +456,8 @@ def scanned_without_a_message(one: Gateway) -> None:
     now = datetime.datetime.now(datetime.timezone.utc).timestamp() - JUNE
     one.feed(at(now, scanned(3, "new.exe")) + at(now + 5 * 3600, scanned(4, "new.exe")))
     one.same("the newest may still be joined", gaps_in(one.call("report.count", "file:new.exe")), {"lone_scans": 1})
+    one.feed(at(0, scanned(5, "fresh.exe")))
+    one.same("a list right after a feed", gaps_of(one, f"file:fresh.exe to:{BOB}"), {"lone_scans": 1})
 
 
 def scanned_as_if_yesterday(one: Gateway) -> None:
@@ -486,6 +488,7 @@ def facts_not_stored(one: Gateway) -> None:
     one.feed(at(9, *arrives(4, "Both", CARLA), f"MID 4 {sdr} desk.test", *leaves(4)[1:]))
     one.same("one mail lacks both", gaps_of(one, f"tls_out:none reply_to:help@desk.test to:{CARLA}"),
              {"lacks_tls_out": True, "lacks_reply_address": True})
+    one.same("another Reply-To", gaps_of(one, f"tls_out:none reply_to:other.test to:{CARLA}"), {})
 
 
 def gaps_by_role(one: Gateway) -> None:
@@ -858,9 +861,9 @@ def reply_to_in_a_case(one: Gateway) -> None:
     one.feed([f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID=101 "
               f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 duser={ANN} act=DELIVERED "
               f"ESAReplyTo={header}"
-              for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"), (4, "Desk: a@x.test;"))])
-    one.finds("reply_to:a@one.test reply_to:two.test", 3)
-    one.finds("reply_to:a@x.test", 4)
+              for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"), (4, "Desk: a@x.test;"),
+                                  (5, ", ".join(f"山田 <a@m{number}.test>" for number in range(20))))])
+    one.finds("not_stored:reply_to", 3, 4, 5)
     one.feed(at(0, *arrives(2, "Pay", BOB), "MID 2 SDR: Domains for which SDR is requested: "
                 "header-from: partner.test, reply-to: replies.test", *leaves(2)))
     one.finds("from:pay@replies.test or reply_to:pay@replies.test", 1)

@@ -414,7 +414,7 @@ class Test:
         self.feed("MX2", lines(8899, "old", DELIVERED, known, site, "Hi"), START_S - 2 * 86400)
         sdr = "header-from: mailer.example, reply-to: desk.example"
         copies = [("Desk <no@mailer.example>", sdr), ('"desk" <NO@mailer.example>', sdr), ("no@mailer.example", sdr),
-                  ("no@mailer.example (Desk)", ""), ("", sdr), ("", "")]
+                  ("no@mailer.example (Desk)", ""), ("Desk <no@mailer.example (Desk)>", ""), ("", sdr), ("", "")]
         others = [("Desk <shop@mailer.example>", sdr), ("Shop <no@mailer.example>", sdr),
                   ("Shop: no@mailer.example;", sdr), ("no@mailer.example (Shop)", sdr),
                   ("", sdr.replace("mailer", "shop")), ("", sdr.replace("desk", "shop")),

@@ -5,7 +5,6 @@
  */
 #include <stdio.h>
 
-#include "protocol/header_address.h"
 #include "protocol/search_terms.h"
 #include "scratch.h"
 
@@ -137,67 +136,50 @@ static void test_texts(void **state)
     }
 }
 
-static void test_from_domains(void **state)
+/* A header that may have another domain than the one that is read counts as not stored. */
+static void test_headers(void **state)
 {
-    static const char *const rows[][2] = {
-        {"a@bank.test (Ann)", "bank.test|"},
-        {"Ann < a@Bank.test >", "bank.test|"},
-        {"Desk: a@bank.test;", "bank.test|"},
-        {"Ann <a@bank.test> ((old) <x@other.test>)", "bank.test|other.test|"},
-        {"\"Lee \\\", <x@other.test>\" <a@bank.test> (Ann)", "other.test|bank.test|"},
-        {"x@other.test :( <a@bank.test> (Ann)", "other.test|bank.test|"},
-        {"Ann <\"a>b\"@bank.test>", "bank.test|"},
-        {"x@other.test <a@bank.test>", "bank.test|"},
-        {"Lee, Ann :( <a@bank.test>", "bank.test|"},
-        {"x@other.test :( <a@bank.test>", "bank.test|"},
-        {"Other <x@other.test>, <a@bank.test>", "other.test|bank.test|"},
-        {"Ann <a@bank.test>, b@other.test", "bank.test|other.test|"},
-        {"Ann \"\\", ""},
-        {"", ""},
+    static const struct {
+        const char *header;
+        const char *domain;
+        bool is_stored;
+    } rows[] = {
+        {"a@bank.test (Lee, Ann)", "bank.test|", true},
+        {"Ann < a@Bank.test >", "bank.test|", true},
+        {"Ann <a@bank.test (Desk)>", "bank.test|", true},
+        {"Ann <a@bank.test> (Desk)", "bank.test|", true},
+        {"Ann <\"a..b\"@bank.test>", "bank.test|", true},
+        {"Lee, Ann :( <a@bank.test>", "bank.test|", true},
+        {"x@other.test :( <a@bank.test>", "bank.test|", true},
+        {"x@other.test :( <a@bank.test> (Ann)", "bank.test|", false},
+        {"a@bank.test (on behalf of x@other.test)", "bank.test|", false},
+        {"Other <x@other.test>, <a@bank.test>", "bank.test|", false},
+        {"Other <x@other.test>; <a@bank.test>", "bank.test|", false},
+        {"Ann <a@bank.test>, b@other.test", "bank.test|", false},
+        {"Ann <a@bank.test> and a long name that was cu", "bank.test|", false},
+        {"Desk: a@bank.test;", "", false},
+        {"a@bank.test <Ann>", "", false},
+        {"", "", false},
     };
     (void)state;
     for (size_t i = 0; i < COUNT(rows); i++) {
-        const struct message_record record = {.mid = 1, .from = slice_of(rows[i][0])};
-        check_row(rows[i][0]);
-        check_keys(&record, RECORD_KEY_FROM_DOMAIN, rows[i][1]);
-        CHECK(rows[i][1][0] == '\0' ||
+        const struct slice header = slice_of(rows[i].header);
+        const struct message_record record = {.mid = 1, .from = header, .reply_to = header};
+        check_row(rows[i].header);
+        check_keys(&record, RECORD_KEY_FROM_DOMAIN, rows[i].domain);
+        check_keys(&record, RECORD_KEY_NOT_STORED,
+                   rows[i].is_stored ? "" : "reply_to|from_domain|");
+        CHECK(rows[i].domain[0] == '\0' ||
               record_answers(&record, RECORD_KEY_PARENT_DOMAIN, slice_of("bank.test")));
+        CHECK(!record_answers(&record, RECORD_KEY_FROM, slice_of("x@other.test")));
     }
-}
-
-static void test_one_address(void **state)
-{
-    static const char *const rows[][2] = {
-        {"a@bank.test (Ann)", "a@bank.test"},
-        {"x@other.test :( <a@bank.test> (Ann)", "a@bank.test"},
-        {"Desk: a@bank.test;", "Desk: a@bank.test;"},
-        {"a@bank.test, b@bank.test", "a@bank.test, b@bank.test"},
-        {"", ""},
-    };
-    (void)state;
-    for (size_t i = 0; i < COUNT(rows); i++) {
-        check_row(rows[i][0]);
-        CHECK(slice_equal(header_address(slice_of(rows[i][0])), slice_of(rows[i][1])));
-    }
-}
-
-/* A long name has pushed the real address out of the record. */
-static void test_cut_header(void **state)
-{
-    char text[MESSAGE_SUBJECT_SIZE_MAX + 1];
-    (void)state;
-    (void)snprintf(text, sizeof text, "%-*s", MESSAGE_SUBJECT_SIZE_MAX, "Ann <a@bank.test>");
-    const struct message_record record = {.mid = 1, .from = slice_of(text)};
-    CHECK(slice_equal(header_address(record.from), record.from));
-    check_keys(&record, RECORD_KEY_NOT_STORED, "reply_to|from_domain|");
 }
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_reasons),     cmocka_unit_test(test_tls),
-        cmocka_unit_test(test_addresses),   cmocka_unit_test(test_from_domains),
-        cmocka_unit_test(test_one_address), cmocka_unit_test(test_cut_header),
-        cmocka_unit_test(test_texts)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_reasons), cmocka_unit_test(test_tls),
+                                       cmocka_unit_test(test_addresses),
+                                       cmocka_unit_test(test_headers),
+                                       cmocka_unit_test(test_texts)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
