@@ -10,7 +10,6 @@
  */
 #include "line_log.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,7 +19,6 @@
 #include "parse/mail_logs_parse.h"
 #include "parse/syslog.h"
 #include "parse/text_scan.h"
-#include "protocol/header_address.h"
 
 /* Added to a revision, so that it is never that of a record made of mail_logs, whose times are whole
  * seconds: both are kept, and fold. */
@@ -170,21 +168,6 @@ static void add_domain(struct cef *cef, struct slice domain)
     }
 }
 
-/* Of a long plain header only the domain is kept. Any other keeps its end, which shows that it is not plain. */
-static struct slice shorten_reply_to(struct slice header)
-{
-    if (header.size <= MESSAGE_TEXT_SIZE_MAX) {
-        return header;
-    }
-    const uint8_t *bytes = header.data;
-    size_t first = header.size - MESSAGE_TEXT_SIZE_MAX;
-    while (first < header.size && !isascii(bytes[first])) {
-        first++;
-    }
-    return header_is_plain(header) ? (struct slice){0}
-                                   : (struct slice){bytes + first, header.size - first};
-}
-
 static void add_texts(struct cef *cef)
 {
     const struct cef_line *line = &cef->line;
@@ -200,9 +183,11 @@ static void add_texts(struct cef *cef)
     add(cef, (struct mail_event){.kind = MAIL_HEADER_FROM, .text = from});
     struct slice reply_to = plain(cef, cef_value(line, "ESAReplyTo", NULL));
     if (scan_mail_domain(reply_to).size > 0) {
+        /* A name so long that the address would be cut off leaves the domain alone. */
+        const bool fits = reply_to.size <= MESSAGE_TEXT_SIZE_MAX;
         add(cef, (struct mail_event){.kind = MAIL_DOMAINS,
                                      .more = scan_mail_domain(reply_to),
-                                     .third = shorten_reply_to(reply_to)});
+                                     .third = fits ? reply_to : (struct slice){0}});
     }
     /* CEF does not say whether this name was verified. */
     add_domain(cef, known(cef_value(line, "sourceHostName", "shost")));

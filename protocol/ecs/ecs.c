@@ -234,8 +234,8 @@ static void put_email(struct writer *writer, const struct message_record *record
     put_text(writer, FIELD_EMAIL_DIRECTION,
              slice_of(is(record->direction, "incoming") ? "inbound" : outbound));
     const struct slice header = header_address(record->from);
-    const bool is_name =
-        header.data == record->from.data && record_address_domain(header).size == 0;
+    const bool is_name = header_in_brackets(record->from).size == record->from.size &&
+                         record_address_domain(header).size == 0;
     put_item(writer, FIELD_EMAIL_FROM,
              normal_form(RECORD_KEY_SENDER, header.size == 0 || is_name ? record->sender : header,
                          room));

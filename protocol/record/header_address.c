@@ -10,6 +10,31 @@ static bool ends_in(struct slice text, char byte)
     return text.size > 0 && ((const char *)text.data)[text.size - 1] == byte;
 }
 
+static struct slice trim(struct slice text)
+{
+    const uint8_t *bytes = text.data;
+    size_t size = text.size;
+    for (; size > 0 && bytes[0] <= ' '; size--) {
+        bytes++;
+    }
+    while (size > 0 && bytes[size - 1] <= ' ') {
+        size--;
+    }
+    return (struct slice){bytes, size};
+}
+
+/* The text from the first of these bytes on. Empty if it has none. */
+static struct slice from_first(struct slice text, const char *marks)
+{
+    const char *bytes = text.data;
+    for (size_t i = 0; i < text.size; i++) {
+        if (strchr(marks, bytes[i]) != NULL) {
+            return (struct slice){bytes + i, text.size - i};
+        }
+    }
+    return (struct slice){0};
+}
+
 struct slice header_name(struct slice header)
 {
     const char *bytes = header.data;
@@ -28,31 +53,24 @@ struct slice header_in_brackets(struct slice header)
 
 struct slice header_address(struct slice header)
 {
-    struct slice address = header_in_brackets(header);
-    const char *comment = address.size == 0 ? NULL : memchr(address.data, '(', address.size);
-    if (comment != NULL) {
-        address.size = (size_t)(comment - (const char *)address.data);
+    struct slice address = trim(header_in_brackets(header));
+    if (ends_in(address, ')')) {
+        address.size -= from_first(from_first(address, "@"), "(").size;
     }
-    while (ends_in(address, ' ')) {
-        address.size--;
-    }
-    while (address.size > 0 && *(const char *)address.data == ' ') {
-        address = (struct slice){(const char *)address.data + 1, address.size - 1};
-    }
-    return address;
+    return trim(address);
 }
 
 bool header_is_plain(struct slice header)
 {
-    const char *at = header.size == 0 ? NULL : memchr(header.data, '@', header.size);
-    if (at == NULL) {
+    header = trim(header);
+    const struct slice at = from_first(header, "@");
+    if (at.size == 0) {
         return true;
     }
-    const char *rest = at + 1;
-    const size_t size = header.size - (size_t)(rest - (const char *)header.data);
+    const struct slice rest = {(const char *)at.data + 1, at.size - 1};
     if (ends_in(header, '>')) {
-        return memchr(rest, ',', size) == NULL && memchr(rest, ';', size) == NULL;
+        return from_first(rest, ",;>").size == 1;
     }
-    return memchr(rest, '@', size) == NULL &&
-           (ends_in(header, ')') || header_address(header).size == header.size);
+    return from_first(rest, "@").size == 0 &&
+           (ends_in(header, ')') || from_first(header, " <\"").size == 0);
 }

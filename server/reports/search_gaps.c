@@ -7,6 +7,7 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "protocol/header_address.h"
 #include "search/search_archive.h"
 #include "search_count.h"
 
@@ -118,9 +119,10 @@ static void add_reply_domains(const struct search_term *term, struct search_term
 {
     for (size_t i = 0; i < term->count; i++) {
         const struct search_choice *choice = &term->choices[i];
-        const struct slice domain = record_address_domain(choice->text);
+        const struct slice address = header_in_brackets(choice->text);
+        const struct slice domain = record_address_domain(address);
         if (choice->kind == RECORD_KEY_REPLY_TO && domain.size > 0 &&
-            domain.size + 1 < choice->text.size) {
+            domain.size + 1 < address.size) {
             out->choices[out->count++] =
                 (struct search_choice){.kind = RECORD_KEY_REPLY_TO, .text = domain};
         }

@@ -480,6 +480,7 @@ def facts_not_stored(one: Gateway) -> None:
                       (f"tls_out:none to:{ANN}", ""), ("reply_to:desk.test", "lacks_reply_to"),
                       (f"reply_to:desk.test to:{ANN}", ""), (f"reply_to:help@other.test to:{ANN}", ""),
                       (f"reply_to:help@desk.test to:{ANN}", "lacks_reply_address"),
+                      (f"reply_to:<help@desk.test> to:{ANN}", "lacks_reply_address"),
                       (f"reply_to:help@desk.test or reply_to:desk.test to:{ANN}", "")):
         one.same(text, gaps_of(one, text), {gap: True} if gap else {})
     one.same("both", gaps_of(one, "tls_out:none reply_to:desk.test"), {"lacks_tls_out": True, "lacks_reply_to": True})
@@ -861,9 +862,8 @@ def reply_to_in_a_case(one: Gateway) -> None:
     one.feed([f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID=101 "
               f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 duser={ANN} act=DELIVERED "
               f"ESAReplyTo={header}"
-              for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"), (4, "Desk: a@x.test;"),
-                                  (5, ", ".join(f"山田 <a@m{number}.test>" for number in range(20))))])
-    one.finds("not_stored:reply_to", 3, 4, 5)
+              for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"), (4, "Desk: a@x.test;"))])
+    one.finds("not_stored:reply_to", 3, 4)
     one.feed(at(0, *arrives(2, "Pay", BOB), "MID 2 SDR: Domains for which SDR is requested: "
                 "header-from: partner.test, reply-to: replies.test", *leaves(2)))
     one.finds("from:pay@replies.test or reply_to:pay@replies.test", 1)

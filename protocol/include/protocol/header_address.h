@@ -17,10 +17,10 @@ struct slice header_name(struct slice header);
 /* The text in the last angle brackets, or else the whole header. */
 struct slice header_in_brackets(struct slice header);
 
-/* That text up to a comment, without blanks around it. */
+/* That text without a final comment and outer blanks. */
 struct slice header_address(struct slice header);
 
-/* False if the header may have another address than header_address(), as in a list, a comment or an end that was cut. */
+/* False if the header shows signs of another address: a list, a comment with an "@", or an open end. */
 bool header_is_plain(struct slice header);
 
 #endif
