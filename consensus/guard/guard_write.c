@@ -173,9 +173,8 @@ static void put_on_done(struct raft_io_snapshot_put *request, int status)
     }
 }
 
-int guard_io_snapshot_put(struct raft_io *io, unsigned trailing,
-                          struct raft_io_snapshot_put *request,
-                          const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb callback)
+static int put_below(struct raft_io *io, unsigned trailing, struct raft_io_snapshot_put *request,
+                     const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb callback)
 {
     struct guard *guard = guard_of(io);
     struct raft *raft = guard->raft;
@@ -216,6 +215,22 @@ int guard_io_snapshot_put(struct raft_io *io, unsigned trailing,
             raft_configuration_close(&put->snapshot.configuration);
         }
         free(put);
+    }
+    return code;
+}
+
+int guard_io_snapshot_put(struct raft_io *io, unsigned trailing,
+                          struct raft_io_snapshot_put *request,
+                          const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb callback)
+{
+    const int code = put_below(io, trailing, request, snapshot, callback);
+    /* libraft frees a leader's snapshot that is refused here only after RAFT_BUSY. */
+    if (code != 0 && code != RAFT_BUSY && snapshot != &guard_of(io)->raft->snapshot.pending) {
+        struct raft_configuration configuration = snapshot->configuration;
+        raft_configuration_close(&configuration);
+        for (unsigned i = 0; i < snapshot->n_bufs; i++) {
+            raft_free(snapshot->bufs[i].base);
+        }
     }
     return code;
 }

@@ -513,6 +513,28 @@ static void test_refused_install(void **state)
     }
 }
 
+/* libraft frees an offer whose write is refused only if the answer is RAFT_BUSY. The sanitizer sees a leak, or a
+ * second free. */
+static void test_refused_offer_is_freed(void **state)
+{
+    static const int codes[] = {RAFT_NOMEM, RAFT_BUSY};
+    (void)state;
+    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++) {
+        struct raft_buffer data = {.base = raft_malloc(1), .len = 1};
+        struct raft_snapshot offer = {.index = 60, .term = TERM, .bufs = &data, .n_bufs = 1};
+        CHECK(raft_configuration_add(&offer.configuration, 1, address, RAFT_VOTER) == 0);
+        bench_make(GUARD_FAILSTOP);
+        bench.put_code = codes[i];
+        struct raft_io *io = guard_io(bench.guard);
+        CHECK(io->snapshot_put(io, 0, &put_request, &offer, libraft_put) == codes[i]);
+        if (codes[i] == RAFT_BUSY) {
+            raft_configuration_close(&offer.configuration);
+            raft_free(data.base);
+        }
+        guard_destroy(bench.guard);
+    }
+}
+
 static unsigned freed_count;
 
 static void count_free(void *data, void *memory)
@@ -702,6 +724,7 @@ int main(void)
         cmocka_unit_test(test_flow),
         cmocka_unit_test(test_election),
         cmocka_unit_test(test_refused_install),
+        cmocka_unit_test(test_refused_offer_is_freed),
         cmocka_unit_test(test_discarded_install),
         cmocka_unit_test(test_intruder),
         cmocka_unit_test(test_entries_of_a_dead_leader),
