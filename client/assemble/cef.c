@@ -182,11 +182,11 @@ static void add_texts(struct cef *cef)
     struct slice from = plain(cef, cef_value(line, "ESAFriendlyFrom", NULL));
     add(cef, (struct mail_event){.kind = MAIL_HEADER_FROM, .text = from});
     struct slice reply_to = plain(cef, cef_value(line, "ESAReplyTo", NULL));
-    if (scan_mail_domain(reply_to).size > 0) {
+    if (scan_header_domain(reply_to).size > 0) {
         /* A name so long that the address would be cut off leaves the domain alone. */
         const bool fits = reply_to.size <= MESSAGE_TEXT_SIZE_MAX;
         add(cef, (struct mail_event){.kind = MAIL_DOMAINS,
-                                     .more = scan_mail_domain(reply_to),
+                                     .more = scan_header_domain(reply_to),
                                      .third = fits ? reply_to : (struct slice){0}});
     }
     /* CEF does not say whether this name was verified. */

@@ -619,7 +619,7 @@ static bool collect_observables(struct mail_draft *draft, struct slice facts)
     for (size_t i = 0; i < record->attachments.count; i++) {
         observables_add(&list, RECORD_KEY_SHA256, draft->attachments[i].sha256);
     }
-    observables_add(&list, RECORD_KEY_DOMAIN, scan_mail_domain(record->from));
+    observables_add(&list, RECORD_KEY_DOMAIN, scan_header_domain(record->from));
     const struct observables before = list;
     observe_facts(&list, facts, false);
     if (list.cut) {

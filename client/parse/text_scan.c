@@ -9,6 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "protocol/header_address.h"
+
 static const char *bytes_of(const struct slice *text)
 {
     return text->data;
@@ -123,6 +125,12 @@ struct slice scan_mail_domain(struct slice address)
         domain.size++;
     }
     return domain;
+}
+
+struct slice scan_header_domain(struct slice header)
+{
+    const struct slice domain = scan_mail_domain(header_address(header));
+    return domain.size > 0 ? domain : scan_mail_domain(header);
 }
 
 bool scan_line(struct slice *rest, struct slice *out)

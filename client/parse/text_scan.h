@@ -123,6 +123,9 @@ bool scan_mentions_any(struct slice text, const char *const *literals);
 /* The domain of "a@x" or "Ann <a@x>"; empty if there is none. */
 struct slice scan_mail_domain(struct slice address);
 
+/* The domain of the address in a From or Reply-To, or else of any other that it names. */
+struct slice scan_header_domain(struct slice header);
+
 /* A number for a text. Identities of records are made of it, so it must never change. */
 uint64_t scan_hash(struct slice text);
 

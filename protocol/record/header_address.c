@@ -5,6 +5,8 @@
  */
 #include "protocol/header_address.h"
 
+#include "protocol/record.h"
+
 static bool ends_in(struct slice text, char byte)
 {
     return text.size > 0 && ((const char *)text.data)[text.size - 1] == byte;
@@ -62,6 +64,9 @@ struct slice header_address(struct slice header)
 
 bool header_is_plain(struct slice header)
 {
+    if (header.size >= MESSAGE_SUBJECT_SIZE_MAX) { /* From is cut at this size. */
+        return false;
+    }
     header = trim(header);
     const struct slice at = from_first(header, "@");
     if (at.size == 0) {

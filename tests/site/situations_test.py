@@ -862,7 +862,9 @@ def reply_to_in_a_case(one: Gateway) -> None:
     one.feed([f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID=101 "
               f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 duser={ANN} act=DELIVERED "
               f"ESAReplyTo={header}"
-              for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"), (4, "Desk: a@x.test;"))])
+              for mid, header in ((1, "pay@replies.test"), (3, "a@one.test, b@two.test"), (4, "Desk: a@x.test;"),
+                                  (5, "a@shop.test(Ann) ESAFriendlyFrom=a@brand.test (Ann @ Shop)"))])
+    one.finds("reply_to:a@shop.test exact_domain:shop.test exact_domain:brand.test", 5)
     one.finds("not_stored:reply_to", 3, 4)
     one.feed(at(0, *arrives(2, "Pay", BOB), "MID 2 SDR: Domains for which SDR is requested: "
                 "header-from: partner.test, reply-to: replies.test", *leaves(2)))

@@ -180,11 +180,21 @@ static void test_headers(void **state)
     }
 }
 
+/* Blanks in the name have pushed the real address out of the record. */
+static void test_cut_header(void **state)
+{
+    char text[MESSAGE_SUBJECT_SIZE_MAX + 1];
+    (void)state;
+    (void)snprintf(text, sizeof text, "%-*s", MESSAGE_SUBJECT_SIZE_MAX, "Ann <a@bank.test>");
+    const struct message_record record = {.mid = 1, .from = slice_of(text)};
+    check_keys(&record, RECORD_KEY_NOT_STORED, "reply_to|from_domain|");
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_reasons), cmocka_unit_test(test_tls),
-                                       cmocka_unit_test(test_addresses),
-                                       cmocka_unit_test(test_headers),
-                                       cmocka_unit_test(test_texts)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_reasons),    cmocka_unit_test(test_tls),
+        cmocka_unit_test(test_addresses),  cmocka_unit_test(test_headers),
+        cmocka_unit_test(test_cut_header), cmocka_unit_test(test_texts)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
