@@ -266,7 +266,13 @@ test('the notes on what is not stored are Japanese', async () => {
     const gaps = { lacks_tls_out: true, lacks_reply_to: true, lacks_reply_address: true, lacks_from_domain: true };
     status.freshness = { ...status.freshness, ...gaps, lone_scans: 12 };
     await page.reload();
-    for (const note of [/TLS が保存されて/, /Reply-To が保存されて/, /From ドメインが/, /アドレスが保存されて/, /メッセージが 12 件/]) {
+    for (const note of [
+      /TLS が保存されて/,
+      /Reply-To が保存されて/,
+      /From ドメインが/,
+      /アドレスが保存されて/,
+      /メッセージが 12 件/,
+    ]) {
       await page.getByText(note).waitFor();
     }
   });
