@@ -62,13 +62,14 @@ bool scan_quoted(struct slice *rest, struct slice *out)
     return scan_enclosed(rest, '\'', '\'', out) || scan_enclosed(rest, '"', '"', out);
 }
 
+static bool is_space(char byte)
+{
+    return byte == ' ';
+}
+
 struct slice scan_trim(struct slice text)
 {
-    scan_blanks(&text);
-    while (text.size > 0 && bytes_of(&text)[text.size - 1] == ' ') {
-        text.size--;
-    }
-    return text;
+    return slice_trim(text, is_space);
 }
 
 bool scan_is_caseless(struct slice text, const char *literal)

@@ -12,17 +12,9 @@ static bool ends_in(struct slice text, char byte)
     return text.size > 0 && ((const char *)text.data)[text.size - 1] == byte;
 }
 
-static struct slice trim(struct slice text)
+static bool is_blank(char byte)
 {
-    const uint8_t *bytes = text.data;
-    size_t size = text.size;
-    for (; size > 0 && bytes[0] <= ' '; size--) {
-        bytes++;
-    }
-    while (size > 0 && bytes[size - 1] <= ' ') {
-        size--;
-    }
-    return (struct slice){bytes, size};
+    return (uint8_t)byte <= ' ';
 }
 
 /* The text from the first of these bytes on. Empty if it has none. */
@@ -55,11 +47,11 @@ struct slice header_in_brackets(struct slice header)
 
 struct slice header_address(struct slice header)
 {
-    struct slice address = trim(header_in_brackets(header));
+    struct slice address = slice_trim(header_in_brackets(header), is_blank);
     if (ends_in(address, ')')) {
         address.size -= from_first(from_first(address, "@"), "(").size;
     }
-    return trim(address);
+    return slice_trim(address, is_blank);
 }
 
 bool header_is_plain(struct slice header)
@@ -67,7 +59,7 @@ bool header_is_plain(struct slice header)
     if (header.size >= MESSAGE_SUBJECT_SIZE_MAX) { /* From is cut at this size. */
         return false;
     }
-    header = trim(header);
+    header = slice_trim(header, is_blank);
     const struct slice at = from_first(header, "@");
     if (at.size == 0) {
         return true;

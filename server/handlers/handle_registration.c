@@ -227,24 +227,10 @@ void handle_registration_disable(struct call *call)
 
 /* ---- Registering ---- */
 
+/* What a paste brings along. */
 static bool is_blank(char byte)
 {
     return byte == ' ' || (byte >= '\t' && byte <= '\r');
-}
-
-/* Without the blanks and line ends that a paste brings along. */
-static struct slice trimmed(struct slice token)
-{
-    const char *bytes = token.data;
-    size_t first = 0;
-    size_t end = token.size;
-    while (first < end && is_blank(bytes[first])) {
-        first++;
-    }
-    while (end > first && is_blank(bytes[end - 1])) {
-        end--;
-    }
-    return (struct slice){.data = bytes + first, .size = end - first};
 }
 
 static bool is_registration_token(struct slice token)
@@ -267,7 +253,7 @@ static bool check_register(struct call *call, struct rpc_register *params, struc
     if (!check_scope(call, &scope, machine)) {
         return false;
     }
-    params->token = params->token.size > 0 ? trimmed(params->token) : params->token;
+    params->token = slice_trim(params->token, is_blank);
     if (!is_registration_token(params->token)) {
         call_fail(call, fail_as("registration_token_form", STATUS_INVALID,
                                 "a registration token has up to %d printable characters and no "

@@ -46,6 +46,20 @@ size_t slice_control_at(struct slice text, size_t at, unsigned *code);
 /* The beginning of a text, of at most so many bytes, that ends between two characters. */
 struct slice slice_cut(struct slice text, size_t size_max);
 
+/* Without the blanks at either end. */
+static inline struct slice slice_trim(struct slice text, bool (*is_blank)(char byte))
+{
+    const char *bytes = text.data;
+    size_t size = text.size;
+    for (; size > 0 && is_blank(bytes[0]); size--) {
+        bytes++;
+    }
+    while (size > 0 && is_blank(bytes[size - 1])) {
+        size--;
+    }
+    return (struct slice){bytes, size};
+}
+
 /* Copy text into an array as a C string; false, with `out` empty, when it does not fit or has a
  * NUL byte in it. */
 bool slice_to_text(struct slice text, char *out, size_t out_size);
