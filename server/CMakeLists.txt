@@ -184,6 +184,7 @@ add_room(server
         reports/wave_likeness.c
         reports/wave_reading.c
         reports/held_mail.c
+        reports/ranked_values.c
         reports/report.c
         reports/report_archive.c
         reports/report_overlap.c

@@ -235,8 +235,7 @@ static void add_candidate(struct hashing *hashing, uint64_t bound, struct slice 
             end = middle;
         }
     }
-    if (compare_with(bound, value, &all[at]) == 0 ||
-        (asked->admits != NULL && !asked->admits(asked->context, value))) {
+    if (compare_with(bound, value, &all[at]) == 0 || !value_filter_admits(asked->filter, value)) {
         return;
     }
     struct candidate added = {bound, all[last].value};

@@ -168,7 +168,7 @@ static void find_bounds(struct ranking *ranking)
     }
     buffer_release(&summary.content);
     ranking->is_partial = ranking->is_partial || ranking->bounds.is_full;
-    if (ranking->asked.admits == NULL) {
+    if (ranking->asked.filter.admits == NULL) {
         value_table_keep_first(&ranking->bounds, ranking->asked.limit + EXTRA_COUNTS_MAX + 1);
     } else {
         value_table_sort(&ranking->bounds);
@@ -247,7 +247,7 @@ static bool count_candidates(struct ranking *ranking, struct top_values *list, s
         if (!enters(list, asked->limit, row)) {
             return true;
         }
-        if (asked->admits != NULL && !asked->admits(asked->context, row.value)) {
+        if (!value_filter_admits(asked->filter, row.value)) {
             continue;
         }
         if (counted >= asked->limit && (counted >= counted_max || !selection_has_time(selection))) {

@@ -5,13 +5,13 @@
  */
 #include "report.h"
 
-#include <regex.h>
 #include <stdlib.h>
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/record_names.h"
 #include "protocol/record_result.h"
+#include "ranked_values.h"
 #include "report_archive.h"
 #include "report_overlap.h"
 #include "search_select.h"
@@ -28,8 +28,6 @@ struct columns {
     struct report *report;
     struct selection *selection;
     const struct key_row *key;
-    /* Of `key->ranked`, while a list is made. */
-    regex_t ranked_values;
     const uint64_t *messages;
     const uint64_t *threats;
     /* Of the threats. */
@@ -135,16 +133,6 @@ static const void *describe_row(void *context, struct top_value row, const uint6
     return out;
 }
 
-static bool is_ranked(void *context, struct slice value)
-{
-    const struct columns *columns = context;
-    char text[RECORD_KEY_SIZE_MAX + 1];
-    regmatch_t match;
-    return slice_to_text(value, text, sizeof text) &&
-           regexec(&columns->ranked_values, text, 1, &match, 0) == 0 && match.rm_so == 0 &&
-           (size_t)match.rm_eo == value.size;
-}
-
 static struct columns select_columns(struct report *report, const struct search_plan *plan,
                                      struct report_ranking asked, struct search_set *set)
 {
@@ -169,9 +157,10 @@ static struct columns select_columns(struct report *report, const struct search_
 
 static struct top_values find_top(struct columns *columns, size_t limit, bool describes)
 {
-    const char *pattern = columns->key->ranked;
-    if (pattern != NULL && regcomp(&columns->ranked_values, pattern, REG_EXTENDED) != 0) {
-        columns->report->status = fail(STATUS_NO_MEMORY, "make a report");
+    struct value_filter filter;
+    const struct status status = ranked_values_compile(columns->key, &filter);
+    if (failed(status)) {
+        columns->report->status = status;
         return (struct top_values){0};
     }
     const struct top_question question = {.set = columns->ranked,
@@ -179,12 +168,10 @@ static struct top_values find_top(struct columns *columns, size_t limit, bool de
                                           .limit = limit,
                                           .within = columns->messages,
                                           .describe = describes ? describe_row : NULL,
-                                          .admits = pattern != NULL ? is_ranked : NULL,
+                                          .filter = filter,
                                           .context = columns};
     const struct top_values top = selection_top(columns->selection, question);
-    if (pattern != NULL) {
-        regfree(&columns->ranked_values);
-    }
+    ranked_values_release(filter);
     return top;
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "node/daemon.h"
+#include "ranked_values.h"
 #include "report.h"
 
 #define TURN_MS 1000
@@ -56,13 +57,25 @@ static struct saved_lists find_sets(struct selection *selection)
     lists.sets[SET_REQUESTS] = find_counted(selection, RECORD_DIRECTION_WEB);
     lists.sets[SET_BLOCKED] =
         report_disposition(selection, lists.sets[SET_REQUESTS], MESSAGE_DROPPED);
-    for (size_t i = 0; i < KEY_ROW_COUNT; i++) {
-        lists.kinds |= key_rows[i].is_unranked ? 0 : UINT64_C(1) << key_rows[i].kind;
-    }
     return lists;
 }
 
 /* ---- On disk: every key, for all times ---- */
+
+static void save_lists(struct selection *selection, uint64_t record_size)
+{
+    struct saved_lists lists = find_sets(selection);
+    lists.thousand_size_max = 1000 * record_size * SAVED_PERCENT / 100;
+    for (size_t i = 0; i < KEY_ROW_COUNT && !failed(selection->status); i++) {
+        const struct key_row *key = &key_rows[i];
+        lists.kinds |= key->is_unranked ? 0 : UINT64_C(1) << key->kind;
+        selection->status = ranked_values_compile(key, &lists.filters[key->kind]);
+    }
+    selection_save(selection, lists);
+    for (size_t kind = 0; kind < SAVED_KIND_END; kind++) {
+        ranked_values_release(lists.filters[kind]);
+    }
+}
 
 /* STATUS_BUSY if there may be more to save. */
 static struct status save(const struct summary_maker *maker)
@@ -74,9 +87,7 @@ static struct status save(const struct summary_maker *maker)
     if (due.last != 0 && maker->summarises && maker->may_save) {
         selection.segments_within = due;
         selection_begin(&selection);
-        struct saved_lists lists = find_sets(&selection);
-        lists.thousand_size_max = 1000 * maker->record_size * SAVED_PERCENT / 100;
-        selection_save(&selection, lists);
+        save_lists(&selection, maker->record_size);
         report.status = failed(selection.status) ? OK : fail(STATUS_BUSY, "there is more to save");
     }
     report_selection_end(&report, &selection);

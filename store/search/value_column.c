@@ -70,7 +70,7 @@ static int compare_drafted(const void *left, const void *right)
                          ((const struct drafted_value *)right)->value);
 }
 
-bool column_draft_sort(struct column_draft *draft)
+bool column_draft_sort(struct column_draft *draft, struct value_filter filter)
 {
     const struct value_table *values = &draft->values;
     draft->sorted = alloc_zeroed(values->count + 1, sizeof *draft->sorted);
@@ -94,7 +94,12 @@ bool column_draft_sort(struct column_draft *draft)
                         occurrence & TAG_MASK);
         }
     }
-    qsort(draft->sorted, values->count, sizeof *draft->sorted, compare_drafted);
+    for (size_t i = 0; i < values->count; i++) {
+        if (value_filter_admits(filter, draft->sorted[i].value)) {
+            draft->sorted[draft->sorted_count++] = draft->sorted[i];
+        }
+    }
+    qsort(draft->sorted, draft->sorted_count, sizeof *draft->sorted, compare_drafted);
     return true;
 }
 
@@ -242,7 +247,7 @@ bool column_draft_write(const struct column_draft *draft, unsigned tag, bool is_
                         struct buffer *out)
 {
     struct section_writer writer = {0};
-    for (size_t i = 0; i < draft->values.count; i++) {
+    for (size_t i = 0; i < draft->sorted_count; i++) {
         const struct slice value = draft->sorted[i].value;
         select_places(&writer, &draft->sorted[i], tag);
         if (is_abridged && writer.count == 1) {

@@ -19,6 +19,7 @@
 
 #include <string.h>
 
+#include "store/selection.h"
 #include "summary_cache.h"
 #include "value_table.h"
 
@@ -59,6 +60,7 @@ struct column_draft {
     struct buffer occurrences;
     uint32_t place;
     struct drafted_value *sorted;
+    size_t sorted_count;
     /* The places of each value together, each above its tag. */
     uint32_t *postings;
     bool has_failed;
@@ -67,8 +69,8 @@ struct column_draft {
 /* Places ascend. If a record has a value several times, the tags are combined. */
 void column_draft_add(struct column_draft *draft, uint32_t place, struct slice value, unsigned tag);
 
-/* False if memory did not suffice, now or before. */
-bool column_draft_sort(struct column_draft *draft);
+/* Only the values that the filter admits will be written. False if memory did not suffice, now or before. */
+bool column_draft_sort(struct column_draft *draft, struct value_filter filter);
 
 /* Replace `out` by the section of the occurrences with exactly this tag. False if memory did not suffice. */
 bool column_draft_write(const struct column_draft *draft, unsigned tag, bool is_abridged,

@@ -154,7 +154,8 @@ struct key_row {
     bool is_outcome;
     /* Its values are only an aid to searching, and no top list has them. */
     bool is_unranked;
-    /* The values that a top list has, as an expression that POSIX and Lucene read alike; NULL: all. */
+    /* The values that a top list has, as an expression that POSIX and Lucene read alike; NULL: all.
+     * No others are saved, so a change needs a new FORMAT in summary_file.c. */
     const char *ranked;
     /* A top list shows what the message calls the value. */
     bool has_labels;

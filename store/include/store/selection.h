@@ -116,6 +116,17 @@ struct top_values {
     bool is_exact;
 };
 
+/* The values that a list may have. Zero admits all. */
+struct value_filter {
+    bool (*admits)(void *context, struct slice value);
+    void *context;
+};
+
+static inline bool value_filter_admits(struct value_filter filter, struct slice value)
+{
+    return filter.admits == NULL || filter.admits(filter.context, value);
+}
+
 /* For the `limit` values of one kind of key that most messages of the set have; `limit` is not 0. */
 struct top_question {
     const uint64_t *set;
@@ -128,9 +139,8 @@ struct top_question {
     const uint64_t *within;
     const void *(*describe)(void *context, struct top_value row, const uint64_t *members,
                             uint64_t member_count);
-    /* Optional: whether the list may have this value. */
-    bool (*admits)(void *context, struct slice value);
     void *context;
+    struct value_filter filter;
 };
 
 /* Running out of time is no failure here: the list is then not exact. */
@@ -156,6 +166,8 @@ struct saved_lists {
     uint64_t kinds;
     /* Up to three of those, which mostly have the same values in a record. Such a value is saved once. */
     uint64_t overlapping_kinds;
+    /* By kind. Other values are not saved, so every question needs the same filter. Overlapping kinds have none. */
+    struct value_filter filters[SAVED_KIND_END];
     /* Bytes for a thousand stored records, within which lists of other sets are provided for, too. */
     uint64_t thousand_size_max;
 };
