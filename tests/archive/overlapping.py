@@ -155,6 +155,23 @@ def test_overlapping(ports: list[int]) -> None:
         cluster, archive = start(world, ports)
         archive.enable(cluster.leader())
         check_reused_mid(cluster, archive)
+        check_template_versions(cluster, archive)
+
+
+def check_template_versions(cluster: Cluster, archive: Archive) -> None:
+    """The template of a release with fewer keys is replaced, and that of a later one is left alone."""
+    path = f"/_index_template/{archive.prefix}"
+
+    def installed() -> dict[str, Any]:
+        return ask(archive.port, "GET", path)["index_templates"][0]["index_template"]
+    own = installed()
+    older = {**own, "version": own["version"] - 1, "template": {}}
+    later = {**own, "version": own["version"] + 1}
+    for mid, found, expected in ((701, older, own), (702, later, later)):
+        ask(archive.port, "PUT", path, found)
+        submit(cluster, [message(mid, NOW - 1000)])
+        archive.wait_complete()
+        check(installed() == expected, f"the template after version {found['version']}")
 
 
 def make_undated_index(archive: Archive, index: str) -> None:

@@ -37,6 +37,7 @@ GROUPS = {
 WEB_GROUPS = {key: values_of(key) for key in WEB_TOPS}
 # The records that cause a note if they have no value of the key.
 SHOULD_HAVE = {"tls_out": "result IN ('delivered', 'partial')", "from_domain": "message_id != ''"}
+LACKING_NOTE = re.compile(r'"NOTE: .* search for not_stored:(\w+).*\n')
 
 
 class Asked(Protocol):
@@ -117,7 +118,7 @@ class Round:
                                              for row in top.get("values", [])], expected)
         self.same(f"the proof of the list by {key}", top.get("exact"), True)
         lacking = [fact for fact in SHOULD_HAVE if top["freshness"].get(f"lacks_{fact}")]
-        if self.site.page and "tls_out" not in self.text:
+        if "tls_out" not in self.text:
             self.same(f"the note of the list by {key}", lacking, [key] if self.lacks(key) else [])
         if expected:
             self.row_and_files(key, [(value, messages) for value, messages, *_ in expected], lacking)
@@ -142,8 +143,8 @@ class Round:
         query = urllib.parse.urlencode({"params": json.dumps(params)})
         downloads = [self.site.page.ask("GET", f"/api/v1/file/report/top.csv?{query}")[2]] if self.site.page else []
         if downloads:
-            downloads[0], notes = re.subn(r'"NOTE: the (TLS|From domain) of some .*\n', "", downloads[0])
-            self.same(f"the notes of the file by {key}", notes, len(lacking))
+            self.same(f"the notes of the file by {key}", LACKING_NOTE.findall(downloads[0]), lacking)
+            downloads[0] = LACKING_NOTE.sub("", downloads[0])
         for text in (file, *downloads):
             self.same(f"the file by {key}", [(row["value"], int(row.get("messages") or row["requests"]))
                                              for row in csv_cells(text)], expected)

@@ -13,7 +13,8 @@ from outside import address_of
 
 FINDINGS = {
     Found.SPAM: ["interim verdict using engine: CASE spam positive", "using engine: CASE spam positive"],
-    Found.SUSPECT: ["using engine: CASE spam suspect"],
+    Found.SUSPECT: ["SDR: Domains for which SDR is requested: header-from: {from_domain}, reply-to: Not Present",
+                    "using engine: CASE spam suspect"],
     Found.MARKETING: ["using engine: CASE spam negative", "using engine: GRAYMAIL positive"],
     Found.VIRUS: ["interim AV verdict using Sophos VIRAL", "antivirus positive '{threat}' "],
     Found.VIRUS_REPAIRED: ["interim AV verdict using Sophos REPAIRED", "antivirus repaired '{threat}' "],

@@ -187,7 +187,7 @@ class Truth:
         facts = handling_facts(message) | content_facts(message) | route_facts(message)
         if is_in_cef(message) or message.did(Action.DELIVER):
             row |= {"from_name": mail.from_name, "from_address": mail.from_address, "name_words": words(mail.from_name)}
-        if "from_address" in row or Found.DMARC_FAILED in message.findings:
+        if "from_address" in row or {Found.DMARC_FAILED, Found.SUSPECT} & set(message.findings):
             facts.add(("from_domain", mail.from_address.partition("@")[2]))
         record = self.insert(row, facts)
         results |= {message.alias: ""} if message.alias else {}

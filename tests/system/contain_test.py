@@ -69,7 +69,8 @@ def held(number: int, mid: int, name: str, **more: object) -> dict:
 def feed(world: World, node: Node, serial: str, text: str, at_s: int) -> None:
     stamp = time.strftime("%a %b %e %T %Y Info: ", time.gmtime(at_s))
     log = pathlib.Path(world.directory, f"{serial}-{time.monotonic_ns()}")
-    log.write_text(text if serial == "WEB" else "".join(f"{stamp}{line}\n" for line in text.splitlines()))
+    has_times = serial == "WEB" or text.startswith("CEF:")
+    log.write_text(text if has_times else "".join(f"{stamp}{line}\n" for line in text.splitlines()))
     subprocess.run([world.program("muster-feed"), "--socket", node.socket, "--serial", serial, "--timezone", "UTC",
                     log], check=True, capture_output=True, timeout=120, env=world.environment())
 
@@ -478,6 +479,21 @@ class Test:
         check_equal("the copies", {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
                     {6130: "found", 6131: "found", 6132: "guessed"})
 
+    def commented_reply_to(self) -> None:
+        """Two customers of a mailer differ only in Reply-To, and one writes its name before the address."""
+        sender, stamp = "bounce@mailer5.example", time.strftime("%a %b %e %T %Y", time.gmtime(START_S))
+        wave = {6140: "pay@rogue.example", 6141: "pay@rogue.example", 6142: "(Shop) help@kiosk.example"}
+        self.feed("MX2", "".join(
+            f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID={mid} "
+            f"start={stamp} end={stamp} suser={sender} duser=ned@corp.example act=QUARANTINED msg='Dues' "
+            f"cs4Label=ExternalMsgID cs4='<{mid}@mail.example>' ESAFriendlyFrom=no@mailer5.example "
+            f"ESAFinalActionDetails=To POLICY ESAReplyTo={header}\n" for mid, header in wave.items()))
+        self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject="Dues") for mid in wave])
+        source = f"Message-ID: <6140@mail.example>\nFrom: no@mailer5.example\nReply-To: {wave[6140]}\nSubject: Dues\n"
+        out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
+        check_equal("the copies", {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
+                    {6140: "found", 6141: "found", 6142: "guessed"})
+
     def harmless_visits(self) -> None:
         """The SOC follows the advice of a CERT that quotes the bait, and Zoe opens an app's front page as ever.
         But Ned clicks a page that had a victim two days ago, and Ben a copy's link at another domain."""
@@ -870,7 +886,7 @@ def main() -> None:
         for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
                      test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers, test.reported_sender,
                      test.forged_from, test.bulk_mailer, test.shared_tracker, test.authors_by_dmarc,
-                     test.no_subject, test.later_deletions,
+                     test.commented_reply_to, test.no_subject, test.later_deletions,
                      test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins, test.malware,
                      test.familiar_malware, test.older_bait,
                      test.harmless_visits, test.spam_in_another_zone, test.outgoing_sender, test.one_name,

@@ -144,6 +144,7 @@ static void test_headers(void **state)
         const char *domain;
         bool is_stored;
     } rows[] = {
+        {"a@bank.test (Ann)", "bank.test|", true},
         {"a@bank.test (Lee, Ann)", "bank.test|", true},
         {"Ann < a@Bank.test >", "bank.test|", true},
         {"Ann <a@bank.test (Desk)>", "bank.test|", true},
@@ -162,6 +163,7 @@ static void test_headers(void **state)
         {"(Ann) a@bank.test", "bank.test|", false},
         {"Other <x@other.test> <a@bank.test>", "bank.test|", false},
         {"\"x@other.test(\"@bank.test", "bank.test|", false},
+        {"\"Lee \\\", <x@other.test>\" <a@bank.test> (Ann)", "bank.test|", false},
         {"Desk: a@bank.test;", "", false},
         {"a@bank.test <Ann>", "", false},
         {"", "", false},
@@ -178,6 +180,19 @@ static void test_headers(void **state)
               record_answers(&record, RECORD_KEY_PARENT_DOMAIN, slice_of("bank.test")));
         CHECK(!record_answers(&record, RECORD_KEY_FROM, slice_of("x@other.test")));
     }
+
+    check_row("an address as the name is found, but gives no domain");
+    struct message_record record = {.mid = 1, .from = slice_of("x@other.test <a@bank.test>")};
+    check_keys(&record, RECORD_KEY_FROM_DOMAIN, "bank.test|");
+    CHECK(record_answers(&record, RECORD_KEY_FROM, slice_of("x@other.test")));
+
+    check_row("cut inside a quoted pair");
+    record.from = slice_of("Ann \"\\");
+    check_keys(&record, RECORD_KEY_FROM_DOMAIN, "");
+
+    check_row("brackets in a comment leave the domain in doubt");
+    record.from = record.reply_to = slice_of("Ann <a@bank.test> ((old) <x@other.test>)");
+    check_keys(&record, RECORD_KEY_NOT_STORED, "reply_to|from_domain|");
 }
 
 /* Blanks in the name have pushed the real address out of the record. */
