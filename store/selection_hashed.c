@@ -6,6 +6,9 @@
  * 2. The listings are read again, and the first values by bound and then by bytes are kept. A value that
  *    a column has only as a hash is read from its record, if it might be among them.
  *
+ * When step 1 meets a value for the last time, the total so far bounds it already. So each segment remembers its
+ * first value by those totals, and step 2 skips the segment unless that one could be kept.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdlib.h>
@@ -21,6 +24,8 @@
 
 /* 128 MiB, for twelve million different values. */
 #define SLOTS_MAX ((size_t)16 << 20U)
+/* The table begins no larger: few of the records may have the key. */
+#define FIRST_SLOTS_MAX ((size_t)256 << 10U)
 #define TOTAL_BITS (64U - LISTED_HASH_BITS)
 #define TOTAL_MAX ((UINT64_C(1) << TOTAL_BITS) - 1)
 
@@ -61,11 +66,13 @@ static bool resize(struct hash_totals *totals, size_t slot_count)
     struct hash_totals larger = {.slot_count = slot_count < SLOTS_MAX ? slot_count : SLOTS_MAX,
                                  .count = totals->count};
     if (larger.slot_count > totals->slot_count) {
-        larger.slots = alloc_zeroed(larger.slot_count, sizeof *larger.slots);
+        larger.slots = alloc_bytes(larger.slot_count * sizeof *larger.slots);
     }
     if (larger.slots == NULL) {
         return false;
     }
+    /* A page from calloc() would fault twice: when it is read, and when it is written. */
+    memset(larger.slots, 0, larger.slot_count * sizeof *larger.slots);
     for (size_t i = 0; i < totals->slot_count; i++) {
         if (totals->slots[i] != 0) {
             *find_slot(&larger, totals->slots[i] >> TOTAL_BITS) = totals->slots[i];
@@ -86,8 +93,13 @@ static size_t take_batch(const struct hash_totals *totals, struct slice *listing
     return count;
 }
 
-/* False if there is no room. */
-static bool add_listing(struct hash_totals *totals, struct slice listing)
+static uint64_t bound_in(uint64_t slot)
+{
+    return (slot & TOTAL_MAX) == TOTAL_MAX ? UINT64_MAX : slot & TOTAL_MAX;
+}
+
+/* False if there is no room. `first` becomes the first value by the totals so far; a single has no bytes. */
+static bool add_listing(struct hash_totals *totals, struct slice listing, struct top_value *first)
 {
     struct listed_value batch[BATCH_COUNT];
     while (listing.size > 0) {
@@ -101,15 +113,13 @@ static bool add_listing(struct hash_totals *totals, struct slice listing)
             const uint64_t total = (*slot & TOTAL_MAX) + batch[i].head.count;
             totals->count += *slot == 0;
             *slot = batch[i].head.hash << TOTAL_BITS | (total < TOTAL_MAX ? total : TOTAL_MAX);
+            const struct top_value row = {.value = batch[i].value, .count = bound_in(*slot)};
+            if (top_value_ranks_before(row, *first)) {
+                *first = row;
+            }
         }
     }
     return true;
-}
-
-static uint64_t bound_of(const struct hash_totals *totals, uint64_t hash)
-{
-    const uint64_t total = *find_slot(totals, hash) & TOTAL_MAX;
-    return total == TOTAL_MAX ? UINT64_MAX : total;
 }
 
 /* ---- Listings ---- */
@@ -129,6 +139,8 @@ struct hashing {
     /* By segment; empty if it was not kept. */
     struct buffer *kept;
     size_t kept_size;
+    /* By segment: what add_listing() found. */
+    struct top_value *firsts;
     /* In their order. Those that are not in use have the bound 0. */
     struct candidate *candidates;
     size_t candidate_count;
@@ -197,7 +209,10 @@ static void count_hashes(struct hashing *hashing)
          i-- > 0 && !hashing->is_partial && selection_read_begin(selection, &read);) {
         const struct slice listing = find_listing(hashing, &read.txn, i);
         selection_read_end(selection, &read);
-        hashing->is_partial |= !add_listing(&hashing->totals, listing);
+        struct top_value *first = &hashing->firsts[i];
+        hashing->is_partial |= !add_listing(&hashing->totals, listing, first);
+        /* Without memory it is empty, which only ranks it higher. */
+        first->value = arena_copy(selection->arena, first->value);
         if (listing.size > 0 && hashing->kept_size < KEPT_SIZE_MAX &&
             buffer_append(&hashing->kept[i], listing.data, listing.size)) {
             hashing->kept_size += hashing->kept[i].capacity;
@@ -267,7 +282,7 @@ static bool read_value(struct hashing *hashing, struct txn *txn, struct listed_h
 static void offer_value(struct hashing *hashing, struct txn *txn, struct listed_value listed,
                         struct buffer *read_last)
 {
-    const uint64_t bound = bound_of(&hashing->totals, listed.head.hash);
+    const uint64_t bound = bound_in(*find_slot(&hashing->totals, listed.head.hash));
     if (listed.value.size == 0 && beats_last(hashing, bound, buffer_slice(read_last)) &&
         read_value(hashing, txn, listed.head, read_last)) {
         listed.value = buffer_slice(read_last);
@@ -295,10 +310,12 @@ static void choose_candidates(struct hashing *hashing)
 {
     struct selection *selection = hashing->selection;
     struct selection_read read;
-    for (size_t i = 0; i < selection->segment_count && selection_read_begin(selection, &read);
-         i++) {
-        choose_in_listing(hashing, &read.txn, find_listing(hashing, &read.txn, i));
-        selection_read_end(selection, &read);
+    for (size_t i = 0; i < selection->segment_count; i++) {
+        if (beats_last(hashing, hashing->firsts[i].count, hashing->firsts[i].value) &&
+            selection_read_begin(selection, &read)) {
+            choose_in_listing(hashing, &read.txn, find_listing(hashing, &read.txn, i));
+            selection_read_end(selection, &read);
+        }
     }
 }
 
@@ -310,9 +327,11 @@ struct hashed_bounds selection_bound_by_hashes(struct selection *selection,
         .selection = selection,
         .asked = asked,
         .listing.kind = asked->kind | SUMMARY_KIND_LISTING,
-        .kept = selection_alloc(selection, selection->segment_count, sizeof(struct buffer))};
-    const size_t expected = selection_count(selection, asked->set) + BATCH_COUNT;
-    if (hashing.kept == NULL || !resize(&hashing.totals, expected + expected / 2)) {
+        .kept = selection_alloc(selection, selection->segment_count, sizeof(struct buffer)),
+        .firsts = selection_alloc(selection, selection->segment_count, sizeof(struct top_value))};
+    const size_t slot_count = 2 * (selection_count(selection, asked->set) + BATCH_COUNT);
+    if (hashing.kept == NULL || hashing.firsts == NULL ||
+        !resize(&hashing.totals, slot_count < FIRST_SLOTS_MAX ? slot_count : FIRST_SLOTS_MAX)) {
         return (struct hashed_bounds){.is_partial = true};
     }
     count_hashes(&hashing);

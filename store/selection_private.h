@@ -36,6 +36,12 @@ void selection_tally(struct selection *selection, struct txn *txn, struct summar
  * index_rekey can no longer change the keys of a record. */
 void selection_cache(struct store *store, struct txn *txn, struct summary *summary);
 
+static inline bool top_value_ranks_before(struct top_value one, struct top_value other)
+{
+    return one.count != other.count ? one.count > other.count
+                                    : slice_compare(one.value, other.value) < 0;
+}
+
 struct hashed_bounds {
     /* Time or memory did not suffice, so the numbers are no bounds. */
     bool is_partial;

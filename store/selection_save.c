@@ -43,6 +43,8 @@ struct saving {
     struct summary columns[COLUMN_TAG_BITS];
     struct summary summary;
     struct summary_draft draft;
+    /* The bytes that the files have left of their shares. */
+    int64_t spare;
 };
 
 static void group_kinds(struct saving *saving, uint64_t seed)
@@ -150,12 +152,32 @@ static bool draft_group(struct saving *saving, struct kind_group *group, size_t 
     return is_done;
 }
 
-static uint64_t count_stored(struct txn *txn, uint64_t first)
+/* The bytes that the segment's records add to the room for all files. */
+static int64_t share_of(const struct saving *saving, struct txn *txn, uint64_t first)
 {
     uint64_t stored[SEGMENT_WORDS];
     memset(stored, UINT8_MAX, sizeof stored);
     inventory_mask(txn, (struct bit_range){stored, first, first + SEGMENT_SIZE - 1}, false);
-    return bits_count(stored, SEGMENT_WORDS);
+    return (int64_t)(saving->lists.thousand_size_max * bits_count(stored, SEGMENT_WORDS) / 1000);
+}
+
+static void add_spare(struct selection *selection, struct saving *saving, uint64_t first)
+{
+    const uint64_t size = summary_file_size(selection->store->directory, first);
+    struct selection_read read;
+    if (size > 0 && selection_read_begin(selection, &read)) {
+        saving->spare += share_of(saving, &read.txn, first) - (int64_t)size;
+        selection_read_end(selection, &read);
+    }
+}
+
+/* Mail needs more than the mean, and rejected connections less. A file borrows at most half of its share, because
+ * the lenders may be deleted before it. */
+static size_t room_of(const struct saving *saving, struct txn *txn, uint64_t first)
+{
+    const int64_t share = share_of(saving, txn, first);
+    const int64_t spare = saving->spare > 0 ? saving->spare : 0;
+    return (size_t)(share + (spare < share / 2 ? spare : share / 2));
 }
 
 static void save_segment(struct selection *selection, struct txn *txn, size_t index,
@@ -171,9 +193,7 @@ static void save_segment(struct selection *selection, struct txn *txn, size_t in
     for (size_t kind = 0; kind < SAVED_KIND_END; kind++) {
         is_done = draft_group(saving, &saving->groups[kind], index) && is_done;
     }
-    summary_draft_shrink(&saving->draft, summary->first,
-                         saving->lists.thousand_size_max * count_stored(txn, summary->first) /
-                             1000);
+    summary_draft_shrink(&saving->draft, room_of(saving, txn, summary->first));
     selection->status = is_done ? summary_file_write(selection->store->directory, txn,
                                                      summary->first, &saving->draft)
                                 : fail(STATUS_NO_MEMORY, "summarise records");
@@ -189,13 +209,21 @@ void selection_save(struct selection *selection, struct saved_lists lists)
     }
     saving->lists = lists;
     group_kinds(saving, selection->seed);
+    for (uint64_t first = selection->trimmed / SEGMENT_SIZE * SEGMENT_SIZE + 1;
+         first <= selection->last; first += SEGMENT_SIZE) {
+        add_spare(selection, saving, first);
+    }
     for (size_t i = selection->segment_count; i-- > 0 && selection_read_begin(selection, &read);) {
-        if (summary_file_is_due(selection->store->directory, &read.txn,
-                                selection->segments[i].first)) {
+        const uint64_t first = selection->segments[i].first;
+        const bool is_due = summary_file_is_due(selection->store->directory, &read.txn, first);
+        if (is_due) {
             read.txn.bypasses_cache = true;
             save_segment(selection, &read.txn, i, saving);
         }
         selection_read_end(selection, &read);
+        if (is_due) {
+            add_spare(selection, saving, first);
+        }
     }
     buffer_release(&saving->abridged);
     buffer_release(&saving->summary.content);

@@ -5,7 +5,7 @@
  *    that it lacks are read. So no value occurs more often than the sum of all floors plus the sum
  *    of its excesses: its bound.
  * 2. Values are counted by the index, the highest bound first, until the next bound could not
- *    reach the list.
+ *    reach the list, or a proof has become unlikely.
  * 3. The list is exact if its last count is above the sum of the floors, or that sum is 0.
  * 4. Otherwise the bounds were too loose, and closer ones are sought (enum basis), at last by counting
  *    all values (selection_hashed.c). The rows that were counted stay in the list.
@@ -34,6 +34,12 @@
 /* The same with wider summaries, after which closer ones are cheap to make. */
 #define WIDER_EXTRA_COUNTS_MAX 200U
 
+/* Counting goes on beyond that if it is sure to prove the list within so many. */
+#define SURE_EXTRA_COUNTS_MAX 500U
+
+/* See is_faint(). */
+#define FAINT_SEGMENTS 8U
+
 /* Bounds by hashes are too high only if a record has a key twice, so few more are tried at first. */
 #define HASHED_EXTRA_COUNTS 8U
 
@@ -60,6 +66,10 @@ struct ranking {
     /* The counts are excesses. */
     struct value_table bounds;
     uint64_t floor_sum;
+    /* Segments whose floor is not 0. */
+    size_t floor_count;
+    /* Not even the values that fill the list stand out. */
+    bool is_flat;
     /* Some records were not read, so there are no bounds. */
     bool is_partial;
     size_t abridged_blocks;
@@ -131,43 +141,75 @@ static void count_abridged(struct ranking *ranking, struct txn *txn, const struc
     }
 }
 
-static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t *wanted,
-                        struct summary *summary)
+static void add_summary(struct ranking *ranking, const struct summary *summary)
+{
+    const uint32_t floor = value_summary_add(summary, &ranking->bounds);
+    ranking->floor_sum += floor;
+    ranking->floor_count += floor > 0;
+}
+
+/* False if the segment has no summary for `wanted` yet. */
+static bool add_existing(struct ranking *ranking, struct txn *txn, const uint64_t *wanted,
+                         struct summary *summary)
 {
     selection_load(ranking->selection, txn, summary);
-    if (find_summary(ranking, wanted, summary)) {
-        ranking->floor_sum += value_summary_add(summary, &ranking->bounds);
-        selection_tally(ranking->selection, txn, summary, &ranking->bounds);
-        return;
+    if (!find_summary(ranking, wanted, summary)) {
+        memcpy(summary->cover, wanted, sizeof summary->cover);
+        count_abridged(ranking, txn, summary);
+        return false;
+    }
+    add_summary(ranking, summary);
+    selection_tally(ranking->selection, txn, summary, &ranking->bounds);
+    return true;
+}
+
+/* False if there is no time or memory for it. */
+static bool add_new(struct ranking *ranking, struct txn *txn, const uint64_t *wanted,
+                    struct summary *summary)
+{
+    if (ranking->bounds.is_full || !selection_has_time(ranking->selection)) {
+        return false;
     }
     memcpy(summary->cover, wanted, sizeof summary->cover);
-    count_abridged(ranking, txn, summary);
-    if (prefers_hashes(ranking) || ranking->bounds.is_full ||
-        !selection_has_time(ranking->selection)) {
-        ranking->is_partial = true;
-    } else if (summarise(ranking->selection, txn, summary)) {
-        ranking->floor_sum += value_summary_add(summary, &ranking->bounds);
+    if (summarise(ranking->selection, txn, summary)) {
+        add_summary(ranking, summary);
     } else {
         selection_tally(ranking->selection, txn, summary, &ranking->bounds);
     }
+    return true;
 }
 
-/* The newest first: if the time runs out, they have given the candidates. */
-static void find_bounds(struct ranking *ranking)
+/* The newest first: if the time runs out, they have given the candidates. True if all are added now. */
+static bool add_segments(struct ranking *ranking, bool *is_added,
+                         bool (*add)(struct ranking *, struct txn *, const uint64_t *,
+                                     struct summary *))
 {
     struct selection *selection = ranking->selection;
     struct summary summary = {.kind = ranking->asked.kind};
     struct selection_read read;
-    for (size_t i = selection->segment_count; i-- > 0 && !prefers_hashes(ranking);) {
+    bool has_all = true;
+    for (size_t i = selection->segment_count; i-- > 0;) {
         const uint64_t *wanted = ranking->asked.set + i * SEGMENT_WORDS;
-        if (bits_count(wanted, SEGMENT_WORDS) > 0 && selection_read_begin(selection, &read)) {
+        is_added[i] = is_added[i] || bits_are_empty(wanted, SEGMENT_WORDS);
+        if (!is_added[i] && !prefers_hashes(ranking) && selection_read_begin(selection, &read)) {
             summary.first = selection->segments[i].first;
-            add_segment(ranking, &read.txn, wanted, &summary);
+            is_added[i] = add(ranking, &read.txn, wanted, &summary);
             selection_read_end(selection, &read);
         }
+        has_all = has_all && is_added[i];
     }
     buffer_release(&summary.content);
-    ranking->is_partial = ranking->is_partial || ranking->bounds.is_full;
+    return has_all;
+}
+
+/* No summary is made until it is known that hashes are not preferred. */
+static void find_bounds(struct ranking *ranking)
+{
+    struct selection *selection = ranking->selection;
+    bool *is_added = selection_alloc(selection, selection->segment_count, sizeof *is_added);
+    const bool has_all = is_added != NULL && (add_segments(ranking, is_added, add_existing) ||
+                                              add_segments(ranking, is_added, add_new));
+    ranking->is_partial = !has_all || ranking->bounds.is_full;
     if (ranking->asked.filter.admits == NULL) {
         value_table_keep_first(&ranking->bounds, ranking->asked.limit + EXTRA_COUNTS_MAX + 1);
     } else {
@@ -177,15 +219,10 @@ static void find_bounds(struct ranking *ranking)
 
 /* ---- Counts ---- */
 
-static bool ranks_before(struct top_value one, struct top_value other)
-{
-    return one.count != other.count ? one.count > other.count
-                                    : slice_compare(one.value, other.value) < 0;
-}
-
 static bool enters(const struct top_values *list, size_t limit, struct top_value row)
 {
-    return row.count > 0 && (list->count < limit || ranks_before(row, list->items[limit - 1]));
+    return row.count > 0 &&
+           (list->count < limit || top_value_ranks_before(row, list->items[limit - 1]));
 }
 
 static void insert_row(struct ranking *ranking, struct top_values *list, struct top_value row)
@@ -201,7 +238,7 @@ static void insert_row(struct ranking *ranking, struct top_values *list, struct 
     }
     list->count += list->count < ranking->asked.limit;
     size_t at = list->count - 1;
-    for (; at > 0 && ranks_before(row, list->items[at - 1]); at--) {
+    for (; at > 0 && top_value_ranks_before(row, list->items[at - 1]); at--) {
         list->items[at] = list->items[at - 1];
     }
     list->items[at] = row;
@@ -234,6 +271,41 @@ static size_t extra_counts_of(const struct ranking *ranking)
     return is_wider ? WIDER_EXTRA_COUNTS_MAX : EXTRA_COUNTS_MAX;
 }
 
+static bool is_above_floors(const struct ranking *ranking, const struct top_values *list)
+{
+    return ranking->floor_sum == 0 || (list->count == ranking->asked.limit &&
+                                       list->items[list->count - 1].count > ranking->floor_sum);
+}
+
+static uint64_t excess_at(const struct ranking *ranking, size_t index)
+{
+    return index < ranking->bounds.count ? ranking->bounds.entries[index].count : 0;
+}
+
+/* A faint candidate is hardly ahead of those that will not be counted. To beat their bounds, it would have to reach
+ * the floor in seven of eight segments, and such a value has a larger excess as a rule. */
+static bool is_faint(const struct ranking *ranking, size_t index)
+{
+    const uint64_t uncounted = excess_at(ranking, ranking->asked.limit + EXTRA_COUNTS_MAX);
+    const uint64_t lead_max = (ranking->floor_count + FAINT_SEGMENTS - 1) / FAINT_SEGMENTS;
+    return lead_max > 0 && excess_at(ranking, index) <= uncounted + lead_max;
+}
+
+/* Whether counting the candidates from `index` on is likely to prove the list. */
+static bool is_promising(const struct ranking *ranking, const struct top_values *list, size_t index)
+{
+    return selection_has_time(ranking->selection) &&
+           (is_above_floors(ranking, list) || !is_faint(ranking, index));
+}
+
+static bool is_proof_near(const struct ranking *ranking, const struct top_values *list)
+{
+    const size_t limit = ranking->asked.limit;
+    return list->count == limit &&
+           list->items[limit - 1].count >
+               ranking->floor_sum + excess_at(ranking, limit + SURE_EXTRA_COUNTS_MAX);
+}
+
 /* False if a value that might enter the list was not counted. */
 static bool count_candidates(struct ranking *ranking, struct top_values *list, size_t extra_counts)
 {
@@ -250,7 +322,8 @@ static bool count_candidates(struct ranking *ranking, struct top_values *list, s
         if (!value_filter_admits(asked->filter, row.value)) {
             continue;
         }
-        if (counted >= asked->limit && (counted >= counted_max || !selection_has_time(selection))) {
+        const bool is_spent = counted >= counted_max && !is_proof_near(ranking, list);
+        if (counted >= asked->limit && (is_spent || !is_promising(ranking, list, i))) {
             return false;
         }
         counted++;
@@ -267,14 +340,12 @@ static void rank(struct ranking *ranking, enum basis basis, struct top_values *l
 {
     ranking->basis = basis;
     ranking->floor_sum = 0;
-    ranking->is_partial = false;
+    ranking->floor_count = 0;
     find_bounds(ranking);
     bool is_counted =
         !prefers_hashes(ranking) && count_candidates(ranking, list, extra_counts_of(ranking));
-    bool is_above_floors = list->count == ranking->asked.limit &&
-                           list->items[list->count - 1].count > ranking->floor_sum;
-    list->is_exact =
-        is_counted && !ranking->is_partial && (ranking->floor_sum == 0 || is_above_floors);
+    list->is_exact = is_counted && !ranking->is_partial && is_above_floors(ranking, list);
+    ranking->is_flat = is_faint(ranking, ranking->asked.limit - 1);
     value_table_release(&ranking->bounds);
 }
 
@@ -310,8 +381,8 @@ struct top_values selection_top(struct selection *selection, struct top_question
     rank(&ranking, BASIS_WIDER_SUMMARIES, &list);
     /* If the last row occurs once, any floor defeats the proof. */
     const bool stands_out = list.count == question.limit && list.items[list.count - 1].count > 1;
-    if (!list.is_exact && ranking.has_wider_summary && stands_out && !prefers_hashes(&ranking) &&
-        selection_has_time(selection)) {
+    if (!list.is_exact && ranking.has_wider_summary && stands_out && !ranking.is_flat &&
+        !prefers_hashes(&ranking) && selection_has_time(selection)) {
         rank(&ranking, BASIS_CLOSE_SUMMARIES, &list);
     }
     if (!list.is_exact && selection_has_time(selection) &&

@@ -31,12 +31,11 @@
 #define KEY_KIND_END 64U
 
 #define COMPRESSION_LEVEL 5
+/* Columns of numbers abound in shorter matches, which save little and are slow to decompress. */
+#define MATCH_SIZE_MIN 7
 #define CONTENT_SIZE_MAX ((size_t)64 << 20U)
 #define FOLDER_MODE 0700
 #define FILE_MODE 0600
-
-/* So many consecutive files share their room. */
-#define SHARING_FILES 16U
 
 /* A file is written under this number, which no segment has, and then renamed. */
 #define DRAFT_NUMBER 0U
@@ -105,8 +104,10 @@ static bool append_frame(struct summary_draft *draft, struct slice content, bool
     }
     ZSTD_inBuffer in = {.src = content.data};
     ZSTD_outBuffer out = {.dst = draft->contents.data + draft->contents.size, .size = room};
-    bool is_done = !ZSTD_isError(ZSTD_initCStream(draft->compressor, COMPRESSION_LEVEL)) &&
-                   !ZSTD_isError(ZSTD_CCtx_setPledgedSrcSize(draft->compressor, content.size));
+    bool is_done =
+        !ZSTD_isError(ZSTD_initCStream(draft->compressor, COMPRESSION_LEVEL)) &&
+        !ZSTD_isError(ZSTD_CCtx_setParameter(draft->compressor, ZSTD_c_minMatch, MATCH_SIZE_MIN)) &&
+        !ZSTD_isError(ZSTD_CCtx_setPledgedSrcSize(draft->compressor, content.size));
     for (enum column_part part = 0; is_done && is_section && part < COLUMN_PART_COUNT; part++) {
         in.size = value_column_part_end(content, part);
         is_done = ZSTD_compressStream2(draft->compressor, &out, &in, ZSTD_e_flush) == 0;
@@ -205,17 +206,11 @@ static uint32_t find_largest_column(const struct summary_file_head *head)
     return largest;
 }
 
-void summary_draft_shrink(struct summary_draft *draft, uint64_t first, size_t size_max)
+void summary_draft_shrink(struct summary_draft *draft, size_t size_max)
 {
-    const size_t place = first / SEGMENT_SIZE % SHARING_FILES;
     while (size_of(&draft->head) + draft->contents.size > size_max) {
         const uint32_t largest = find_largest_column(&draft->head);
         if (largest == draft->head.entry_count) {
-            return;
-        }
-        /* If the files before this one are alike, they have made room by leaving the column out. */
-        const size_t room = draft->head.entries[largest].size * place / SHARING_FILES;
-        if (size_of(&draft->head) + draft->contents.size <= size_max + room) {
             return;
         }
         remove_columns(draft, draft->head.entries[largest].kinds);
@@ -360,6 +355,13 @@ bool summary_file_has(const char *directory, struct txn *txn, uint64_t first, ui
     }
     (void)close(file);
     return is_found;
+}
+
+uint64_t summary_file_size(const char *directory, uint64_t first)
+{
+    char path[PATH_MAX];
+    struct stat info;
+    return stat(path_of(directory, first, path), &info) == 0 ? (uint64_t)info.st_size : 0;
 }
 
 /* ---- Sweeping ---- */

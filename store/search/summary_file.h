@@ -61,9 +61,8 @@ bool summary_draft_add(struct summary_draft *draft, const struct summary *summar
 bool summary_draft_add_section(struct summary_draft *draft, uint64_t kinds,
                                const struct summary *section, struct slice abridged);
 
-/* Take out the largest columns, until files like this one have at most so many bytes on average, or none is left.
- * If three quarters of a column fit, three quarters of the segments keep it; `first` decides which. */
-void summary_draft_shrink(struct summary_draft *draft, uint64_t first, size_t size_max);
+/* Take out the largest columns, until the file has at most so many bytes, or none is left. */
+void summary_draft_shrink(struct summary_draft *draft, size_t size_max);
 
 /* `directory` is the store's. Nothing is written for a segment that is not settled. Fails as fail_errno() says. */
 MUST_USE struct status summary_file_write(const char *directory, struct txn *txn, uint64_t first,
@@ -78,6 +77,9 @@ bool summary_file_read(const char *directory, struct txn *txn, struct summary *o
 
 /* Whether the segment's file has an entry of this kind. */
 bool summary_file_has(const char *directory, struct txn *txn, uint64_t first, uint64_t kind);
+
+/* 0 if the segment has no file. */
+uint64_t summary_file_size(const char *directory, uint64_t first);
 
 /* True if the segment is settled and has no good file. Any other file of it is removed. */
 bool summary_file_is_due(const char *directory, struct txn *txn, uint64_t first);

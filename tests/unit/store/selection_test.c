@@ -36,6 +36,8 @@ enum kind {
     KIND_CLASS = 3,
     /* Long, and nearly all different. A few records have it twice. */
     KIND_UNIQUE = 4,
+    /* Ascending, as MIDs are. Thousands occur twice, and a few once more in a distant segment. */
+    KIND_NUMBER = 5,
     KIND_END,
 };
 
@@ -127,6 +129,12 @@ static void add(struct entry entry)
     world.current[entry.message] = world.last;
 }
 
+static uint32_t number_of(uint32_t message)
+{
+    return message % 7000 == 2 ? (message - 2 + MESSAGES / 2) % MESSAGES
+                               : message - (message % 20 == 1);
+}
+
 static struct entry make_message(uint32_t message)
 {
     const bool in_campaign = message % 9000 < 400 && draw(2) == 0;
@@ -137,6 +145,7 @@ static struct entry make_message(uint32_t message)
         .values = {[KIND_SKEWED] = in_campaign ? MESSAGES + message / 9000 : draw(2U << draw(17)),
                    [KIND_FLAT] = draw(20000),
                    [KIND_CLASS] = draw(10) == 0,
+                   [KIND_NUMBER] = number_of(message),
                    [KIND_UNIQUE] =
                        message % 9001 == 0 ? VALUES - 1 - message % 4 : message * 7919 % MESSAGES},
     };
@@ -215,6 +224,7 @@ struct question {
     uint64_t since_ms;
     uint64_t until_ms;
     size_t limit;
+    struct value_filter filter;
 };
 
 /* Of the window's steps: a fraction of it, or longer than an hour. */
@@ -312,7 +322,8 @@ static void check_top(struct question question)
     const uint64_t *set = select_messages(&question, &arena, &selection);
     const struct top_values top = selection_top(
         &selection,
-        (struct top_question){.set = set, .kind = question.kind, .limit = question.limit});
+        (struct top_question){
+            .set = set, .kind = question.kind, .limit = question.limit, .filter = question.filter});
     CHECK_OK(selection.status);
     CHECK_U64(selection_count(&selection, set), truth->messages);
     CHECK_U64(selection_newest(&selection, set).sequence, truth->newest.sequence);
@@ -353,6 +364,26 @@ static void test_flat_values(void **state)
     (void)state;
     check_top((struct question){.kind = KIND_FLAT, .limit = 20});
     check_top((struct question){.kind = KIND_UNIQUE, .limit = 20});
+}
+
+static bool count_call(void *calls, struct slice value)
+{
+    (void)value;
+    ++*(size_t *)calls;
+    return true;
+}
+
+/* Each value that is counted passes the filter first. */
+static void test_ties_are_not_counted_one_by_one(void **state)
+{
+    size_t calls = 0;
+    (void)state;
+    check_top((struct question){.kind = KIND_NUMBER, .limit = 30, .filter = {count_call, &calls}});
+    CHECK(calls < 1000);
+    for (size_t limit = 1; limit < 100; limit *= 3) {
+        check_top((struct question){.kind = KIND_NUMBER, .limit = limit});
+        check_top((struct question){.kind = KIND_NUMBER, .threats_only = true, .limit = limit});
+    }
 }
 
 static bool has_no_time(void *context)
@@ -649,6 +680,12 @@ static struct sequence_range sweep(struct store *store)
     return due;
 }
 
+static bool is_even(void *context, struct slice value)
+{
+    (void)context;
+    return ((const char *)value.data)[value.size - 1] % 2 == 0;
+}
+
 static void save_all(struct store *store, uint64_t record_size_max)
 {
     for (struct sequence_range due = sweep(store); due.last != 0; due = sweep(store)) {
@@ -665,6 +702,7 @@ static void save_all(struct store *store, uint64_t record_size_max)
                                        .set_count = 1,
                                        .kinds = (1U << KIND_END) - 2,
                                        .overlapping_kinds = 1U << KIND_SKEWED | 1U << KIND_CLASS,
+                                       .filters[KIND_NUMBER] = {.admits = is_even},
                                        .thousand_size_max = 1000 * record_size_max});
         CHECK_U64(store->blocks.size, 0);
         CHECK_OK(selection.status);
@@ -739,7 +777,9 @@ static bool check_column(uint64_t first, enum kind kind)
         if (world.current[entry->message] == first + place) {
             bit_set(wanted, place);
             /* Minus one, which the column has to make up for. */
-            (void)value_table_add(&table, key_text(kind, entry->values[kind], text), UINT64_MAX);
+            const struct slice value = key_text(kind, entry->values[kind], text);
+            (void)value_table_add(&table, value,
+                                  kind != KIND_NUMBER || is_even(NULL, value) ? UINT64_MAX : 0);
         }
     }
     CHECK(!is_saved || value_column_tally(&column, wanted, &table));
@@ -751,24 +791,22 @@ static bool check_column(uint64_t first, enum kind kind)
     return is_saved;
 }
 
-/* A run of files, each with a column of 16,000 bytes that is `excess` too large. */
-static void check_shared_room(size_t excess, size_t kept_count)
+/* With a share that is too small for any whole file, some borrow what the others leave. */
+static void check_shared_room(uint64_t record_size_max)
 {
-    const size_t column_size = 16000;
-    const size_t size_max = offsetof(struct summary_file_head, covers) + column_size - excess;
-    size_t kept = 0;
-    for (uint64_t segment = 0; segment < 16; segment++) {
-        struct summary_draft draft = {.head.entry_count = 1};
-        draft.head.entries[0] = (struct summary_file_entry){
-            .kinds = 2, .form = SUMMARY_KIND_COLUMN, .size = (uint32_t)column_size};
-        CHECK(buffer_reserve(&draft.contents, column_size));
-        draft.contents.size = column_size;
-        summary_draft_shrink(&draft, segment * SEGMENT_SIZE + 1, size_max);
-        kept += draft.head.entry_count;
-        CHECK(kept * column_size <= (segment + 1) * (column_size - excess));
-        summary_draft_release(&draft);
+    const uint64_t share = record_size_max * SEGMENT_SIZE;
+    uint64_t count = 0;
+    uint64_t total = 0;
+    uint64_t largest = 0;
+    summary_files_keep(world.fixture.store->directory, 0, 0);
+    save_all(world.fixture.store, record_size_max);
+    for (uint64_t first = first_whole_segment(); file_size_of(first) > 0; first += SEGMENT_SIZE) {
+        largest = file_size_of(first) > largest ? file_size_of(first) : largest;
+        total += file_size_of(first);
+        count++;
     }
-    CHECK_U64(kept, kept_count);
+    CHECK(largest > share && largest <= share + share / 2);
+    CHECK(total <= count * share);
 }
 
 static void test_saved_summaries(void **state)
@@ -785,6 +823,10 @@ static void test_saved_summaries(void **state)
     CHECK(check_column(first, KIND_SKEWED) && check_column(first, KIND_FLAT) &&
           check_column(first, KIND_CLASS));
 
+    check_row("only admitted values are saved");
+    CHECK(check_column(first, KIND_NUMBER));
+    check_top((struct question){.kind = KIND_NUMBER, .limit = 30, .filter = {.admits = is_even}});
+
     check_row("abridged columns");
     /* The unique values alone have 16 bytes of noise. */
     CHECK(file_size_of(first) < 18 * SEGMENT_SIZE);
@@ -799,11 +841,8 @@ static void test_saved_summaries(void **state)
         check_column(first, KIND_CLASS);
     }
 
-    check_row("a column that nearly fits stays in most files");
-    check_shared_room(0, 16);
-    check_shared_room(400, 15);
-    check_shared_room(8001, 7);
-    check_shared_room(16000, 0);
+    check_row("a column that nearly fits stays in some files");
+    check_shared_room(size / SEGMENT_SIZE - 1);
 
     check_row("with room for no column");
     CHECK(unlink(file_of(first)) == 0);
@@ -1053,6 +1092,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_any_window),
         cmocka_unit_test(test_flat_values),
+        cmocka_unit_test(test_ties_are_not_counted_one_by_one),
         cmocka_unit_test(test_without_time),
         cmocka_unit_test(test_prepared_list_needs_no_reading),
         cmocka_unit_test(test_wider_summaries),
