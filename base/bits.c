@@ -5,6 +5,9 @@
  */
 #include "base/bits.h"
 
+/* With a rare key, most pieces of this size are empty, and need no counting. */
+#define PIECE_WORDS 64U
+
 #if defined(__x86_64__)
 __attribute__((target("popcnt"))) static uint64_t
 count_by_instruction(const uint64_t *one, const uint64_t *other, size_t word_count)
@@ -34,8 +37,15 @@ uint64_t bits_count_both(const uint64_t *one, const uint64_t *other, size_t word
 
 uint64_t bits_keep_both(uint64_t *restrict kept, const uint64_t *restrict other, size_t word_count)
 {
-    for (size_t i = 0; i < word_count; i++) {
-        kept[i] &= other[i];
+    uint64_t count = 0;
+    for (size_t first = 0; first < word_count; first += PIECE_WORDS) {
+        const size_t size = word_count - first < PIECE_WORDS ? word_count - first : PIECE_WORDS;
+        uint64_t any = 0;
+        for (size_t i = first; i < first + size; i++) {
+            kept[i] &= other[i];
+            any |= kept[i];
+        }
+        count += any != 0 ? bits_count_both(kept + first, kept + first, size) : 0;
     }
-    return bits_count_both(kept, kept, word_count);
+    return count;
 }

@@ -24,6 +24,9 @@
 /* Bytes behind a section's last part, so that so many may be read at once from anywhere in it. */
 #define PADDING_SIZE 32U
 
+/* Of a suffix that one instruction copies. */
+#define SHORT_SIZE_MAX 16U
+
 /* So many zeros of a Rice code are read at once. With the rest of the code they fit into 57 bits. */
 #define ZEROS_AT_ONCE 32U
 
@@ -428,6 +431,46 @@ static inline bool take_value(struct column_reader *reader)
     return true;
 }
 
+/* Pass short values of one unwanted record each, which are most of a column of MIDs. Such a value has one byte
+ * in each of five parts, so one index serves them all. Anything else, also damage, is left to next_value(). */
+static inline void skip_singles(struct column_reader *reader)
+{
+    static const enum column_part aligned[] = {COLUMN_COUNTS, COLUMN_PREFIX_SIZES,
+                                               COLUMN_SUFFIX_SIZES, COLUMN_STEPS_LOW,
+                                               COLUMN_STEPS_HIGH};
+    const uint8_t *bytes[COLUMN_PART_COUNT];
+    size_t end = SIZE_MAX;
+    for (size_t i = 0; i < sizeof aligned / sizeof aligned[0]; i++) {
+        const struct part *part = &reader->parts[aligned[i]];
+        bytes[aligned[i]] = part->at;
+        end = size_left(part) < end ? size_left(part) : end;
+    }
+    struct part suffixes = reader->parts[COLUMN_SUFFIXES];
+    size_t value_size = reader->value_size;
+    uint32_t place = reader->stepped_place;
+    size_t at = 0;
+    for (; at < end && bytes[COLUMN_COUNTS][at] == 1; at++) {
+        const size_t shared = bytes[COLUMN_PREFIX_SIZES][at];
+        const size_t size = bytes[COLUMN_SUFFIX_SIZES][at];
+        const uint32_t step =
+            (uint32_t)bytes[COLUMN_STEPS_HIGH][at] << 8U | bytes[COLUMN_STEPS_LOW][at];
+        if (shared >= DIGIT_MORE || shared > value_size || size == 0 || size > SHORT_SIZE_MAX ||
+            size > size_left(&suffixes) || count_place(reader, place + step) > 0) {
+            break;
+        }
+        memcpy(reader->value + shared, suffixes.at, SHORT_SIZE_MAX);
+        suffixes.at += size;
+        value_size = shared + size;
+        place = (place + step) % SEGMENT_SIZE;
+    }
+    for (size_t i = 0; i < sizeof aligned / sizeof aligned[0]; i++) {
+        reader->parts[aligned[i]].at += at;
+    }
+    reader->parts[COLUMN_SUFFIXES] = suffixes;
+    reader->value_size = value_size;
+    reader->stepped_place = place;
+}
+
 /* Go to the section's next value that wanted records have, and return their count. 0 at its end. */
 static uint32_t next_value(struct column_reader *reader)
 {
@@ -438,6 +481,9 @@ static uint32_t next_value(struct column_reader *reader)
             reader->has_failed = true;
         } else if (count == 1) {
             total = count_step(reader);
+            if (total == 0) {
+                skip_singles(reader);
+            }
         } else if (count >= BITMAP_COUNT_MIN) {
             total = count_bitmap(reader);
         } else {
