@@ -41,6 +41,7 @@ EXPRESSIONS = {
     "url": "unnest(urls)",
     "ip": "sender_ip",
     "network": "rtrim(sender_ip, '0123456789')",
+    "origin": "unnest([one.mid FOR one IN relations IF ends_with(one.relation, '_from')])",
     "verdict": "unnest(verdicts)",
 }
 
