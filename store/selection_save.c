@@ -55,8 +55,6 @@ static void group_kinds(struct saving *saving, uint64_t seed)
         struct kind_group *group =
             &saving->groups[(overlapping >> kind & 1U) != 0 ? bit_take(&overlapping) : kind];
         assert(group->count < COLUMN_TAG_BITS);
-        assert((saving->lists.overlapping_kinds >> kind & 1U) == 0 ||
-               saving->lists.filters[kind].admits == NULL);
         saving->group_of[kind] = group;
         saving->tag_of[kind] = 1U << group->count;
         group->kinds[group->count++] = kind;
@@ -135,7 +133,9 @@ static bool draft_section(struct saving *saving, const struct kind_group *group,
 static bool draft_group(struct saving *saving, struct kind_group *group, size_t index)
 {
     struct value_table table = {.seed = group->draft.values.seed};
-    bool is_done = column_draft_sort(&group->draft, saving->lists.filters[group->kinds[0]]);
+    const struct value_filter filter =
+        group->count == 1 ? saving->lists.filters[group->kinds[0]] : (struct value_filter){0};
+    bool is_done = column_draft_sort(&group->draft, filter);
     for (unsigned tag = 1; is_done && tag < 1U << group->count; tag++) {
         is_done = draft_section(saving, group, tag);
     }

@@ -166,7 +166,7 @@ struct saved_lists {
     uint64_t kinds;
     /* Up to three of those, which mostly have the same values in a record. Such a value is saved once. */
     uint64_t overlapping_kinds;
-    /* By kind. Other values are not saved, so every question needs the same filter. Overlapping kinds have none. */
+    /* By kind. Other values are not saved, so every question needs the same filter. Overlapping kinds keep all. */
     struct value_filter filters[SAVED_KIND_END];
     /* Bytes for a thousand stored records, within which lists of other sets are provided for, too. */
     uint64_t thousand_size_max;
