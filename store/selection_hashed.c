@@ -71,7 +71,7 @@ static bool resize(struct hash_totals *totals, size_t slot_count)
     if (larger.slots == NULL) {
         return false;
     }
-    /* A page from calloc() would fault twice: when it is read, and when it is written. */
+    /* A page that comes zeroed would fault twice: when it is read, and when it is written. */
     memset(larger.slots, 0, larger.slot_count * sizeof *larger.slots);
     for (size_t i = 0; i < totals->slot_count; i++) {
         if (totals->slots[i] != 0) {
@@ -98,6 +98,19 @@ static uint64_t bound_in(uint64_t slot)
     return (slot & TOTAL_MAX) == TOTAL_MAX ? UINT64_MAX : slot & TOTAL_MAX;
 }
 
+static void add_value(struct hash_totals *totals, struct listed_value listed,
+                      struct top_value *first)
+{
+    uint64_t *slot = find_slot(totals, listed.head.hash);
+    const uint64_t total = (*slot & TOTAL_MAX) + listed.head.count;
+    totals->count += *slot == 0;
+    *slot = listed.head.hash << TOTAL_BITS | (total < TOTAL_MAX ? total : TOTAL_MAX);
+    const struct top_value row = {.value = listed.value, .count = bound_in(*slot)};
+    if (top_value_ranks_before(row, *first)) {
+        *first = row;
+    }
+}
+
 /* False if there is no room. `first` becomes the first value by the totals so far; a single has no bytes. */
 static bool add_listing(struct hash_totals *totals, struct slice listing, struct top_value *first)
 {
@@ -109,14 +122,7 @@ static bool add_listing(struct hash_totals *totals, struct slice listing, struct
         }
         const size_t count = take_batch(totals, &listing, batch);
         for (size_t i = 0; i < count; i++) {
-            uint64_t *slot = find_slot(totals, batch[i].head.hash);
-            const uint64_t total = (*slot & TOTAL_MAX) + batch[i].head.count;
-            totals->count += *slot == 0;
-            *slot = batch[i].head.hash << TOTAL_BITS | (total < TOTAL_MAX ? total : TOTAL_MAX);
-            const struct top_value row = {.value = batch[i].value, .count = bound_in(*slot)};
-            if (top_value_ranks_before(row, *first)) {
-                *first = row;
-            }
+            add_value(totals, batch[i], first);
         }
     }
     return true;

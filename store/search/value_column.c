@@ -471,6 +471,15 @@ static inline void skip_singles(struct column_reader *reader)
     reader->stepped_place = place;
 }
 
+static inline uint32_t count_single(struct column_reader *reader)
+{
+    const uint32_t count = count_step(reader);
+    if (count == 0) {
+        skip_singles(reader);
+    }
+    return count;
+}
+
 /* Go to the section's next value that wanted records have, and return their count. 0 at its end. */
 static uint32_t next_value(struct column_reader *reader)
 {
@@ -480,10 +489,7 @@ static uint32_t next_value(struct column_reader *reader)
         if (count == 0 || !take_value(reader)) {
             reader->has_failed = true;
         } else if (count == 1) {
-            total = count_step(reader);
-            if (total == 0) {
-                skip_singles(reader);
-            }
+            total = count_single(reader);
         } else if (count >= BITMAP_COUNT_MIN) {
             total = count_bitmap(reader);
         } else {
