@@ -37,6 +37,10 @@
 /* Counting goes on beyond that if it is sure to prove the list within so many. */
 #define SURE_EXTRA_COUNTS_MAX 500U
 
+/* With more segments that lack their file, counting by hashes reads many records at each try. No candidate is
+ * passed over in its favour then. */
+#define UNSAVED_SEGMENTS_MAX 8U
+
 /* See is_faint(). */
 #define FAINT_SEGMENTS 8U
 
@@ -68,6 +72,7 @@ struct ranking {
     uint64_t floor_sum;
     /* Segments whose floor is not 0. */
     size_t floor_count;
+    size_t unsaved_segments;
     /* Not even the values that fill the list stand out. */
     bool is_flat;
     /* Some records were not read, so there are no bounds. */
@@ -152,6 +157,8 @@ static void add_summary(struct ranking *ranking, const struct summary *summary)
 static bool add_existing(struct ranking *ranking, struct txn *txn, const uint64_t *wanted,
                          struct summary *summary)
 {
+    ranking->unsaved_segments +=
+        summary_file_size(ranking->selection->store->directory, summary->first) == 0;
     selection_load(ranking->selection, txn, summary);
     if (!find_summary(ranking, wanted, summary)) {
         memcpy(summary->cover, wanted, sizeof summary->cover);
@@ -288,7 +295,8 @@ static bool is_faint(const struct ranking *ranking, size_t index)
 {
     const uint64_t uncounted = excess_at(ranking, ranking->asked.limit + EXTRA_COUNTS_MAX);
     const uint64_t lead_max = (ranking->floor_count + FAINT_SEGMENTS - 1) / FAINT_SEGMENTS;
-    return lead_max > 0 && excess_at(ranking, index) <= uncounted + lead_max;
+    return ranking->unsaved_segments <= UNSAVED_SEGMENTS_MAX && lead_max > 0 &&
+           excess_at(ranking, index) <= uncounted + lead_max;
 }
 
 /* Whether counting the candidates from `index` on is likely to prove the list. */
@@ -341,6 +349,7 @@ static void rank(struct ranking *ranking, enum basis basis, struct top_values *l
     ranking->basis = basis;
     ranking->floor_sum = 0;
     ranking->floor_count = 0;
+    ranking->unsaved_segments = 0;
     find_bounds(ranking);
     bool is_counted =
         !prefers_hashes(ranking) && count_candidates(ranking, list, extra_counts_of(ranking));
@@ -356,6 +365,7 @@ static bool rank_by_hashes(struct ranking *ranking, size_t extra_counts, struct 
     const struct hashed_bounds found = selection_bound_by_hashes(
         ranking->selection, &ranking->asked, limit + extra_counts, &ranking->bounds);
     ranking->floor_sum = 0;
+    ranking->floor_count = 0;
     list->is_exact = count_candidates(ranking, list, ranking->bounds.count) && !found.is_partial;
     if (list->is_exact && found.has_more) {
         const struct value_entry *last = &ranking->bounds.entries[ranking->bounds.count - 1];
