@@ -170,7 +170,7 @@ bool summary_draft_add_section(struct summary_draft *draft, uint64_t kinds,
                    buffer_slice(&section->content))) {
         return false;
     }
-    const uint32_t size_max = draft->head.entries[index].size / 8 * 7;
+    const uint32_t size_max = draft->head.entries[index].size / 4 * 3;
     if (abridged.size > 0 &&
         add_entry(draft, kinds, SUMMARY_KIND_ABRIDGED, section->cover, abridged)) {
         remove_entry(draft, draft->head.entries[index + 1].size <= size_max ? index : index + 1);

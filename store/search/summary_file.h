@@ -56,7 +56,7 @@ void summary_draft_release(struct summary_draft *draft);
 /* False if there is no room or no memory for it. */
 bool summary_draft_add(struct summary_draft *draft, const struct summary *summary);
 
-/* The same for a section of the columns of these kinds. If `abridged` is not empty and saves an eighth of the
+/* The same for a section of the columns of these kinds. If `abridged` is not empty and saves a quarter of the
  * bytes, it is taken instead. */
 bool summary_draft_add_section(struct summary_draft *draft, uint64_t kinds,
                                const struct summary *section, struct slice abridged);
