@@ -1,5 +1,6 @@
 add_room(store
     SOURCES
+        db/decompress.c
         db/head.c
         db/keyring.c
         db/mix.c

@@ -1,5 +1,5 @@
 /*
- * Encoding and decoding blocks; the only file of the store that calls zstd.
+ * Encoding and decoding blocks.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -12,6 +12,7 @@
 
 #include "base/alloc.h"
 #include "big_endian.h"
+#include "db/decompress.h"
 
 #define HEADER_SIZE 9U
 #define PLACE_SIZE 6U
@@ -24,21 +25,13 @@ _Static_assert(HEADER_SIZE + BLOCK_RECORDS_MAX * PLACE_SIZE + BLOCK_SIZE_FULL +
                    BLOCK_SIZE_MAX,
                "any record fits into a block that is not full");
 
-/* A new context asks the processor for its features, which in a virtual machine adds a sixth to
- * the decoding of a block. So the last one is kept for any thread; no result depends on it. */
+/* Kept for the reason that db/decompress.c gives. */
 static ZSTD_CCtx *_Atomic spare_compressor;
-static ZSTD_DCtx *_Atomic spare_decompressor;
 
 static ZSTD_CCtx *take_compressor(void)
 {
     ZSTD_CCtx *context = atomic_exchange(&spare_compressor, NULL);
     return context != NULL ? context : ZSTD_createCCtx();
-}
-
-static ZSTD_DCtx *take_decompressor(void)
-{
-    ZSTD_DCtx *context = atomic_exchange(&spare_decompressor, NULL);
-    return context != NULL ? context : ZSTD_createDCtx();
 }
 
 static bool write_plain(const struct block_records *records, struct buffer *out)
@@ -127,18 +120,14 @@ struct status record_block_decode(struct slice frame, struct record_block **out)
         return fail(STATUS_INVALID, "a block of records is not one frame of a valid size");
     }
     struct record_block *block = alloc_bytes(sizeof *block + (size_t)size);
-    ZSTD_DCtx *context = block == NULL ? NULL : take_decompressor();
-    if (context == NULL) {
-        free(block);
+    if (block == NULL) {
         return fail(STATUS_NO_MEMORY, "decompress records");
     }
     *block = (struct record_block){.size = (size_t)size};
-    const size_t written =
-        ZSTD_decompressDCtx(context, block->bytes, block->size, frame.data, frame.size);
-    (void)ZSTD_freeDCtx(atomic_exchange(&spare_decompressor, context));
-    if (written != block->size || !parse(block)) {
+    const struct status status = decompress_frame(frame, block->bytes, block->size);
+    if (failed(status) || !parse(block)) {
         free(block);
-        return fail(STATUS_INVALID, "a block of records does not parse");
+        return failed(status) ? status : fail(STATUS_INVALID, "a block of records does not parse");
     }
     *out = block;
     return OK;

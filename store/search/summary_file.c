@@ -18,6 +18,7 @@
 
 #include "base/alloc.h"
 #include "base/crc32c.h"
+#include "db/decompress.h"
 #include "db/mix.h"
 #include "inventory.h"
 #include "search_index.h"
@@ -280,9 +281,9 @@ static bool read_summary(int file, const struct summary_file_head *head,
                        (ssize_t)entry->size &&
                    crc32c(0, (struct slice){frame, entry->size}) == entry->checksum;
     const unsigned long long size = is_read ? ZSTD_getFrameContentSize(frame, entry->size) : 0;
-    is_read =
-        is_read && size <= CONTENT_SIZE_MAX && buffer_reserve(&out->content, size + 1) &&
-        ZSTD_decompress(out->content.data + out->content.size, size, frame, entry->size) == size;
+    is_read = is_read && size <= CONTENT_SIZE_MAX && buffer_reserve(&out->content, size + 1) &&
+              !failed(decompress_frame((struct slice){frame, entry->size},
+                                       out->content.data + out->content.size, size));
     if (is_read) {
         out->content.size += size;
         memcpy(out->cover, head->covers[entry->cover], sizeof out->cover);
