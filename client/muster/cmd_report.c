@@ -351,6 +351,10 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
         !cli_number(cli, CLI_LIMIT, 0, &query.limit)) {
         return CLI_EXIT_USAGE;
     }
+    if (query.limit > RPC_TOP_MAX) {
+        return cli_explain_status(cli,
+                                  fail(STATUS_INVALID, "--limit must be at most %d", RPC_TOP_MAX));
+    }
     int exit_code = cli_call(cli, RPC_REPORT_TOP, &query, &top);
     const struct status status = rpc_check_searched(&query.search, top.searched);
     if (exit_code == 0 && failed(status)) {
@@ -410,6 +414,7 @@ const struct cli_command report_commands[] = {
      "Count all mail, or that of a search, for each hour or day by class", run_report_flow},
     {"report top", "KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX, TOP_OPTIONS, NULL,
      "Group all mail, or that of a search, by a key, as in: from_domain verdict:dmarc. "
+     "The key sender is the envelope's; from (or header_from) is the From header. "
      "Any of these keys but mailbox:" KEY_PAIR_NAMES,
      run_report_top},
     {"report web", "KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX, TOP_OPTIONS, NULL,
