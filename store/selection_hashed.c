@@ -150,6 +150,9 @@ struct hashing {
     /* In their order. Those that are not in use have the bound 0. */
     struct candidate *candidates;
     size_t candidate_count;
+    /* Listings that were made without a column. */
+    size_t unsaved_count;
+    size_t unsaved_max;
     /* A value was left out, for lack of time or memory. */
     bool is_partial;
 };
@@ -168,8 +171,10 @@ static bool make_listing(struct hashing *hashing, struct txn *txn)
     struct summary rest = {.first = listing->first, .kind = hashing->asked->kind};
     struct value_table table = {.seed = hashing->selection->seed};
     memcpy(rest.cover, listing->cover, sizeof rest.cover);
-    if ((read_column(hashing, txn, SUMMARY_KIND_ABRIDGED) ||
-         read_column(hashing, txn, SUMMARY_KIND_COLUMN)) &&
+    const bool has_column = read_column(hashing, txn, SUMMARY_KIND_ABRIDGED) ||
+                            read_column(hashing, txn, SUMMARY_KIND_COLUMN);
+    hashing->unsaved_count += !has_column;
+    if (has_column &&
         !value_column_list(&hashing->column, rest.cover, table.seed, &listing->content)) {
         buffer_clear(&listing->content);
     }
@@ -216,7 +221,8 @@ static void count_hashes(struct hashing *hashing)
         const struct slice listing = find_listing(hashing, &read.txn, i);
         selection_read_end(selection, &read);
         struct top_value *first = &hashing->firsts[i];
-        hashing->is_partial |= !add_listing(&hashing->totals, listing, first);
+        hashing->is_partial |= hashing->unsaved_count > hashing->unsaved_max ||
+                               !add_listing(&hashing->totals, listing, first);
         /* Without memory it is empty, which only ranks it higher. */
         first->value = arena_copy(selection->arena, first->value);
         if (listing.size > 0 && hashing->kept_size < KEPT_SIZE_MAX &&
@@ -327,11 +333,12 @@ static void choose_candidates(struct hashing *hashing)
 
 struct hashed_bounds selection_bound_by_hashes(struct selection *selection,
                                                const struct top_question *asked, size_t count,
-                                               struct value_table *out)
+                                               size_t unsaved_max, struct value_table *out)
 {
     struct hashing hashing = {
         .selection = selection,
         .asked = asked,
+        .unsaved_max = unsaved_max,
         .listing.kind = asked->kind | SUMMARY_KIND_LISTING,
         .kept = selection_alloc(selection, selection->segment_count, sizeof(struct buffer)),
         .firsts = selection_alloc(selection, selection->segment_count, sizeof(struct top_value))};

@@ -9,6 +9,7 @@
  * 3. The list is exact if its last count is above the sum of the floors, or that sum is 0.
  * 4. Otherwise the bounds were too loose, and closer ones are sought (enum basis), at last by counting
  *    all values (selection_hashed.c). The rows that were counted stay in the list.
+ * 5. If that fails or would read many records, all is done again with the candidates that step 2 skipped.
  *
  * The list stays unproven if the time or the table's memory does not suffice for that.
  *
@@ -37,8 +38,8 @@
 /* Counting goes on beyond that if it is sure to prove the list within so many. */
 #define SURE_EXTRA_COUNTS_MAX 500U
 
-/* With more segments that lack their file, counting by hashes reads many records at each try. No candidate is
- * passed over in its favour then. */
+/* If more segments lack their column, counting by hashes reads many records at each try. The candidates that were
+ * skipped in its favour are then counted first. */
 #define UNSAVED_SEGMENTS_MAX 8U
 
 /* See is_faint(). */
@@ -72,7 +73,9 @@ struct ranking {
     uint64_t floor_sum;
     /* Segments whose floor is not 0. */
     size_t floor_count;
-    size_t unsaved_segments;
+    /* Faint candidates are left to the hashes, unless `is_thorough`. */
+    bool has_skipped;
+    bool is_thorough;
     /* Not even the values that fill the list stand out. */
     bool is_flat;
     /* Some records were not read, so there are no bounds. */
@@ -157,8 +160,6 @@ static void add_summary(struct ranking *ranking, const struct summary *summary)
 static bool add_existing(struct ranking *ranking, struct txn *txn, const uint64_t *wanted,
                          struct summary *summary)
 {
-    ranking->unsaved_segments +=
-        summary_file_size(ranking->selection->store->directory, summary->first) == 0;
     selection_load(ranking->selection, txn, summary);
     if (!find_summary(ranking, wanted, summary)) {
         memcpy(summary->cover, wanted, sizeof summary->cover);
@@ -295,7 +296,7 @@ static bool is_faint(const struct ranking *ranking, size_t index)
 {
     const uint64_t uncounted = excess_at(ranking, ranking->asked.limit + EXTRA_COUNTS_MAX);
     const uint64_t lead_max = (ranking->floor_count + FAINT_SEGMENTS - 1) / FAINT_SEGMENTS;
-    return ranking->unsaved_segments <= UNSAVED_SEGMENTS_MAX && lead_max > 0 &&
+    return !ranking->is_thorough && lead_max > 0 &&
            excess_at(ranking, index) <= uncounted + lead_max;
 }
 
@@ -332,6 +333,7 @@ static bool count_candidates(struct ranking *ranking, struct top_values *list, s
         }
         const bool is_spent = counted >= counted_max && !is_proof_near(ranking, list);
         if (counted >= asked->limit && (is_spent || !is_promising(ranking, list, i))) {
+            ranking->has_skipped |= !is_spent;
             return false;
         }
         counted++;
@@ -349,12 +351,12 @@ static void rank(struct ranking *ranking, enum basis basis, struct top_values *l
     ranking->basis = basis;
     ranking->floor_sum = 0;
     ranking->floor_count = 0;
-    ranking->unsaved_segments = 0;
     find_bounds(ranking);
     bool is_counted =
         !prefers_hashes(ranking) && count_candidates(ranking, list, extra_counts_of(ranking));
     list->is_exact = is_counted && !ranking->is_partial && is_above_floors(ranking, list);
     ranking->is_flat = is_faint(ranking, ranking->asked.limit - 1);
+    ranking->has_skipped |= ranking->is_flat && ranking->has_wider_summary;
     value_table_release(&ranking->bounds);
 }
 
@@ -363,7 +365,8 @@ static bool rank_by_hashes(struct ranking *ranking, size_t extra_counts, struct 
 {
     const size_t limit = ranking->asked.limit;
     const struct hashed_bounds found = selection_bound_by_hashes(
-        ranking->selection, &ranking->asked, limit + extra_counts, &ranking->bounds);
+        ranking->selection, &ranking->asked, limit + extra_counts,
+        ranking->has_skipped ? UNSAVED_SEGMENTS_MAX : SIZE_MAX, &ranking->bounds);
     ranking->floor_sum = 0;
     ranking->floor_count = 0;
     list->is_exact = count_candidates(ranking, list, ranking->bounds.count) && !found.is_partial;
@@ -374,6 +377,25 @@ static bool rank_by_hashes(struct ranking *ranking, size_t extra_counts, struct 
     }
     value_table_release(&ranking->bounds);
     return !list->is_exact && !found.is_partial && selection_has_time(ranking->selection);
+}
+
+static void rank_until_proven(struct ranking *ranking, struct top_values *list)
+{
+    const struct selection *selection = ranking->selection;
+    ranking->has_skipped = false;
+    ranking->abridged_blocks = 0;
+    rank(ranking, BASIS_WIDER_SUMMARIES, list);
+    /* If the last row occurs once, any floor defeats the proof. */
+    const bool stands_out =
+        list->count == ranking->asked.limit && list->items[list->count - 1].count > 1;
+    if (!list->is_exact && ranking->has_wider_summary && stands_out && !ranking->is_flat &&
+        !prefers_hashes(ranking) && selection_has_time(selection)) {
+        rank(ranking, BASIS_CLOSE_SUMMARIES, list);
+    }
+    if (!list->is_exact && selection_has_time(selection) &&
+        rank_by_hashes(ranking, HASHED_EXTRA_COUNTS, list)) {
+        (void)rank_by_hashes(ranking, EXTRA_COUNTS_MAX, list);
+    }
 }
 
 struct top_values selection_top(struct selection *selection, struct top_question question)
@@ -388,16 +410,10 @@ struct top_values selection_top(struct selection *selection, struct top_question
     if (list.items == NULL) {
         return list;
     }
-    rank(&ranking, BASIS_WIDER_SUMMARIES, &list);
-    /* If the last row occurs once, any floor defeats the proof. */
-    const bool stands_out = list.count == question.limit && list.items[list.count - 1].count > 1;
-    if (!list.is_exact && ranking.has_wider_summary && stands_out && !ranking.is_flat &&
-        !prefers_hashes(&ranking) && selection_has_time(selection)) {
-        rank(&ranking, BASIS_CLOSE_SUMMARIES, &list);
-    }
-    if (!list.is_exact && selection_has_time(selection) &&
-        rank_by_hashes(&ranking, HASHED_EXTRA_COUNTS, &list)) {
-        (void)rank_by_hashes(&ranking, EXTRA_COUNTS_MAX, &list);
+    rank_until_proven(&ranking, &list);
+    if (!list.is_exact && ranking.has_skipped && selection_has_time(selection)) {
+        ranking.is_thorough = true;
+        rank_until_proven(&ranking, &list);
     }
     /* A record with more keys than were stored may have any value. */
     list.is_exact = list.is_exact && count_value(&ranking, slice_of(STORE_KEY_OVERFLOW)) == 0;
