@@ -153,12 +153,12 @@ static bool draft_group(struct saving *saving, struct kind_group *group, size_t 
 }
 
 /* The bytes that the segment's records add to the room for all files. */
-static int64_t share_of(const struct saving *saving, struct txn *txn, uint64_t first)
+static int64_t share_of(uint64_t thousand_size_max, struct txn *txn, uint64_t first)
 {
     uint64_t stored[SEGMENT_WORDS];
     memset(stored, UINT8_MAX, sizeof stored);
     inventory_mask(txn, (struct bit_range){stored, first, first + SEGMENT_SIZE - 1}, false);
-    return (int64_t)(saving->lists.thousand_size_max * bits_count(stored, SEGMENT_WORDS) / 1000);
+    return (int64_t)(thousand_size_max * bits_count(stored, SEGMENT_WORDS) / 1000);
 }
 
 static void add_spare(struct selection *selection, struct saving *saving, uint64_t first)
@@ -166,18 +166,17 @@ static void add_spare(struct selection *selection, struct saving *saving, uint64
     const uint64_t size = summary_file_size(selection->store->directory, first);
     struct selection_read read;
     if (size > 0 && selection_read_begin(selection, &read)) {
-        saving->spare += share_of(saving, &read.txn, first) - (int64_t)size;
+        saving->spare +=
+            share_of(saving->lists.thousand_size_max, &read.txn, first) - (int64_t)size;
         selection_read_end(selection, &read);
     }
 }
 
-/* Mail needs more than the mean, and rejected connections less. A file borrows at most half of its share, because
- * the lenders may be deleted before it. */
+/* Mail needs more than the mean, and rejected connections less, so a file borrows what others have left. */
 static size_t room_of(const struct saving *saving, struct txn *txn, uint64_t first)
 {
-    const int64_t share = share_of(saving, txn, first);
-    const int64_t spare = saving->spare > 0 ? saving->spare : 0;
-    return (size_t)(share + (spare < share / 2 ? spare : share / 2));
+    const int64_t share = share_of(saving->lists.thousand_size_max, txn, first);
+    return (size_t)(share + (saving->spare > 0 ? saving->spare : 0));
 }
 
 static void save_segment(struct selection *selection, struct txn *txn, size_t index,
@@ -193,9 +192,9 @@ static void save_segment(struct selection *selection, struct txn *txn, size_t in
     for (size_t kind = 0; kind < SAVED_KIND_END; kind++) {
         is_done = draft_group(saving, &saving->groups[kind], index) && is_done;
     }
-    summary_draft_shrink(&saving->draft, room_of(saving, txn, summary->first));
+    const size_t room = room_of(saving, txn, summary->first);
     selection->status = is_done ? summary_file_write(selection->store->directory, txn,
-                                                     summary->first, &saving->draft)
+                                                     summary->first, &saving->draft, room)
                                 : fail(STATUS_NO_MEMORY, "summarise records");
     summary_draft_release(&saving->draft);
 }
@@ -247,6 +246,30 @@ struct sequence_range selection_sweep(struct selection *selection, size_t segmen
         summary_files_keep(directory, selection->trimmed + 1, selection->last);
     }
     return due;
+}
+
+/* The oldest first: fewer reports reach back to them. */
+void selection_shrink_files(struct selection *selection, uint64_t thousand_size_max)
+{
+    const char *directory = selection->store->directory;
+    struct selection_read read;
+    uint64_t total = 0;
+    for (size_t i = 0; i < selection->segment_count; i++) {
+        total += summary_file_size(directory, selection->segments[i].first);
+    }
+    bool fits = false;
+    for (size_t i = 0;
+         !fits && i < selection->segment_count && selection_read_begin(selection, &read); i++) {
+        const uint64_t first = selection->segments[i].first;
+        fits = total <= thousand_size_max * read.head.export.retained / 1000;
+        if (!fits) {
+            total -= summary_file_size(directory, first);
+            summary_file_shrink(directory, &read.txn, first,
+                                (size_t)share_of(thousand_size_max, &read.txn, first));
+            total += summary_file_size(directory, first);
+        }
+        selection_read_end(selection, &read);
+    }
 }
 
 void selection_load(struct selection *selection, struct txn *txn, const struct summary *summary)

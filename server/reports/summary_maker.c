@@ -62,10 +62,10 @@ static struct saved_lists find_sets(struct selection *selection)
 
 /* ---- On disk: every key, for all times ---- */
 
-static void save_lists(struct selection *selection, uint64_t record_size)
+static void save_lists(struct selection *selection, uint64_t thousand_size_max)
 {
     struct saved_lists lists = find_sets(selection);
-    lists.thousand_size_max = 1000 * record_size * SAVED_PERCENT / 100;
+    lists.thousand_size_max = thousand_size_max;
     for (size_t i = 0; i < KEY_ROW_COUNT && !failed(selection->status); i++) {
         const struct key_row *key = &key_rows[i];
         lists.kinds |= key->is_unranked ? 0 : UINT64_C(1) << key->kind;
@@ -84,10 +84,12 @@ static struct status save(const struct summary_maker *maker)
     struct arena arena = {0};
     struct selection selection = report_selection_begin(&report, &arena, (struct period){0});
     const struct sequence_range due = selection_sweep(&selection, SAVED_AT_ONCE);
+    const uint64_t thousand_size_max = 1000 * maker->record_size * SAVED_PERCENT / 100;
+    selection_shrink_files(&selection, thousand_size_max);
     if (due.last != 0 && maker->summarises && maker->may_save) {
         selection.segments_within = due;
         selection_begin(&selection);
-        save_lists(&selection, maker->record_size);
+        save_lists(&selection, thousand_size_max);
         report.status = failed(selection.status) ? OK : fail(STATUS_BUSY, "there is more to save");
     }
     report_selection_end(&report, &selection);
@@ -217,9 +219,6 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
          export.last_sequence / NEW_RECORDS_MAX != maker->sequence / NEW_RECORDS_MAX) &&
         !failed(store_flush(store));
     if (maker->summarises) {
-        struct store_size size;
-        store_size(store, &size);
-        maker->record_size = size.used_by_records / (size.record_count + 1);
         maker->sequence = export.last_sequence;
         maker->remake_at_ms = 0;
     }
@@ -237,6 +236,9 @@ void summary_maker_step(struct summary_maker *maker, struct daemon *daemon, uint
     }
     maker->next_at_ms = now_ms + REST_MS;
     if (has_work(maker, daemon, now_ms)) {
+        struct store_size size;
+        store_size(daemon->store, &size);
+        maker->record_size = size.used_by_records / (size.record_count + 1);
         maker->work.data = maker;
         maker->daemon = daemon;
         maker->store = daemon->store;

@@ -207,7 +207,7 @@ static uint32_t find_largest_column(const struct summary_file_head *head)
     return largest;
 }
 
-void summary_draft_shrink(struct summary_draft *draft, size_t size_max)
+static void shrink_draft(struct summary_draft *draft, size_t size_max)
 {
     while (size_of(&draft->head) + draft->contents.size > size_max) {
         const uint32_t largest = find_largest_column(&draft->head);
@@ -225,10 +225,11 @@ static bool write_whole(int file, const void *bytes, size_t size)
 }
 
 struct status summary_file_write(const char *directory, struct txn *txn, uint64_t first,
-                                 struct summary_draft *draft)
+                                 struct summary_draft *draft, size_t size_max)
 {
     char draft_path[PATH_MAX];
     char path[PATH_MAX];
+    shrink_draft(draft, size_max);
     draft->head.stamp = stamp_of(txn, first);
     draft->head.checksum = checksum_of(&draft->head);
     if (draft->head.stamp == 0) {
@@ -381,6 +382,46 @@ bool summary_file_is_due(const char *directory, struct txn *txn, uint64_t first)
         (void)unlink(path);
     }
     return !is_good && stamp != 0;
+}
+
+/* The draft has the file's head. The entries keep their checksums, so damage is still found when they are read. */
+static bool read_contents(int file, struct summary_draft *draft)
+{
+    const struct summary_file_head *head = &draft->head;
+    size_t size = 0;
+    for (uint32_t i = 0; i < head->entry_count; i++) {
+        if (head->entries[i].offset != size) {
+            return false;
+        }
+        size += head->entries[i].size;
+    }
+    const bool is_read =
+        buffer_reserve(&draft->contents, size) &&
+        pread(file, draft->contents.data, size, (off_t)size_of(head)) == (ssize_t)size;
+    draft->contents.size = is_read ? size : 0;
+    return is_read;
+}
+
+void summary_file_shrink(const char *directory, struct txn *txn, uint64_t first, size_t size_max)
+{
+    char path[PATH_MAX];
+    struct summary_draft draft = {0};
+    const uint64_t size = summary_file_size(directory, first);
+    const int file =
+        size > size_max ? open(path_of(directory, first, path), O_RDONLY | O_CLOEXEC) : -1;
+    if (file < 0) {
+        return;
+    }
+    bool is_good = read_head(file, stamp_of(txn, first), &draft.head);
+    if (is_good && find_largest_column(&draft.head) < draft.head.entry_count) {
+        is_good = read_contents(file, &draft) &&
+                  !failed(summary_file_write(directory, txn, first, &draft, size_max));
+    }
+    if (!is_good) {
+        (void)unlink(path);
+    }
+    (void)close(file);
+    summary_draft_release(&draft);
 }
 
 void summary_files_keep(const char *directory, uint64_t first, uint64_t last)

@@ -61,12 +61,13 @@ bool summary_draft_add(struct summary_draft *draft, const struct summary *summar
 bool summary_draft_add_section(struct summary_draft *draft, uint64_t kinds,
                                const struct summary *section, struct slice abridged);
 
-/* Take out the largest columns, until the file has at most so many bytes, or none is left. */
-void summary_draft_shrink(struct summary_draft *draft, size_t size_max);
-
-/* `directory` is the store's. Nothing is written for a segment that is not settled. Fails as fail_errno() says. */
+/* `directory` is the store's. The largest columns are left out, until the file has at most `size_max` bytes or no
+ * column. Nothing is written for a segment that is not settled. Fails as fail_errno() says. */
 MUST_USE struct status summary_file_write(const char *directory, struct txn *txn, uint64_t first,
-                                          struct summary_draft *draft);
+                                          struct summary_draft *draft, size_t size_max);
+
+/* Write a file that is too large again, in the same way. If that fails, the file is removed. */
+void summary_file_shrink(const char *directory, struct txn *txn, uint64_t first, size_t size_max);
 
 /* Unless the cache has a summary of this segment and kind, put those of the file into it. */
 void summary_file_load(const char *directory, struct summary_cache *cache, struct txn *txn,

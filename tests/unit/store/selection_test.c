@@ -73,11 +73,19 @@ static struct slice value_text(uint32_t value, char text[16])
     return slice_of(text);
 }
 
+/* Two values of KIND_UNIQUE, in different segments. With the world's seed they have the same hash in a listing. */
+enum { LOW_TWIN = 2, HIGH_TWIN = 99999 };
+#define LOW_TWIN_TEXT "000002-570464"
+#define HIGH_TWIN_TEXT "099999-467412"
+
 static struct slice key_text(size_t kind, uint32_t value, char text[KEY_TEXT_SIZE])
 {
     const unsigned long long noise = (value + 1) * 0x9E3779B97F4A7C15ULL;
     if (kind != KIND_UNIQUE) {
         return value_text(value, text);
+    }
+    if (value == LOW_TWIN || value == HIGH_TWIN) {
+        return slice_of(value == LOW_TWIN ? LOW_TWIN_TEXT : HIGH_TWIN_TEXT);
     }
     (void)snprintf(text, KEY_TEXT_SIZE, "%06u%llx%llx", value, noise, noise * noise);
     return slice_of(text);
@@ -218,6 +226,12 @@ static int close_world(void **state)
 
 /* ---- The plain count ---- */
 
+static bool is_even(void *context, struct slice value)
+{
+    (void)context;
+    return ((const char *)value.data)[value.size - 1] % 2 == 0;
+}
+
 struct question {
     enum kind kind;
     bool threats_only;
@@ -255,7 +269,8 @@ static struct truth *count_plainly(const struct question *question)
         truth.messages++;
         truth.threats += entry->values[KIND_CLASS];
         truth.steps[(entry->time_ms - question->since_ms) / step_ms_of(question)]++;
-        truth.counts[entry->values[question->kind]]++;
+        const uint32_t value = entry->values[question->kind];
+        truth.counts[value] += question->filter.admits != is_even || value % 2 == 0;
         if (entry->time_ms >= truth.newest.time_ms) {
             truth.newest = (struct record_position){entry->time_ms, sequence};
         }
@@ -366,6 +381,19 @@ static void test_flat_values(void **state)
     check_top((struct question){.kind = KIND_UNIQUE, .limit = 20});
 }
 
+/* The low twin belongs in the list with its own count, and the high one does not. */
+static void test_equal_hashes(void **state)
+{
+    struct arena arena = {0};
+    struct selection selection = {.store = world.fixture.store, .arena = &arena};
+    (void)state;
+    selection_begin(&selection);
+    CHECK_U64(value_listing_hash(selection.seed, slice_of(LOW_TWIN_TEXT)),
+              value_listing_hash(selection.seed, slice_of(HIGH_TWIN_TEXT)));
+    arena_release(&arena);
+    check_top((struct question){.kind = KIND_UNIQUE, .limit = 1000});
+}
+
 static bool count_call(void *calls, struct slice value)
 {
     (void)value;
@@ -379,7 +407,7 @@ static void test_ties(void **state)
     size_t calls = 0;
     (void)state;
     struct question ties = {.kind = KIND_NUMBER, .limit = 30, .filter = {count_call, &calls}};
-    check_row("nine segments lack their files, so the index is tried to the end");
+    check_row("nine segments lack their columns, so the index is tried to the end");
     check_top(ties);
     CHECK(calls > 2000);
 
@@ -468,6 +496,16 @@ static void test_wider_summaries(void **state)
     const size_t size = cached->size;
     check_top(threats);
     CHECK_U64(cached->size, size);
+
+    check_row("more than 200 extra counts are spent on a proof that is sure to come");
+    size_t calls = 0;
+    threats.limit = 40;
+    threats.filter = (struct value_filter){count_call, &calls};
+    check_top(threats);
+    CHECK(calls > threats.limit + 201);
+    CHECK_U64(cached->size, size);
+
+    check_row("a long list needs summaries of its own");
     threats.limit = 300;
     check_top(threats);
     CHECK(cached->size > size);
@@ -688,12 +726,6 @@ static struct sequence_range sweep(struct store *store)
     return due;
 }
 
-static bool is_even(void *context, struct slice value)
-{
-    (void)context;
-    return ((const char *)value.data)[value.size - 1] % 2 == 0;
-}
-
 static void save_all(struct store *store, uint64_t record_size_max)
 {
     for (struct sequence_range due = sweep(store); due.last != 0; due = sweep(store)) {
@@ -799,22 +831,81 @@ static bool check_column(uint64_t first, enum kind kind)
     return is_saved;
 }
 
+static uint64_t total_file_size(void)
+{
+    uint64_t total = 0;
+    for (uint64_t first = 1; first <= world.last; first += SEGMENT_SIZE) {
+        total += file_size_of(first);
+    }
+    return total;
+}
+
+/* The oldest segment whose file has more than `share` bytes; 0 if there is none. */
+static uint64_t find_borrower(uint64_t share)
+{
+    for (uint64_t first = 1; first <= world.last; first += SEGMENT_SIZE) {
+        if (file_size_of(first) > share) {
+            return first;
+        }
+    }
+    return 0;
+}
+
 /* With a share that is too small for any whole file, some borrow what the others leave. */
 static void check_shared_room(uint64_t record_size_max)
 {
     const uint64_t share = record_size_max * SEGMENT_SIZE;
-    uint64_t count = 0;
-    uint64_t total = 0;
-    uint64_t largest = 0;
     summary_files_keep(world.fixture.store->directory, 0, 0);
     save_all(world.fixture.store, record_size_max);
-    for (uint64_t first = first_whole_segment(); file_size_of(first) > 0; first += SEGMENT_SIZE) {
-        largest = file_size_of(first) > largest ? file_size_of(first) : largest;
-        total += file_size_of(first);
-        count++;
-    }
-    CHECK(largest > share && largest <= share + share / 2);
-    CHECK(total <= count * share);
+    const uint64_t total = total_file_size();
+    CHECK(total <= (world.last + 1 - first_whole_segment()) / SEGMENT_SIZE * share);
+
+    check_row("the spare room is still known after a restart");
+    CHECK(unlink(file_of(find_borrower(share))) == 0);
+    fixture_reopen(&world.fixture);
+    save_all(world.fixture.store, record_size_max);
+    CHECK_U64(total_file_size(), total);
+}
+
+static void shrink_files(uint64_t record_size_max)
+{
+    struct arena arena = {0};
+    struct selection selection = {.store = world.fixture.store, .arena = &arena};
+    CHECK_U64(sweep(world.fixture.store).last, 0);
+    selection_begin(&selection);
+    selection_shrink_files(&selection, 1000 * record_size_max);
+    CHECK_OK(selection.status);
+    arena_release(&arena);
+}
+
+/* The oldest files have no columns, and so leave room to the others, until their records are deleted. */
+static void test_borrowed_room_is_returned(void **state)
+{
+    const uint64_t borrower = first_whole_segment() + 2 * SEGMENT_SIZE;
+    (void)state;
+    summary_files_keep(world.fixture.store->directory, 0, 0);
+    save_all(world.fixture.store, 0);
+    summary_files_keep(world.fixture.store->directory, 1, borrower - 1);
+    save_all(world.fixture.store, 100);
+    const uint64_t total = total_file_size();
+    const uint64_t size = file_size_of(borrower);
+    const uint64_t record_size_max = total / (world.last - world.trimmed) + 1;
+    shrink_files(record_size_max);
+    CHECK_U64(total_file_size(), total);
+
+    trim(borrower - 1);
+    shrink_files(record_size_max);
+    CHECK(total_file_size() <= record_size_max * (world.last - world.trimmed));
+    CHECK(file_size_of(borrower) < size);
+    CHECK(check_column(borrower, KIND_SKEWED) && check_column(borrower, KIND_CLASS));
+    fixture_reopen(&world.fixture);
+    check_unique();
+
+    check_row("files without columns stay, so nothing is made again and again");
+    shrink_files(0);
+    CHECK(!check_column(borrower, KIND_CLASS));
+    CHECK_U64(sweep(world.fixture.store).last, 0);
+    check_some(1);
 }
 
 static void test_saved_summaries(void **state)
@@ -839,6 +930,7 @@ static void test_saved_summaries(void **state)
     /* The unique values alone have 16 bytes of noise. */
     CHECK(file_size_of(first) < 18 * SEGMENT_SIZE);
     check_unique();
+    test_equal_hashes(state);
 
     check_row("a column is left out whole, although it shares sections");
     const uint64_t size = file_size_of(first);
@@ -1100,6 +1192,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_any_window),
         cmocka_unit_test(test_flat_values),
+        cmocka_unit_test(test_equal_hashes),
         cmocka_unit_test(test_ties),
         cmocka_unit_test(test_without_time),
         cmocka_unit_test(test_prepared_list_needs_no_reading),
@@ -1113,6 +1206,7 @@ int main(void)
         cmocka_unit_test(test_new_keys_and_images),
         cmocka_unit_test(test_saved_summaries),
         cmocka_unit_test(test_damaged_summaries),
+        cmocka_unit_test(test_borrowed_room_is_returned),
         cmocka_unit_test(test_summaries_of_another_history),
         cmocka_unit_test(test_retry_with_reused_id),
         cmocka_unit_test(test_retry_keeps_current_record),
