@@ -253,6 +253,26 @@ static void mark_stored(struct selection *selection, const struct index_key *key
     }
 }
 
+/* Segments without members at either end are not looked up. */
+static uint64_t narrow_adjacent(struct selection *selection, const uint64_t *set,
+                                const struct index_key *key, size_t index, size_t end,
+                                uint64_t *out)
+{
+    const size_t segment_size = SEGMENT_WORDS * sizeof *out;
+    for (; index < end && bits_are_empty(set + index * SEGMENT_WORDS, SEGMENT_WORDS); index++) {
+        memset(out + index * SEGMENT_WORDS, 0, segment_size);
+    }
+    for (; index < end && bits_are_empty(set + (end - 1) * SEGMENT_WORDS, SEGMENT_WORDS); end--) {
+        memset(out + (end - 1) * SEGMENT_WORDS, 0, segment_size);
+    }
+    if (index == end) {
+        return 0;
+    }
+    const size_t first = index * SEGMENT_WORDS;
+    selection_mark_segments(selection, key, false, index, end - index, out + first);
+    return bits_keep_both(out + first, set + first, (end - index) * SEGMENT_WORDS);
+}
+
 /* Piece by piece, while each is in the processor's cache. */
 uint64_t selection_narrow(struct selection *selection, const uint64_t *set,
                           const struct index_key *key, uint64_t *out)
@@ -260,9 +280,7 @@ uint64_t selection_narrow(struct selection *selection, const uint64_t *set,
     uint64_t members = 0;
     for (size_t index = 0; index < selection->segment_count && !failed(selection->status);) {
         const size_t count = count_adjacent(selection, index);
-        const size_t first = index * SEGMENT_WORDS;
-        selection_mark_segments(selection, key, false, index, count, out + first);
-        members += bits_keep_both(out + first, set + first, count * SEGMENT_WORDS);
+        members += narrow_adjacent(selection, set, key, index, index + count, out);
         index += count;
     }
     return failed(selection->status) ? 0 : members;
