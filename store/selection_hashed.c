@@ -142,6 +142,8 @@ struct hashing {
     /* Of the present segment. */
     struct summary listing;
     struct summary column;
+    /* An unabridged column is listed again cheaply, and step 2 skips most of those. */
+    bool is_worth_keeping;
     /* By segment; empty if it was not kept. */
     struct buffer *kept;
     size_t kept_size;
@@ -171,8 +173,9 @@ static bool make_listing(struct hashing *hashing, struct txn *txn)
     struct summary rest = {.first = listing->first, .kind = hashing->asked->kind};
     struct value_table table = {.seed = hashing->selection->seed};
     memcpy(rest.cover, listing->cover, sizeof rest.cover);
-    const bool has_column = read_column(hashing, txn, SUMMARY_KIND_ABRIDGED) ||
-                            read_column(hashing, txn, SUMMARY_KIND_COLUMN);
+    const bool is_unabridged = read_column(hashing, txn, SUMMARY_KIND_COLUMN);
+    const bool has_column = is_unabridged || read_column(hashing, txn, SUMMARY_KIND_ABRIDGED);
+    hashing->is_worth_keeping = !is_unabridged;
     hashing->unsaved_count += !has_column;
     if (has_column &&
         !value_column_list(&hashing->column, rest.cover, table.seed, &listing->content)) {
@@ -218,6 +221,7 @@ static void count_hashes(struct hashing *hashing)
     struct selection_read read;
     for (size_t i = selection->segment_count;
          i-- > 0 && !hashing->is_partial && selection_read_begin(selection, &read);) {
+        hashing->is_worth_keeping = true;
         const struct slice listing = find_listing(hashing, &read.txn, i);
         selection_read_end(selection, &read);
         struct top_value *first = &hashing->firsts[i];
@@ -225,7 +229,7 @@ static void count_hashes(struct hashing *hashing)
                                !add_listing(&hashing->totals, listing, first);
         /* Without memory it is empty, which only ranks it higher. */
         first->value = arena_copy(selection->arena, first->value);
-        if (listing.size > 0 && hashing->kept_size < KEPT_SIZE_MAX &&
+        if (hashing->is_worth_keeping && hashing->kept_size < KEPT_SIZE_MAX &&
             buffer_append(&hashing->kept[i], listing.data, listing.size)) {
             hashing->kept_size += hashing->kept[i].capacity;
         }

@@ -45,6 +45,9 @@
 /* See is_faint(). */
 #define FAINT_SEGMENTS 8U
 
+/* See is_absent(). */
+#define ABSENT_COUNT 20U
+
 /* Bounds by hashes are too high only if a record has a key twice, so few more are tried at first. */
 #define HASHED_EXTRA_COUNTS 8U
 
@@ -58,6 +61,7 @@ enum basis {
     BASIS_WIDER_SUMMARIES,
     /* Summaries of nearly the set's records alone. */
     BASIS_CLOSE_SUMMARIES,
+    BASIS_HASHES,
 };
 
 struct ranking {
@@ -73,7 +77,7 @@ struct ranking {
     uint64_t floor_sum;
     /* Segments whose floor is not 0. */
     size_t floor_count;
-    /* Faint candidates are left to the hashes, unless `is_thorough`. */
+    /* Faint and absent candidates are left to the hashes, unless `is_thorough`. */
     bool has_skipped;
     bool is_thorough;
     /* Not even the values that fill the list stand out. */
@@ -300,10 +304,17 @@ static bool is_faint(const struct ranking *ranking, size_t index)
            excess_at(ranking, index) <= uncounted + lead_max;
 }
 
+/* The key has so few values that its columns are small, and the set has none of the first: the users of spam. */
+static bool is_absent(const struct ranking *ranking, const struct top_values *list, size_t index)
+{
+    return !ranking->is_thorough && ranking->basis == BASIS_WIDER_SUMMARIES &&
+           ranking->floor_sum == 0 && list->count == 0 && index >= ABSENT_COUNT;
+}
+
 /* Whether counting the candidates from `index` on is likely to prove the list. */
 static bool is_promising(const struct ranking *ranking, const struct top_values *list, size_t index)
 {
-    return selection_has_time(ranking->selection) &&
+    return selection_has_time(ranking->selection) && !is_absent(ranking, list, index) &&
            (is_above_floors(ranking, list) || !is_faint(ranking, index));
 }
 
@@ -367,6 +378,7 @@ static bool rank_by_hashes(struct ranking *ranking, size_t extra_counts, struct 
     const struct hashed_bounds found = selection_bound_by_hashes(
         ranking->selection, &ranking->asked, limit + extra_counts,
         ranking->has_skipped ? UNSAVED_SEGMENTS_MAX : SIZE_MAX, &ranking->bounds);
+    ranking->basis = BASIS_HASHES;
     ranking->floor_sum = 0;
     ranking->floor_count = 0;
     list->is_exact = count_candidates(ranking, list, ranking->bounds.count) && !found.is_partial;

@@ -24,9 +24,6 @@
 /* Bytes behind a section's last part, so that so many may be read at once from anywhere in it. */
 #define PADDING_SIZE 32U
 
-/* Of a suffix that one instruction copies. */
-#define SHORT_SIZE_MAX 16U
-
 /* So many zeros of a Rice code are read at once. With the rest of the code they fit into 57 bits. */
 #define ZEROS_AT_ONCE 32U
 
@@ -454,11 +451,11 @@ static inline void skip_singles(struct column_reader *reader)
         const size_t size = bytes[COLUMN_SUFFIX_SIZES][at];
         const uint32_t step =
             (uint32_t)bytes[COLUMN_STEPS_HIGH][at] << 8U | bytes[COLUMN_STEPS_LOW][at];
-        if (shared >= DIGIT_MORE || shared > value_size || size == 0 || size > SHORT_SIZE_MAX ||
+        if (shared >= DIGIT_MORE || shared > value_size || size == 0 || size > PADDING_SIZE ||
             size > size_left(&suffixes) || count_place(reader, place + step) > 0) {
             break;
         }
-        memcpy(reader->value + shared, suffixes.at, SHORT_SIZE_MAX);
+        memcpy(reader->value + shared, suffixes.at, PADDING_SIZE);
         suffixes.at += size;
         value_size = shared + size;
         place = (place + step) % SEGMENT_SIZE;

@@ -38,6 +38,8 @@ enum kind {
     KIND_UNIQUE = 4,
     /* Ascending, as MIDs are. Thousands occur twice, and a few once more in a distant segment. */
     KIND_NUMBER = 5,
+    /* Hundreds of values, of which threats have only the rare ones. */
+    KIND_GROUP = 6,
     KIND_END,
 };
 
@@ -133,6 +135,7 @@ static void store_added(void)
 
 static void add(struct entry entry)
 {
+    entry.values[KIND_GROUP] = entry.values[KIND_CLASS] * 300 + entry.id % 300;
     world.entries[++world.last] = entry;
     world.current[entry.message] = world.last;
 }
@@ -908,6 +911,29 @@ static void test_borrowed_room_is_returned(void **state)
     check_some(1);
 }
 
+/* Returns how many values passed the filter. The summaries of all mail point to 300 that no threat has. */
+static size_t check_groups_of_threats(void)
+{
+    size_t calls = 0;
+    check_top((struct question){.kind = KIND_GROUP, .limit = 1});
+    check_top((struct question){
+        .kind = KIND_GROUP, .threats_only = true, .limit = 5, .filter = {count_call, &calls}});
+    return calls;
+}
+
+static void test_absent_values(void **state)
+{
+    (void)state;
+    check_row("without columns, the index is tried further");
+    CHECK(check_groups_of_threats() > 200);
+
+    check_row("with columns, it is not");
+    save_all(world.fixture.store, 100);
+    fixture_reopen(&world.fixture);
+    CHECK(check_groups_of_threats() < 200);
+    summary_files_keep(world.fixture.store->directory, 0, 0);
+}
+
 static void test_saved_summaries(void **state)
 {
     const struct question flat = {.kind = KIND_FLAT, .threats_only = true, .limit = 20};
@@ -1197,6 +1223,7 @@ int main(void)
         cmocka_unit_test(test_without_time),
         cmocka_unit_test(test_prepared_list_needs_no_reading),
         cmocka_unit_test(test_wider_summaries),
+        cmocka_unit_test(test_absent_values),
         cmocka_unit_test(test_small_cache),
         cmocka_unit_test(test_serials_and_oldest),
         cmocka_unit_test(test_pages_by_time),
