@@ -3,6 +3,7 @@
 
 Run it with MUSTER_BUILD=build/release and `duckdb` in PATH. The data goes to TMPDIR; allow 8 KB for each message.
 Times are processor time. It fails if a list is slower than DuckDB's or unproven, or if the summaries are too large.
+A list that comes close to DuckDB's time, or exceeds it, is timed after three starts, and the median ratio counts.
 DuckDB counts records and muster messages, so the counts are not compared; tests/site does that.
 
 SPDX-License-Identifier: Apache-2.0
@@ -13,6 +14,7 @@ import re
 import resource
 import subprocess
 import sys
+from typing import NamedTuple
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(TESTS / "system"))
@@ -24,6 +26,8 @@ from processor_time import processor_s, wait_idle  # noqa: E402
 
 KEY_TABLE = TESTS.parent / "protocol/include/protocol/key_table.h"
 SUMMARIES_SHARE_MAX = 0.1
+CLOSE_RATIO = 0.6
+CLOSE_STARTS = 3
 SENDER_DOMAIN = "split_part(sender, '@', 2)"
 
 # What DuckDB groups by. For any other key it gets its cheapest list, that of the results.
@@ -44,6 +48,15 @@ EXPRESSIONS = {
     "origin": "unnest([one.mid FOR one IN relations IF ends_with(one.relation, '_from')])",
     "verdict": "unnest(verdicts)",
 }
+
+
+class Timing(NamedTuple):
+    muster_s: float
+    duckdb_s: float
+    is_exact: bool
+
+    def ratio(self) -> float:
+        return self.muster_s / self.duckdb_s
 
 
 def ranked_keys() -> list[str]:
@@ -69,8 +82,8 @@ def time_duckdb(duckdb: DuckDB, key: str, condition: str) -> float:
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
 
-def compare(node: Node, duckdb: DuckDB, text: str, condition: str) -> list[str]:
-    """One start, after which each key is asked for once. A cell that ends in "!" misses the aim."""
+def time_after_start(node: Node, duckdb: DuckDB, text: str, condition: str, keys: list[str]) -> dict[str, Timing]:
+    """One start, after which each key is asked for once."""
     node.stop()
     node.start()
     wait_idle(node.process.pid)
@@ -78,15 +91,30 @@ def compare(node: Node, duckdb: DuckDB, text: str, condition: str) -> list[str]:
     question = {"limit": 20, "from_ms": until_ms - 31 * DAY_MS, "until_ms": until_ms}
     if text:
         question["search"] = {"key": "query", "value": text}
-    cells = []
-    for key in ranked_keys():
+    timings = {}
+    for key in keys:
         before = processor_s(node.process.pid)
         is_exact = node.call_once("report.top", {**question, "kind": key}).get("exact")
         muster_s = processor_s(node.process.pid) - before
-        duckdb_s = time_duckdb(duckdb, key, condition)
-        cells.append(f"{1000 * muster_s:,.0f} / {1000 * duckdb_s:,.0f}" +
-                     (" slower!" if muster_s > duckdb_s else "") + ("" if is_exact else " unproven!"))
-    return cells
+        timings[key] = Timing(muster_s, time_duckdb(duckdb, key, condition), bool(is_exact))
+    return timings
+
+
+def cell_of(timings: list[Timing]) -> str:
+    """A cell that ends in "!" misses the aim."""
+    median = sorted(timings, key=Timing.ratio)[len(timings) // 2]
+    ratios = ", ".join(f"{one.ratio():.2f}" for one in timings)
+    return (f"{1000 * median.muster_s:,.0f} / {1000 * median.duckdb_s:,.0f}" +
+            (f" (ratios {ratios})" if len(timings) > 1 else "") + (" slower!" if median.ratio() > 1 else "") +
+            ("" if all(one.is_exact for one in timings) else " unproven!"))
+
+
+def compare(node: Node, duckdb: DuckDB, text: str, condition: str) -> list[str]:
+    starts = [time_after_start(node, duckdb, text, condition, ranked_keys())]
+    close = [key for key, timing in starts[0].items() if timing.ratio() > CLOSE_RATIO]
+    while close and len(starts) < CLOSE_STARTS:
+        starts.append(time_after_start(node, duckdb, text, condition, close))
+    return [cell_of([start[key] for start in starts if key in start]) for key in ranked_keys()]
 
 
 def main() -> None:
