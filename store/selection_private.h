@@ -50,11 +50,10 @@ struct hashed_bounds {
 };
 
 /* In selection_hashed.c. Fill the empty table with at least the first `count` admitted values of the set,
- * in the order of value_table_sort(). Each has a bound of its count, which is nearly always that count.
- * It gives up when more than `unsaved_max` segments have to be read for lack of a column. */
+ * in the order of value_table_sort(). Each has a bound of its count, which is nearly always that count. */
 struct hashed_bounds selection_bound_by_hashes(struct selection *selection,
                                                const struct top_question *asked, size_t count,
-                                               size_t unsaved_max, struct value_table *out);
+                                               struct value_table *out);
 
 bool selection_has_time(const struct selection *selection);
 

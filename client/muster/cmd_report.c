@@ -230,6 +230,17 @@ static bool has_mail(const struct rpc_flow *flow)
     return sum > 0;
 }
 
+static void point_to_web(struct slice kind)
+{
+    const struct key_row *key = key_row_find_ranked(kind);
+    if (key != NULL && !key->is_mail) {
+        (void)fflush(stdout);
+        (void)fprintf(stderr,
+                      "note: this report covers mail. For web requests: muster report web %.*s\n",
+                      SLICE_ARG(kind));
+    }
+}
+
 static int run_report_flow(struct cli *cli)
 {
     static const struct column columns[] = {
@@ -258,6 +269,8 @@ static int run_report_flow(struct cli *cli)
     }
     if (!has_mail(&flow) && !flow.searched) {
         point_to_newest(cli, "mail", query.from_ms, query.until_ms);
+    } else if (!has_mail(&flow)) {
+        point_to_web(slice_of("domain"));
     }
     cli_note_keys(cli, &query.search, (struct slice){0});
     cli_note_gaps(cli, &(struct answer_gaps){.freshness = flow.freshness});
@@ -324,14 +337,15 @@ static void note_period(const struct cli *cli, uint64_t from_ms)
     }
 }
 
-static void point_to_web(struct slice kind)
+static void explain_empty_top(struct cli *cli, const struct rpc_top_query *query, bool has_search)
 {
-    const struct key_row *key = key_row_find_ranked(kind);
-    if (key != NULL && !key->is_mail) {
-        (void)fflush(stdout);
-        (void)fprintf(stderr,
-                      "note: this report covers mail. For web requests: muster report web %.*s\n",
-                      SLICE_ARG(kind));
+    const bool is_web = query->direction.size > 0;
+    if (!has_search) {
+        point_to_newest(cli, is_web ? "web" : "mail", query->from_ms, query->until_ms);
+    }
+    if (!is_web &&
+        (has_search || key_row_find_ranked(query->kind) == key_row_get(RECORD_KEY_CATEGORY))) {
+        point_to_web(query->kind);
     }
 }
 
@@ -366,13 +380,8 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     exit_code = list_top(cli, &top, columns, count);
     note_deliveries(query.kind, &top);
     cli_note_keys(cli, &query.search, query.kind);
-    if (top.values.count == 0 && !top.searched) {
-        point_to_newest(cli, query.direction.size > 0 ? "web" : "mail", query.from_ms,
-                        query.until_ms);
-    }
-    if (query.direction.size == 0 && top.values.count == 0 &&
-        (top.searched || key_row_find_ranked(query.kind) == key_row_get(RECORD_KEY_CATEGORY))) {
-        point_to_web(query.kind);
+    if (top.values.count == 0) {
+        explain_empty_top(cli, &query, top.searched);
     }
     note_period(cli, query.from_ms);
     if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT && cli->terminal) {
@@ -414,8 +423,8 @@ const struct cli_command report_commands[] = {
      "Count all mail, or that of a search, for each hour or day by class", run_report_flow},
     {"report top", "KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX, TOP_OPTIONS, NULL,
      "Group all mail, or that of a search, by a key, as in: from_domain verdict:dmarc. "
-     "The key sender is the envelope's; from (or header_from) is the From header. "
-     "Any of these keys but mailbox:" KEY_PAIR_NAMES,
+     "Any of these keys but mailbox:" KEY_PAIR_NAMES
+     ". The key sender is the envelope's; from (or header_from) is the From header",
      run_report_top},
     {"report web", "KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX, TOP_OPTIONS, NULL,
      "Group all web requests, or those of a search, by a key such as user, domain or category",

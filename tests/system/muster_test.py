@@ -406,6 +406,9 @@ def check_reports(c: Checker) -> None:
     c.equal("its start", c.node.seen[0][1]["from_ms"] / 1000,
             datetime.fromisoformat("2026-10-23T00:00+05:30").timestamp())
     c.run("too many rows", ["report", "top", "ip", "--limit", "101"], code=2, err=["--limit must be at most 100"])
+    c.run("a search that finds no mail", ["report", "flow", "class:web"], err=["this report covers mail"],
+          answers={"report.flow": {"steps": [], "appliances": [], "begins_ms": 0, "searched": True,
+                                   "freshness": FRESH}})
     c.run("a span", ["report", "flow", "--since", "2h"], answers=answers, environment={"TZ": india})
     c.equal("whole local hours", [c.node.seen[0][1][end] % 3600000 for end in ("from_ms", "until_ms")], [1800000] * 2)
     c.run("too many days", ["report", "flow", "--since", "402d"], code=2, answers=answers, err=["400 days"])
