@@ -32,6 +32,9 @@
 /* Bytes of the listings that are kept for step 2. The others are made again. */
 #define KEPT_SIZE_MAX ((size_t)32 << 20U)
 
+/* Unabridged columns are listed again cheaply, and step 2 skips most. A few are kept in case the time runs out. */
+#define KEPT_UNABRIDGED_SIZE_MAX ((size_t)2 << 20U)
+
 /* A listing is cached if it is no larger than a summary may be. */
 #define CACHED_SIZE_MAX ((size_t)64 << 10U)
 
@@ -142,8 +145,7 @@ struct hashing {
     /* Of the present segment. */
     struct summary listing;
     struct summary column;
-    /* An unabridged column is listed again cheaply, and step 2 skips most of those. */
-    bool is_worth_keeping;
+    bool is_from_unabridged;
     /* By segment; empty if it was not kept. */
     struct buffer *kept;
     size_t kept_size;
@@ -152,9 +154,6 @@ struct hashing {
     /* In their order. Those that are not in use have the bound 0. */
     struct candidate *candidates;
     size_t candidate_count;
-    /* Listings that were made without a column. */
-    size_t unsaved_count;
-    size_t unsaved_max;
     /* A value was left out, for lack of time or memory. */
     bool is_partial;
 };
@@ -175,8 +174,7 @@ static bool make_listing(struct hashing *hashing, struct txn *txn)
     memcpy(rest.cover, listing->cover, sizeof rest.cover);
     const bool is_unabridged = read_column(hashing, txn, SUMMARY_KIND_COLUMN);
     const bool has_column = is_unabridged || read_column(hashing, txn, SUMMARY_KIND_ABRIDGED);
-    hashing->is_worth_keeping = !is_unabridged;
-    hashing->unsaved_count += !has_column;
+    hashing->is_from_unabridged = is_unabridged;
     if (has_column &&
         !value_column_list(&hashing->column, rest.cover, table.seed, &listing->content)) {
         buffer_clear(&listing->content);
@@ -221,15 +219,16 @@ static void count_hashes(struct hashing *hashing)
     struct selection_read read;
     for (size_t i = selection->segment_count;
          i-- > 0 && !hashing->is_partial && selection_read_begin(selection, &read);) {
-        hashing->is_worth_keeping = true;
+        hashing->is_from_unabridged = false;
         const struct slice listing = find_listing(hashing, &read.txn, i);
         selection_read_end(selection, &read);
         struct top_value *first = &hashing->firsts[i];
-        hashing->is_partial |= hashing->unsaved_count > hashing->unsaved_max ||
-                               !add_listing(&hashing->totals, listing, first);
+        hashing->is_partial |= !add_listing(&hashing->totals, listing, first);
         /* Without memory it is empty, which only ranks it higher. */
         first->value = arena_copy(selection->arena, first->value);
-        if (hashing->is_worth_keeping && hashing->kept_size < KEPT_SIZE_MAX &&
+        const size_t kept_size_max =
+            hashing->is_from_unabridged ? KEPT_UNABRIDGED_SIZE_MAX : KEPT_SIZE_MAX;
+        if (hashing->kept_size < kept_size_max &&
             buffer_append(&hashing->kept[i], listing.data, listing.size)) {
             hashing->kept_size += hashing->kept[i].capacity;
         }
@@ -337,12 +336,11 @@ static void choose_candidates(struct hashing *hashing)
 
 struct hashed_bounds selection_bound_by_hashes(struct selection *selection,
                                                const struct top_question *asked, size_t count,
-                                               size_t unsaved_max, struct value_table *out)
+                                               struct value_table *out)
 {
     struct hashing hashing = {
         .selection = selection,
         .asked = asked,
-        .unsaved_max = unsaved_max,
         .listing.kind = asked->kind | SUMMARY_KIND_LISTING,
         .kept = selection_alloc(selection, selection->segment_count, sizeof(struct buffer)),
         .firsts = selection_alloc(selection, selection->segment_count, sizeof(struct top_value))};

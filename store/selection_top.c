@@ -9,7 +9,7 @@
  * 3. The list is exact if its last count is above the sum of the floors, or that sum is 0.
  * 4. Otherwise the bounds were too loose, and closer ones are sought (enum basis), at last by counting
  *    all values (selection_hashed.c). The rows that were counted stay in the list.
- * 5. If that fails or would read many records, all is done again with the candidates that step 2 skipped.
+ * 5. If counting all values fails or would read many records, the candidates that step 2 skipped are counted.
  *
  * The list stays unproven if the time or the table's memory does not suffice for that.
  *
@@ -304,7 +304,7 @@ static bool is_faint(const struct ranking *ranking, size_t index)
            excess_at(ranking, index) <= uncounted + lead_max;
 }
 
-/* The key has so few values that its columns are small, and the set has none of the first: the users of spam. */
+/* All values fit into the summaries, so they are few to count, and the set has none of the first: the users of spam. */
 static bool is_absent(const struct ranking *ranking, const struct top_values *list, size_t index)
 {
     return !ranking->is_thorough && ranking->basis == BASIS_WIDER_SUMMARIES &&
@@ -376,8 +376,7 @@ static bool rank_by_hashes(struct ranking *ranking, size_t extra_counts, struct 
 {
     const size_t limit = ranking->asked.limit;
     const struct hashed_bounds found = selection_bound_by_hashes(
-        ranking->selection, &ranking->asked, limit + extra_counts,
-        ranking->has_skipped ? UNSAVED_SEGMENTS_MAX : SIZE_MAX, &ranking->bounds);
+        ranking->selection, &ranking->asked, limit + extra_counts, &ranking->bounds);
     ranking->basis = BASIS_HASHES;
     ranking->floor_sum = 0;
     ranking->floor_count = 0;
@@ -391,9 +390,10 @@ static bool rank_by_hashes(struct ranking *ranking, size_t extra_counts, struct 
     return !list->is_exact && !found.is_partial && selection_has_time(ranking->selection);
 }
 
-static void rank_until_proven(struct ranking *ranking, struct top_values *list)
+static void rank_by_summaries(struct ranking *ranking, bool is_thorough, struct top_values *list)
 {
     const struct selection *selection = ranking->selection;
+    ranking->is_thorough = is_thorough;
     ranking->has_skipped = false;
     ranking->abridged_blocks = 0;
     rank(ranking, BASIS_WIDER_SUMMARIES, list);
@@ -404,10 +404,29 @@ static void rank_until_proven(struct ranking *ranking, struct top_values *list)
         !prefers_hashes(ranking) && selection_has_time(selection)) {
         rank(ranking, BASIS_CLOSE_SUMMARIES, list);
     }
-    if (!list->is_exact && selection_has_time(selection) &&
-        rank_by_hashes(ranking, HASHED_EXTRA_COUNTS, list)) {
-        (void)rank_by_hashes(ranking, EXTRA_COUNTS_MAX, list);
+}
+
+static bool lacks_columns(const struct ranking *ranking)
+{
+    struct selection *selection = ranking->selection;
+    const char *directory = selection->store->directory;
+    const uint64_t kind = ranking->asked.kind;
+    struct selection_read read;
+    size_t count = 0;
+    for (size_t i = 0; i < selection->segment_count && selection_read_begin(selection, &read);
+         i++) {
+        const uint64_t first = selection->segments[i].first;
+        count += !bits_are_empty(ranking->asked.set + i * SEGMENT_WORDS, SEGMENT_WORDS) &&
+                 !summary_file_has(directory, &read.txn, first, kind | SUMMARY_KIND_COLUMN) &&
+                 !summary_file_has(directory, &read.txn, first, kind | SUMMARY_KIND_ABRIDGED);
+        selection_read_end(selection, &read);
     }
+    return count > UNSAVED_SEGMENTS_MAX;
+}
+
+static bool is_open(const struct ranking *ranking, const struct top_values *list)
+{
+    return !list->is_exact && selection_has_time(ranking->selection);
 }
 
 struct top_values selection_top(struct selection *selection, struct top_question question)
@@ -422,10 +441,15 @@ struct top_values selection_top(struct selection *selection, struct top_question
     if (list.items == NULL) {
         return list;
     }
-    rank_until_proven(&ranking, &list);
-    if (!list.is_exact && ranking.has_skipped && selection_has_time(selection)) {
-        ranking.is_thorough = true;
-        rank_until_proven(&ranking, &list);
+    rank_by_summaries(&ranking, false, &list);
+    if (is_open(&ranking, &list) && ranking.has_skipped && lacks_columns(&ranking)) {
+        rank_by_summaries(&ranking, true, &list);
+    }
+    if (is_open(&ranking, &list) && rank_by_hashes(&ranking, HASHED_EXTRA_COUNTS, &list)) {
+        (void)rank_by_hashes(&ranking, EXTRA_COUNTS_MAX, &list);
+    }
+    if (is_open(&ranking, &list) && ranking.has_skipped) {
+        rank_by_summaries(&ranking, true, &list);
     }
     /* A record with more keys than were stored may have any value. */
     list.is_exact = list.is_exact && count_value(&ranking, slice_of(STORE_KEY_OVERFLOW)) == 0;
