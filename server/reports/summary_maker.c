@@ -85,8 +85,12 @@ static struct status save(const struct summary_maker *maker)
     struct selection selection = report_selection_begin(&report, &arena, (struct period){0});
     const struct sequence_range due = selection_sweep(&selection, SAVED_AT_ONCE);
     const uint64_t thousand_size_max = 1000 * maker->record_size * SAVED_PERCENT / 100;
-    selection_shrink_files(&selection, thousand_size_max);
-    if (due.last != 0 && maker->summarises && maker->may_save) {
+    /* It is 0 if the size could not be read, and what is left out of a file does not return. */
+    const bool knows_room = maker->record_size > 0;
+    if (knows_room) {
+        selection_shrink_files(&selection, thousand_size_max);
+    }
+    if (knows_room && due.last != 0 && maker->summarises && maker->may_save) {
         selection.segments_within = due;
         selection_begin(&selection);
         save_lists(&selection, thousand_size_max);

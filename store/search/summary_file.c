@@ -75,6 +75,9 @@ static uint64_t stamp_of(struct txn *txn, uint64_t first)
 
 static size_t size_of(const struct summary_file_head *head)
 {
+    if (head->entry_count == 0) {
+        return offsetof(struct summary_file_head, entries);
+    }
     return offsetof(struct summary_file_head, covers) + head->cover_count * sizeof head->covers[0];
 }
 
@@ -193,28 +196,30 @@ static void remove_columns(struct summary_draft *draft, uint64_t kinds)
     }
 }
 
-/* The number of entries if there is no column. */
-static uint32_t find_largest_column(const struct summary_file_head *head)
+/* The largest column, or without one the largest summary. There is an entry. */
+static uint32_t find_first_to_go(const struct summary_file_head *head)
 {
-    uint32_t largest = head->entry_count;
-    uint32_t size = 0;
-    for (uint32_t i = 0; i < head->entry_count; i++) {
-        if (head->entries[i].form != 0 && head->entries[i].size > size) {
-            largest = i;
-            size = head->entries[i].size;
+    uint32_t found = 0;
+    for (uint32_t i = 1; i < head->entry_count; i++) {
+        const bool is_column = head->entries[i].form != 0;
+        const bool is_alike = is_column == (head->entries[found].form != 0);
+        if (is_alike ? head->entries[i].size > head->entries[found].size : is_column) {
+            found = i;
         }
     }
-    return largest;
+    return found;
 }
 
 static void shrink_draft(struct summary_draft *draft, size_t size_max)
 {
-    while (size_of(&draft->head) + draft->contents.size > size_max) {
-        const uint32_t largest = find_largest_column(&draft->head);
-        if (largest == draft->head.entry_count) {
-            return;
+    const struct summary_file_head *head = &draft->head;
+    while (head->entry_count > 0 && size_of(head) + draft->contents.size > size_max) {
+        const uint32_t index = find_first_to_go(head);
+        if (head->entries[index].form != 0) {
+            remove_columns(draft, head->entries[index].kinds);
+        } else {
+            remove_entry(draft, index);
         }
-        remove_columns(draft, draft->head.entries[largest].kinds);
     }
 }
 
@@ -260,7 +265,7 @@ struct status summary_file_write(const char *directory, struct txn *txn, uint64_
 static bool read_head(int file, uint64_t stamp, struct summary_file_head *head)
 {
     const ssize_t size = pread(file, head, sizeof *head, 0);
-    return size >= (ssize_t)offsetof(struct summary_file_head, covers) && stamp != 0 &&
+    return size >= (ssize_t)offsetof(struct summary_file_head, entries) && stamp != 0 &&
            head->stamp == stamp && head->cover_count <= SUMMARY_FILE_COVERS_MAX &&
            head->entry_count <= SUMMARY_FILE_ENTRIES_MAX && (size_t)size >= size_of(head) &&
            head->checksum == checksum_of(head);
@@ -413,7 +418,7 @@ void summary_file_shrink(const char *directory, struct txn *txn, uint64_t first,
         return;
     }
     bool is_good = read_head(file, stamp_of(txn, first), &draft.head);
-    if (is_good && find_largest_column(&draft.head) < draft.head.entry_count) {
+    if (is_good && draft.head.entry_count > 0) {
         is_good = read_contents(file, &draft) &&
                   !failed(summary_file_write(directory, txn, first, &draft, size_max));
     }

@@ -33,7 +33,8 @@ struct summary_file_entry {
     uint32_t checksum;
 };
 
-/* As it stands at the file's beginning, in this machine's order of bytes. The covers that are used follow. */
+/* As it stands at the file's beginning, in this machine's order of bytes. The covers that are used follow.
+ * A file without entries ends before them; it only shows that the segment is not due. */
 struct summary_file_head {
     /* Of all that follows, up to the contents. */
     uint64_t checksum;
@@ -61,8 +62,9 @@ bool summary_draft_add(struct summary_draft *draft, const struct summary *summar
 bool summary_draft_add_section(struct summary_draft *draft, uint64_t kinds,
                                const struct summary *section, struct slice abridged);
 
-/* `directory` is the store's. The largest columns are left out, until the file has at most `size_max` bytes or no
- * column. Nothing is written for a segment that is not settled. Fails as fail_errno() says. */
+/* `directory` is the store's. The largest columns are left out, and then the largest summaries, until the file has
+ * at most `size_max` bytes or no entry. Nothing is written for a segment that is not settled.
+ * Fails as fail_errno() says. */
 MUST_USE struct status summary_file_write(const char *directory, struct txn *txn, uint64_t first,
                                           struct summary_draft *draft, size_t size_max);
 

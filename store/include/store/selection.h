@@ -180,8 +180,8 @@ void selection_save(struct selection *selection, struct saved_lists lists);
  * stretch of up to `segments_max` segments that lacks files. */
 struct sequence_range selection_sweep(struct selection *selection, size_t segments_max);
 
-/* After a sweep: while all files together have more than so many bytes for a thousand stored records, take columns
- * out of those that have more than their share. That is needed when records were deleted whose room they borrowed. */
+/* After a sweep: while all files together have more than so many bytes for a thousand stored records, shrink
+ * those that have more than their share. That is needed when records were deleted whose room they borrowed. */
 void selection_shrink_files(struct selection *selection, uint64_t thousand_size_max);
 
 /* The serial numbers that have records of any time, at most `count_max`: a list of struct slice. */

@@ -881,7 +881,7 @@ static void shrink_files(uint64_t record_size_max)
     arena_release(&arena);
 }
 
-/* The oldest files have no columns, and so leave room to the others, until their records are deleted. */
+/* The oldest files are empty, and so leave room to the others, until their records are deleted. */
 static void test_borrowed_room_is_returned(void **state)
 {
     const uint64_t borrower = first_whole_segment() + 2 * SEGMENT_SIZE;
@@ -904,9 +904,10 @@ static void test_borrowed_room_is_returned(void **state)
     fixture_reopen(&world.fixture);
     check_unique();
 
-    check_row("files without columns stay, so nothing is made again and again");
+    check_row("empty files stay, so nothing is made again and again");
     shrink_files(0);
-    CHECK(!check_column(borrower, KIND_CLASS));
+    CHECK_U64(file_size_of(borrower), offsetof(struct summary_file_head, entries));
+    fixture_reopen(&world.fixture);
     CHECK_U64(sweep(world.fixture.store).last, 0);
     check_some(1);
 }
@@ -970,10 +971,10 @@ static void test_saved_summaries(void **state)
     check_row("a column that nearly fits stays in some files");
     check_shared_room(size / SEGMENT_SIZE - 1);
 
-    check_row("with room for no column");
+    check_row("with room for no column, and not for all summaries");
     CHECK(unlink(file_of(first)) == 0);
-    save_all(world.fixture.store, 0);
-    CHECK(file_size_of(first) > 0 && file_size_of(first) < size / 2);
+    save_all(world.fixture.store, 1);
+    CHECK(file_size_of(first) <= SEGMENT_SIZE && !check_column(first, KIND_CLASS));
     fixture_reopen(&world.fixture);
     check_saved_list();
     check_top(flat);
