@@ -36,8 +36,8 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
     [CLI_BEFORE] = {"before", "SEQUENCE", "Next page: rows before this one"},
     [CLI_AFTER] = {"after", "SEQUENCE", "Next page: rows after this one"},
     [CLI_LIMIT] = {"limit", "COUNT",
-                   "Maximum number of rows (default 100; of a top list 10, and at most 100); for a "
-                   "search as CSV also `all`"},
+                   "Maximum number of rows (default 100); for a search as CSV also `all`. "
+                   "A top list has 10 by default, and at most 100"},
     [CLI_FROM] = {"from", "SEQUENCE", "Begin after the record with this number (default 0: all)"},
     [CLI_POSITION_FILE] = {"position-file", "FILE",
                            "Resume at the position in FILE, and keep it up to date"},

@@ -230,17 +230,6 @@ static bool has_mail(const struct rpc_flow *flow)
     return sum > 0;
 }
 
-static void point_to_web(struct slice kind)
-{
-    const struct key_row *key = key_row_find_ranked(kind);
-    if (key != NULL && !key->is_mail) {
-        (void)fflush(stdout);
-        (void)fprintf(stderr,
-                      "note: this report covers mail. For web requests: muster report web %.*s\n",
-                      SLICE_ARG(kind));
-    }
-}
-
 static int run_report_flow(struct cli *cli)
 {
     static const struct column columns[] = {
@@ -270,7 +259,10 @@ static int run_report_flow(struct cli *cli)
     if (!has_mail(&flow) && !flow.searched) {
         point_to_newest(cli, "mail", query.from_ms, query.until_ms);
     } else if (!has_mail(&flow)) {
-        point_to_web(slice_of("domain"));
+        (void)fflush(stdout);
+        (void)fputs(
+            "note: no mail matches in this period; see --since. The flow counts no web requests.\n",
+            stderr);
     }
     cli_note_keys(cli, &query.search, (struct slice){0});
     cli_note_gaps(cli, &(struct answer_gaps){.freshness = flow.freshness});
@@ -334,6 +326,17 @@ static void note_period(const struct cli *cli, uint64_t from_ms)
         (void)fprintf(is_table ? stdout : stderr,
                       "This covers the 24 hours from %s. For more: --since\n",
                       output_time(from_ms, time));
+    }
+}
+
+static void point_to_web(struct slice kind)
+{
+    const struct key_row *key = key_row_find_ranked(kind);
+    if (key != NULL && !key->is_mail) {
+        (void)fflush(stdout);
+        (void)fprintf(stderr,
+                      "note: this report covers mail. For web requests: muster report web %.*s\n",
+                      SLICE_ARG(kind));
     }
 }
 

@@ -406,7 +406,7 @@ def check_reports(c: Checker) -> None:
     c.equal("its start", c.node.seen[0][1]["from_ms"] / 1000,
             datetime.fromisoformat("2026-10-23T00:00+05:30").timestamp())
     c.run("too many rows", ["report", "top", "ip", "--limit", "101"], code=2, err=["--limit must be at most 100"])
-    c.run("a search that finds no mail", ["report", "flow", "class:web"], err=["this report covers mail"],
+    c.run("a search that finds no mail", ["report", "flow", "class:web"], err=["no mail matches in this period"],
           answers={"report.flow": {"steps": [], "appliances": [], "begins_ms": 0, "searched": True,
                                    "freshness": FRESH}})
     c.run("a span", ["report", "flow", "--since", "2h"], answers=answers, environment={"TZ": india})
