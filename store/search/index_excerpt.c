@@ -155,7 +155,7 @@ void index_excerpt_mark(struct summary_cache *cache, struct txn *txn,
         if (!may_have_excerpt(&marking, range, first)) {
             continue;
         }
-        /* Most keys have no excerpt at all, and the others have them for whole ranges. */
+        /* Most keys have no excerpt at all, and the others mostly have them for whole ranges. */
         if (!summary_cache_get(cache, &marking.excerpt)) {
             break;
         }

@@ -196,16 +196,20 @@ static void remove_columns(struct summary_draft *draft, uint64_t kinds)
     }
 }
 
-/* The largest column, or without one the largest summary. There is an entry. */
-static uint32_t find_first_to_go(const struct summary_file_head *head)
+/* The highest goes first: columns by their size, then summaries. That of revisions serves every count. */
+static uint64_t weight_of(const struct summary_file_entry *entry)
+{
+    if (entry->form != 0) {
+        return (uint64_t)UINT32_MAX + entry->size;
+    }
+    return entry->kinds == UINT64_C(1) << SUMMARY_KIND_REVISIONS ? 0 : entry->size;
+}
+
+static uint32_t find_heaviest(const struct summary_file_head *head)
 {
     uint32_t found = 0;
     for (uint32_t i = 1; i < head->entry_count; i++) {
-        const bool is_column = head->entries[i].form != 0;
-        const bool is_alike = is_column == (head->entries[found].form != 0);
-        if (is_alike ? head->entries[i].size > head->entries[found].size : is_column) {
-            found = i;
-        }
+        found = weight_of(&head->entries[i]) > weight_of(&head->entries[found]) ? i : found;
     }
     return found;
 }
@@ -214,7 +218,7 @@ static void shrink_draft(struct summary_draft *draft, size_t size_max)
 {
     const struct summary_file_head *head = &draft->head;
     while (head->entry_count > 0 && size_of(head) + draft->contents.size > size_max) {
-        const uint32_t index = find_first_to_go(head);
+        const uint32_t index = find_heaviest(head);
         if (head->entries[index].form != 0) {
             remove_columns(draft, head->entries[index].kinds);
         } else {

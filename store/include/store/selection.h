@@ -168,12 +168,12 @@ struct saved_lists {
     uint64_t overlapping_kinds;
     /* By kind. Other values are not saved, so every question needs the same filter. Overlapping kinds keep all. */
     struct value_filter filters[SAVED_KIND_END];
-    /* Bytes for a thousand stored records, within which lists of other sets are provided for, too. */
+    /* The bytes that the files may take for a thousand stored records. */
     uint64_t thousand_size_max;
 };
 
 /* Write what selection_top() would read for these lists to disk, for each segment that has no such file. It outlasts
- * a restart. Only one thread at a time may save or sweep. */
+ * a restart. Only one thread at a time may save, sweep or shrink. */
 void selection_save(struct selection *selection, struct saved_lists lists);
 
 /* With a selection of all times: remove the files that no longer hold, as after a deletion. Returns the newest
@@ -181,7 +181,7 @@ void selection_save(struct selection *selection, struct saved_lists lists);
 struct sequence_range selection_sweep(struct selection *selection, size_t segments_max);
 
 /* After a sweep: while all files together have more than so many bytes for a thousand stored records, shrink
- * those that have more than their share. That is needed when records were deleted whose room they borrowed. */
+ * those that have more than their share. The room that they borrowed goes when records are deleted or compressed. */
 void selection_shrink_files(struct selection *selection, uint64_t thousand_size_max);
 
 /* The serial numbers that have records of any time, at most `count_max`: a list of struct slice. */

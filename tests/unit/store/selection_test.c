@@ -935,6 +935,20 @@ static void test_absent_values(void **state)
     summary_files_keep(world.fixture.store->directory, 0, 0);
 }
 
+/* Take one entry after the other out of the file. */
+static void check_last_entry(uint64_t first)
+{
+    struct store *store = world.fixture.store;
+    struct txn txn;
+    struct head head;
+    flushed_begin(&txn, store, NULL, &head);
+    do {
+        CHECK(summary_file_has(store->directory, &txn, first, SUMMARY_KIND_REVISIONS));
+        summary_file_shrink(store->directory, &txn, first, file_size_of(first) - 1);
+    } while (file_size_of(first) > offsetof(struct summary_file_head, entries));
+    CHECK_OK(flushed_end(&txn, store));
+}
+
 static void test_saved_summaries(void **state)
 {
     const struct question flat = {.kind = KIND_FLAT, .threats_only = true, .limit = 20};
@@ -978,6 +992,9 @@ static void test_saved_summaries(void **state)
     fixture_reopen(&world.fixture);
     check_saved_list();
     check_top(flat);
+
+    check_row("the summary of revisions goes last");
+    check_last_entry((world.last / SEGMENT_SIZE - 1) * SEGMENT_SIZE + 1);
 
     check_row("later revisions");
     add_revisions(2000);
