@@ -230,6 +230,19 @@ static bool has_mail(const struct rpc_flow *flow)
     return sum > 0;
 }
 
+static void note_period(const struct cli *cli, uint64_t from_ms)
+{
+    /* A search with only an end has no beginning, so a pipe is told too. */
+    const bool is_table = cli->terminal && !cli->csv;
+    if (!cli_has(cli, CLI_SINCE) && (is_table || cli_has(cli, CLI_UNTIL))) {
+        char time[OUTPUT_TEXT_SIZE];
+        (void)fflush(stdout);
+        (void)fprintf(is_table ? stdout : stderr,
+                      "This covers the 24 hours from %s. For more: --since\n",
+                      output_time(from_ms, time));
+    }
+}
+
 static int run_report_flow(struct cli *cli)
 {
     static const struct column columns[] = {
@@ -264,6 +277,7 @@ static int run_report_flow(struct cli *cli)
             "note: no mail matches in this period; see --since. The flow counts no web requests.\n",
             stderr);
     }
+    note_period(cli, query.from_ms);
     cli_note_keys(cli, &query.search, (struct slice){0});
     cli_note_gaps(cli, &(struct answer_gaps){.freshness = flow.freshness});
     return exit_code;
@@ -313,19 +327,6 @@ static void note_deliveries(struct slice kind, const struct rpc_top *top)
             "note: THREATS DELIVERED counts messages that reached any recipient, not "
             "necessarily this one. `muster report affected class:threat` shows who got them\n",
             stderr);
-    }
-}
-
-static void note_period(const struct cli *cli, uint64_t from_ms)
-{
-    /* A search with only an end has no beginning, so a pipe is told too. */
-    const bool is_table = cli->terminal && !cli->csv;
-    if (!cli_has(cli, CLI_SINCE) && (is_table || cli_has(cli, CLI_UNTIL))) {
-        char time[OUTPUT_TEXT_SIZE];
-        (void)fflush(stdout);
-        (void)fprintf(is_table ? stdout : stderr,
-                      "This covers the 24 hours from %s. For more: --since\n",
-                      output_time(from_ms, time));
     }
 }
 
