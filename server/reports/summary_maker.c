@@ -192,6 +192,16 @@ static void on_done(uv_work_t *work, int code)
     }
 }
 
+/* True if records have become smaller, as by compression, which leaves less room for the files. */
+static bool measure_records(struct summary_maker *maker, struct store *store)
+{
+    const uint64_t before = maker->record_size;
+    struct store_size size;
+    store_size(store, &size);
+    maker->record_size = size.used_by_records / (size.record_count + 1);
+    return maker->record_size < before;
+}
+
 static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_t now_ms)
 {
     struct store *store = daemon->store;
@@ -239,10 +249,8 @@ void summary_maker_step(struct summary_maker *maker, struct daemon *daemon, uint
         return;
     }
     maker->next_at_ms = now_ms + REST_MS;
-    if (has_work(maker, daemon, now_ms)) {
-        struct store_size size;
-        store_size(daemon->store, &size);
-        maker->record_size = size.used_by_records / (size.record_count + 1);
+    const bool has_less_room = measure_records(maker, daemon->store);
+    if (has_work(maker, daemon, now_ms) || (has_less_room && maker->sequence != 0)) {
         maker->work.data = maker;
         maker->daemon = daemon;
         maker->store = daemon->store;

@@ -22,7 +22,7 @@ struct summary_maker {
     bool is_working;
     uint64_t next_at_ms; /* Monotonic. */
     unsigned turns;      /* In a row that did not finish. */
-    bool summarises;     /* Otherwise the turn only removes files. */
+    bool summarises;     /* Otherwise the turn only removes and shrinks files. */
     bool may_save;
     uint64_t looked_at_ms;    /* Monotonic. */
     uint64_t looked_sequence; /* The last one then. */

@@ -62,9 +62,9 @@ bool summary_draft_add(struct summary_draft *draft, const struct summary *summar
 bool summary_draft_add_section(struct summary_draft *draft, uint64_t kinds,
                                const struct summary *section, struct slice abridged);
 
-/* `directory` is the store's. The largest columns are left out, and then the largest summaries, until the file has
- * at most `size_max` bytes or no entry. Nothing is written for a segment that is not settled.
- * Fails as fail_errno() says. */
+/* `directory` is the store's. Entries are left out until the file has at most `size_max` bytes, or none is left: the
+ * largest columns, then the largest summaries, and last that of revisions. Nothing is written for a segment that is
+ * not settled. Fails as fail_errno() says. */
 MUST_USE struct status summary_file_write(const char *directory, struct txn *txn, uint64_t first,
                                           struct summary_draft *draft, size_t size_max);
 

@@ -888,6 +888,14 @@ static void test_unflushed_deletion_removes_summaries(void **state)
     } while (maker.status.code == STATUS_BUSY);
     CHECK(access(path, F_OK) == 0);
 
+    check_row("compression leaves less room, so the files are looked at, once");
+    CHECK(fixture_compress(&fixture) > 0);
+    summary_maker_step(&maker, &node, maker.next_at_ms);
+    CHECK(maker.is_working && uv_run(&loop, UV_RUN_DEFAULT) == 0);
+    summary_maker_step(&maker, &node, maker.next_at_ms);
+    CHECK(!maker.is_working && access(path, F_OK) == 0);
+
+    check_row("a deletion");
     apply(advance_command(0, 1));
     APPLY(RECORDS_TRIM, .records_trim = {.sequence = 2});
     CHECK_U64(export_now().retained, 16999);
