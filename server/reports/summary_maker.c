@@ -192,14 +192,15 @@ static void on_done(uv_work_t *work, int code)
     }
 }
 
-/* True if records have become smaller, as by compression, which leaves less room for the files. */
+/* True if the records take fewer bytes than before, as after compression, which leaves less room for the files. */
 static bool measure_records(struct summary_maker *maker, struct store *store)
 {
-    const uint64_t before = maker->record_size;
+    const uint64_t before = maker->used_by_records;
     struct store_size size;
     store_size(store, &size);
     maker->record_size = size.used_by_records / (size.record_count + 1);
-    return maker->record_size < before;
+    maker->used_by_records = size.used_by_records;
+    return size.used_by_records < before;
 }
 
 static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_t now_ms)
@@ -239,8 +240,10 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
     /* An earlier release, to which the cluster can still return, would never remove the files. */
     maker->may_save =
         store_takes(store, COMMAND_RECORDS_DELETE) && disk_watch_state(&daemon->disk) == DISK_OK;
+    const bool has_less_room =
+        measure_records(maker, store) && export.last_sequence > NEW_RECORDS_MAX;
     /* The sweep sees only the deletions that were flushed. */
-    return maker->summarises || (has_deleted && !failed(store_flush(store)));
+    return maker->summarises || ((has_deleted || has_less_room) && !failed(store_flush(store)));
 }
 
 void summary_maker_step(struct summary_maker *maker, struct daemon *daemon, uint64_t now_ms)
@@ -249,8 +252,7 @@ void summary_maker_step(struct summary_maker *maker, struct daemon *daemon, uint
         return;
     }
     maker->next_at_ms = now_ms + REST_MS;
-    const bool has_less_room = measure_records(maker, daemon->store);
-    if (has_work(maker, daemon, now_ms) || (has_less_room && maker->sequence != 0)) {
+    if (has_work(maker, daemon, now_ms)) {
         maker->work.data = maker;
         maker->daemon = daemon;
         maker->store = daemon->store;

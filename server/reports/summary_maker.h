@@ -26,10 +26,11 @@ struct summary_maker {
     bool may_save;
     uint64_t looked_at_ms;    /* Monotonic. */
     uint64_t looked_sequence; /* The last one then. */
+    uint64_t used_by_records; /* Bytes, then. */
     uint64_t record_size;     /* Bytes, on average. */
     uint64_t deleted;         /* Records in all, when the last turn began. */
     uint64_t remake_at_ms;    /* Monotonic; 0: no turn is left over. */
-    uint64_t sequence;        /* The last one when the last turn began. */
+    uint64_t sequence;        /* The last one when a turn last summarised. */
     struct status status;     /* Of the last turn; STATUS_BUSY: it did not finish. */
 };
 
