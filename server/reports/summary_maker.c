@@ -185,8 +185,12 @@ static void on_done(uv_work_t *work, int code)
     (void)code;
     maker->is_working = false;
     maker->turns = maker->status.code == STATUS_BUSY ? maker->turns + 1 : 0;
-    const uint64_t rest_ms = maker->turns % TURNS_MAX == 0 ? REPORT_HOUR_MS : 0;
-    maker->next_at_ms = clock_monotonic_ms() + (maker->turns == 0 ? REST_MS : rest_ms);
+    const uint64_t now_ms = clock_monotonic_ms();
+    maker->next_at_ms = now_ms + (maker->turns == 0 ? REST_MS : 0);
+    if (maker->turns == TURNS_MAX) {
+        maker->turns = 0;
+        maker->paused_until_ms = now_ms + REPORT_HOUR_MS;
+    }
     if (maker->daemon->phase == DAEMON_RUNNING && maker->status.code == STATUS_CORRUPT) {
         daemon_fail(maker->daemon, wrap(maker->status, "prepare reports"));
     }
@@ -201,6 +205,14 @@ static bool measure_records(struct summary_maker *maker, struct store *store)
     maker->record_size = size.used_by_records / (size.record_count + 1);
     maker->used_by_records = size.used_by_records;
     return size.used_by_records < before;
+}
+
+static bool are_summaries_due(const struct summary_maker *maker, uint64_t last_sequence,
+                              uint64_t now_ms)
+{
+    return now_ms >= maker->paused_until_ms && last_sequence > NEW_RECORDS_MAX &&
+           ((maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
+            last_sequence / NEW_RECORDS_MAX != maker->sequence / NEW_RECORDS_MAX);
 }
 
 static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_t now_ms)
@@ -228,11 +240,9 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
     if (maker->status.code == STATUS_BUSY || !has_keys) {
         maker->remake_at_ms = now_ms;
     }
-    maker->summarises =
-        !is_importing && has_keys && export.last_sequence > NEW_RECORDS_MAX &&
-        ((maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
-         export.last_sequence / NEW_RECORDS_MAX != maker->sequence / NEW_RECORDS_MAX) &&
-        !failed(store_flush(store));
+    maker->summarises = !is_importing && has_keys &&
+                        are_summaries_due(maker, export.last_sequence, now_ms) &&
+                        !failed(store_flush(store));
     if (maker->summarises) {
         maker->sequence = export.last_sequence;
         maker->remake_at_ms = 0;

@@ -30,6 +30,7 @@ struct summary_maker {
     uint64_t record_size;     /* Bytes, on average. */
     uint64_t deleted;         /* Records in all, when the last turn began. */
     uint64_t remake_at_ms;    /* Monotonic; 0: no turn is left over. */
+    uint64_t paused_until_ms; /* Monotonic. Files are removed and shrunk meanwhile, too. */
     uint64_t sequence;        /* The last one when a turn last summarised. */
     struct status status;     /* Of the last turn; STATUS_BUSY: it did not finish. */
 };

@@ -882,11 +882,13 @@ static void test_unflushed_deletion_removes_summaries(void **state)
     APPLY(INDEX_REKEY, .index_rekey = {.steps = 1, .level = STORE_KEY_LEVEL_MAX});
     add_mail(17000, START_MS - HOUR_MS);
     CHECK_OK(store_flush(fixture.store));
-    do {
-        summary_maker_step(&maker, &node, maker.next_at_ms + 1);
-        CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
-    } while (maker.status.code == STATUS_BUSY);
+
+    check_row("the 300th unfinished turn pauses summarising, and nothing else");
+    maker.turns = 299;
+    summary_maker_step(&maker, &node, 1);
+    CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
     CHECK(access(path, F_OK) == 0);
+    CHECK_U64(maker.paused_until_ms, maker.next_at_ms + HOUR_MS);
 
     check_row("compression leaves less room, so the files are looked at, once");
     CHECK(fixture_compress(&fixture) > 0);
@@ -901,7 +903,11 @@ static void test_unflushed_deletion_removes_summaries(void **state)
     CHECK_U64(export_now().retained, 16999);
     summary_maker_step(&maker, &node, maker.next_at_ms);
     CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
-    CHECK(access(path, F_OK) != 0);
+    CHECK(access(path, F_OK) != 0 && !maker.summarises);
+
+    check_row("after the pause");
+    summary_maker_step(&maker, &node, maker.paused_until_ms);
+    CHECK(maker.summarises && uv_run(&loop, UV_RUN_DEFAULT) == 0);
     end();
 }
 
