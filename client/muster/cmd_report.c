@@ -344,9 +344,9 @@ static void point_to_web(struct slice kind)
 static void explain_empty_top(struct cli *cli, const struct rpc_top_query *query, bool has_search)
 {
     const bool is_web = query->direction.size > 0;
-    /* A search may well find nothing, so the period is blamed only if all records are older. */
-    point_to_newest(cli, is_web ? "web" : "mail", query->from_ms,
-                    has_search ? UINT64_MAX : query->until_ms);
+    if (!has_search) {
+        point_to_newest(cli, is_web ? "web" : "mail", query->from_ms, query->until_ms);
+    }
     if (!is_web &&
         (has_search || key_row_find_ranked(query->kind) == key_row_get(RECORD_KEY_CATEGORY))) {
         point_to_web(query->kind);

@@ -169,7 +169,6 @@ def check_names(site: Installation, truth: sqlite3.Connection) -> None:
 def check_empty_report(site: Installation, truth: sqlite3.Connection) -> None:
     """The site's logs are old, so the last 24 hours are empty."""
     for words, name, where in ((("flow",), "mail", "kind != 'request' AND counts"),
-                               (("top", "sender", "verdict:dmarc"), "mail", "kind != 'request' AND counts"),
                                (("web", "user"), "web", "kind = 'request'")):
         (newest_ms,) = truth.execute(f"SELECT max(at_ms) FROM records WHERE {where}").fetchone()
         site.node.muster("report", *words)
