@@ -309,18 +309,23 @@ struct slice view_standing(struct daemon *daemon, struct arena *arena)
 {
     struct cluster_view cluster;
     struct member own;
-    if (daemon->store == NULL || failed(store_cluster(daemon->store, arena, &cluster))) {
-        /* Before the first entry arrives, only the identity tells. */
-        uint64_t standing = daemon->identity.bootstrap ? STANDING_STANDALONE : STANDING_JOINING;
-        return slice_of(daemon->store == NULL ? "" : standing_name(standing));
+    if (daemon->store == NULL) {
+        return slice_of("");
     }
-    if (cluster.name.size == 0 ||
+    if (daemon->removed) {
+        return slice_of(standing_name(STANDING_REMOVED));
+    }
+    if (failed(store_cluster(daemon->store, arena, &cluster)) ||
         failed(store_member(daemon->store, arena, daemon->identity.node_id, &own))) {
+        /* Until the state has this node, only the identity tells. */
+        return slice_of(
+            standing_name(daemon->identity.bootstrap ? STANDING_STANDALONE : STANDING_JOINING));
+    }
+    if (cluster.name.size == 0) {
         return slice_of(standing_name(cluster.standing));
     }
-    return slice_of(standing_name(daemon->removed         ? (uint64_t)STANDING_REMOVED
-                                  : is_past(daemon, &own) ? (uint64_t)STANDING_JOINING
-                                                          : own.standing));
+    return slice_of(
+        standing_name(is_past(daemon, &own) ? (uint64_t)STANDING_JOINING : own.standing));
 }
 
 struct status view_cluster(struct daemon *daemon, struct arena *arena, bool stale,
