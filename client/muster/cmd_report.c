@@ -230,16 +230,26 @@ static bool has_mail(const struct rpc_flow *flow)
     return sum > 0;
 }
 
-static void note_period(const struct cli *cli, uint64_t from_ms)
+static bool is_widened(const struct cli *cli, enum cli_option option)
 {
-    /* A search with only an end has no beginning, so a pipe is told too. */
+    return cli_has(cli, option) && !names_date(cli, option);
+}
+
+/* Say where the period differs from that of the same search. With only --until, users expect all earlier mail, so
+ * piped output gets that note too. */
+static void note_period(const struct cli *cli, uint64_t from_ms, uint64_t until_ms)
+{
     const bool is_table = cli->terminal && !cli->csv;
+    FILE *out = is_table ? stdout : stderr;
+    char from[OUTPUT_TEXT_SIZE];
+    char until[OUTPUT_TEXT_SIZE];
+    (void)fflush(stdout);
     if (!cli_has(cli, CLI_SINCE) && (is_table || cli_has(cli, CLI_UNTIL))) {
-        char time[OUTPUT_TEXT_SIZE];
-        (void)fflush(stdout);
-        (void)fprintf(is_table ? stdout : stderr,
-                      "This covers the 24 hours from %s. For more: --since\n",
-                      output_time(from_ms, time));
+        (void)fprintf(out, "This covers the 24 hours from %s. For more: --since\n",
+                      output_time(from_ms, from));
+    } else if (is_widened(cli, CLI_SINCE) || is_widened(cli, CLI_UNTIL)) {
+        (void)fprintf(out, "This covers %s to %s: a time ago is widened to the hour.\n",
+                      output_time(from_ms, from), output_time(until_ms, until));
     }
 }
 
@@ -277,7 +287,7 @@ static int run_report_flow(struct cli *cli)
             "note: no mail matches in this period; see --since. The flow counts no web requests.\n",
             stderr);
     }
-    note_period(cli, query.from_ms);
+    note_period(cli, query.from_ms, query.until_ms);
     cli_note_keys(cli, &query.search, (struct slice){0});
     cli_note_gaps(cli, &(struct answer_gaps){.freshness = flow.freshness});
     return exit_code;
@@ -387,9 +397,10 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     if (top.values.count == 0) {
         explain_empty_top(cli, &query, top.searched);
     }
-    note_period(cli, query.from_ms);
-    if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT && cli->terminal) {
-        (void)printf("There may be more: --limit %d\n", RPC_TOP_MAX);
+    note_period(cli, query.from_ms, query.until_ms);
+    if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT) {
+        (void)fprintf(cli->terminal && !cli->csv ? stdout : stderr,
+                      "There may be more: --limit %d\n", RPC_TOP_MAX);
     }
     cli_note_gaps(cli, &(struct answer_gaps){top.freshness, .is_unproven = !top.exact});
     return exit_code;

@@ -405,13 +405,18 @@ def check_reports(c: Checker) -> None:
           answers={"report.top": {"values": [], "freshness": FRESH}})
     c.equal("its start", c.node.seen[0][1]["from_ms"] / 1000,
             datetime.fromisoformat("2026-10-23T00:00+05:30").timestamp())
+    rows = [{"value": f"192.0.2.{host}", "label": "", "messages": 1, "threats": 0, "delivered": 0, "last_seen_ms": 1}
+            for host in range(10)]
+    c.run("a full list in a pipe", ["report", "top", "ip"], err=["There may be more: --limit 100"],
+          answers={"report.top": {"values": rows, "exact": True, "freshness": FRESH}})
     c.run("too many rows", ["report", "top", "ip", "--limit", "101"], code=2, err=["--limit must be at most 100"])
     c.run("a search that finds no mail", ["report", "flow", "class:web"], err=["no mail matches in this period"],
           answers={"report.flow": {"steps": [], "appliances": [], "begins_ms": 0, "searched": True,
                                    "freshness": FRESH}})
     c.run("only an end", ["report", "flow", "--until", "2026-10-23"], answers=answers,
           err=["This covers the 24 hours from 2026-10-23"])
-    c.run("a span", ["report", "flow", "--since", "2h"], answers=answers, environment={"TZ": india})
+    c.run("a span", ["report", "flow", "--since", "2h"], answers=answers, environment={"TZ": india},
+          err=["a time ago is widened to the hour"])
     c.equal("whole local hours", [c.node.seen[0][1][end] % 3600000 for end in ("from_ms", "until_ms")], [1800000] * 2)
     c.run("too many days", ["report", "flow", "--since", "402d"], code=2, answers=answers, err=["400 days"])
 
