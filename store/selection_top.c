@@ -304,7 +304,8 @@ static bool is_faint(const struct ranking *ranking, size_t index)
            excess_at(ranking, index) <= uncounted + lead_max;
 }
 
-/* All values fit into the summaries, so they are few to count, and the set has none of the first: the users of spam. */
+/* The set has none of the first candidates, so it probably lacks this key, as spam lacks users. Without floors
+ * the key has few values, and counting them all by hashes is cheap. */
 static bool is_absent(const struct ranking *ranking, const struct top_values *list, size_t index)
 {
     return !ranking->is_thorough && ranking->basis == BASIS_WIDER_SUMMARIES &&

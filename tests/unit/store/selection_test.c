@@ -988,7 +988,8 @@ static void test_saved_summaries(void **state)
     check_row("with room for no column, and not for all summaries");
     CHECK(unlink(file_of(first)) == 0);
     save_all(world.fixture.store, 1);
-    CHECK(file_size_of(first) <= SEGMENT_SIZE && !check_column(first, KIND_CLASS));
+    CHECK(file_size_of(first) > 0 && file_size_of(first) <= SEGMENT_SIZE &&
+          !check_column(first, KIND_CLASS));
     fixture_reopen(&world.fixture);
     check_saved_list();
     check_top(flat);
