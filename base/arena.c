@@ -93,3 +93,16 @@ void arena_wipe(struct arena *arena)
     }
     arena_release(arena);
 }
+
+void arena_reset(struct arena *arena)
+{
+    size_t size = 0;
+    for (const struct arena_chunk *chunk = arena->newest; chunk != NULL; chunk = chunk->older) {
+        size += chunk->size;
+    }
+    if (size > 0 && size > arena->newest->size) {
+        arena_release(arena);
+        (void)add_chunk(arena, size); /* Without it, the arena is just empty. */
+    }
+    arena->used = 0;
+}

@@ -25,6 +25,15 @@ _Static_assert(RECORD_KEYS_MAX < STORE_RECORD_KEYS_MAX &&
 _Static_assert(RECORD_BODY_SIZE_MAX + ROSTER_SIZE_MAX <= STORE_RECORD_SIZE_MAX,
                "a roster has room");
 
+/* The state of one record_puts_make(). */
+struct maker {
+    const struct record_puts_options *options;
+    struct record_lookup lookup;
+    /* For the keys of one record after another. */
+    struct arena keys;
+    struct buffer packed;
+};
+
 static struct status index_record(const struct message_record *record, uint64_t level, bool is_late,
                                   struct arena *arena, struct codec_list *out)
 {
@@ -48,24 +57,24 @@ static struct status index_record(const struct message_record *record, uint64_t 
 }
 
 /* The same keys as references into the body, which the put must have already. */
-static struct status pack_keys(const struct message_record *record, uint64_t level, bool is_late,
-                               struct arena *arena, struct record_put *put)
+static struct status pack_keys(struct maker *maker, const struct message_record *record,
+                               bool is_late, struct record_put *put)
 {
-    struct arena scratch = {0};
-    struct buffer packed = {0};
+    struct buffer *packed = &maker->packed;
     struct codec_list keys = {0};
-    struct status status = index_record(record, level, is_late, &scratch, &keys);
+    struct status status =
+        index_record(record, maker->options->level, is_late, &maker->keys, &keys);
     const struct index_key *items = keys.items;
-    bool done = buffer_reserve(&packed, USUAL_SIZE);
+    bool done = buffer_reserve(packed, USUAL_SIZE);
     for (size_t i = 0; done && i < keys.count; i++) {
         /* Only a roster of international names can grow so much, and its keys come last. */
-        const bool fits = packed.size + (size_t)2 * STORE_KEY_SIZE_MAX < STORE_KEYS_SIZE_MAX;
+        const bool fits = packed->size + (size_t)2 * STORE_KEY_SIZE_MAX < STORE_KEYS_SIZE_MAX;
         done = !(fits || items[i].kind == STORE_KEY_LATE.kind) ||
-               record_put_pack_key(put, &items[i], &packed);
+               record_put_pack_key(put, &items[i], packed);
     }
-    put->packed_keys = arena_copy(arena, buffer_slice(&packed));
-    buffer_release(&packed);
-    arena_release(&scratch);
+    put->packed_keys = arena_copy(maker->options->arena, buffer_slice(packed));
+    buffer_clear(packed);
+    arena_reset(&maker->keys);
     return done && put->packed_keys.data != NULL ? status : fail(STATUS_NO_MEMORY, "take a record");
 }
 
@@ -92,10 +101,10 @@ static struct status write_body(const struct record_puts_options *options,
     return status;
 }
 
-static struct status make_put(const struct record_puts_options *options,
-                              const struct message_record *record,
+static struct status make_put(struct maker *maker, const struct message_record *record,
                               const struct lookup_result *found, struct record_put *out)
 {
+    const struct record_puts_options *options = maker->options;
     char id[RECORD_ID_SIZE];
     size_t start = options->bodies->size;
     const struct message_record *merged = found->merged;
@@ -125,7 +134,7 @@ static struct status make_put(const struct record_puts_options *options,
     out->body = (struct slice){.data = options->bodies->data + start,
                                .size = options->bodies->size - start};
     return options->level >= STORE_LEVEL_PACKED_KEYS
-               ? pack_keys(merged, options->level, is_late, options->arena, out)
+               ? pack_keys(maker, merged, is_late, out)
                : index_record(merged, options->level, is_late, options->arena, &out->keys);
 }
 
@@ -156,10 +165,11 @@ static struct status look_up(const struct record_puts_options *options,
 }
 
 /* Look the record up if it needs that, and make its put. */
-static struct status make_merged_put(const struct record_puts_options *options,
-                                     struct record_lookup *lookup, size_t index,
+static struct status make_merged_put(struct maker *maker, size_t index,
                                      struct message_record *record, struct record_put *out)
 {
+    const struct record_puts_options *options = maker->options;
+    struct record_lookup *lookup = &maker->lookup;
     record->any_zone = record->supplement && options->level >= MESSAGE_ROUTE_LEVEL;
     const bool is_merged = options->looks_up_all || record_needs_lookup(record);
     const bool may_shift = options->shifted_count != NULL && zone_shift_is_possible(record);
@@ -169,10 +179,10 @@ static struct status make_merged_put(const struct record_puts_options *options,
     }
     if (!is_merged) {
         lookup->batch->found[index] = (struct lookup_result){0};
-        return make_put(options, record, &(struct lookup_result){.merged = record}, out);
+        return make_put(maker, record, &(struct lookup_result){.merged = record}, out);
     }
     const struct message_record *merged = lookup->batch->found[index].merged;
-    status = make_put(options, record, &lookup->batch->found[index], out);
+    status = make_put(maker, record, &lookup->batch->found[index], out);
     if (!failed(status) && merged->revision > record->revision) {
         status = record_revision_of_late(&lookup->reader, record, &out->revision);
     }
@@ -189,25 +199,25 @@ static struct status check_record(const struct message_record *record, uint64_t 
 }
 
 /* Fill `puts` from `records`, which are those of the batch; `*count` gets how many records the command takes. */
-static struct status make_puts(const struct record_puts_options *options,
-                               const struct record_batch *batch, struct message_record *records,
-                               struct record_put *puts, size_t *count)
+static struct status make_puts(struct maker *maker, const struct record_batch *batch,
+                               struct message_record *records, struct record_put *puts,
+                               size_t *count)
 {
-    struct record_lookup lookup;
+    const struct record_puts_options *options = maker->options;
     size_t size = 0;
-    record_lookup_init(&lookup, options->store, options->arena, batch, options->in_flight);
+    record_lookup_init(&maker->lookup, options->store, options->arena, batch, options->in_flight);
     *count = batch->count;
     for (size_t i = 0; i < batch->count; i++) {
         /* Records after a split are checked, too, so that a bad one refuses the whole batch. */
         struct status status = check_record(&batch->records[i], options->level);
         if (!failed(status) && i < *count) {
-            status = make_merged_put(options, &lookup, i, &records[i], &puts[i]);
+            status = make_merged_put(maker, i, &records[i], &puts[i]);
             size += size_of(&puts[i]);
         }
         if (failed(status)) {
             return wrap(status, "record %zu of %zu", i + 1, batch->count);
         }
-        bool is_full = size > options->size_max || record_lookup_is_spent(&lookup);
+        bool is_full = size > options->size_max || record_lookup_is_spent(&maker->lookup);
         if (is_full && i > 0 && i < *count) {
             *count = i;
         }
@@ -231,7 +241,10 @@ struct status record_puts_make(const struct record_puts_options *options,
         !buffer_reserve(options->bodies, records->count * USUAL_SIZE)) {
         return fail(STATUS_NO_MEMORY, "take records");
     }
-    struct status status = make_puts(options, batch, records->items, puts, &out->count);
+    struct maker maker = {.options = options};
+    struct status status = make_puts(&maker, batch, records->items, puts, &out->count);
+    arena_release(&maker.keys);
+    buffer_release(&maker.packed);
     if (failed(status)) {
         return status;
     }

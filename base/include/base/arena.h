@@ -36,4 +36,7 @@ void arena_release(struct arena *arena);
 /* The same, and wipes it first: for an arena that held secrets. */
 void arena_wipe(struct arena *arena);
 
+/* As arena_release(), but memory for as much again is kept: for one use after another. */
+void arena_reset(struct arena *arena);
+
 #endif
