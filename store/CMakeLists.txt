@@ -7,6 +7,7 @@ add_room(store
         db/seal.c
         db/txn.c
         db/txn_scan.c
+        db/write_buffer.c
         rows/action_row.c
         rows/alert_row.c
         rows/appliance_row.c

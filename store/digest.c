@@ -63,7 +63,9 @@ static void mix_all(struct txn *txn, const struct head *head, struct store_diges
 struct status store_digest_deep(struct store *store, struct store_digest *out)
 {
     struct txn txn;
+    txn_drain(&store->writer);
     reader_begin(&txn, store, NULL);
+    txn_fail(&txn, store->writer.status);
     mix_all(&txn, &store->head, out);
     return reader_end(&txn, store, true, "digest");
 }

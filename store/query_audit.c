@@ -156,6 +156,8 @@ void store_size(struct store *store, struct store_size *out)
         out->used_by_records = (pages_of(&txn, TABLE_RECORD) + pages_of(&txn, TABLE_IDENTITY) +
                                 pages_of(&txn, TABLE_BLOCK) + pages_of(&txn, TABLE_SEARCH)) *
                                stat_of_env.ms_psize;
+        out->used += store->write_buffer.size;
+        out->used_by_records += store->write_buffer.size;
         if (mdb_env_get_fd(store->env, &fd) == MDB_SUCCESS && fstat(fd, &file) == 0) {
             out->on_disk = (uint64_t)file.st_size;
         }

@@ -24,6 +24,7 @@ void reader_begin(struct txn *txn, struct store *store, struct arena *arena)
         txn->mdb = store->writer.mdb;
         txn->written = store->writer.written;
         txn->hints = store->writer.hints;
+        txn->write_buffer = store->writer.write_buffer;
         return;
     }
     int rv = mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn->mdb);

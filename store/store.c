@@ -31,6 +31,9 @@
  * transaction in memory, and can hold no more than 512 MiB of them. */
 #define STORE_UNFLUSHED_SIZE_MAX ((size_t)32 << 20U)
 
+/* store_size() only estimates the pages of buffered records, so they are a small part of the store. */
+#define WRITE_BUFFER_SHARE 256U
+
 /* One keeps the digest of what was applied, the next carries it to the others. */
 #define CHECKPOINTS_TO_COMPARE 2U
 
@@ -268,6 +271,8 @@ struct status store_open(const struct store_options *options, struct store **out
     store->summaries.of_records.size_max = SUMMARY_CACHE_SIZE_MAX;
     store->summaries.excerpts.size_max = SUMMARY_EXCERPTS_SIZE_MAX;
     store->blocks.size_max = BLOCK_CACHE_SIZE_MAX;
+    const size_t share = options->map_size_max / WRITE_BUFFER_SHARE;
+    store->write_buffer.size_max = share < WRITE_BUFFER_SIZE_MAX ? share : WRITE_BUFFER_SIZE_MAX;
     if (!init_locks(store)) {
         free(store);
         return fail(STATUS_NO_MEMORY, "open the store");
@@ -295,6 +300,7 @@ void store_close(struct store *store)
         return;
     }
     store_detach(store);
+    write_buffer_release(&store->write_buffer);
     buffer_release(&store->writer.scratch);
     buffer_release(&store->writer.sealed);
     buffer_release(&store->writer.words);
@@ -322,6 +328,7 @@ static void writer_begin(struct store *store)
     txn->divergence = &store->divergence;
     txn->summaries = &store->summaries;
     txn->block_cache = &store->blocks;
+    txn->write_buffer = &store->write_buffer;
     txn->hints = &store->hints;
     store->hints = (struct txn_hints){0};
     txn->written = 0;

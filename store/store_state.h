@@ -40,6 +40,7 @@ struct store {
     bool dirty;             /* The head is not committed as it stands. */
     struct txn writer;      /* Open from the first change after a flush to the flush. */
     struct txn_hints hints;
+    struct write_buffer write_buffer;
     struct arena arena;   /* Of the entry that is being applied. */
     struct status broken; /* What every call fails with, once one change has failed. */
     struct status damage; /* The first STATUS_CORRUPT of any call. */

@@ -47,8 +47,14 @@ static void fail_write(struct txn *txn, int rv, const char *action)
     txn->status = status_of_lmdb(rv, action);
 }
 
+static bool has_buffered(const struct txn *txn)
+{
+    return txn->write_buffer != NULL && txn->write_buffer->first != 0;
+}
+
 struct status txn_commit(struct txn *txn)
 {
+    txn_drain(txn);
     if (!failed(txn->status) && fault_fires(FAULT_STORE_COMMIT)) {
         txn->status = status_of_lmdb(EIO, "commit");
     }
@@ -67,6 +73,9 @@ struct status txn_commit(struct txn *txn)
 
 void txn_abort(struct txn *txn)
 {
+    while (has_buffered(txn)) {
+        write_buffer_remove(txn->write_buffer, txn->write_buffer->first);
+    }
     if (txn->mdb != NULL) {
         mdb_txn_abort(txn->mdb);
         txn->mdb = NULL;
@@ -166,14 +175,6 @@ static void invalidate_scan(struct txn *txn, enum table table)
     }
 }
 
-/* NULL if none is kept for such a row. */
-static uint64_t *kept_checksum(struct txn *txn, enum table table, struct slice key)
-{
-    return table == TABLE_RECORD && txn->hints != NULL && key.size == sizeof(uint64_t)
-               ? &txn->hints->checksums[u64_of_key(txn, key) % TXN_CHECKSUMS_COUNT]
-               : NULL;
-}
-
 static int put(struct txn *txn, enum table table, struct slice key, struct slice value,
                unsigned flags)
 {
@@ -181,10 +182,6 @@ static int put(struct txn *txn, enum table table, struct slice key, struct slice
         return MDB_MAP_FULL;
     }
     uint64_t checksum = checksum_of(table, key, value);
-    uint64_t *kept = kept_checksum(txn, table, key);
-    if (kept != NULL) {
-        *kept = checksum;
-    }
     buffer_clear(&txn->sealed);
     if (!buffer_append(&txn->sealed, value.data, value.size) ||
         !buffer_append(&txn->sealed, &checksum, sizeof checksum)) {
@@ -196,15 +193,6 @@ static int put(struct txn *txn, enum table table, struct slice key, struct slice
     MDB_cursor *cursor = kept_cursor(txn, table);
     return cursor != NULL ? mdb_cursor_put(cursor, &mdb_key, &mdb_value, flags)
                           : mdb_put(txn->mdb, txn->tables[table], &mdb_key, &mdb_value, flags);
-}
-
-/* Such a record has not been on the disk, and is read up to four times before the commit. Its key does
- * not prove that: damage can give it to an older row. */
-static bool is_new_record(struct txn *txn, enum table table, struct slice key, struct slice sealed)
-{
-    const uint64_t *kept = kept_checksum(txn, table, key);
-    return kept != NULL && *kept != 0 && sealed.size >= sizeof *kept &&
-           memcmp((const char *)sealed.data + sealed.size - sizeof *kept, kept, sizeof *kept) == 0;
 }
 
 static bool get(struct txn *txn, enum table table, struct slice key, bool confirms_absence,
@@ -221,10 +209,6 @@ static bool get(struct txn *txn, enum table table, struct slice key, bool confir
                  : mdb_get(txn->mdb, txn->tables[table], &mdb_key, &mdb_value);
     if (rv == MDB_SUCCESS) {
         *out = slice_of_val(mdb_value);
-        if (is_new_record(txn, table, key, *out)) {
-            out->size -= TXN_CHECKSUM_SIZE;
-            return true;
-        }
         return txn_unseal(txn, table, key, out);
     }
     if (rv != MDB_NOTFOUND) {
@@ -255,8 +239,16 @@ bool txn_has_old_format(struct txn *txn)
            value.mv_size == sizeof(uint64_t);
 }
 
+static void drain_before_change(struct txn *txn, enum table table)
+{
+    if (table == TABLE_RECORD || table == TABLE_IDENTITY) {
+        txn_drain(txn);
+    }
+}
+
 void txn_put(struct txn *txn, enum table table, struct slice key, struct slice value)
 {
+    drain_before_change(txn, table);
     if (failed(txn->status)) {
         return;
     }
@@ -267,35 +259,26 @@ void txn_put(struct txn *txn, enum table table, struct slice key, struct slice v
     }
 }
 
-void txn_append(struct txn *txn, enum table table, struct slice key, struct slice value)
+/* `flags` is MDB_APPEND or MDB_NOOVERWRITE. */
+static void put_new(struct txn *txn, enum table table, struct slice key, struct slice value,
+                    unsigned flags)
 {
-    if (failed(txn->status)) {
-        return;
-    }
-    mix_change(txn, table, key, &value);
-    int rv = put(txn, table, key, value, MDB_APPEND);
+    const int rv = failed(txn->status) ? MDB_SUCCESS : put(txn, table, key, value, flags);
     if (rv == MDB_KEYEXIST) {
-        txn->status =
-            fail(STATUS_CORRUPT, "append: a higher key exists in table %u", (unsigned)table);
+        txn->status = fail(STATUS_CORRUPT, "append: this or a higher key exists in table %u",
+                           (unsigned)table);
     } else if (rv != MDB_SUCCESS) {
         fail_write(txn, rv, "append");
     }
 }
 
-bool txn_insert(struct txn *txn, enum table table, struct slice key, struct slice value)
+void txn_append(struct txn *txn, enum table table, struct slice key, struct slice value)
 {
-    if (failed(txn->status)) {
-        return false;
-    }
-    int rv = put(txn, table, key, value, MDB_NOOVERWRITE);
-    if (rv == MDB_SUCCESS) {
+    drain_before_change(txn, table);
+    if (!failed(txn->status)) {
         mix_change(txn, table, key, &value);
-        return true;
+        put_new(txn, table, key, value, MDB_APPEND);
     }
-    if (rv != MDB_KEYEXIST) {
-        fail_write(txn, rv, "insert");
-    }
-    return false;
 }
 
 static int delete_row(struct txn *txn, enum table table, MDB_val key)
@@ -307,7 +290,7 @@ static int delete_row(struct txn *txn, enum table table, MDB_val key)
                                           : mdb_del(txn->mdb, txn->tables[table], &key, NULL);
 }
 
-void txn_delete(struct txn *txn, enum table table, struct slice key)
+static void delete_stored(struct txn *txn, enum table table, struct slice key)
 {
     if (failed(txn->status)) {
         return;
@@ -319,6 +302,87 @@ void txn_delete(struct txn *txn, enum table table, struct slice key)
         scan_confirm_absent(txn, table, key);
     } else {
         fail_write(txn, rv, "delete");
+    }
+}
+
+void txn_delete(struct txn *txn, enum table table, struct slice key)
+{
+    drain_before_change(txn, table);
+    delete_stored(txn, table, key);
+}
+
+static void put_record(struct txn *txn, const struct buffered_record *record)
+{
+    uint64_t storage;
+    const struct slice key = u64_key(record->sequence, &storage);
+    put_new(txn, TABLE_IDENTITY, record->identity, key, MDB_NOOVERWRITE);
+    put_new(txn, TABLE_RECORD, key, record->row, MDB_APPEND);
+}
+
+static void evict_oldest(struct txn *txn)
+{
+    struct write_buffer *buffer = txn->write_buffer;
+    put_record(txn, write_buffer_get(buffer, buffer->first));
+    write_buffer_remove(buffer, buffer->first);
+}
+
+void txn_drain(struct txn *txn)
+{
+    while (has_buffered(txn)) {
+        evict_oldest(txn);
+    }
+}
+
+static bool has_stored_identity(struct txn *txn, struct slice identity)
+{
+    MDB_val key = val_of(identity);
+    MDB_val value;
+    const int rv = mdb_get(txn->mdb, txn->tables[TABLE_IDENTITY], &key, &value);
+    if (rv != MDB_SUCCESS && rv != MDB_NOTFOUND) {
+        txn->status = status_of_lmdb(rv, "get");
+    }
+    return rv == MDB_SUCCESS;
+}
+
+bool txn_append_record(struct txn *txn, uint64_t sequence, struct slice identity, struct slice row)
+{
+    struct write_buffer *buffer = txn->write_buffer;
+    const struct buffered_record record = {.bucket = write_buffer_bucket(identity),
+                                           .sequence = sequence,
+                                           .identity = identity,
+                                           .row = row};
+    uint64_t storage;
+    const struct slice key = u64_key(sequence, &storage);
+    if (failed(txn->status) || write_buffer_has(buffer, record.bucket, identity) ||
+        has_stored_identity(txn, identity)) {
+        return false;
+    }
+    mix_change(txn, TABLE_IDENTITY, identity, &key);
+    mix_change(txn, TABLE_RECORD, key, &row);
+    while (!write_buffer_fits(buffer, &record)) {
+        if (!has_buffered(txn)) {
+            put_record(txn, &record);
+            return !failed(txn->status);
+        }
+        evict_oldest(txn);
+    }
+    if (!write_buffer_add(buffer, &record)) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "store a record"));
+    }
+    return !failed(txn->status);
+}
+
+void txn_delete_record(struct txn *txn, uint64_t sequence, struct slice identity)
+{
+    uint64_t storage;
+    const struct slice key = u64_key(sequence, &storage);
+    if (write_buffer_get(txn->write_buffer, sequence) == NULL) {
+        delete_stored(txn, TABLE_IDENTITY, identity);
+        delete_stored(txn, TABLE_RECORD, key);
+    } else if (!failed(txn->status)) {
+        mix_change(txn, TABLE_IDENTITY, identity, NULL);
+        mix_change(txn, TABLE_RECORD, key, NULL);
+        write_buffer_remove(txn->write_buffer, sequence);
     }
 }
 

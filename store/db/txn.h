@@ -9,7 +9,7 @@
  *
  * Every row carries a checksum over its table, key and value behind its value; it is verified by every
  * read, so that what a disk changed is STATUS_CORRUPT, naming table and key, and never taken for true.
- * So is a row that damaged pages hide (txn_scan.c). Only records that the transaction itself put are trusted.
+ * So is a row that damaged pages hide (txn_scan.c).
  *
  * Slices from reads borrow from the map: valid until the next write in this transaction or its end.
  *
@@ -27,6 +27,7 @@
 #include "base/slice.h"
 #include "base/status.h"
 #include "head.h"
+#include "write_buffer.h"
 
 /* The tables, one LMDB database each. Numbers in keys are big-endian, so that LMDB's order is
  * theirs. The numbers are mixed into the digest: never renumbered. */
@@ -84,16 +85,11 @@ struct identity_scan {
     size_t key_size;
 };
 
-/* More records than usually wait to be compressed. */
-#define TXN_CHECKSUMS_COUNT 2048U
-
-/* What spares a write transaction searches from the root, and checks. It begins as zero with each. */
+/* What spares a write transaction searches from the root. It begins as zero with each. */
 struct txn_hints {
     /* Each stays at the row that was used last. LMDB closes them with the transaction. */
     MDB_cursor *records;
     MDB_cursor *identities;
-    /* The checksums of the records that it put last, by sequence; 0 where there is none. */
-    uint64_t checksums[TXN_CHECKSUMS_COUNT];
     struct identity_scan identity_scan;
     struct group_end ends[TXN_GROUP_ENDS_MAX];
     size_t end_count;
@@ -116,6 +112,7 @@ struct txn {
 
     /* Of the write transaction, also in a reader within it; otherwise NULL. */
     struct txn_hints *hints;
+    struct write_buffer *write_buffer;
 
     /* Of block_table.c: the decompressed blocks that rows may borrow from, and how many were read. */
     struct block_cache *block_cache;
@@ -148,11 +145,18 @@ bool txn_try(struct txn *txn, enum table table, struct slice key, struct slice *
 /* Put a key that is above all others of its table. */
 void txn_append(struct txn *txn, enum table table, struct slice key, struct slice value);
 
-/* Put a key that is not there; false, with nothing changed, if it is, or after a failure. */
-bool txn_insert(struct txn *txn, enum table table, struct slice key, struct slice value);
-
 /* Deleting what is not there changes nothing. */
 void txn_delete(struct txn *txn, enum table table, struct slice key);
+
+/* Put both rows of a record whose sequence is above all others. False, with nothing changed, if the identity is
+ * there, or after a failure. The rows may stay in the write buffer, where txn_get() and scans do NOT see them. */
+bool txn_append_record(struct txn *txn, uint64_t sequence, struct slice identity, struct slice row);
+
+/* Delete both rows of a record. */
+void txn_delete_record(struct txn *txn, uint64_t sequence, struct slice identity);
+
+/* Move all records from the write buffer into LMDB. A commit does so, and any other change of their tables. */
+void txn_drain(struct txn *txn);
 
 /* Was the table of names written without checksums? */
 bool txn_has_old_format(struct txn *txn);

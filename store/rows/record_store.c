@@ -5,6 +5,7 @@
  */
 #include "record_store.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "big_endian.h"
@@ -24,11 +25,27 @@ static bool parse_plain(struct txn *txn, uint64_t sequence, struct slice stored,
     return true;
 }
 
+/* After a failure, reads find nothing. */
+static const struct write_buffer *buffer_of(const struct txn *txn)
+{
+    return failed(txn->status) ? NULL : txn->write_buffer;
+}
+
+static bool get_buffered(const struct txn *txn, uint64_t sequence, struct slice *out)
+{
+    const struct buffered_record *record = write_buffer_get(buffer_of(txn), sequence);
+    if (record != NULL) {
+        *out = record->row;
+    }
+    return record != NULL;
+}
+
 bool record_row_get_plain(struct txn *txn, uint64_t sequence, struct record_row *out)
 {
     uint64_t key;
     struct slice stored;
-    return txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &stored) &&
+    return (get_buffered(txn, sequence, &stored) ||
+            txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &stored)) &&
            parse_plain(txn, sequence, stored, out);
 }
 
@@ -53,7 +70,8 @@ static bool read_row(struct txn *txn, uint64_t sequence, bool briefly, uint64_t 
     uint64_t key;
     struct slice stored;
     *block = 0;
-    if (txn_try(txn, TABLE_RECORD, u64_key(sequence, &key), &stored)) {
+    if (get_buffered(txn, sequence, &stored) ||
+        txn_try(txn, TABLE_RECORD, u64_key(sequence, &key), &stored)) {
         return parse_plain(txn, sequence, stored, out);
     }
     const struct block_place place = block_table_place(txn, sequence);
@@ -75,7 +93,7 @@ uint64_t record_next_plain(struct txn *txn, uint64_t from)
     scan_open(&scan, txn, TABLE_RECORD);
     uint64_t found = scan_seek(&scan, u64_key(from, &key)) ? u64_of_key(txn, scan.key) : 0;
     scan_close(&scan);
-    return found;
+    return found != 0 ? found : write_buffer_next(buffer_of(txn), from);
 }
 
 uint64_t record_next(struct txn *txn, uint64_t from)
@@ -85,9 +103,12 @@ uint64_t record_next(struct txn *txn, uint64_t from)
     return in_block == 0 || (plain != 0 && plain < in_block) ? plain : in_block;
 }
 
-uint64_t record_previous(struct txn *txn, uint64_t from)
+static uint64_t previous_plain(struct txn *txn, uint64_t from)
 {
-    const uint64_t in_block = block_table_previous(txn, from);
+    const uint64_t buffered = write_buffer_previous(buffer_of(txn), from);
+    if (buffered != 0) {
+        return buffered;
+    }
     uint64_t key;
     struct scan scan;
     scan_open(&scan, txn, TABLE_RECORD);
@@ -96,6 +117,13 @@ uint64_t record_previous(struct txn *txn, uint64_t from)
                       : scan_last(&scan);
     const uint64_t plain = exists ? u64_of_key(txn, scan.key) : 0;
     scan_close(&scan);
+    return plain;
+}
+
+uint64_t record_previous(struct txn *txn, uint64_t from)
+{
+    const uint64_t in_block = block_table_previous(txn, from);
+    const uint64_t plain = previous_plain(txn, from);
     return plain > in_block ? plain : in_block;
 }
 
@@ -181,14 +209,9 @@ bool record_append(struct txn *txn, uint64_t sequence, const struct record_put *
                    uint64_t stored_at_ms, unsigned flags)
 {
     uint8_t identity[RECORD_IDENTITY_SIZE_MAX];
-    uint64_t key;
-    if (is_known_in_block(txn, put) ||
-        !txn_insert(txn, TABLE_IDENTITY, identity_of_put(put, identity), u64_key(sequence, &key)) ||
-        !write_scratch(txn, put, stored_at_ms, flags)) {
-        return false;
-    }
-    txn_append(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
-    return true;
+    return !is_known_in_block(txn, put) && write_scratch(txn, put, stored_at_ms, flags) &&
+           txn_append_record(txn, sequence, identity_of_put(put, identity),
+                             buffer_slice(&txn->scratch));
 }
 
 static bool get_existing(struct txn *txn, uint64_t sequence, uint64_t *block,
@@ -290,9 +313,7 @@ void record_set_keys(struct txn *txn, uint64_t sequence, struct slice packed_key
 static void delete_plain(struct txn *txn, uint64_t sequence, const struct record_row *row)
 {
     uint8_t identity[RECORD_IDENTITY_SIZE_MAX];
-    uint64_t key;
-    txn_delete(txn, TABLE_IDENTITY, identity_of_row(row, identity));
-    txn_delete(txn, TABLE_RECORD, u64_key(sequence, &key));
+    txn_delete_record(txn, sequence, identity_of_row(row, identity));
 }
 
 bool record_delete(struct txn *txn, uint64_t sequence)
@@ -420,10 +441,11 @@ void record_store_settle(struct txn *txn)
 
 bool record_is_known(struct txn *txn, const struct record_put *put)
 {
-    uint8_t identity[RECORD_IDENTITY_SIZE_MAX];
+    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
+    const struct slice identity = identity_of_put(put, storage);
     struct slice found;
-    return txn_get(txn, TABLE_IDENTITY, identity_of_put(put, identity), &found) ||
-           is_known_in_block(txn, put);
+    return write_buffer_has(buffer_of(txn), write_buffer_bucket(identity), identity) ||
+           txn_get(txn, TABLE_IDENTITY, identity, &found) || is_known_in_block(txn, put);
 }
 
 /* The first revisions in the direction of a query, from all places that have some. */
@@ -461,11 +483,15 @@ static bool add_from_block(void *context, struct revision found)
     return !is_left_in_block(story->txn, found.sequence) || add_revision(story, found);
 }
 
+static uint64_t revision_of(struct slice identity)
+{
+    return big_endian_get((const uint8_t *)identity.data + identity.size - 8, 8);
+}
+
 static bool add_scanned(struct story *story, const struct scan *scan)
 {
-    const struct revision found = {
-        .revision = big_endian_get((const uint8_t *)scan->key.data + scan->key.size - 8, 8),
-        .sequence = u64_of_key(story->txn, scan->value)};
+    const struct revision found = {.revision = revision_of(scan->key),
+                                   .sequence = u64_of_key(story->txn, scan->value)};
     return add_revision(story, found);
 }
 
@@ -505,14 +531,30 @@ static void seek_kept(struct txn *txn, struct identity_scan *kept, struct slice 
     set_scan_key(kept, key);
 }
 
+static void add_buffered(struct story *story, const struct story_query *query,
+                         struct slice identity)
+{
+    const struct buffered_record *record =
+        write_buffer_chain(buffer_of(story->txn), write_buffer_bucket(identity));
+    for (; record != NULL; record = record->next) {
+        const struct revision found = {revision_of(record->identity), record->sequence};
+        if (record_is_message(identity, record->identity) &&
+            (story->down ? found.revision < query->below
+                         : found.revision >= query->from_revision)) {
+            (void)add_revision(story, found);
+        }
+    }
+}
+
 /* As add_plain(), within the write transaction. MIDs mostly ascend, so the messages of a new batch fall
  * between the same two rows, and each message that is indexed begins where the one before it ended. */
-static void add_plain_by_kept_scan(struct story *story, const struct story_query *query)
+static void add_plain_of_writer(struct story *story, const struct story_query *query)
 {
     struct identity_scan *kept = &story->txn->hints->identity_scan;
     uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
     const struct slice from = record_identity(query->kind, query->serial, query->id,
                                               story->down ? 0 : query->from_revision, storage);
+    add_buffered(story, query, from);
     seek_kept(story->txn, kept, from);
     if (!story->down) {
         while (kept->has_row && record_is_message(from, kept->scan.key) &&
@@ -541,7 +583,7 @@ size_t record_story(struct txn *txn, const struct story_query *query, size_t cou
     }
     identity_pages_walk(txn, query, &story, add_from_block);
     if (txn->hints != NULL && !failed(txn->status)) {
-        add_plain_by_kept_scan(&story, query);
+        add_plain_of_writer(&story, query);
     } else {
         add_plain(&story, query);
     }
@@ -678,6 +720,7 @@ static void add_serials(struct txn *txn, enum table table, struct slice tag,
 
 size_t record_serials(struct txn *txn, struct arena *arena, size_t count_max, struct slice *out)
 {
+    assert(txn->write_buffer == NULL);
     const uint8_t tag = BLOCK_ROW_IDENTITIES;
     struct serials serials = {.arena = arena, .items = out, .count_max = count_max};
     add_serials(txn, TABLE_BLOCK, (struct slice){.data = &tag, .size = 1}, &serials);

@@ -1,10 +1,10 @@
 /*
  * The stored records, by sequence and by identity. Nothing else reads or writes their tables.
  *
- * A record is first stored *plain*: a row in TABLE_RECORD, and one in TABLE_IDENTITY. Later it moves
- * into a compressed block (block_table.h, identity_pages.h). Nothing deleted stays in a block: one that
- * loses a record is replaced by a smaller one that the command brings, or else dissolved at the end of
- * the command, and its other records are plain again.
+ * A record is first stored *plain*: a row in TABLE_RECORD, and one in TABLE_IDENTITY, which may wait in the
+ * write buffer (write_buffer.h) until the commit. Later it moves into a compressed block (block_table.h,
+ * identity_pages.h). Nothing deleted stays in a block: one that loses a record is replaced by a smaller one
+ * that the command brings, or else dissolved at the end of the command, and its other records are plain again.
  *
  * A row that was read is valid until the next write, the end of the transaction, or until
  * RECORD_ROWS_HELD more rows were read. The records that record_current() reads do not count.
@@ -94,7 +94,8 @@ uint64_t record_current_of(struct txn *txn, const uint64_t *sequences, size_t co
 /* Whether the record is not current, but could displace that one if it arrived last. */
 bool record_would_become_current(struct txn *txn, uint64_t sequence, const struct record_row *row);
 
-/* The serials that have records, each once, copied into the arena. Returns how many. */
+/* The serials that have records, each once, copied into the arena. Returns how many.
+ * Not within the write transaction. */
 size_t record_serials(struct txn *txn, struct arena *arena, size_t count_max, struct slice *out);
 
 #endif
