@@ -405,8 +405,8 @@ def check_reports(c: Checker) -> None:
           answers={"report.top": {"values": [], "freshness": FRESH}})
     c.equal("its start", c.node.seen[0][1]["from_ms"] / 1000,
             datetime.fromisoformat("2026-10-23T00:00+05:30").timestamp())
-    rows = [{"value": f"192.0.2.{host}", "label": "", "messages": 1, "threats": 0, "delivered": 0, "last_seen_ms": 1}
-            for host in range(10)]
+    rows = [{"value": f"192.0.2.{host}", "label": "", "messages": 1, "threats": 0, "delivered": 0, "blocked": 0,
+             "last_seen_ms": 1} for host in range(10)]
     c.run("a full list in a pipe", ["report", "top", "ip"], err=["There may be more: --limit 100"],
           answers={"report.top": {"values": rows, "exact": True, "freshness": FRESH}})
     c.run("too many rows", ["report", "top", "ip", "--limit", "101"], code=2, err=["--limit must be at most 100"])

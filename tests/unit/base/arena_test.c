@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "check.h"
+#include "scratch.h"
 
 #define PIECE_SIZE ((size_t)3008)
 

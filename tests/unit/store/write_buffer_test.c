@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "check.h"
+#include "scratch.h"
 #include "store_script.h"
 
 #define SEQUENCE_COUNT 12000U
