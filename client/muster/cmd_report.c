@@ -248,7 +248,7 @@ static void note_period(const struct cli *cli, uint64_t from_ms, uint64_t until_
         (void)fprintf(out, "This covers the 24 hours from %s. For more: --since\n",
                       output_time(from_ms, from));
     } else if (is_widened(cli, CLI_SINCE) || is_widened(cli, CLI_UNTIL)) {
-        (void)fprintf(out, "This covers %s to %s: a time ago is widened to the hour.\n",
+        (void)fprintf(out, "This covers %s to %s: relative times are widened to whole hours.\n",
                       output_time(from_ms, from), output_time(until_ms, until));
     }
 }

@@ -416,7 +416,7 @@ def check_reports(c: Checker) -> None:
     c.run("only an end", ["report", "flow", "--until", "2026-10-23"], answers=answers,
           err=["This covers the 24 hours from 2026-10-23"])
     c.run("a span", ["report", "flow", "--since", "2h"], answers=answers, environment={"TZ": india},
-          err=["a time ago is widened to the hour"])
+          err=["relative times are widened to whole hours"])
     c.equal("whole local hours", [c.node.seen[0][1][end] % 3600000 for end in ("from_ms", "until_ms")], [1800000] * 2)
     c.run("too many days", ["report", "flow", "--since", "402d"], code=2, answers=answers, err=["400 days"])
 
