@@ -155,7 +155,8 @@ bool txn_append_record(struct txn *txn, uint64_t sequence, struct slice identity
 /* Delete both rows of a record. */
 void txn_delete_record(struct txn *txn, uint64_t sequence, struct slice identity);
 
-/* Move all records from the write buffer into LMDB. A commit does so, and any other change of their tables. */
+/* Move all records from the write buffer into LMDB. A commit does so first, as does any other change of their
+ * tables, whose key and value therefore must not borrow from a read. */
 void txn_drain(struct txn *txn);
 
 /* Was the table of names written without checksums? */

@@ -21,6 +21,7 @@ static void test_joining_until_confirmed(void **state)
     const struct command confirm = {
         .type = COMMAND_MEMBER_SET,
         .body.member_set = {.node_id = NODE_B, .standing = STANDING_MEMBER}};
+    const char *token = "00000000000000b0";
     struct fixture fixture;
     (void)state;
     fixture_open(&fixture);
@@ -31,16 +32,29 @@ static void test_joining_until_confirmed(void **state)
           has_standing(&fixture, NODE_B, "joining"));
     CHECK_U64(fixture_apply(&fixture, cluster_form_command()), REFUSAL_NONE);
     CHECK(has_standing(&fixture, NODE_A, "member") && has_standing(&fixture, NODE_B, "joining"));
-    CHECK_U64(fixture_apply(&fixture, token_command("t1")), REFUSAL_NONE);
-    CHECK_U64(fixture_apply(&fixture, admit_command("t1", NODE_B, "b")), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, token_command(token)), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, admit_command(token, NODE_B, "b")), REFUSAL_NONE);
     CHECK(has_standing(&fixture, NODE_B, "joining"));
     CHECK_U64(fixture_apply(&fixture, confirm), REFUSAL_NONE);
     CHECK(has_standing(&fixture, NODE_B, "member"));
     fixture_close(&fixture);
 }
 
+static void test_removed_before_catching_up(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    fixture_open(&fixture);
+    struct daemon daemon = {.store = fixture.store, .identity.node_id = NODE_B, .removed = true};
+    CHECK(slice_equal(view_standing(&daemon, &fixture.arena), slice_of("removed")));
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_joining_until_confirmed)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_joining_until_confirmed),
+        cmocka_unit_test(test_removed_before_catching_up),
+    };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

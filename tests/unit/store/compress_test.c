@@ -292,7 +292,6 @@ static void compare_search(struct store *const stores[2], struct arena *arena)
 static void compare_walks(struct store *const stores[2], struct arena *arena)
 {
     struct txn txns[2];
-    struct slice found[2][4];
     reader_begin(&txns[0], stores[0], arena);
     reader_begin(&txns[1], stores[1], arena);
     for (int i = 0; i < 200; i++) {
@@ -301,9 +300,17 @@ static void compare_walks(struct store *const stores[2], struct arena *arena)
         CHECK_U64(record_previous(&txns[0], from), record_previous(&txns[1], from));
     }
     for (size_t i = 0; i < 2; i++) {
-        CHECK(txns[i].write_buffer != NULL || record_serials(&txns[i], arena, 4, found[i]) == 3);
         CHECK_OK(reader_end(&txns[i], stores[i], true, "record"));
     }
+}
+
+static void check_serials(struct store *store, struct arena *arena)
+{
+    struct txn txn;
+    struct slice found[4];
+    reader_begin(&txn, store, arena);
+    CHECK_U64(record_serials(&txn, arena, 4, found), 3);
+    CHECK_OK(reader_end(&txn, store, true, "record"));
 }
 
 static void compare_twins(void)
@@ -319,6 +326,8 @@ static void compare_twins(void)
     for (int i = 0; i < 4; i++) {
         compare_search(stores, &arena);
     }
+    check_serials(stores[0], &arena);
+    check_serials(stores[1], &arena);
     compare_walks(stores, &arena);
     arena_release(&arena);
 }
