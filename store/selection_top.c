@@ -394,6 +394,7 @@ static bool rank_by_hashes(struct ranking *ranking, size_t extra_counts, struct 
 static void rank_by_summaries(struct ranking *ranking, bool is_thorough, struct top_values *list)
 {
     const struct selection *selection = ranking->selection;
+    const bool is_last_try = ranking->basis == BASIS_HASHES;
     ranking->is_thorough = is_thorough;
     ranking->has_skipped = false;
     ranking->abridged_blocks = 0;
@@ -401,8 +402,8 @@ static void rank_by_summaries(struct ranking *ranking, bool is_thorough, struct 
     /* If the last row occurs once, any floor defeats the proof. */
     const bool stands_out =
         list->count == ranking->asked.limit && list->items[list->count - 1].count > 1;
-    if (!list->is_exact && ranking->has_wider_summary && stands_out && !ranking->is_flat &&
-        !prefers_hashes(ranking) && selection_has_time(selection)) {
+    if (!list->is_exact && ranking->has_wider_summary && (stands_out || is_last_try) &&
+        !ranking->is_flat && !prefers_hashes(ranking) && selection_has_time(selection)) {
         rank(ranking, BASIS_CLOSE_SUMMARIES, list);
     }
 }

@@ -13,6 +13,7 @@
 #include "equal_bodies.h"
 #include "search/summary_file.h"
 #include "search/value_column.h"
+#include "selection_private.h"
 #include "store_fixture.h"
 #include "store_state.h"
 
@@ -922,6 +923,24 @@ static size_t check_groups_of_threats(void)
     return calls;
 }
 
+static bool fails_next_hashing;
+
+/* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's names. */
+__typeof__(selection_bound_by_hashes) __real_selection_bound_by_hashes;
+__typeof__(selection_bound_by_hashes) __wrap_selection_bound_by_hashes;
+
+struct hashed_bounds __wrap_selection_bound_by_hashes(struct selection *selection,
+                                                      const struct top_question *asked,
+                                                      size_t count, struct value_table *out)
+{
+    if (fails_next_hashing) {
+        fails_next_hashing = false;
+        return (struct hashed_bounds){.is_partial = true};
+    }
+    return __real_selection_bound_by_hashes(selection, asked, count, out);
+}
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
+
 static void test_absent_values(void **state)
 {
     (void)state;
@@ -932,6 +951,11 @@ static void test_absent_values(void **state)
     save_all(world.fixture.store, 100);
     fixture_reopen(&world.fixture);
     CHECK(check_groups_of_threats() < 200);
+
+    check_row("unless counting by hashes fails");
+    fixture_reopen(&world.fixture);
+    fails_next_hashing = true;
+    CHECK(check_groups_of_threats() > 200 && !fails_next_hashing);
     summary_files_keep(world.fixture.store->directory, 0, 0);
 }
 
