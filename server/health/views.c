@@ -315,11 +315,17 @@ struct slice view_standing(struct daemon *daemon, struct arena *arena)
     if (daemon->removed) {
         return slice_of(standing_name(STANDING_REMOVED));
     }
-    if (failed(store_cluster(daemon->store, arena, &cluster)) ||
-        failed(store_member(daemon->store, arena, daemon->identity.node_id, &own))) {
+    struct status status = store_cluster(daemon->store, arena, &cluster);
+    if (!failed(status)) {
+        status = store_member(daemon->store, arena, daemon->identity.node_id, &own);
+    }
+    if (status.code == STATUS_NOT_FOUND) {
         /* Until the state has this node, only the identity tells. */
         return slice_of(
             standing_name(daemon->identity.bootstrap ? STANDING_STANDALONE : STANDING_JOINING));
+    }
+    if (failed(status)) {
+        return slice_of("");
     }
     if (cluster.name.size == 0) {
         return slice_of(standing_name(cluster.standing));

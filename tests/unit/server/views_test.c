@@ -37,6 +37,11 @@ static void test_joining_until_confirmed(void **state)
     CHECK(has_standing(&fixture, NODE_B, "joining"));
     CHECK_U64(fixture_apply(&fixture, confirm), REFUSAL_NONE);
     CHECK(has_standing(&fixture, NODE_B, "member"));
+
+    check_row("a store that has failed tells nothing");
+    CHECK(failed(
+        store_apply(fixture.store, 100, &(struct slice){"no command", 10}, 1, &fixture.outcome)));
+    CHECK(has_standing(&fixture, NODE_A, "") && has_standing(&fixture, NODE_B, ""));
     fixture_close(&fixture);
 }
 
