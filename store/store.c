@@ -31,7 +31,8 @@
  * transaction in memory, and can hold no more than 512 MiB of them. */
 #define STORE_UNFLUSHED_SIZE_MAX ((size_t)32 << 20U)
 
-/* store_size() only estimates the pages of buffered records, so they are a small part of the store. */
+/* The write buffer is limited to 1/256 of the store, because store_size() counts its bytes and not the
+ * pages that they will fill. */
 #define WRITE_BUFFER_SHARE 256U
 
 /* One keeps the digest of what was applied, the next carries it to the others. */

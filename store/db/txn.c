@@ -265,8 +265,8 @@ static void put_new(struct txn *txn, enum table table, struct slice key, struct 
 {
     const int rv = failed(txn->status) ? MDB_SUCCESS : put(txn, table, key, value, flags);
     if (rv == MDB_KEYEXIST) {
-        txn->status = fail(STATUS_CORRUPT, "append: this or a higher key exists in table %u",
-                           (unsigned)table);
+        txn->status = fail(STATUS_CORRUPT, "append: %s exists in table %u",
+                           flags == MDB_APPEND ? "a higher key" : "the key", (unsigned)table);
     } else if (rv != MDB_SUCCESS) {
         fail_write(txn, rv, "append");
     }

@@ -11,7 +11,7 @@
  * read, so that what a disk changed is STATUS_CORRUPT, naming table and key, and never taken for true.
  * So is a row that damaged pages hide (txn_scan.c).
  *
- * Slices from reads borrow from the map: valid until the next write in this transaction or its end.
+ * Slices from reads borrow from the map or the write buffer: valid until the next write in this transaction or its end.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -133,6 +133,8 @@ void txn_fail(struct txn *txn, struct status status);
 
 /* Commit, or roll back if anything failed, and report the first failure. */
 MUST_USE struct status txn_commit(struct txn *txn);
+
+/* Not for a reader within the write transaction: it shares the writer's handle and write buffer. */
 void txn_abort(struct txn *txn);
 
 /* False when it is absent, cannot be a key, or after a failure. */
@@ -155,8 +157,8 @@ bool txn_append_record(struct txn *txn, uint64_t sequence, struct slice identity
 /* Delete both rows of a record. */
 void txn_delete_record(struct txn *txn, uint64_t sequence, struct slice identity);
 
-/* Move all records from the write buffer into LMDB. A commit does so first, as does any other change of their
- * tables, whose key and value therefore must not borrow from a read. */
+/* Move all records from the write buffer into LMDB. A commit does so first, as do txn_put(), txn_append()
+ * and txn_delete() on the two tables. Their key and value therefore must not borrow from a read. */
 void txn_drain(struct txn *txn);
 
 /* Was the table of names written without checksums? */

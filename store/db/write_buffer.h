@@ -1,8 +1,8 @@
 /*
  * The newest records of the write transaction, before they are put into LMDB.
  *
- * Under load, most records are compressed before their transaction is committed. Kept here, they never
- * cost two insertions and two deletions in B-trees. Their sequences are above all in TABLE_RECORD.
+ * A record that is compressed before its transaction is committed is spared two insertions and two
+ * deletions in B-trees. Buffered sequences are above all in TABLE_RECORD.
  * Replicas differ in what they buffer, so no result may depend on it.
  *
  * The functions that only read take NULL for an empty buffer.

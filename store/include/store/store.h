@@ -87,7 +87,8 @@ void store_digest(const struct store *store, struct store_digest *out);
 MUST_USE struct status store_digest_at(struct store *store, uint64_t index,
                                        struct store_digest *out);
 
-/* A digest over every table's contents, read afresh: slow, for tests and for `doctor`. */
+/* A digest over every table's contents, read afresh: slow, for snapshots and tests. It drains the
+ * write buffer first; if that fails, so does the next flush. */
 MUST_USE struct status store_digest_deep(struct store *store, struct store_digest *out);
 
 /* The same of what was flushed last. Any thread, while others apply. */
@@ -860,7 +861,7 @@ void store_audit_extent(const struct store *store, struct audit_extent *out);
 MUST_USE struct status store_audit_verify_flushed(struct store *store, struct audit_extent *out);
 
 struct store_size {
-    uint64_t used;    /* Bytes of pages in use. */
+    uint64_t used;    /* Bytes of buffered records and of pages in use. */
     uint64_t max;     /* map_size_max */
     uint64_t map;     /* The largest that the data file may become. */
     bool full;        /* A change failed for want of more. */

@@ -741,7 +741,7 @@ static void test_damage(void **state)
     CHECK_OK(read_everything(store));
 }
 
-/* The write transaction trusts the records that it appended, but not the one just before them. */
+/* Buffered records have no checksum yet, but the stored one just before them is verified. */
 static void test_damage_before_new_records(void **state)
 {
     struct store *store = world.store.store;
