@@ -10,6 +10,7 @@
  * 4. Otherwise the bounds were too loose, and closer ones are sought (enum basis), at last by counting
  *    all values (selection_hashed.c). The rows that were counted stay in the list.
  * 5. If counting all values fails or would read many records, the candidates that step 2 skipped are counted.
+ *    After a failure, closer summaries are tried too.
  *
  * The list stays unproven if the time or the table's memory does not suffice for that.
  *
@@ -450,7 +451,7 @@ struct top_values selection_top(struct selection *selection, struct top_question
     if (is_open(&ranking, &list) && rank_by_hashes(&ranking, HASHED_EXTRA_COUNTS, &list)) {
         (void)rank_by_hashes(&ranking, EXTRA_COUNTS_MAX, &list);
     }
-    if (is_open(&ranking, &list) && ranking.has_skipped) {
+    if (is_open(&ranking, &list) && (ranking.has_skipped || ranking.has_wider_summary)) {
         rank_by_summaries(&ranking, true, &list);
     }
     /* A record with more keys than were stored may have any value. */

@@ -947,7 +947,12 @@ static void test_absent_values(void **state)
     check_row("without columns, the index is tried further");
     CHECK(check_groups_of_threats() > 200);
 
-    check_row("with columns, it is not");
+    check_row("and closer summaries, if counting by hashes fails");
+    fixture_reopen(&world.fixture);
+    fails_next_hashing = true;
+    CHECK(check_groups_of_threats() > 200 && !fails_next_hashing);
+
+    check_row("with columns, the index is not tried further");
     save_all(world.fixture.store, 100);
     fixture_reopen(&world.fixture);
     CHECK(check_groups_of_threats() < 200);
