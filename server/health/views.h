@@ -19,7 +19,7 @@ MUST_USE struct status view_export(struct daemon *daemon, struct arena *arena, b
 MUST_USE struct status view_cluster(struct daemon *daemon, struct arena *arena, bool stale,
                                     struct rpc_cluster_status *out);
 
-/* What this node is, by all that it knows: standalone, joining, member, removed. Empty without a state. */
+/* What this node is, by all that it knows: standalone, joining, member, removed. Empty without a readable state. */
 struct slice view_standing(struct daemon *daemon, struct arena *arena);
 
 /* The member of that name that was not removed. STATUS_NOT_FOUND says where names are listed. */
