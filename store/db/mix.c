@@ -17,11 +17,18 @@
 #define MIX_D UINT64_C(0xa54ff53a5f1d36f1)
 #define MIX_E UINT64_C(0x510e527fade682d1)
 
+/* The halves of the product, combined by xor. gcc passes a product that is kept whole through memory, so
+ * the portable form multiplies twice. */
 static uint64_t fold(uint64_t left, uint64_t right)
 {
+#if defined(__x86_64__)
+    uint64_t high;
+    __asm__("mulq %2" : "+a"(left), "=d"(high) : "r"(right) : "cc");
+    return left ^ high;
+#else
     __extension__ typedef unsigned __int128 wide;
-    /* Two products: gcc passes one that is kept whole through memory. */
     return left * right ^ (uint64_t)((wide)left * right >> 64U);
+#endif
 }
 
 static void mix_pair(struct mix *mix, uint64_t first, uint64_t second)
@@ -94,6 +101,14 @@ uint64_t mix_hash(uint64_t seed, struct slice bytes)
 {
     struct mix mix = mixed((struct mix){.lanes = {seed, seed ^ MIX_C}}, bytes);
     return fold(mix.lanes[0] ^ MIX_D, mix.lanes[1] ^ MIX_A);
+}
+
+__attribute__((flatten)) void mix_hash_each(const struct slice *values, size_t count,
+                                            uint64_t *seeds)
+{
+    for (size_t i = 0; i < count; i++) {
+        seeds[i] = mix_hash(seeds[i], values[i]);
+    }
 }
 
 /* Four strands side by side: each multiplication waits for the one before it in its strand only. */

@@ -28,4 +28,7 @@ uint64_t mix_page(uint64_t seed, struct slice bytes);
 /* A hash of its own for one value. */
 uint64_t mix_hash(uint64_t seed, struct slice bytes);
 
+/* Replace each seed by mix_hash() of its value. In one loop, the processor works on several at once. */
+void mix_hash_each(const struct slice *values, size_t count, uint64_t *seeds);
+
 #endif

@@ -61,6 +61,20 @@ bool packed_keys_next(struct packed_keys *keys, struct index_key *out)
     return true;
 }
 
+__attribute__((flatten)) size_t packed_keys_take(struct packed_keys *keys, size_t count_max,
+                                                 uint64_t *kinds, struct slice *values)
+{
+    struct packed_keys rest = *keys;
+    struct index_key key;
+    size_t count = 0;
+    for (; count < count_max && packed_keys_next(&rest, &key); count++) {
+        kinds[count] = key.kind;
+        values[count] = key.value;
+    }
+    *keys = rest;
+    return count;
+}
+
 size_t packed_keys_count(const struct record_put *put)
 {
     size_t text_size = put->serial.size + put->id.size + put->body.size;

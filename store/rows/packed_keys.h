@@ -20,6 +20,10 @@ struct packed_keys {
 /* Take the first key off; false at the end, and at bytes that are no key. */
 bool packed_keys_next(struct packed_keys *keys, struct index_key *out);
 
+/* Take up to `count_max` keys off, and return how many. Both arrays have room for `count_max`. */
+size_t packed_keys_take(struct packed_keys *keys, size_t count_max, uint64_t *kinds,
+                        struct slice *values);
+
 /* Append a key spelled out. False when memory runs out. */
 bool packed_keys_spell(struct buffer *out, const struct index_key *key);
 

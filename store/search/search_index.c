@@ -18,6 +18,7 @@
 /* Rows that trimming 4,096 sequences deletes of the index: more than records with the most keys fill. */
 #define TRIM_ROWS_MAX 4096
 
+#define HASHED_AT_ONCE 64U
 #define HASH_SHIFT (64U - RUN_HASH_BITS)
 #define HASH_REPLACED ((uint64_t)STORE_KEY_KIND_MAX + 1)
 
@@ -125,10 +126,14 @@ bool search_index_has(struct txn *txn, uint64_t sequence)
 
 /* ---- Entries of records ---- */
 
+static uint64_t seed_of(const struct search_state *state, uint64_t kind, bool replaced)
+{
+    return state->seed + kind + (replaced ? HASH_REPLACED : 0);
+}
+
 uint64_t search_hash(const struct search_state *state, const struct index_key *key, bool replaced)
 {
-    return mix_hash(state->seed + key->kind + (replaced ? HASH_REPLACED : 0), key->value) >>
-           HASH_SHIFT;
+    return mix_hash(seed_of(state, key->kind, replaced), key->value) >> HASH_SHIFT;
 }
 
 /* A successor is also listed under the smallest cell that holds it and the record that it replaced,
@@ -189,11 +194,22 @@ static bool add_keys(const struct search_state *state, uint64_t sequence,
                      const struct record_row *row, bool replaced, struct buffer *out)
 {
     struct packed_keys keys = row->keys;
-    struct index_key key;
-    while (packed_keys_next(&keys, &key)) {
-        if (!add_entry(search_hash(state, &key, replaced), sequence, out)) {
+    struct slice values[HASHED_AT_ONCE];
+    for (size_t count = HASHED_AT_ONCE; count == HASHED_AT_ONCE;) {
+        if (!buffer_reserve(out, HASHED_AT_ONCE * sizeof(uint64_t))) {
             return false;
         }
+        /* Each word is a key's kind, then its seed, its hash and its entry. */
+        uint64_t *words = (uint64_t *)(void *)(out->data + out->size);
+        count = packed_keys_take(&keys, HASHED_AT_ONCE, words, values);
+        for (size_t i = 0; i < count; i++) {
+            words[i] = seed_of(state, words[i], replaced);
+        }
+        mix_hash_each(values, count, words);
+        for (size_t i = 0; i < count; i++) {
+            words[i] = run_entry(words[i] >> HASH_SHIFT, sequence);
+        }
+        out->size += count * sizeof *words;
     }
     return true;
 }
