@@ -1,39 +1,74 @@
 /*
- * Memory that may not be there.
+ * Allocation that ends the process when it fails, and allocation that reports failure.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/alloc.h"
 
+#include <errno.h>
 #include <malloc.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/fault.h"
 
+/* No abort(): a core would hold secrets. No exit(): its handlers may allocate, and other threads still run. */
+void alloc_out_of_memory(size_t size)
+{
+    (void)fprintf(stderr, "%s: out of memory: cannot allocate %zu bytes\n",
+                  program_invocation_short_name, size);
+    _exit(EXIT_FAILURE);
+}
+
+static void *or_end(void *memory, size_t size)
+{
+    if (memory == NULL) {
+        alloc_out_of_memory(size);
+    }
+    return memory;
+}
+
 void *alloc_bytes(size_t size)
 {
-    return fault_fires(FAULT_ALLOC) ? NULL : malloc(size);
+    return or_end(malloc(size), size);
 }
 
 void *alloc_zeroed(size_t count, size_t size)
 {
-    return fault_fires(FAULT_ALLOC) ? NULL : calloc(count, size);
-}
-
-void *alloc_resize(void *memory, size_t size)
-{
-    return fault_fires(FAULT_ALLOC) ? NULL : realloc(memory, size);
+    return or_end(calloc(count, size), count * size);
 }
 
 char *alloc_text(const char *text)
 {
+    return or_end(strdup(text), strlen(text) + 1);
+}
+
+/* ---- May fail ---- */
+
+void *alloc_try_bytes(size_t size)
+{
+    return fault_fires(FAULT_ALLOC) ? NULL : malloc(size);
+}
+
+void *alloc_try_zeroed(size_t count, size_t size)
+{
+    return fault_fires(FAULT_ALLOC) ? NULL : calloc(count, size);
+}
+
+void *alloc_try_resize(void *memory, size_t size)
+{
+    return fault_fires(FAULT_ALLOC) ? NULL : realloc(memory, size);
+}
+
+char *alloc_try_text(const char *text)
+{
     return fault_fires(FAULT_ALLOC) ? NULL : strdup(text);
 }
 
-char *alloc_print(const char *format, ...)
+char *alloc_try_print(const char *format, ...)
 {
     char *text = NULL;
     va_list arguments;

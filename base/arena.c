@@ -21,10 +21,13 @@ struct arena_chunk {
     alignas(max_align_t) char bytes[];
 };
 
-static NEVER_INLINE bool add_chunk(struct arena *arena, size_t size)
+/* alloc_bytes() or alloc_try_bytes(). */
+typedef void *(*allocator)(size_t size);
+
+static NEVER_INLINE bool add_chunk(struct arena *arena, size_t size, allocator allocate)
 {
     size_t chunk_size = size > CHUNK_SIZE_MIN ? size : CHUNK_SIZE_MIN;
-    struct arena_chunk *chunk = alloc_bytes(sizeof *chunk + chunk_size);
+    struct arena_chunk *chunk = allocate(sizeof *chunk + chunk_size);
     if (chunk == NULL) {
         return false;
     }
@@ -35,7 +38,7 @@ static NEVER_INLINE bool add_chunk(struct arena *arena, size_t size)
     return true;
 }
 
-void *arena_reserve(struct arena *arena, size_t count, size_t size)
+static inline void *reserve(struct arena *arena, size_t count, size_t size, allocator allocate)
 {
     size_t bytes;
     if (__builtin_mul_overflow(count, size, &bytes) || bytes > SIZE_MAX / 2) {
@@ -46,7 +49,7 @@ void *arena_reserve(struct arena *arena, size_t count, size_t size)
         bytes = alignof(max_align_t);
     }
     const bool fits = arena->newest != NULL && bytes <= arena->newest->size - arena->used;
-    if (!fits && !add_chunk(arena, bytes)) {
+    if (!fits && !add_chunk(arena, bytes, allocate)) {
         return NULL;
     }
     void *memory = arena->newest->bytes + arena->used;
@@ -54,18 +57,9 @@ void *arena_reserve(struct arena *arena, size_t count, size_t size)
     return memory;
 }
 
-void *arena_alloc(struct arena *arena, size_t count, size_t size)
+static inline struct slice copy_into(struct arena *arena, struct slice bytes, allocator allocate)
 {
-    void *memory = arena_reserve(arena, count, size);
-    if (memory != NULL) {
-        memset(memory, 0, count * size);
-    }
-    return memory;
-}
-
-struct slice arena_copy(struct arena *arena, struct slice bytes)
-{
-    char *copy = bytes.size == SIZE_MAX ? NULL : arena_reserve(arena, bytes.size + 1, 1);
+    char *copy = bytes.size == SIZE_MAX ? NULL : reserve(arena, bytes.size + 1, 1, allocate);
     if (copy == NULL) {
         return (struct slice){0};
     }
@@ -74,6 +68,43 @@ struct slice arena_copy(struct arena *arena, struct slice bytes)
         memcpy(copy, bytes.data, bytes.size);
     }
     return (struct slice){.data = copy, .size = bytes.size};
+}
+
+void *arena_alloc(struct arena *arena, size_t count, size_t size)
+{
+    void *memory = reserve(arena, count, size, alloc_bytes);
+    if (memory == NULL) { /* The product does not fit into a size_t. */
+        alloc_out_of_memory(SIZE_MAX);
+    }
+    return memset(memory, 0, count * size);
+}
+
+struct slice arena_copy(struct arena *arena, struct slice bytes)
+{
+    const struct slice copy = copy_into(arena, bytes, alloc_bytes);
+    if (copy.data == NULL) {
+        alloc_out_of_memory(bytes.size);
+    }
+    return copy;
+}
+
+void *arena_try_reserve(struct arena *arena, size_t count, size_t size)
+{
+    return reserve(arena, count, size, alloc_try_bytes);
+}
+
+void *arena_try_alloc(struct arena *arena, size_t count, size_t size)
+{
+    void *memory = arena_try_reserve(arena, count, size);
+    if (memory != NULL) {
+        memset(memory, 0, count * size);
+    }
+    return memory;
+}
+
+struct slice arena_try_copy(struct arena *arena, struct slice bytes)
+{
+    return copy_into(arena, bytes, alloc_try_bytes);
 }
 
 void arena_release(struct arena *arena)
@@ -102,7 +133,7 @@ void arena_reset(struct arena *arena)
     }
     if (size > 0 && size > arena->newest->size) {
         arena_release(arena);
-        (void)add_chunk(arena, size); /* Without it, the arena is just empty. */
+        (void)add_chunk(arena, size, alloc_try_bytes); /* Without it, the arena is just empty. */
     }
     arena->used = 0;
 }

@@ -14,7 +14,7 @@
 
 static inline int append_to_buffer(void *data, const char *bytes, size_t size)
 {
-    return buffer_append(data, bytes, size) ? 0 : -1;
+    return buffer_try_append(data, bytes, size) ? 0 : -1;
 }
 
 /* A new packer for each value: the compiler then knows its callback, and makes no call. */
@@ -290,7 +290,7 @@ static bool keep_message(struct keeper *keeper, const struct codec *codec, void 
 static bool keep_bytes(struct keeper *keeper, struct slice *bytes)
 {
     keeper->size += bytes->size;
-    *bytes = arena_copy(keeper->arena, *bytes);
+    *bytes = arena_try_copy(keeper->arena, *bytes);
     return bytes->data != NULL;
 }
 
@@ -299,7 +299,7 @@ static bool keep_list(struct keeper *keeper, const struct codec *of, struct code
 {
     size_t item_size = of == NULL ? sizeof(struct slice) : of->size;
     const char *items = list->items;
-    list->items = arena_alloc(keeper->arena, list->count, item_size);
+    list->items = arena_try_alloc(keeper->arena, list->count, item_size);
     bool kept = list->items != NULL;
     for (size_t at = 0; kept && at < list->count * item_size; at += item_size) {
         void *item = memcpy((char *)list->items + at, items + at, item_size);

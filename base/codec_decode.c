@@ -245,7 +245,7 @@ static bool decode_list(struct decoder *decoder, const struct codec *codec,
     }
     size_t item_size = texts ? sizeof(struct slice) : field->of->size;
     out->count = (size_t)value.number;
-    out->items = arena_alloc(decoder->arena, out->count, item_size);
+    out->items = arena_try_alloc(decoder->arena, out->count, item_size);
     if (out->items == NULL) {
         return refuse(decoder, fail(STATUS_NO_MEMORY, "decode %s.%s", codec->name, field->name));
     }

@@ -35,7 +35,7 @@ struct status gate_create(const struct gate_options *options, struct gate **out)
     while (count < options->sources_max) {
         count *= 2;
     }
-    struct gate *gate = alloc_zeroed(1, sizeof *gate + count * sizeof gate->rows[0]);
+    struct gate *gate = alloc_try_zeroed(1, sizeof *gate + count * sizeof gate->rows[0]);
     if (gate == NULL) {
         return fail(STATUS_NO_MEMORY, "make a gate");
     }

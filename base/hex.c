@@ -56,7 +56,7 @@ bool base64url_encode(struct slice bytes, struct buffer *out)
     const uint8_t *at = bytes.data;
     uint32_t bits = 0;
     unsigned bit_count = 0;
-    if (!buffer_reserve(out, bytes.size / 3 * 4 + 4)) {
+    if (!buffer_try_reserve(out, bytes.size / 3 * 4 + 4)) {
         return false;
     }
     for (size_t i = 0; i < bytes.size; i++) {
@@ -95,7 +95,7 @@ struct status base64url_decode(struct slice text, struct buffer *out)
     const char *at = text.data;
     struct base64_decoder decoder = {0};
     size_t size = out->size;
-    if (!buffer_reserve(out, text.size / 4 * 3 + 3)) {
+    if (!buffer_try_reserve(out, text.size / 4 * 3 + 3)) {
         return fail(STATUS_NO_MEMORY, "decode base64");
     }
     for (size_t i = 0; i < text.size; i++) {

@@ -89,7 +89,7 @@ static void begin(struct listener *listener, uv_loop_t *loop)
 
 static struct listener *create(listener_on_connection announce, void *context)
 {
-    struct listener *listener = alloc_zeroed(1, sizeof *listener);
+    struct listener *listener = alloc_try_zeroed(1, sizeof *listener);
     if (listener != NULL) {
         listener->on_connection = announce;
         listener->context = context;
@@ -250,7 +250,7 @@ static void on_refused(uv_handle_t *handle)
 
 void listener_refuse(struct listener *listener)
 {
-    union stream_socket *socket = alloc_zeroed(1, sizeof *socket);
+    union stream_socket *socket = alloc_try_zeroed(1, sizeof *socket);
     uv_loop_t *loop = listener->socket.handle.loop;
     if (socket == NULL) {
         put_off(listener);

@@ -69,18 +69,18 @@ void log_open(const char *program)
 static void append_json_text(struct buffer *line, struct slice text)
 {
     const char *at = text.data;
-    bool good = buffer_append(line, "\"", 1);
+    bool good = buffer_try_append(line, "\"", 1);
     for (size_t i = 0; good && i < text.size; i++) {
         unsigned char byte = (unsigned char)at[i];
         if (byte == '"' || byte == '\\') {
-            good = buffer_print(line, "\\%c", byte);
+            good = buffer_try_print(line, "\\%c", byte);
         } else if (byte < 0x20 || byte == 0x7F) {
-            good = buffer_print(line, "\\u%04x", byte);
+            good = buffer_try_print(line, "\\u%04x", byte);
         } else {
-            good = buffer_append(line, at + i, 1);
+            good = buffer_try_append(line, at + i, 1);
         }
     }
-    (void)buffer_append(line, "\"", 1);
+    (void)buffer_try_append(line, "\"", 1);
 }
 
 /* A field's bytes may come from outside; what is not UTF-8 would break the line for its readers. */
@@ -92,7 +92,7 @@ static struct slice printable(struct slice text)
 static bool append_value(struct buffer *line, const struct log_field *field)
 {
     if (field->kind != LOG_FIELD_TEXT) {
-        return buffer_print(line, "%llu", (unsigned long long)field->number);
+        return buffer_try_print(line, "%llu", (unsigned long long)field->number);
     }
     append_json_text(line, printable(field->text));
     return true;
@@ -116,13 +116,14 @@ static bool write_stderr(enum log_level level, const char *event, const struct l
     char now[CLOCK_TEXT_SIZE];
     struct buffer line = {0};
     bool good =
-        buffer_print(&line, "{\"time\":\"%s\",\"level\":\"%s\",\"program\":\"%s\",\"event\":",
-                     clock_format(clock_now_ms(), now), level_name(level), program_name);
+        buffer_try_print(&line, "{\"time\":\"%s\",\"level\":\"%s\",\"program\":\"%s\",\"event\":",
+                         clock_format(clock_now_ms(), now), level_name(level), program_name);
     append_json_text(&line, slice_of(event));
     for (size_t i = 0; good && i < field_count; i++) {
-        good = buffer_print(&line, ",\"%s\":", fields[i].name) && append_value(&line, &fields[i]);
+        good =
+            buffer_try_print(&line, ",\"%s\":", fields[i].name) && append_value(&line, &fields[i]);
     }
-    good = buffer_append(&line, "}\n", 2) && good;
+    good = buffer_try_append(&line, "}\n", 2) && good;
     /* One call, so lines stay whole. */
     good = write(STDERR_FILENO, line.data, line.size) == (ssize_t)line.size && good;
     buffer_release(&line);
@@ -131,26 +132,26 @@ static bool write_stderr(enum log_level level, const char *event, const struct l
 
 static bool journal_field(struct buffer *text, const struct log_field *field)
 {
-    bool good = buffer_append(text, "MUSTER_", 7);
+    bool good = buffer_try_append(text, "MUSTER_", 7);
     for (const char *at = field->name; good && *at != '\0'; at++) {
         char upper = (char)toupper((unsigned char)*at);
-        good = buffer_append(text, &upper, 1);
+        good = buffer_try_append(text, &upper, 1);
     }
-    good = good && buffer_append(text, "=", 1);
+    good = good && buffer_try_append(text, "=", 1);
     if (good && field->kind == LOG_FIELD_TEXT) {
         struct slice value = printable(field->text);
-        return buffer_append(text, value.data, value.size);
+        return buffer_try_append(text, value.data, value.size);
     }
-    return good && buffer_print(text, "%llu", (unsigned long long)field->number);
+    return good && buffer_try_print(text, "%llu", (unsigned long long)field->number);
 }
 
 /* journalctl shows nothing but the message, and an error is of no use without its reason. */
 static bool journal_message(struct buffer *text, const char *event, const struct log_field *fields,
                             size_t field_count)
 {
-    bool good = buffer_print(text, "MESSAGE=%s", event);
+    bool good = buffer_try_print(text, "MESSAGE=%s", event);
     for (size_t i = 0; good && i < field_count; i++) {
-        good = buffer_print(text, "%s %s=", i == 0 ? ":" : "", fields[i].name) &&
+        good = buffer_try_print(text, "%s %s=", i == 0 ? ":" : "", fields[i].name) &&
                append_value(text, &fields[i]);
     }
     return good;
@@ -164,9 +165,9 @@ static bool write_journal(enum log_level level, const char *event, const struct 
     struct iovec vectors[FIELDS_MAX + 4];
     size_t count = 0;
     bool good = journal_message(&texts[count++], event, fields, shown_count);
-    good = buffer_print(&texts[count++], "MUSTER_EVENT=%s", event) && good;
-    good = buffer_print(&texts[count++], "PRIORITY=%d", (int)level) && good;
-    good = buffer_print(&texts[count++], "SYSLOG_IDENTIFIER=%s", program_name) && good;
+    good = buffer_try_print(&texts[count++], "MUSTER_EVENT=%s", event) && good;
+    good = buffer_try_print(&texts[count++], "PRIORITY=%d", (int)level) && good;
+    good = buffer_try_print(&texts[count++], "SYSLOG_IDENTIFIER=%s", program_name) && good;
     for (size_t i = 0; good && i < field_count && i < FIELDS_MAX; i++) {
         good = journal_field(&texts[count++], &fields[i]);
     }

@@ -204,7 +204,8 @@ char *decimal_write(uint64_t number, char *out)
     return end;
 }
 
-bool buffer_reserve(struct buffer *buffer, size_t size)
+/* `allocate` is alloc_bytes() or alloc_try_bytes(). */
+static bool grow(struct buffer *buffer, size_t size, void *(*allocate)(size_t size))
 {
     if (size <= buffer->capacity - buffer->size) {
         return true;
@@ -218,7 +219,7 @@ bool buffer_reserve(struct buffer *buffer, size_t size)
     while (capacity < needed) {
         capacity *= 2;
     }
-    char *data = alloc_bytes(capacity);
+    char *data = allocate(capacity);
     if (data == NULL) {
         return false;
     }
@@ -232,13 +233,39 @@ bool buffer_reserve(struct buffer *buffer, size_t size)
     return true;
 }
 
-bool buffer_print(struct buffer *buffer, const char *format, ...)
+void buffer_reserve(struct buffer *buffer, size_t size)
+{
+    if (!grow(buffer, size, alloc_bytes)) {
+        alloc_out_of_memory(size);
+    }
+}
+
+bool buffer_try_reserve(struct buffer *buffer, size_t size)
+{
+    return grow(buffer, size, alloc_try_bytes);
+}
+
+void buffer_print(struct buffer *buffer, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
     int size = vsnprintf(NULL, 0, format, arguments);
     va_end(arguments);
-    if (size < 0 || !buffer_reserve(buffer, (size_t)size + 1)) {
+    assert(size >= 0);
+    buffer_reserve(buffer, (size_t)size + 1);
+    va_start(arguments, format);
+    (void)vsnprintf(buffer->data + buffer->size, (size_t)size + 1, format, arguments);
+    va_end(arguments);
+    buffer->size += (size_t)size;
+}
+
+bool buffer_try_print(struct buffer *buffer, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    int size = vsnprintf(NULL, 0, format, arguments);
+    va_end(arguments);
+    if (size < 0 || !buffer_try_reserve(buffer, (size_t)size + 1)) {
         return false;
     }
     va_start(arguments, format);

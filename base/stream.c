@@ -310,7 +310,7 @@ static void on_received(uv_stream_t *socket, ssize_t size, const uv_buf_t *bytes
     struct slice rest = stream->input;
     stream->input = (struct slice){0};
     if (stream->state == STREAM_OPEN && rest.size > 0 &&
-        !buffer_append(&stream->held, rest.data, rest.size)) {
+        !buffer_try_append(&stream->held, rest.data, rest.size)) {
         stream_close_because(stream, fail(STATUS_NO_MEMORY, "receive"));
     }
     secret_wipe(bytes->base, (size_t)size); /* A password would stay until more bytes come. */
@@ -405,7 +405,7 @@ void stream_begin(struct stream *stream)
 
 struct status stream_create(const struct stream_options *options, struct stream **out)
 {
-    struct stream *stream = alloc_zeroed(1, sizeof *stream);
+    struct stream *stream = alloc_try_zeroed(1, sizeof *stream);
     if (stream == NULL) {
         return fail(STATUS_NO_MEMORY, "make a stream");
     }

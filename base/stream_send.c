@@ -86,7 +86,7 @@ void stream_flush(struct stream *stream)
 struct status stream_put_clear(struct stream *stream, const char *data, size_t size)
 {
     if (stream->ssl == NULL) {
-        return buffer_append(&stream->output, data, size)
+        return buffer_try_append(&stream->output, data, size)
                    ? OK
                    : fail(STATUS_NO_MEMORY, "send %zu bytes", size);
     }
@@ -126,11 +126,11 @@ static struct status put_pieces(struct stream *stream, const struct slice *piece
 static struct status put_early(struct stream *stream, const struct slice *pieces, size_t count,
                                size_t size)
 {
-    if (!buffer_reserve(&stream->early, size)) {
+    if (!buffer_try_reserve(&stream->early, size)) {
         return fail(STATUS_NO_MEMORY, "send %zu bytes", size);
     }
     for (size_t i = 0; i < count; i++) {
-        (void)buffer_append(&stream->early, pieces[i].data, pieces[i].size);
+        (void)buffer_try_append(&stream->early, pieces[i].data, pieces[i].size);
     }
     return OK;
 }
@@ -151,8 +151,9 @@ struct status stream_write(struct stream *stream, const struct slice *pieces, si
     struct status status;
     if (stream->state != STREAM_OPEN) {
         status = put_early(stream, pieces, count, size);
-    } else if (!buffer_reserve(&stream->output, size + (size / STREAM_RECORD_SIZE_MAX + count + 1) *
-                                                           RECORD_OVERHEAD_MAX)) {
+    } else if (!buffer_try_reserve(&stream->output,
+                                   size + (size / STREAM_RECORD_SIZE_MAX + count + 1) *
+                                              RECORD_OVERHEAD_MAX)) {
         status = fail(STATUS_NO_MEMORY, "send %zu bytes", size);
     } else {
         status = put_pieces(stream, pieces, count);

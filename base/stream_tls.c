@@ -38,7 +38,7 @@ static int bio_write(BIO *bio, const char *data, int size)
 {
     struct stream *stream = BIO_get_data(bio);
     BIO_clear_retry_flags(bio);
-    if (size <= 0 || !buffer_append(&stream->output, data, (size_t)size)) {
+    if (size <= 0 || !buffer_try_append(&stream->output, data, (size_t)size)) {
         return -1;
     }
     return size;
@@ -153,7 +153,7 @@ struct status stream_peer_certificate(const struct stream *stream, struct buffer
     if (bio != NULL && PEM_write_bio_X509(bio, certificate) == 1) {
         char *data = NULL;
         long size = BIO_get_mem_data(bio, &data);
-        if (buffer_append(out, data, (size_t)size)) {
+        if (buffer_try_append(out, data, (size_t)size)) {
             status = OK;
         }
     }

@@ -64,7 +64,7 @@ static struct status read_all(FILE *file, size_t size_max, struct buffer *out)
     size_t size_before = out->size;
     size_t got = 0;
     do {
-        if (!buffer_reserve(out, READ_SIZE)) {
+        if (!buffer_try_reserve(out, READ_SIZE)) {
             return fail(STATUS_NO_MEMORY, "read it");
         }
         got = fread(out->data + out->size, 1, READ_SIZE, file);

@@ -153,7 +153,7 @@ struct status x509_common_name(struct slice pem, char *out, size_t out_size)
 
 static struct status sign(EVP_PKEY *key, struct slice message, struct buffer *signature)
 {
-    if (!buffer_reserve(signature, X509_SIGNATURE_SIZE_MAX)) {
+    if (!buffer_try_reserve(signature, X509_SIGNATURE_SIZE_MAX)) {
         return fail(STATUS_NO_MEMORY, "sign a message");
     }
     EVP_MD_CTX *context = EVP_MD_CTX_new();

@@ -150,7 +150,7 @@ struct status x509_append(BIO *bio, struct buffer *out)
 {
     char *data = NULL;
     long size = BIO_get_mem_data(bio, &data);
-    if (size <= 0 || !buffer_append(out, data, (size_t)size)) {
+    if (size <= 0 || !buffer_try_append(out, data, (size_t)size)) {
         return fail(STATUS_NO_MEMORY, "write PEM");
     }
     return OK;

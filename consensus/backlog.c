@@ -62,7 +62,7 @@ static struct status add_mark(struct backlog *backlog)
         return fail(STATUS_FULL, "it takes half of the free disk space");
     }
     (void)sync_file_range(backlog->fd, 0, 0, SYNC_FILE_RANGE_WRITE);
-    return buffer_append(&backlog->marks, &mark, sizeof mark)
+    return buffer_try_append(&backlog->marks, &mark, sizeof mark)
                ? OK
                : fail(STATUS_NO_MEMORY, "mark an entry");
 }
@@ -151,7 +151,7 @@ struct status backlog_read(struct backlog_reader *reader, uint64_t *index, struc
         return damaged(reader);
     }
     size_t size = wal_get_u32(header + 4);
-    if (!buffer_reserve(&reader->bytes, size + 1)) {
+    if (!buffer_try_reserve(&reader->bytes, size + 1)) {
         return fail(STATUS_NO_MEMORY, "read the backlog");
     }
     got = pread(reader->fd, reader->bytes.data, size, (off_t)(reader->offset + sizeof header));

@@ -31,7 +31,7 @@ struct slice batch_compress(struct batch_compression *compression, struct slice 
     }
     const size_t frame_size_max = batch.size - batch.size / 4;
     if (compression->compressor == NULL ||
-        !buffer_reserve(&compression->output, batch_size(1, frame_size_max))) {
+        !buffer_try_reserve(&compression->output, batch_size(1, frame_size_max))) {
         return (struct slice){0};
     }
     uint8_t *bytes = (uint8_t *)compression->output.data;
@@ -98,7 +98,7 @@ struct status batch_decompress(struct batch_compression *compression, struct sli
     if (compression->decompressor == NULL) {
         compression->decompressor = ZSTD_createDCtx();
     }
-    if (compression->decompressor == NULL || !buffer_reserve(&compression->output, size)) {
+    if (compression->decompressor == NULL || !buffer_try_reserve(&compression->output, size)) {
         return fail(STATUS_NO_MEMORY, "decompress a batch of %zu bytes", size);
     }
     if (ZSTD_decompressDCtx(compression->decompressor, compression->output.data, size, frame.data,

@@ -86,7 +86,8 @@ static struct status may_append(const struct consensus *node)
 static struct change *begin(struct consensus *node, struct membership_change *owner,
                             membership_done done)
 {
-    struct change *change = fault_fires(FAULT_NODE_CHANGE) ? NULL : alloc_zeroed(1, sizeof *change);
+    struct change *change =
+        fault_fires(FAULT_NODE_CHANGE) ? NULL : alloc_try_zeroed(1, sizeof *change);
     if (change == NULL) {
         return NULL;
     }

@@ -337,13 +337,13 @@ static struct status check_options(const struct consensus_options *options)
 
 static struct consensus *make(const struct consensus_options *options)
 {
-    struct consensus *node = alloc_zeroed(1, sizeof *node);
+    struct consensus *node = alloc_try_zeroed(1, sizeof *node);
     if (node == NULL) {
         return NULL;
     }
     node->options = *options;
-    node->directory = alloc_text(options->directory);
-    node->address = alloc_text(options->address);
+    node->directory = alloc_try_text(options->directory);
+    node->address = alloc_try_text(options->address);
     if (node->directory == NULL || node->address == NULL) {
         free(node->directory);
         free(node->address);

@@ -224,7 +224,7 @@ static int io_snapshot_get(struct raft_io *io, struct raft_io_snapshot_get *requ
 {
     struct consensus *node = node_of(io);
     struct snapshot_get *get =
-        fault_fires(FAULT_NODE_SNAPSHOT_GET) ? NULL : alloc_zeroed(1, sizeof *get);
+        fault_fires(FAULT_NODE_SNAPSHOT_GET) ? NULL : alloc_try_zeroed(1, sizeof *get);
     if (get == NULL) {
         return RAFT_NOMEM;
     }
@@ -291,7 +291,7 @@ static int io_send(struct raft_io *io, struct raft_io_send *request,
 {
     struct consensus *node = node_of(io);
     struct raft_wire_message wire = {.raft = *message};
-    struct send *send = alloc_zeroed(1, sizeof *send);
+    struct send *send = alloc_try_zeroed(1, sizeof *send);
     if (send == NULL) {
         return lose(node, request, message, callback);
     }
@@ -320,7 +320,7 @@ static void heartbeat_on_sent(struct peer_send *send, struct status status)
 void node_io_send_heartbeat(struct consensus *node, const struct raft_server *server,
                             uint64_t round, raft_index committed)
 {
-    struct peer_send *send = alloc_zeroed(1, sizeof *send);
+    struct peer_send *send = alloc_try_zeroed(1, sizeof *send);
     struct raft_wire_message message = {
         .raft = {.type = RAFT_IO_APPEND_ENTRIES,
                  .server_id = server->id,

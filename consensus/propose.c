@@ -76,7 +76,7 @@ struct status consensus_propose(struct consensus *consensus, struct proposal *pr
     }
     size_t offset = proposals->bytes_start + proposals->bytes.size;
     if (fault_fires(FAULT_NODE_PROPOSE) ||
-        !buffer_append(&proposals->bytes, command.data, command.size)) {
+        !buffer_try_append(&proposals->bytes, command.data, command.size)) {
         return fail(STATUS_NO_MEMORY, "proposal of %zu bytes", command.size);
     }
     proposal->done = done;
@@ -118,7 +118,7 @@ static void entry_on_applied(struct raft_apply *request, int code, void *result)
 static struct entry *take(struct consensus *node, size_t *size)
 {
     struct proposals *proposals = &node->proposals;
-    struct entry *entry = alloc_zeroed(1, sizeof *entry);
+    struct entry *entry = alloc_try_zeroed(1, sizeof *entry);
     if (entry == NULL) {
         return NULL;
     }
@@ -138,7 +138,7 @@ static struct entry *take(struct consensus *node, size_t *size)
             .size = proposal->size};
         *size = grown;
     }
-    entry->outcomes = alloc_zeroed(entry->count, sizeof *entry->outcomes);
+    entry->outcomes = alloc_try_zeroed(entry->count, sizeof *entry->outcomes);
     if (entry->outcomes == NULL) {
         free(entry);
         return NULL;

@@ -83,8 +83,8 @@ struct status consensus_salvage(const char *directory, const struct machine *mac
     const struct wal_options options = {.directory = directory};
     struct salvage salvage = {
         .machine = machine,
-        .commands = alloc_zeroed(BATCH_COUNT_MAX, sizeof *salvage.commands),
-        .outcomes = alloc_zeroed(BATCH_COUNT_MAX, sizeof *salvage.outcomes),
+        .commands = alloc_try_zeroed(BATCH_COUNT_MAX, sizeof *salvage.commands),
+        .outcomes = alloc_try_zeroed(BATCH_COUNT_MAX, sizeof *salvage.outcomes),
     };
     struct status status = salvage.commands == NULL || salvage.outcomes == NULL
                                ? fail(STATUS_NO_MEMORY, "read the log")

@@ -33,7 +33,7 @@ struct status store_actions(struct store *store, struct arena *arena, uint64_t b
     uint64_t last = action_row_last(&txn);
     uint64_t number = before != 0 && before <= last ? before - 1 : last;
     size_t count = number < count_max ? (size_t)number : count_max;
-    struct action_view *rows = arena_alloc(arena, count, sizeof *rows);
+    struct action_view *rows = arena_try_alloc(arena, count, sizeof *rows);
     *out = (struct codec_list){.items = rows};
     if (rows == NULL) {
         txn_fail(&txn, fail(STATUS_NO_MEMORY, "read response actions"));

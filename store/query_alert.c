@@ -54,7 +54,7 @@ static struct codec_list observables_of(struct txn *txn, const struct watch_view
         return is_open ? casebook.observables : out;
     }
     const struct codec_list indicators = watch_indicators_get(txn, watch->name);
-    struct case_observable *all = arena_alloc(txn->arena, indicators.count, sizeof *all);
+    struct case_observable *all = arena_try_alloc(txn->arena, indicators.count, sizeof *all);
     if (all == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "read a watch"));
         return out;

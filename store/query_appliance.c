@@ -46,7 +46,7 @@ static struct appliance_view view_of(const struct appliance_row *row, uint64_t n
 static struct codec_list source_views(struct arena *arena, struct codec_list stored)
 {
     const struct source_row *rows = stored.items;
-    struct source_view *views = arena_alloc(arena, stored.count, sizeof *views);
+    struct source_view *views = arena_try_alloc(arena, stored.count, sizeof *views);
     for (size_t i = 0; views != NULL && i < stored.count; i++) {
         struct habit habit;
         habit_of_row(&rows[i].habit, &habit);
@@ -63,8 +63,8 @@ static struct codec_list source_views(struct arena *arena, struct codec_list sto
 struct status store_appliances(struct store *store, struct arena *arena, uint64_t now_ms,
                                struct codec_list *out)
 {
-    struct appliance_row *rows = arena_alloc(arena, STORE_APPLIANCES_MAX, sizeof *rows);
-    struct appliance_view *views = arena_alloc(arena, STORE_APPLIANCES_MAX, sizeof *views);
+    struct appliance_row *rows = arena_try_alloc(arena, STORE_APPLIANCES_MAX, sizeof *rows);
+    struct appliance_view *views = arena_try_alloc(arena, STORE_APPLIANCES_MAX, sizeof *views);
     if (rows == NULL || views == NULL) {
         return fail(STATUS_NO_MEMORY, "read appliances");
     }

@@ -13,7 +13,7 @@ struct status store_case_wave(struct store *store, struct arena *arena, uint64_t
     struct slice stored = {0};
     reader_begin(&txn, store, arena);
     const bool has_wave = case_wave_get(&txn, id, &stored);
-    *out = has_wave ? arena_copy(arena, stored) : (struct slice){0};
+    *out = has_wave ? arena_try_copy(arena, stored) : (struct slice){0};
     if (has_wave && out->data == NULL) {
         txn_fail(&txn, fail(STATUS_NO_MEMORY, "read the wave of a case"));
     }

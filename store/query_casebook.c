@@ -67,9 +67,11 @@ static bool is_among(const uint64_t *ids, size_t count, uint64_t id)
 static void list_cases(struct txn *txn, const struct case_filter *filter, struct codec_list *out,
                        bool *more)
 {
-    struct listing listing = {.all = arena_alloc(txn->arena, STORE_CASES_MAX, sizeof *listing.all)};
+    struct listing listing = {
+        .all = arena_try_alloc(txn->arena, STORE_CASES_MAX, sizeof *listing.all)};
     const size_t other_count = sizeof filter->values / sizeof filter->values[0];
-    uint64_t *having = arena_alloc(txn->arena, (other_count + 1) * STORE_CASES_MAX, sizeof *having);
+    uint64_t *having =
+        arena_try_alloc(txn->arena, (other_count + 1) * STORE_CASES_MAX, sizeof *having);
     const struct slice text = filter->text;
     bool begun = filter->after == 0;
     if (listing.all == NULL || having == NULL) {
@@ -155,8 +157,8 @@ static bool read_holder(struct txn *txn, struct slice key, struct slice value, v
 struct status store_case_holders(struct store *store, struct arena *arena, struct codec_list *out)
 {
     struct txn txn;
-    struct holding holding = {.holders =
-                                  arena_alloc(arena, CASE_PERSONS_MAX, sizeof *holding.holders)};
+    struct holding holding = {
+        .holders = arena_try_alloc(arena, CASE_PERSONS_MAX, sizeof *holding.holders)};
     reader_begin(&txn, store, arena);
     if (holding.holders == NULL) {
         txn_fail(&txn, fail(STATUS_NO_MEMORY, "list current cases"));
@@ -196,8 +198,8 @@ struct status store_case_related(struct store *store, struct arena *arena,
     struct txn txn;
     const struct case_observable *observables = of->observables.items;
     reader_begin(&txn, store, arena);
-    *out =
-        (struct codec_list){.items = arena_alloc(arena, count_max, sizeof(struct case_relative))};
+    *out = (struct codec_list){.items =
+                                   arena_try_alloc(arena, count_max, sizeof(struct case_relative))};
     if (out->items == NULL) {
         txn_fail(&txn, fail(STATUS_NO_MEMORY, "find related cases"));
     }

@@ -42,7 +42,7 @@ static enum record_fate fate_of(struct txn *txn, uint64_t sequence, const struct
 
 static struct slice copy(struct txn *txn, struct slice bytes)
 {
-    struct slice copied = arena_copy(txn->arena, bytes);
+    struct slice copied = arena_try_copy(txn->arena, bytes);
     if (copied.data == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "read a record"));
     }
@@ -68,7 +68,7 @@ void record_view_fill(struct txn *txn, uint64_t sequence, const struct record_ro
 
 bool page_begin(struct txn *txn, size_t count_max, size_t item_size, struct codec_list *out)
 {
-    *out = (struct codec_list){.items = arena_alloc(txn->arena, count_max, item_size)};
+    *out = (struct codec_list){.items = arena_try_alloc(txn->arena, count_max, item_size)};
     if (out->items == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "answer a query"));
     }

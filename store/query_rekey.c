@@ -54,9 +54,9 @@ bool store_is_reindexing(struct store *store)
 /* The values borrow from a copy of the row in the transaction's arena. */
 static struct codec_list copy_keys(struct txn *txn, const struct record_row *row)
 {
-    struct packed_keys packed = {.left = arena_copy(txn->arena, row->keys.left),
-                                 .text = arena_copy(txn->arena, row->keys.text)};
-    struct index_key *keys = arena_alloc(txn->arena, row->key_count, sizeof *keys);
+    struct packed_keys packed = {.left = arena_try_copy(txn->arena, row->keys.left),
+                                 .text = arena_try_copy(txn->arena, row->keys.text)};
+    struct index_key *keys = arena_try_alloc(txn->arena, row->key_count, sizeof *keys);
     size_t count = 0;
     if (keys == NULL || packed.left.data == NULL || packed.text.data == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "read a record"));

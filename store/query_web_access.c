@@ -50,7 +50,7 @@ struct status store_web_certificates(struct store *store, struct arena *arena, u
 {
     struct txn txn;
     *out = (struct codec_list){
-        .items = arena_alloc(arena, STORE_MEMBERS_MAX, 2 * sizeof(struct web_certificate))};
+        .items = arena_try_alloc(arena, STORE_MEMBERS_MAX, 2 * sizeof(struct web_certificate))};
     if (out->items == NULL) {
         return fail(STATUS_NO_MEMORY, "list certificates");
     }

@@ -37,7 +37,7 @@ void *selection_alloc(struct selection *selection, size_t count, size_t size)
     if (failed(selection->status)) {
         return NULL;
     }
-    void *memory = arena_alloc(selection->arena, count, size);
+    void *memory = arena_try_alloc(selection->arena, count, size);
     if (memory == NULL) {
         selection->status = fail(STATUS_NO_MEMORY, "count messages");
     }
@@ -79,7 +79,7 @@ static void list_segments(const struct selection *selection, struct txn *txn, st
         const bool is_within =
             within.last == 0 || (segment.first >= within.first && segment.first <= within.last);
         if (is_within && search_time_touches(&time, segment.lowest_ms, segment.highest_ms) &&
-            !buffer_append(out, &segment, sizeof segment)) {
+            !buffer_try_append(out, &segment, sizeof segment)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "count messages"));
         }
         next = skip_trimmed(txn, segment.first + SEGMENT_SIZE);

@@ -118,11 +118,11 @@ static void find_beginnings(const struct selection *selection, struct txn *txn,
                             const uint64_t *sequences, size_t count, bool *begins)
 {
     struct arena arena = {0};
-    struct record_view *views = arena_alloc(&arena, count, sizeof *views);
+    struct record_view *views = arena_try_alloc(&arena, count, sizeof *views);
     struct record_row row;
     bool done = views != NULL;
     for (size_t i = 0; done && i < count && record_row_get(txn, sequences[i], &row); i++) {
-        views[i].body = arena_copy(&arena, row.body);
+        views[i].body = arena_try_copy(&arena, row.body);
         done = views[i].body.data != NULL;
     }
     const struct status status =
@@ -216,7 +216,7 @@ static void examine_each(struct pruning *pruning, const uint64_t *words, size_t 
 
 static void note_retried(struct pruning *pruning, struct txn *txn, uint64_t time_ms)
 {
-    if (!buffer_append(&pruning->retried_ms, &time_ms, sizeof time_ms)) {
+    if (!buffer_try_append(&pruning->retried_ms, &time_ms, sizeof time_ms)) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "count messages"));
     }
 }
@@ -241,7 +241,7 @@ static bool add_replaced(struct buffer *content, uint64_t sequence)
             return true;
         }
     }
-    return buffer_append(content, &word, sizeof word);
+    return buffer_try_append(content, &word, sizeof word);
 }
 
 static bool may_be_misfiled(const struct selection *selection, const struct record_row *row)

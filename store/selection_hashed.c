@@ -69,7 +69,7 @@ static bool resize(struct hash_totals *totals, size_t slot_count)
     struct hash_totals larger = {.slot_count = slot_count < SLOTS_MAX ? slot_count : SLOTS_MAX,
                                  .count = totals->count};
     if (larger.slot_count > totals->slot_count) {
-        larger.slots = alloc_bytes(larger.slot_count * sizeof *larger.slots);
+        larger.slots = alloc_try_bytes(larger.slot_count * sizeof *larger.slots);
     }
     if (larger.slots == NULL) {
         return false;
@@ -225,11 +225,11 @@ static void count_hashes(struct hashing *hashing)
         struct top_value *first = &hashing->firsts[i];
         hashing->is_partial |= !add_listing(&hashing->totals, listing, first);
         /* Without memory it is empty, which only ranks it higher. */
-        first->value = arena_copy(selection->arena, first->value);
+        first->value = arena_try_copy(selection->arena, first->value);
         const size_t kept_size_max =
             hashing->is_from_unabridged ? KEPT_UNABRIDGED_SIZE_MAX : KEPT_SIZE_MAX;
         if (hashing->kept_size < kept_size_max &&
-            buffer_append(&hashing->kept[i], listing.data, listing.size)) {
+            buffer_try_append(&hashing->kept[i], listing.data, listing.size)) {
             hashing->kept_size += hashing->kept[i].capacity;
         }
     }
@@ -270,7 +270,7 @@ static void add_candidate(struct hashing *hashing, uint64_t bound, struct slice 
     }
     struct candidate added = {bound, all[last].value};
     buffer_clear(&added.value);
-    hashing->is_partial |= !buffer_append(&added.value, value.data, value.size);
+    hashing->is_partial |= !buffer_try_append(&added.value, value.data, value.size);
     memmove(&all[at + 1], &all[at], (last - at) * sizeof *all);
     all[at] = added;
 }
@@ -286,7 +286,7 @@ static bool read_value(struct hashing *hashing, struct txn *txn, struct listed_h
         if (key.kind == hashing->asked->kind &&
             value_listing_hash(hashing->selection->seed, key.value) == head.hash) {
             buffer_clear(out);
-            hashing->is_partial |= !buffer_append(out, key.value.data, key.value.size);
+            hashing->is_partial |= !buffer_try_append(out, key.value.data, key.value.size);
             return out->size > 0;
         }
     }

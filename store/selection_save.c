@@ -123,7 +123,7 @@ static bool draft_section(struct saving *saving, const struct kind_group *group,
     for (uint64_t left = tag; is_done && left != 0;) {
         const unsigned member = bit_take(&left);
         kinds |= UINT64_C(1) << group->kinds[member];
-        is_done = buffer_append(&saving->columns[member].content, section->data, section->size);
+        is_done = buffer_try_append(&saving->columns[member].content, section->data, section->size);
     }
     return is_done && summary_draft_add_section(&saving->draft, kinds, &saving->section,
                                                 buffer_slice(&saving->abridged));

@@ -240,7 +240,7 @@ static bool enters(const struct top_values *list, size_t limit, struct top_value
 
 static void insert_row(struct ranking *ranking, struct top_values *list, struct top_value row)
 {
-    row.value = arena_copy(ranking->selection->arena, row.value);
+    row.value = arena_try_copy(ranking->selection->arena, row.value);
     if (row.value.data == NULL) {
         ranking->selection->status = fail(STATUS_NO_MEMORY, "count messages");
         return;

@@ -54,7 +54,7 @@ static const char *const table_names[TABLE_COUNT] = {
 
 char *store_path(const struct store *store, const char *name)
 {
-    return alloc_print("%s/%s", store->directory, name);
+    return alloc_try_print("%s/%s", store->directory, name);
 }
 
 /* ---- Opening ---- */
@@ -261,7 +261,7 @@ static bool init_locks(struct store *store)
 
 struct status store_open(const struct store_options *options, struct store **out)
 {
-    struct store *store = alloc_zeroed(1, sizeof *store);
+    struct store *store = alloc_try_zeroed(1, sizeof *store);
     if (store == NULL) {
         return fail(STATUS_NO_MEMORY, "open the store");
     }
@@ -278,7 +278,7 @@ struct status store_open(const struct store_options *options, struct store **out
         free(store);
         return fail(STATUS_NO_MEMORY, "open the store");
     }
-    store->directory = alloc_text(options->directory);
+    store->directory = alloc_try_text(options->directory);
     struct status status =
         store->directory == NULL ? fail(STATUS_NO_MEMORY, "open the store") : store_attach(store);
     if (!failed(status)) {

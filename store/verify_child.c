@@ -184,7 +184,7 @@ static struct status walk_all(struct walk *walk)
     (void)mdb_env_stat(store->env, &stat_of_env);
     walk->page_size = stat_of_env.ms_psize;
     walk->page_count = (uint64_t)info.me_last_pgno + 1;
-    walk->used = alloc_zeroed(walk->page_count / 8 + 1, 1);
+    walk->used = alloc_try_zeroed(walk->page_count / 8 + 1, 1);
     if (walk->used == NULL) {
         return fail(STATUS_NO_MEMORY, "verify the store");
     }
@@ -210,7 +210,7 @@ struct status verify_here(const struct store_options *options, verify_glanced gl
     struct store store = {
         .env_flags = MDB_RDONLY | MDB_NOTLS | (glanced == NULL ? MDB_NOLOCK : 0),
         .map_size_max = options->map_size_max,
-        .directory = alloc_text(options->directory),
+        .directory = alloc_try_text(options->directory),
     };
     struct walk walk = {.store = &store, .report = out, .glanced = glanced, .context = context};
     struct status status =

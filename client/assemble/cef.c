@@ -64,7 +64,7 @@ static struct slice plain(struct cef *cef, struct slice value)
             slashes++;
         }
         i += slashes > 0 && i + slashes < value.size && bytes[i + slashes] == '=' ? slashes : 0;
-        cef->no_memory = cef->no_memory || !buffer_append(&cef->texts, bytes + i, 1);
+        cef->no_memory = cef->no_memory || !buffer_try_append(&cef->texts, bytes + i, 1);
     }
     return buffer_slice(&cef->texts);
 }

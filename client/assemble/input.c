@@ -80,8 +80,9 @@ static struct status create_reader(const struct input_start *start,
 struct status input_create(const struct input_start *start, const struct mail_logs_options *options,
                            void *context, mail_record_fn on_record, struct input **out)
 {
-    struct input *input = alloc_zeroed(1, sizeof(*input));
-    struct mail_logs_options *resumed = alloc_zeroed(1, sizeof(*resumed)); /* Large for a stack. */
+    struct input *input = alloc_try_zeroed(1, sizeof(*input));
+    struct mail_logs_options *resumed =
+        alloc_try_zeroed(1, sizeof(*resumed)); /* Large for a stack. */
     if (input == NULL || resumed == NULL) {
         free(input);
         free(resumed);
@@ -127,7 +128,7 @@ struct status input_flush(struct input *input)
 struct status input_checkpoint(struct input *input, uint64_t unsafe_position, uint64_t *position,
                                struct buffer *saved)
 {
-    struct mail_logs_contexts *contexts = alloc_zeroed(1, sizeof(*contexts));
+    struct mail_logs_contexts *contexts = alloc_try_zeroed(1, sizeof(*contexts));
     if (contexts == NULL) {
         return fail(STATUS_NO_MEMORY, "remember where a log is");
     }

@@ -167,8 +167,8 @@ struct status line_log_create(const struct line_format *format,
                               const struct mail_logs_options *options, uint64_t position,
                               void *context, mail_record_fn on_record, struct line_log **out)
 {
-    struct line_log *log = alloc_zeroed(1, sizeof(*log));
-    void *state = alloc_zeroed(1, format->state_size);
+    struct line_log *log = alloc_try_zeroed(1, sizeof(*log));
+    void *state = alloc_try_zeroed(1, format->state_size);
     if (log == NULL || state == NULL) {
         free(log);
         free(state);

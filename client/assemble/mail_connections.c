@@ -103,7 +103,7 @@ static struct mail_connection *get(struct mail_connections *all, enum mail_direc
     if (connection != NULL) {
         return connection;
     }
-    connection = alloc_zeroed(1, sizeof(*connection));
+    connection = alloc_try_zeroed(1, sizeof(*connection));
     if (connection == NULL || !number_map_add(&all->by_id[direction], id, connection)) {
         free(connection);
         return NULL;
@@ -186,7 +186,7 @@ bool mail_connections_await(struct mail_connections *all, uint64_t id, uint64_t 
     struct mail_connection *connection = get(all, MAIL_INCOMING, id, when);
     return connection != NULL &&
            (connection->waiting.size >= WAITING_SIZE_MAX ||
-            buffer_append(&connection->waiting, &message_id, sizeof(message_id)));
+            buffer_try_append(&connection->waiting, &message_id, sizeof(message_id)));
 }
 
 uint64_t mail_connections_position(const struct mail_connections *all, uint64_t floor)

@@ -46,7 +46,7 @@ static void add_delivery(struct mail_draft *draft, const struct mail_fact *fact,
 static struct slice joined(struct mail_draft *draft, struct slice one, struct slice other)
 {
     size_t size = one.size + 1 + other.size;
-    char *text = arena_alloc(&draft->arena, size, 1);
+    char *text = arena_try_alloc(&draft->arena, size, 1);
     if (text == NULL) {
         return (struct slice){0};
     }
@@ -336,7 +336,7 @@ static bool take_file(struct mail_draft *draft, const struct mail_fact *fact)
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal;
     bool sound = record_key_normalise(RECORD_KEY_SHA256, fact->more, room, &normal);
-    struct slice digest = sound ? arena_copy(&draft->arena, normal) : (struct slice){0};
+    struct slice digest = sound ? arena_try_copy(&draft->arena, normal) : (struct slice){0};
     if (fact->text.size > 0 || digest.size > 0) {
         mail_content_add_file(draft, fact, digest);
     }
@@ -639,7 +639,7 @@ static bool keep_decoded(struct mail_draft *draft, struct slice *text, struct sl
     if (plain.data == text->data || plain.size == 0) {
         return true;
     }
-    *text = arena_copy(&draft->arena, slice_cut(plain, size_max));
+    *text = arena_try_copy(&draft->arena, slice_cut(plain, size_max));
     return text->data != NULL;
 }
 

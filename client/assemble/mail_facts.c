@@ -164,14 +164,15 @@ static bool append(struct mail_facts *facts, struct fact_header *header,
     for (size_t i = 0; i < TEXTS; i++) {
         header->sizes[i] = (uint16_t)texts[i].size;
     }
-    if (!buffer_reserve(&facts->bytes, total)) {
+    if (!buffer_try_reserve(&facts->bytes, total)) {
         return false;
     }
     facts->has_rejections = facts->has_rejections || header->kind == MAIL_TO_REJECTED;
     facts->extra_size += header->is_extra ? total : 0;
-    bool packed = buffer_append(&facts->bytes, header, sizeof(*header));
+    bool packed = buffer_try_append(&facts->bytes, header, sizeof(*header));
     for (size_t i = 0; packed && i < TEXTS; i++) {
-        packed = texts[i].size == 0 || buffer_append(&facts->bytes, texts[i].data, texts[i].size);
+        packed =
+            texts[i].size == 0 || buffer_try_append(&facts->bytes, texts[i].data, texts[i].size);
     }
     return packed;
 }
@@ -436,7 +437,7 @@ bool mail_facts_prepend(struct mail_facts *facts, const struct mail_facts *earli
 {
     struct buffer *bytes = &facts->bytes;
     size_t size = earlier->bytes.size;
-    if (size == 0 || !buffer_reserve(bytes, size)) {
+    if (size == 0 || !buffer_try_reserve(bytes, size)) {
         return size == 0;
     }
     memmove(bytes->data + size, bytes->data, bytes->size);

@@ -975,7 +975,7 @@ struct status mail_logs_configure(const struct mail_logs_options *options,
 struct status mail_logs_create(const struct mail_logs_options *options, uint64_t position,
                                void *context, mail_record_fn on_record, struct mail_logs **out)
 {
-    struct mail_logs *logs = alloc_zeroed(1, sizeof(*logs));
+    struct mail_logs *logs = alloc_try_zeroed(1, sizeof(*logs));
     if (logs == NULL) {
         return fail(STATUS_NO_MEMORY, "read mail_logs");
     }

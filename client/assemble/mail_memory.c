@@ -29,7 +29,7 @@ static void pack_facts(struct message *message)
 {
     struct buffer packed = {0};
     struct slice bytes = buffer_slice(&message->facts.bytes);
-    if (bytes.size > 0 && buffer_append(&packed, bytes.data, bytes.size)) {
+    if (bytes.size > 0 && buffer_try_append(&packed, bytes.data, bytes.size)) {
         buffer_release(&message->facts.bytes);
         message->facts.bytes = packed;
     }
@@ -310,7 +310,7 @@ static struct status open_message(struct mail_memory *memory, uint64_t id, struc
     if (failed(status)) {
         return status;
     }
-    struct message *message = alloc_zeroed(1, sizeof(*message));
+    struct message *message = alloc_try_zeroed(1, sizeof(*message));
     if (message == NULL || !number_map_add(&own->messages, id, message)) {
         free(message);
         return fail(STATUS_NO_MEMORY, "open a message");

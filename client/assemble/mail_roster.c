@@ -16,7 +16,7 @@ void mail_roster_note(struct mail_draft *draft, uint64_t rid, const struct messa
     }
     struct message_outcome noted = *outcome;
     noted.rid = rid;
-    if (!buffer_append(&draft->noted, &noted, sizeof noted)) {
+    if (!buffer_try_append(&draft->noted, &noted, sizeof noted)) {
         draft->lacks_memory = true;
     }
 }

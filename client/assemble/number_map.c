@@ -38,7 +38,7 @@ void *number_map_find(const struct number_map *map, uint64_t number)
 static bool grow(struct number_map *map)
 {
     struct number_map larger = {.capacity = map->capacity == 0 ? CAPACITY_MIN : map->capacity * 2};
-    larger.slots = alloc_zeroed(larger.capacity, sizeof(*larger.slots));
+    larger.slots = alloc_try_zeroed(larger.capacity, sizeof(*larger.slots));
     if (larger.slots == NULL) {
         return false;
     }

@@ -64,7 +64,7 @@ struct connection {
 
 static bool copy_text(const char *text, const char **out)
 {
-    *out = text == NULL ? NULL : alloc_text(text);
+    *out = text == NULL ? NULL : alloc_try_text(text);
     return text == NULL || *out != NULL;
 }
 
@@ -95,7 +95,7 @@ void connection_close(struct connection *connection)
 
 static struct connection *make_connection(const struct connection_options *options)
 {
-    struct connection *connection = alloc_zeroed(1, sizeof(*connection));
+    struct connection *connection = alloc_try_zeroed(1, sizeof(*connection));
     if (connection == NULL) {
         return NULL;
     }

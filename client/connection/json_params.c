@@ -69,7 +69,7 @@ static struct status read_text(const struct codec_field *field, const json_t *va
     if (!json_is_string(value)) {
         return wrong(field, "a text");
     }
-    *out = arena_copy(arena, text);
+    *out = arena_try_copy(arena, text);
     return out->data == NULL && text.size > 0 ? fail(STATUS_NO_MEMORY, "read JSON") : OK;
 }
 
@@ -81,7 +81,7 @@ static struct status read_bytes(const struct codec_field *field, const json_t *v
         secret_wipe_buffer(&bytes);
         return wrong(field, "base64url");
     }
-    *out = arena_copy(arena, buffer_slice(&bytes));
+    *out = arena_try_copy(arena, buffer_slice(&bytes));
     bool done = out->data != NULL || bytes.size == 0;
     secret_wipe_buffer(&bytes);
     return done ? OK : fail(STATUS_NO_MEMORY, "read JSON");
@@ -104,7 +104,7 @@ static struct status read_list(const struct codec_field *field, const json_t *va
     if (count == 0) {
         return OK;
     }
-    char *items = arena_alloc(arena, count, size);
+    char *items = arena_try_alloc(arena, count, size);
     if (items == NULL) {
         return fail(STATUS_NO_MEMORY, "read JSON");
     }

@@ -126,7 +126,7 @@ static json_t *message_view(const struct codec *codec, const void *value)
 
 static int append_to_buffer(const char *text, size_t size, void *data)
 {
-    return buffer_append(data, text, size) ? 0 : -1;
+    return buffer_try_append(data, text, size) ? 0 : -1;
 }
 
 /* What stands beyond ASCII stands in strings, where it may be escaped. The characters below ' ' are, or are
@@ -140,13 +140,13 @@ static bool append_escaped(struct slice json, struct buffer *out)
         unsigned code;
         size_t size = slice_control_at(json, at, &code);
         if (size > 0 && code >= 0x7F) {
-            good =
-                buffer_append(out, bytes + plain, at - plain) && buffer_print(out, "\\u%04x", code);
+            good = buffer_try_append(out, bytes + plain, at - plain) &&
+                   buffer_try_print(out, "\\u%04x", code);
             plain = at + size;
         }
         at += size > 0 ? size : 1;
     }
-    return good && buffer_append(out, bytes + plain, json.size - plain);
+    return good && buffer_try_append(out, bytes + plain, json.size - plain);
 }
 
 struct status json_view(const struct codec *codec, const void *value, bool pretty,

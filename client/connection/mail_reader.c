@@ -92,7 +92,7 @@ static bool exchange(int fd, struct slice file, struct buffer *answer)
         }
     }
     (void)shutdown(fd, SHUT_WR);
-    while (answer->size <= RPC_FRAME_SIZE_MAX && buffer_reserve(answer, BLOCK_SIZE) &&
+    while (answer->size <= RPC_FRAME_SIZE_MAX && buffer_try_reserve(answer, BLOCK_SIZE) &&
            wait_for(fd, POLLIN, end_at_ms)) {
         size = recv(fd, answer->data + answer->size, BLOCK_SIZE, MSG_DONTWAIT);
         if (size <= 0) {
@@ -161,7 +161,7 @@ static struct status read_answer(struct slice answer, int exit_code, struct aren
     if (exit_code == exit_not_loaded) {
         return fail(STATUS_IO, PROGRAM " does not start\nInstall libgmime-3.0-0.");
     }
-    answer = arena_copy(arena, answer);
+    answer = arena_try_copy(arena, answer);
     if (exit_code != 0 || answer.data == NULL ||
         failed(codec_decode(&rpc_triage_query_codec, CODEC_NAMES, answer, arena, &read))) {
         return fail_as(

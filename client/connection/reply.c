@@ -16,7 +16,7 @@ struct status connection_decode(const struct connection_reply *reply, struct are
     if (reply->error != RPC_OK) {
         return status_of_reply(reply);
     }
-    struct slice bytes = arena_copy(arena, reply->result);
+    struct slice bytes = arena_try_copy(arena, reply->result);
     if (bytes.data == NULL) {
         return fail(STATUS_NO_MEMORY, "read the answer");
     }

@@ -28,7 +28,7 @@ static bool append_options(struct buffer *out, size_t map_at, const struct buffe
     } else if ((first & 0x0FU) + added <= MAP_COUNT_MAX) {
         out->data[map_at] = (char)(first + added);
     } else {
-        if (!buffer_append(out, "\0", 2)) {
+        if (!buffer_try_append(out, "\0", 2)) {
             return false;
         }
         memmove(out->data + map_at + 3, out->data + map_at + 1, out->size - map_at - 3);
@@ -36,7 +36,7 @@ static bool append_options(struct buffer *out, size_t map_at, const struct buffe
         out->data[map_at + 1] = 0;
         out->data[map_at + 2] = (char)((first & 0x0FU) + added);
     }
-    return buffer_append(out, options->data + 1, options->size - 1);
+    return buffer_try_append(out, options->data + 1, options->size - 1);
 }
 
 struct status rpc_request_encode(const struct connection_request *request, uint32_t id,
@@ -44,7 +44,7 @@ struct status rpc_request_encode(const struct connection_request *request, uint3
 {
     const struct rpc_method_row *row = &rpc_methods[request->method];
     /* Growing would leave a copy of a secret behind. */
-    if ((row->secret_params && !buffer_reserve(out, SECRET_ROOM)) ||
+    if ((row->secret_params && !buffer_try_reserve(out, SECRET_ROOM)) ||
         !rpc_frame_begin_request(out, id, row->name)) {
         return fail(STATUS_NO_MEMORY, "%s: prepare the request", row->name);
     }

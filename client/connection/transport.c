@@ -55,7 +55,7 @@ static const char *tls_words(char out[120])
 
 struct transport *transport_adopt(int fd)
 {
-    struct transport *transport = alloc_zeroed(1, sizeof(*transport));
+    struct transport *transport = alloc_try_zeroed(1, sizeof(*transport));
     if (transport != NULL) {
         int flags = fcntl(fd, F_GETFL);
         (void)fcntl(fd, F_SETFL, flags | O_NONBLOCK);
@@ -173,7 +173,7 @@ struct status transport_send(struct transport *transport, struct slice bytes, si
 
 struct status transport_receive(struct transport *transport, size_t size_max, struct buffer *out)
 {
-    if (!buffer_reserve(out, size_max)) {
+    if (!buffer_try_reserve(out, size_max)) {
         return fail(STATUS_NO_MEMORY, "receive from the node");
     }
     char *at = out->data + out->size;

@@ -13,7 +13,7 @@
 
 static struct status append_more(struct feed_stdin *input)
 {
-    if (!buffer_reserve(&input->bytes, LOG_FOLLOW_CHUNK_SIZE)) {
+    if (!buffer_try_reserve(&input->bytes, LOG_FOLLOW_CHUNK_SIZE)) {
         return fail(STATUS_NO_MEMORY, "read standard input");
     }
     while (*input->stop == 0 && !input->is_over) {

@@ -365,7 +365,7 @@ static void on_connection(struct listener *listener, void *context)
     struct door *door = context;
     struct syslog_server *server = door->server;
     struct sender *sender =
-        server->sender_count < SYSLOG_CONNECTIONS_MAX ? alloc_zeroed(1, sizeof(*sender)) : NULL;
+        server->sender_count < SYSLOG_CONNECTIONS_MAX ? alloc_try_zeroed(1, sizeof(*sender)) : NULL;
     if (sender == NULL) {
         count_loss(&server->refused, fail(STATUS_FULL, "%zu are open", server->sender_count));
         listener_refuse(listener);
@@ -582,7 +582,7 @@ static struct status start_thread(struct syslog_server *server)
 struct status syslog_server_start(const struct syslog_options *options, const char *folder,
                                   struct syslog_server **out)
 {
-    struct syslog_server *server = alloc_zeroed(1, sizeof(*server));
+    struct syslog_server *server = alloc_try_zeroed(1, sizeof(*server));
     if (server == NULL || uv_loop_init(&server->loop) != 0) {
         free(server);
         return fail(STATUS_NO_MEMORY, "receive syslog");

@@ -28,7 +28,7 @@ struct writer {
 
 static void put(struct writer *writer, const char *text, size_t size)
 {
-    writer->no_memory = writer->no_memory || !buffer_append(writer->out, text, size);
+    writer->no_memory = writer->no_memory || !buffer_try_append(writer->out, text, size);
 }
 
 static bool is_one_of(struct slice name, const char *const *names)
@@ -124,7 +124,7 @@ static void put_link(struct writer *writer, const char *link)
     put(writer, " <", 2);
     for (; *link != '\0'; link++) {
         if (strchr(" \"<>", *link) != NULL) {
-            writer->no_memory |= !buffer_print(writer->out, "%%%02X", (unsigned)*link);
+            writer->no_memory |= !buffer_try_print(writer->out, "%%%02X", (unsigned)*link);
         } else {
             put(writer, link, 1);
         }

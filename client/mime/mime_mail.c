@@ -641,7 +641,7 @@ void mime_mail_init(void)
 
 struct status mime_mail_read(struct slice file, struct arena *arena, struct codec_list *out)
 {
-    struct walk *walk = arena_alloc(arena, 1, sizeof *walk);
+    struct walk *walk = arena_try_alloc(arena, 1, sizeof *walk);
     if (walk == NULL) {
         return fail(STATUS_NO_MEMORY, "read the mail");
     }

@@ -93,7 +93,7 @@ static struct status read_input(struct buffer *out)
         if (out->size > TRIAGE_FILE_SIZE_MAX) {
             return mail_reader_refuse_size();
         }
-        if (!buffer_reserve(out, BLOCK_SIZE)) {
+        if (!buffer_try_reserve(out, BLOCK_SIZE)) {
             return fail(STATUS_NO_MEMORY, "read the mail");
         }
         size = fread(out->data + out->size, 1, BLOCK_SIZE, stdin);

@@ -38,7 +38,7 @@ static bool begins(const char *text, const char *word)
 
 static void *allocate(struct mime_reading *reading, size_t count, size_t size)
 {
-    void *memory = arena_alloc(reading->arena, count, size);
+    void *memory = arena_try_alloc(reading->arena, count, size);
     if (memory == NULL) {
         reading->status = fail(STATUS_NO_MEMORY, "read the mail");
     }

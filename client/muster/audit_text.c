@@ -213,7 +213,7 @@ static struct slice fill(struct arena *arena, const char *sentence, struct slice
     }
     (void)snprintf(text, sizeof text, "%.*s%.*s%s", (int)(star - sentence), sentence,
                    SLICE_ARG(part), star + 1);
-    return arena_copy(arena, slice_of(text));
+    return arena_try_copy(arena, slice_of(text));
 }
 
 /* "tried to delete case *" for "deleted case *". */

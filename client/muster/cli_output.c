@@ -104,11 +104,11 @@ const char *output_size(uint64_t size, char out[OUTPUT_TEXT_SIZE])
 
 const char *output_safe(struct arena *arena, struct slice text)
 {
-    struct slice copy = arena_copy(arena, text);
+    struct slice copy = arena_try_copy(arena, text);
     if (copy.data == NULL) {
         return "";
     }
-    char *bytes = arena_alloc(arena, copy.size + 1, 1);
+    char *bytes = arena_try_alloc(arena, copy.size + 1, 1);
     if (bytes == NULL) {
         return "";
     }
@@ -252,9 +252,9 @@ static bool add_number(struct buffer *line, const char *text, const char *end)
 {
     bool good = true;
     for (; *text != '\0' && good; text++) {
-        good = *text == ',' || buffer_append(line, text, 1);
+        good = *text == ',' || buffer_try_append(line, text, 1);
     }
-    return good && buffer_print(line, "%s", end);
+    return good && buffer_try_print(line, "%s", end);
 }
 
 static bool add_cell(struct buffer *line, const struct codec *codec, const void *message,
@@ -421,7 +421,7 @@ static int set_cut(struct libscols_line *line, size_t i, const char *text, size_
         return scols_line_set_data(line, i, text);
     }
     (void)text_width(text, width - 1, &size);
-    char *cut = alloc_print("%.*s\u2026", (int)size, text);
+    char *cut = alloc_try_print("%.*s\u2026", (int)size, text);
     int error = cut == NULL ? -1 : scols_line_set_data(line, i, cut);
     free(cut);
     return error;

@@ -14,7 +14,7 @@
 
 struct status cli_pasted_read(const char *path, struct arena *arena, struct slice *out)
 {
-    char *text = arena_alloc(arena, PIVOT_TEXT_SIZE_MAX + 1, 1);
+    char *text = arena_try_alloc(arena, PIVOT_TEXT_SIZE_MAX + 1, 1);
     if (text == NULL) {
         return fail(STATUS_NO_MEMORY, "read a text");
     }

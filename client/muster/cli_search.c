@@ -116,7 +116,7 @@ static bool append_argument(const struct cli *cli, const char *argument, struct 
         strstr(value, " or ") == NULL) {
         return search_value_print(text, (struct slice){argument, key_size}, slice_of(value));
     }
-    return buffer_print(text, "%s", argument);
+    return buffer_try_print(text, "%s", argument);
 }
 
 /* A value of since: or until: becomes that of its option, which knows the local time. */
@@ -133,7 +133,7 @@ static bool set_time(struct cli *cli, enum cli_option option, struct slice typed
                         name);
         return false;
     }
-    char *text = arena_alloc(&cli->arena, OUTPUT_TEXT_SIZE, 1);
+    char *text = arena_try_alloc(&cli->arena, OUTPUT_TEXT_SIZE, 1);
     if (text == NULL || !slice_to_text(typed, text, OUTPUT_TEXT_SIZE)) {
         (void)cli_explain_status(cli, fail(STATUS_NO_MEMORY, "read a search"));
         return false;
@@ -156,11 +156,11 @@ static bool read_text(struct cli *cli, struct rpc_search *search)
     struct search_terms terms = {0};
     bool done = true;
     for (size_t i = 0; i < cli->argument_count && done; i++) {
-        done = (i == 0 || buffer_append(&text, " ", 1)) &&
+        done = (i == 0 || buffer_try_append(&text, " ", 1)) &&
                append_argument(cli, cli->arguments[i], &text);
     }
     search->key = slice_of(SEARCH_KEY_QUERY);
-    search->value = arena_copy(&cli->arena, buffer_slice(&text));
+    search->value = arena_try_copy(&cli->arena, buffer_slice(&text));
     buffer_release(&text);
     struct status status = done && search->value.data != NULL
                                ? search_terms_parse(search->value, &cli->arena, &terms)

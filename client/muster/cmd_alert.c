@@ -42,7 +42,7 @@ void cmd_print_alerts_line(struct cli *cli, const struct rpc_cluster_status *sta
 struct codec_list cmd_problems_shown(struct cli *cli, const struct rpc_cluster_status *status)
 {
     const struct rpc_problem *all = status->problems.items;
-    struct rpc_problem *shown = arena_alloc(&cli->arena, status->problems.count, sizeof *shown);
+    struct rpc_problem *shown = arena_try_alloc(&cli->arena, status->problems.count, sizeof *shown);
     size_t count = 0;
     if (shown == NULL) {
         return status->problems;
@@ -66,13 +66,13 @@ static int read_alerts(struct cli *cli, struct rpc_alerts *out)
     do {
         *out = (struct rpc_alerts){0};
         exit_code = cli_call(cli, RPC_ALERT_LIST, &query, out);
-        if (exit_code == 0 && !buffer_append(&rows, out->alerts.items,
-                                             out->alerts.count * sizeof(struct rpc_alert))) {
+        if (exit_code == 0 && !buffer_try_append(&rows, out->alerts.items,
+                                                 out->alerts.count * sizeof(struct rpc_alert))) {
             exit_code = cli_explain_status(cli, fail(STATUS_NO_MEMORY, "list the alerts"));
         }
         query.before = out->next;
     } while (exit_code == 0 && query.before != 0);
-    out->alerts = (struct codec_list){arena_alloc(&cli->arena, rows.size, 1),
+    out->alerts = (struct codec_list){arena_try_alloc(&cli->arena, rows.size, 1),
                                       rows.size / sizeof(struct rpc_alert)};
     if (out->alerts.items == NULL) {
         exit_code = cli_explain_status(cli, fail(STATUS_NO_MEMORY, "list the alerts"));
@@ -193,7 +193,7 @@ static struct status read_indicators(const char *path, struct arena *arena, stru
 {
     struct buffer text = {0};
     struct status status = cmd_indicators_read(path, &text);
-    *out = arena_copy(arena, buffer_slice(&text));
+    *out = arena_try_copy(arena, buffer_slice(&text));
     buffer_release(&text);
     if (failed(status)) {
         return wrap(status, "read the indicators");

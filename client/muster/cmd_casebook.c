@@ -86,7 +86,7 @@ static struct status take_values(struct cli *cli, size_t first, struct values *o
 {
     struct status status = OK;
     *out = (struct values){
-        .items = arena_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *out->items)};
+        .items = arena_try_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *out->items)};
     if (out->items == NULL) {
         return fail(STATUS_NO_MEMORY, "read the observables");
     }
@@ -143,7 +143,7 @@ static int show_observables(struct cli *cli, const struct rpc_case *casebook)
     const struct rpc_case_observable *items = casebook->observables.items;
     struct rpc_case shown = *casebook;
     struct rpc_case_observable *rows =
-        arena_alloc(&cli->arena, shown.observables.count, sizeof *rows);
+        arena_try_alloc(&cli->arena, shown.observables.count, sizeof *rows);
     if (rows == NULL) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the case"));
     }
@@ -398,9 +398,9 @@ static struct status take_present(struct cli *cli, const struct rpc_case *casebo
                                   struct values *out)
 {
     struct values typed = {
-        .items = arena_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *typed.items)};
+        .items = arena_try_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *typed.items)};
     *out = (struct values){
-        .items = arena_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *out->items)};
+        .items = arena_try_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *out->items)};
     if (out->items == NULL || typed.items == NULL) {
         return fail(STATUS_NO_MEMORY, "read the observables");
     }

@@ -226,7 +226,7 @@ static bool choose(struct cli *cli, struct containment *containment, unsigned ki
     const struct rpc_wave_block *blocks = plan->blocks.items;
     const struct rpc_held_copy *copies = plan->copies.items;
     const size_t count = plan->blocks.count + plan->copies.count;
-    struct item *items = arena_alloc(&cli->arena, count, sizeof *items);
+    struct item *items = arena_try_alloc(&cli->arena, count, sizeof *items);
     for (size_t i = 0; items != NULL && i < count; i++) {
         items[i] = i < plan->blocks.count
                        ? choose_block(cli, &blocks[i], kinds)
@@ -394,7 +394,7 @@ static struct slice new_request_id(struct cli *cli)
 {
     uint8_t id[PIVOT_REQUEST_SIZE];
     random_bytes(id, sizeof id);
-    return arena_copy(&cli->arena, (struct slice){id, sizeof id});
+    return arena_try_copy(&cli->arena, (struct slice){id, sizeof id});
 }
 
 /* "esa2: it has no dictionary muster_senders", for each gateway that has something to say. */

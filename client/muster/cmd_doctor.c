@@ -31,7 +31,7 @@ struct slice doctor_text(struct doctor *doctor, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    return arena_copy(&doctor->cli->arena, slice_of(text));
+    return arena_try_copy(&doctor->cli->arena, slice_of(text));
 }
 
 static const char *verdict_name(enum doctor_verdict verdict)
@@ -166,7 +166,7 @@ static int run_doctor(struct cli *cli)
     struct rpc_check params = {.region = cli_value(cli, CLI_REGION)};
     struct rpc_findings own = {0};
     struct connection_error error;
-    struct doctor *doctor = arena_alloc(&cli->arena, 1, sizeof(*doctor));
+    struct doctor *doctor = arena_try_alloc(&cli->arena, 1, sizeof(*doctor));
     if (doctor == NULL) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "look at the node"));
     }

@@ -50,7 +50,7 @@ static struct status read_bytes(const char *path, struct buffer *out)
     bool is_read = true;
     while (is_read && size == sizeof block && out->size <= FILE_SIZE_MAX) {
         size = fread(block, 1, sizeof block, file);
-        is_read = ferror(file) == 0 && buffer_append(out, block, size);
+        is_read = ferror(file) == 0 && buffer_try_append(out, block, size);
     }
     if (!is_stdin) {
         (void)fclose(file);
@@ -82,7 +82,7 @@ static struct status convert(const char *encoding, struct buffer *text)
     }
     size_t from_size = text->size;
     size_t to_size = 2 * text->size;
-    bool done = buffer_reserve(&converted, to_size);
+    bool done = buffer_try_reserve(&converted, to_size);
     char *from = text->data;
     char *to = converted.data;
     done = done && iconv(converter, &from, &from_size, &to, &to_size) != (size_t)-1;
@@ -260,9 +260,9 @@ static int run_report_indicators(struct cli *cli)
     struct rpc_indicator_query query = {0};
     struct buffer text = {0};
     struct lookup lookup = {
-        .indicators.items = arena_alloc(&cli->arena, INDICATORS_MAX + INDICATOR_ROWS_MAX,
-                                        sizeof(struct rpc_indicator_row)),
-        .unread.items = arena_alloc(&cli->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
+        .indicators.items = arena_try_alloc(&cli->arena, INDICATORS_MAX + INDICATOR_ROWS_MAX,
+                                            sizeof(struct rpc_indicator_row)),
+        .unread.items = arena_try_alloc(&cli->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
     };
     if (!cli_time_ms(cli, CLI_SINCE, &query.since_ms) ||
         !cli_time_ms(cli, CLI_UNTIL, &query.until_ms)) {

@@ -66,7 +66,7 @@ struct notifier {
 static struct status decode_state(struct notifier *notifier, struct state *out)
 {
     struct arena *arena = &notifier->cli->arena;
-    struct notices *channels = arena_alloc(arena, NOTICE_CHANNEL_COUNT, sizeof *channels);
+    struct notices *channels = arena_try_alloc(arena, NOTICE_CHANNEL_COUNT, sizeof *channels);
     struct state kept = {0};
     if (channels == NULL) {
         return fail(STATUS_NO_MEMORY, "list the problems");
@@ -137,7 +137,7 @@ static void explain_trouble(struct notifier *notifier, const struct connection_e
                    (int)strcspn(error->message, "\n"), error->message);
     struct slice what = slice_cut(slice_of(text), RPC_TEXT_SIZE_MAX);
     notifier->trouble = (struct rpc_problem){
-        .what = slice_is_text(what) ? arena_copy(&notifier->cli->arena, what)
+        .what = slice_is_text(what) ? arena_try_copy(&notifier->cli->arena, what)
                                     : slice_of("musterd reports no status"),
         .remedy =
             slice_of(answers ? "`muster status` on that node says what to do."
@@ -248,7 +248,7 @@ static struct codec_list problems_and_alerts(struct notifier *notifier,
     struct cli *cli = notifier->cli;
     const struct codec_list shown = cmd_problems_shown(cli, status);
     struct rpc_problem *all =
-        arena_alloc(&cli->arena, shown.count + RPC_ALERTS_MAX + 1, sizeof *all);
+        arena_try_alloc(&cli->arena, shown.count + RPC_ALERTS_MAX + 1, sizeof *all);
     size_t count = shown.count;
     if (all == NULL) {
         return status->problems;
@@ -285,7 +285,7 @@ static void add_matches(struct cli *cli, struct codec_list *problems)
 {
     const uint64_t now_ms = clock_now_ms();
     const size_t end = problems->count + MATCHES_MAX;
-    struct rpc_problem *all = arena_alloc(&cli->arena, end + 1, sizeof *all);
+    struct rpc_problem *all = arena_try_alloc(&cli->arena, end + 1, sizeof *all);
     struct rpc_search search;
     struct rpc_records page = {0};
     if (all == NULL || !record_search_read(cli, &search)) {

@@ -181,7 +181,7 @@ static struct shown shown_of(struct cli *cli, const struct rpc_verdict *verdict)
     return (struct shown){
         .value = verdict->value,
         .disposition = verdict->disposition,
-        .say = arena_copy(&cli->arena, slice_of(say)),
+        .say = arena_try_copy(&cli->arena, slice_of(say)),
         .at_ms = verdict->at_ms,
         .why = verdict->why,
         .until_ms = verdict->until_ms,
@@ -200,7 +200,7 @@ static int show_verdicts(struct cli *cli, const struct codec_list *verdicts)
         {"UNTIL", "until_ms", COLUMN_TIME},
         {"NOTE", "what", COLUMN_TEXT},
     };
-    struct shown *rows = arena_alloc(&cli->arena, verdicts->count, sizeof *rows);
+    struct shown *rows = arena_try_alloc(&cli->arena, verdicts->count, sizeof *rows);
     if (rows == NULL) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the verdicts"));
     }

@@ -30,13 +30,13 @@ struct slice record_text(struct cli *cli, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    return arena_copy(&cli->arena, slice_of(text));
+    return arena_try_copy(&cli->arena, slice_of(text));
 }
 
 struct slice record_name(struct cli *cli, const struct message_record *record)
 {
     char id[RECORD_ID_SIZE];
-    return arena_copy(&cli->arena, slice_of(message_record_id(record, id)));
+    return arena_try_copy(&cli->arena, slice_of(message_record_id(record, id)));
 }
 
 /* A row of the table: the message's own fields beside those of the cluster. */
@@ -164,7 +164,7 @@ static bool list_cell(struct cli *cli, const struct message_record *record, stru
 {
     struct buffer all = {0};
     bool done = list(&all, record);
-    *out = arena_copy(&cli->arena, buffer_slice(&all));
+    *out = arena_try_copy(&cli->arena, buffer_slice(&all));
     done = done && out->size == all.size;
     buffer_release(&all);
     return done;
@@ -244,7 +244,7 @@ static int list_requests(struct cli *cli, const struct codec_list *found, bool c
     struct codec_field fields[CODEC_FIELDS_MAX];
     const struct codec codec = output_extend(record_form_of(&request)->view, lists, COUNT(lists),
                                              sizeof(struct request_row), fields);
-    struct request_row *rows = arena_alloc(&cli->arena, found->count, sizeof(*rows));
+    struct request_row *rows = arena_try_alloc(&cli->arena, found->count, sizeof(*rows));
     bool done = rows != NULL;
     for (size_t i = 0; done && i < found->count; i++) {
         rows[i].record = ((const struct rpc_record *)found->items)[i].record;
@@ -301,7 +301,7 @@ static int list_for_people(struct cli *cli, const struct codec_list *found, stru
 
 static int list_messages(struct cli *cli, const struct codec_list *found, bool continues)
 {
-    struct found *rows = arena_alloc(&cli->arena, found->count, sizeof(*rows));
+    struct found *rows = arena_try_alloc(&cli->arena, found->count, sizeof(*rows));
     bool done = rows != NULL;
     for (size_t i = 0; done && i < found->count; i++) {
         const struct rpc_record *row = (const struct rpc_record *)found->items + i;
@@ -341,7 +341,7 @@ static int show_records(struct cli *cli, const struct rpc_records *records)
 static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_records *out)
 {
     size_t wanted = (size_t)search->limit;
-    struct rpc_record *rows = arena_alloc(&cli->arena, wanted, sizeof(*rows));
+    struct rpc_record *rows = arena_try_alloc(&cli->arena, wanted, sizeof(*rows));
     *out = (struct rpc_records){.records = {.items = rows}, .more = true};
     if (rows == NULL) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "search records"));
@@ -420,7 +420,7 @@ static void print_terms(struct cli *cli, const struct codec_list *list)
         const struct rpc_term *term = (const struct rpc_term *)list->items + i;
         const struct rpc_search_key *values = term->values.items;
         for (size_t k = 0; k < term->values.count; k++) {
-            (void)buffer_print(&text, "%s", k > 0 ? " or " : term->excludes ? " -" : " ");
+            (void)buffer_try_print(&text, "%s", k > 0 ? " or " : term->excludes ? " -" : " ");
             (void)search_value_print(&text, values[k].key, values[k].value);
         }
     }
@@ -480,7 +480,7 @@ static bool print_pair(struct buffer *text, struct rpc_search_key pair, bool *di
     (void)snprintf(word, sizeof word, " %.*s ", SLICE_ARG(pair.key));
     const bool is_text_key = strstr(SEARCH_TEXT_KEYS " ", word) != NULL;
     *differs = *differs || (is_text_key && !slice_equal(pair.key, name));
-    return (text->size == 0 || buffer_append(text, " ", 1)) &&
+    return (text->size == 0 || buffer_try_append(text, " ", 1)) &&
            search_value_print(text, is_text_key ? pair.key : name, pair.value);
 }
 

@@ -53,7 +53,7 @@ static int ask_for_remedy(struct cli *cli, enum rpc_method method, const void *p
     struct rpc_pivot_answer answer = {0};
     uint8_t id[PIVOT_REQUEST_SIZE];
     random_bytes(id, sizeof id);
-    *request_id = arena_copy(&cli->arena, (struct slice){id, sizeof id});
+    *request_id = arena_try_copy(&cli->arena, (struct slice){id, sizeof id});
     const int exit_code = call_patiently(cli, method, params, &answer);
     return exit_code != 0 ? exit_code : cmd_show_action(cli, &answer);
 }
@@ -219,7 +219,7 @@ static struct slice recipients_of(struct cli *cli, const struct rpc_quarantine_m
     }
     (void)snprintf(text, sizeof text, "%s and %llu more", safe(cli, slice_cut(all[0], 256)),
                    (unsigned long long)message->recipient_count - 1);
-    return arena_copy(&cli->arena, slice_of(text));
+    return arena_try_copy(&cli->arena, slice_of(text));
 }
 
 struct shown_message {
@@ -233,7 +233,7 @@ static struct slice mid_of(struct cli *cli, const struct rpc_quarantine_message 
 {
     char text[OUTPUT_TEXT_SIZE];
     (void)snprintf(text, sizeof text, "%llu", (unsigned long long)message->mid);
-    return arena_copy(&cli->arena, slice_of(message->mid == 0 ? "" : text));
+    return arena_try_copy(&cli->arena, slice_of(message->mid == 0 ? "" : text));
 }
 
 static int show_messages(struct cli *cli, const struct codec_list *messages)

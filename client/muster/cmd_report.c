@@ -157,9 +157,9 @@ static int count_days(struct cli *cli, const struct rpc_flow_query *whole, struc
 static int read_days(struct cli *cli, const struct rpc_flow_query *query, struct rpc_flow *out)
 {
     const uint64_t until_ms = query->until_ms;
-    struct rpc_flow_step *days = arena_alloc(&cli->arena, RPC_FLOW_STEPS_MAX, sizeof *days);
+    struct rpc_flow_step *days = arena_try_alloc(&cli->arena, RPC_FLOW_STEPS_MAX, sizeof *days);
     out->appliances.items =
-        arena_alloc(&cli->arena, RPC_MEMBERS_MAX, sizeof(struct rpc_flow_appliance));
+        arena_try_alloc(&cli->arena, RPC_MEMBERS_MAX, sizeof(struct rpc_flow_appliance));
     if (days == NULL || out->appliances.items == NULL) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "make a report"));
     }
@@ -307,7 +307,7 @@ static int list_top(struct cli *cli, const struct rpc_top *top, const struct col
     const struct codec_field ranking = CODEC_FIELD(struct top_row, 1, ranking, CODEC_TEXT, 0);
     const struct codec codec =
         output_extend(&rpc_top_value_codec, &ranking, 1, sizeof(struct top_row), fields);
-    struct top_row *rows = arena_alloc(&cli->arena, top->values.count, sizeof *rows);
+    struct top_row *rows = arena_try_alloc(&cli->arena, top->values.count, sizeof *rows);
     if (rows == NULL) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "make a report"));
     }

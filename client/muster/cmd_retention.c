@@ -117,16 +117,17 @@ static bool add_reason_text(const struct rpc_retention *retention,
     char days[OUTPUT_TEXT_SIZE];
     for (size_t i = 0; i < retention->kinds.count; i++) {
         if (is(plan->reason, "age") && slice_equal(kinds[i].kind, plan->kind)) {
-            return buffer_print(out, "older than %s", days_text(kinds[i].days, days));
+            return buffer_try_print(out, "older than %s", days_text(kinds[i].days, days));
         }
     }
     if (is(plan->reason, "future")) {
         const bool is_archived = retention->has_archive && plan->records > 0;
-        return buffer_print(out, "in the future by the leader's clock%s",
-                            is_archived ? " (searches will not find these in the archive)" : "");
+        return buffer_try_print(out, "in the future by the leader's clock%s",
+                                is_archived ? " (searches will not find these in the archive)"
+                                            : "");
     }
-    return buffer_print(out, "beyond %s",
-                        is(plan->reason, "space") ? "store_size_max_mib" : "records_max");
+    return buffer_try_print(out, "beyond %s",
+                            is(plan->reason, "space") ? "store_size_max_mib" : "records_max");
 }
 
 /* "1,200 mail records from ... to ..., older than 90 days" */
@@ -139,13 +140,15 @@ static bool add_plan_text(struct cli *cli, const struct rpc_retention *retention
     char text[OUTPUT_TEXT_SIZE];
     const char *newest = output_time(plan->before_ms - 1, text);
     if (is(plan->reason, "future") && plan->records == 0) {
-        return buffer_print(out, "no %s records, only the note that some up to %s are missing, ",
-                            kind, newest) &&
+        return buffer_try_print(out,
+                                "no %s records, only the note that some up to %s are missing, ",
+                                kind, newest) &&
                add_reason_text(retention, plan, out);
     }
-    return buffer_print(out, "%s%s %s record%s from %s to %s, ", plan->is_estimate ? "about " : "",
-                        output_count(plan->records, count), kind, plan->records == 1 ? "" : "s",
-                        output_time(plan->from_ms, from), newest) &&
+    return buffer_try_print(out, "%s%s %s record%s from %s to %s, ",
+                            plan->is_estimate ? "about " : "", output_count(plan->records, count),
+                            kind, plan->records == 1 ? "" : "s", output_time(plan->from_ms, from),
+                            newest) &&
            add_reason_text(retention, plan, out);
 }
 
@@ -280,11 +283,12 @@ static bool confirm_setting(struct cli *cli, const struct rpc_retention *present
             is(wanted->outlook, "converting") ||
             (new[i].records > 0 && new[i].oldest_ms + (new[i].days *DAY_MS) < now_ms);
         if (plan != NULL && new[i].days != old[i].days && (is_shorter || !plan->waits)) {
-            (void)buffer_print(&losses, "%s", joint);
+            (void)buffer_try_print(&losses, "%s", joint);
             (void)add_plan_text(cli, wanted, plan, &losses);
         } else if (plan == NULL && is_shorter && has_older) {
-            (void)buffer_print(&losses, "%s%s older than %s", joint,
-                               output_safe(&cli->arena, new[i].kind), days_text(new[i].days, days));
+            (void)buffer_try_print(&losses, "%s%s older than %s", joint,
+                                   output_safe(&cli->arena, new[i].kind),
+                                   days_text(new[i].days, days));
         }
     }
     const bool proceeds = losses.size == 0 || ask_to_delete(cli, wanted, &losses, exit_code);
@@ -381,7 +385,7 @@ static void describe_selected(struct cli *cli, const struct rpc_retention *reten
     const struct rpc_deletion_plan *plans = retention->plans.items;
     for (size_t i = 0; i < retention->plans.count; i++) {
         if (is_selected(&plans[i], kind)) {
-            (void)buffer_print(out, "%s", out->size > 0 ? "; and " : "");
+            (void)buffer_try_print(out, "%s", out->size > 0 ? "; and " : "");
             (void)add_plan_text(cli, retention, &plans[i], out);
         }
     }

@@ -57,8 +57,8 @@ static struct status write_all(int fd, struct slice bytes)
 static struct status sync_folder_of(const char *path)
 {
     const char *slash = strrchr(path, '/');
-    char *folder =
-        slash == NULL ? alloc_text(".") : alloc_print("%.*s", (int)(slash - path) + 1, path);
+    char *folder = slash == NULL ? alloc_try_text(".")
+                                 : alloc_try_print("%.*s", (int)(slash - path) + 1, path);
     int fd = folder == NULL ? -1 : open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     struct status status =
         fd < 0 || fsync(fd) != 0 ? fail_errno(errno, "sync the folder of %s", path) : OK;

@@ -54,7 +54,7 @@ static struct status read_file(const char *path, struct buffer *out)
         return fail(STATUS_NOT_FOUND, "%s cannot be read: %s", path, strerror(errno));
     }
     size_t size = 1;
-    while (size > 0 && out->size <= TRIAGE_FILE_SIZE_MAX && buffer_reserve(out, BLOCK_SIZE)) {
+    while (size > 0 && out->size <= TRIAGE_FILE_SIZE_MAX && buffer_try_reserve(out, BLOCK_SIZE)) {
         size = fread(out->data + out->size, 1, BLOCK_SIZE, file);
         out->size += size;
     }

@@ -315,7 +315,7 @@ static error_t take_option(struct cli *cli, enum cli_option option, const char *
         return 0;
     }
     const size_t size = strlen(earlier) + strlen(value) + sizeof ",";
-    char *joined = arena_alloc(&cli->arena, size, 1);
+    char *joined = arena_try_alloc(&cli->arena, size, 1);
     if (joined == NULL) {
         argp_failure(state, CLI_EXIT_ERROR, ENOMEM, "read the options");
         return ENOMEM;

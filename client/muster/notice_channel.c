@@ -237,10 +237,10 @@ static bool defang(struct arena *arena, struct slice *text)
         const unsigned char next = at + 1 < text->size ? bytes[at + 1] : '\0';
         const bool is_joint = (bytes[at] == '.' && (isalnum(next) || next >= 0x80)) ||
                               (bytes[at] == ':' && next == '/');
-        done =
-            is_joint ? buffer_print(&out, "[%c]", bytes[at]) : buffer_append(&out, &bytes[at], 1);
+        done = is_joint ? buffer_try_print(&out, "[%c]", bytes[at])
+                        : buffer_try_append(&out, &bytes[at], 1);
     }
-    *text = arena_copy(arena, buffer_slice(&out));
+    *text = arena_try_copy(arena, buffer_slice(&out));
     buffer_release(&out);
     return done && text->data != NULL;
 }
@@ -249,7 +249,7 @@ static bool defang(struct arena *arena, struct slice *text)
 static struct codec_list defang_alerts(struct arena *arena, const struct codec_list *notices)
 {
     const struct slice topic = slice_of("alert:");
-    struct notice *items = arena_alloc(arena, notices->count, sizeof *items);
+    struct notice *items = arena_try_alloc(arena, notices->count, sizeof *items);
     for (size_t i = 0; items != NULL && i < notices->count; i++) {
         items[i] = ((const struct notice *)notices->items)[i];
         if (slice_equal(slice_cut(items[i].problem.topic, topic.size), topic) &&
@@ -270,7 +270,7 @@ static struct slice make_chat_text(struct cli *cli, const struct codec_list *not
     const struct codec_list defanged = defang_alerts(&cli->arena, notices);
     if (stream != NULL && defanged.items != NULL && !failed(write_body(cli, &defanged, stream))) {
         /* Without the blank line at its end. */
-        text = arena_copy(&cli->arena, (struct slice){body, size > 2 ? size - 2 : 0});
+        text = arena_try_copy(&cli->arena, (struct slice){body, size > 2 ? size - 2 : 0});
     }
     if (stream != NULL) {
         (void)fclose(stream);
@@ -289,8 +289,8 @@ static void put_chat_text(struct slice plain, struct json_writer *json)
         const char *entity = strchr("&<>", body[at]);
         static const char *const entities[] = {['&'] = "&amp;", ['<'] = "&lt;", ['>'] = "&gt;"};
         done = entity != NULL && *entity != '\0'
-                   ? buffer_print(&text, "%s", entities[(unsigned char)*entity])
-                   : buffer_append(&text, &body[at], 1);
+                   ? buffer_try_print(&text, "%s", entities[(unsigned char)*entity])
+                   : buffer_try_append(&text, &body[at], 1);
     }
     json_member(json, "text", buffer_slice(&text));
     json->failed |= !done;

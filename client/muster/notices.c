@@ -169,8 +169,8 @@ struct status notices_update(struct notices *notices, const struct notices_look 
                              struct arena *arena, struct codec_list *due)
 {
     bool seen[NOTICES_MAX] = {0};
-    struct notice *items = arena_alloc(arena, NOTICES_MAX, sizeof *items);
-    struct notice *due_items = arena_alloc(arena, NOTICES_MAX, sizeof *items);
+    struct notice *items = arena_try_alloc(arena, NOTICES_MAX, sizeof *items);
+    struct notice *due_items = arena_try_alloc(arena, NOTICES_MAX, sizeof *items);
     if (items == NULL || due_items == NULL) {
         return fail(STATUS_NO_MEMORY, "list the problems");
     }

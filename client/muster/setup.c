@@ -32,7 +32,7 @@ char *setup_text(struct setup *setup, const char *format, ...)
     va_start(arguments, format);
     const int size = vsnprintf(NULL, 0, format, arguments);
     va_end(arguments);
-    char *text = size < 0 ? NULL : arena_alloc(&setup->cli->arena, (size_t)size + 1, 1);
+    char *text = size < 0 ? NULL : arena_try_alloc(&setup->cli->arena, (size_t)size + 1, 1);
     if (text == NULL) {
         exit(setup_result(setup, fail(STATUS_NO_MEMORY, "set this host up")));
     }

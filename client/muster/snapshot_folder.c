@@ -34,7 +34,7 @@ bool snapshot_folder_name(const char *folder, uint64_t at_ms, char out[PATH_MAX]
 bool snapshot_folder_peek(const char *path, struct arena *arena, struct snapshot_header *out)
 {
     size_t size = SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX;
-    void *lead = arena_alloc(arena, size, 1);
+    void *lead = arena_try_alloc(arena, size, 1);
     int fd = lead == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0) {
         return false;

@@ -89,7 +89,7 @@ static const char *copy_text(struct arena *arena, struct slice text)
 {
     char whole[PATH_MAX];
     (void)slice_to_text(slice_cut(text, sizeof(whole) - 1), whole, sizeof(whole));
-    return arena_copy(arena, (struct slice){whole, strlen(whole) + 1}).data;
+    return arena_try_copy(arena, (struct slice){whole, strlen(whole) + 1}).data;
 }
 
 static struct status add_group(struct survey *survey, const char *path, struct slice subfolder)

@@ -172,7 +172,7 @@ static bool parse_word(struct slice text, struct word *out)
 static bool append_quoted(struct buffer *out, struct slice text)
 {
     const char *bytes = text.data;
-    bool done = buffer_reserve(out, text.size + 1);
+    bool done = buffer_try_reserve(out, text.size + 1);
     for (size_t i = 0; done && i < text.size; i++) {
         uint8_t byte = (uint8_t)bytes[i];
         if (byte == '=' && i + 2 < text.size &&
@@ -181,7 +181,7 @@ static bool append_quoted(struct buffer *out, struct slice text)
         } else if (byte == '_') {
             byte = ' ';
         }
-        done = buffer_append(out, &byte, 1);
+        done = buffer_try_append(out, &byte, 1);
     }
     return done;
 }
@@ -189,7 +189,7 @@ static bool append_quoted(struct buffer *out, struct slice text)
 static bool append_base64(struct buffer *out, struct slice text)
 {
     struct base64_decoder decoder = {0};
-    if (!buffer_reserve(out, text.size + 1)) {
+    if (!buffer_try_reserve(out, text.size + 1)) {
         return false;
     }
     out->size += base64_decode_mime(&decoder, text, (uint8_t *)out->data + out->size);
@@ -283,7 +283,7 @@ static bool decode_run(struct text_decoder *decoder, const struct word *first, s
     }
     size_t taken = whole.size - after.size;
     *rest = after;
-    return done || buffer_append(&decoder->text, whole.data, taken);
+    return done || buffer_try_append(&decoder->text, whole.data, taken);
 }
 
 /* Take what stands before the next encoded word, or the words themselves. */
@@ -295,7 +295,7 @@ static bool decode_next(struct text_decoder *decoder, struct slice *rest)
     }
     const char *next = memmem((const char *)rest->data + 1, rest->size - 1, "=?", 2);
     size_t size = next == NULL ? rest->size : (size_t)(next - (const char *)rest->data);
-    bool done = buffer_append(&decoder->text, rest->data, size);
+    bool done = buffer_try_append(&decoder->text, rest->data, size);
     *rest = skip(*rest, size);
     return done;
 }

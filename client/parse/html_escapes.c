@@ -75,11 +75,12 @@ static bool decode(struct slice rest, const char *kept, struct buffer *out)
             size = utf16_write_character(character, text);
             rest = behind;
         }
-        if (!buffer_append(out, before.data, before.size) || !buffer_append(out, text, size)) {
+        if (!buffer_try_append(out, before.data, before.size) ||
+            !buffer_try_append(out, text, size)) {
             return false;
         }
     }
-    return buffer_append(out, rest.data, rest.size);
+    return buffer_try_append(out, rest.data, rest.size);
 }
 
 /* Whether a line's ampersands look escaped. That is no proof: a sender may put "&lt;" into a subject. */

@@ -77,11 +77,11 @@ bool text_append_clean(struct buffer *out, struct slice text)
         bool sound = size > 0 && !is_control((unsigned char)bytes[i]);
         bool appended = true;
         if (bytes[i] == '\t' || (size == 2 && memcmp(rest.data, NO_BREAK, 2) == 0)) {
-            appended = buffer_append(out, " ", 1);
+            appended = buffer_try_append(out, " ", 1);
         } else if (sound) {
-            appended = buffer_append(out, rest.data, size);
+            appended = buffer_try_append(out, rest.data, size);
         } else {
-            appended = buffer_append(out, REPLACEMENT, sizeof(REPLACEMENT) - 1);
+            appended = buffer_try_append(out, REPLACEMENT, sizeof(REPLACEMENT) - 1);
         }
         if (!appended) {
             return false;
@@ -145,7 +145,7 @@ static bool recode(struct line_reader *reader, struct slice *text)
     }
     size_t in_left = text->size;
     size_t out_left = 4 * text->size;
-    if (!buffer_reserve(&reader->recoded, out_left)) {
+    if (!buffer_try_reserve(&reader->recoded, out_left)) {
         return false;
     }
     char *in = (char *)(uintptr_t)text->data; /* iconv() does not write there. */
@@ -286,7 +286,7 @@ static struct status keep(struct line_reader *reader, const char *bytes, size_t 
         reader->overlong = true;
         size = room;
     }
-    if (size > 0 && !buffer_append(&reader->partial, bytes, size)) {
+    if (size > 0 && !buffer_try_append(&reader->partial, bytes, size)) {
         return fail(STATUS_NO_MEMORY, "keep a line of the log");
     }
     return OK;

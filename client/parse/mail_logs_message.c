@@ -545,14 +545,14 @@ bool mail_unescape(struct slice text, struct buffer *out)
     }
     const char *bytes = text.data;
     if (memchr(bytes, '\\', text.size) == NULL) {
-        return buffer_append(out, bytes, text.size); /* A line is clean already. */
+        return buffer_try_append(out, bytes, text.size); /* A line is clean already. */
     }
     struct buffer raw = {0};
-    bool done = buffer_reserve(&raw, text.size);
+    bool done = buffer_try_reserve(&raw, text.size);
     for (size_t i = 0; done && i < text.size;) {
         char byte = bytes[i];
         i += byte == '\\' ? unescape_one(bytes + i, text.size - i, &byte) : 1;
-        done = buffer_append(&raw, &byte, 1);
+        done = buffer_try_append(&raw, &byte, 1);
     }
     done = done && text_append_clean(out, buffer_slice(&raw));
     buffer_release(&raw);

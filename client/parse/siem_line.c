@@ -182,16 +182,17 @@ static bool append_time(struct buffer *out, struct mail_time time)
     }
     if (time.kind == MAIL_TIME_NO_YEAR) {
         const struct tm parts = calendar_of(shown_ms);
-        return buffer_append(out, text, strftime(text, sizeof(text), "%b %d %H:%M:%S ", &parts));
+        return buffer_try_append(out, text,
+                                 strftime(text, sizeof(text), "%b %d %H:%M:%S ", &parts));
     }
-    if (!buffer_append(out, text, strlen(clock_format(shown_ms, text)) - strlen("Z"))) {
+    if (!buffer_try_append(out, text, strlen(clock_format(shown_ms, text)) - strlen("Z"))) {
         return false;
     }
     if (time.kind == MAIL_TIME_LOCAL) {
-        return buffer_append(out, " ", 1);
+        return buffer_try_append(out, " ", 1);
     }
-    return buffer_print(out, "%c%02d:%02d ", time.offset_s < 0 ? '-' : '+', minutes / 60,
-                        minutes % 60);
+    return buffer_try_print(out, "%c%02d:%02d ", time.offset_s < 0 ? '-' : '+', minutes / 60,
+                            minutes % 60);
 }
 
 /* ----------------------------------------------------------------------------------------- lines */
@@ -208,12 +209,12 @@ static bool append_parts(struct buffer *out, const struct parts *parts)
 {
     bool has_front = parts->time.kind != MAIL_TIME_NONE || parts->host.size > 0;
     return append_time(out, parts->time) &&
-           buffer_append(out, parts->host.data, parts->host.size) &&
-           buffer_append(out, " ", parts->host.size > 0) &&
-           buffer_append(out, "-: ", has_front ? 3 : 0) &&
-           buffer_append(out, parts->level.data, parts->level.size) &&
-           buffer_append(out, ": ", parts->level.size > 0 ? 2 : 0) &&
-           buffer_append(out, parts->text.data, parts->text.size);
+           buffer_try_append(out, parts->host.data, parts->host.size) &&
+           buffer_try_append(out, " ", parts->host.size > 0) &&
+           buffer_try_append(out, "-: ", has_front ? 3 : 0) &&
+           buffer_try_append(out, parts->level.data, parts->level.size) &&
+           buffer_try_append(out, ": ", parts->level.size > 0 ? 2 : 0) &&
+           buffer_try_append(out, parts->text.data, parts->text.size);
 }
 
 /* Logstash may add the event as a second value of the column, and Kibana joins values with ", ". */
@@ -349,8 +350,8 @@ struct status siem_line_split(const struct siem_row *row, struct buffer *room, v
 static struct status append_line(void *context, const struct siem_line *line)
 {
     bool is_appended = !line->lacks_time &&
-                       buffer_append(context, line->text.data, line->text.size) &&
-                       buffer_append(context, "\n", 1);
+                       buffer_try_append(context, line->text.data, line->text.size) &&
+                       buffer_try_append(context, "\n", 1);
     return is_appended ? OK : fail(STATUS_INVALID, "unwrap a row");
 }
 

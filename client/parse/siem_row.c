@@ -114,7 +114,7 @@ struct siem_column siem_column_of(struct slice name)
 void siem_rows_append(struct siem_rows *rows, struct buffer *value, const void *bytes, size_t size)
 {
     size_t room = SIEM_VALUE_SIZE_MAX + 1 - value->size;
-    if (!buffer_append(value, bytes, size < room ? size : room)) {
+    if (!buffer_try_append(value, bytes, size < room ? size : room)) {
         rows->status = fail(STATUS_NO_MEMORY, "read a row of an export");
     }
 }

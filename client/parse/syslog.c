@@ -93,7 +93,7 @@ bool syslog_read(struct syslog_reader *reader, struct slice chunk, void *context
                  syslog_fn on_message)
 {
     struct slice message;
-    bool done = buffer_append(&reader->bytes, chunk.data, chunk.size);
+    bool done = buffer_try_append(&reader->bytes, chunk.data, chunk.size);
     struct slice rest = skip(reader, buffer_slice(&reader->bytes));
     while (done && rest.size > 0 && take(reader, &rest, &message)) {
         done = message.size == 0 || on_message(context, message);
@@ -255,7 +255,7 @@ static void read_old_header(struct slice *rest, struct syslog_header *out)
 static bool append_text(struct buffer *out, struct slice text)
 {
     size_t before = out->size;
-    if (!buffer_append(out, text.data, text.size)) {
+    if (!buffer_try_append(out, text.data, text.size)) {
         return false;
     }
     for (size_t i = before; i < out->size; i++) {
@@ -305,7 +305,7 @@ bool syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, 
     const struct syslog_header header = syslog_scan_header(&rest);
     struct slice time = header.time.size > 0 ? header.time : slice_of(clock_format(now_ms, now));
     struct slice host = header.host.size > 0 ? header.host : slice_of(peer);
-    return append_text(out, time) && buffer_append(out, " ", 1) && append_text(out, host) &&
-           buffer_append(out, " -: ", 4) && append_text(out, scan_trim(rest)) &&
-           buffer_append(out, "\n", 1);
+    return append_text(out, time) && buffer_try_append(out, " ", 1) && append_text(out, host) &&
+           buffer_try_append(out, " -: ", 4) && append_text(out, scan_trim(rest)) &&
+           buffer_try_append(out, "\n", 1);
 }

@@ -61,7 +61,7 @@ static struct status read_whole(const char *path, struct buffer *out)
     struct status status = OK;
     ssize_t got = 1;
     while (!failed(status) && got > 0 && out->size <= FILE_SIZE_MAX) {
-        if (!buffer_reserve(out, 4096)) {
+        if (!buffer_try_reserve(out, 4096)) {
             status = fail(STATUS_NO_MEMORY, "read checkpoint %s", path);
             break;
         }
@@ -103,7 +103,7 @@ struct status log_checkpoint_load(const char *path, struct arena *arena, struct 
         status = unseal(path, buffer_slice(&whole), &body);
     }
     if (!failed(status)) {
-        body = arena_copy(arena, body);
+        body = arena_try_copy(arena, body);
         status = body.data == NULL ? fail(STATUS_NO_MEMORY, "read checkpoint %s", path)
                                    : codec_decode(&checkpoint_codec, CODEC_TAGS, body, arena, out);
     }
@@ -187,8 +187,8 @@ struct status log_checkpoint_save(const char *path, const struct log_checkpoint 
     struct buffer whole = {0};
     struct status status = codec_encode(&checkpoint_codec, CODEC_TAGS, checkpoint, &body);
     if (!failed(status)) {
-        bool built = buffer_print(&whole, MAGIC "%08x", crc32c(0, buffer_slice(&body))) &&
-                     buffer_append(&whole, body.data, body.size);
+        bool built = buffer_try_print(&whole, MAGIC "%08x", crc32c(0, buffer_slice(&body))) &&
+                     buffer_try_append(&whole, body.data, body.size);
         status = built ? replace(path, buffer_slice(&whole))
                        : fail(STATUS_NO_MEMORY, "write checkpoint %s", path);
     }

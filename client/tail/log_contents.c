@@ -305,7 +305,7 @@ static struct status visit_member(struct walk *walk)
 
 struct status log_contents_walk(int file, const struct log_contents_visitor *visitor)
 {
-    struct walk *walk = alloc_zeroed(1, sizeof(*walk));
+    struct walk *walk = alloc_try_zeroed(1, sizeof(*walk));
     if (walk == NULL) {
         return fail(STATUS_NO_MEMORY, "unpack a log");
     }

@@ -24,14 +24,14 @@ static struct status append_text(int file, struct log_unpack *unpack, uint64_t o
 {
     struct status status = OK;
     size_t size = 0;
-    char *text = alloc_bytes(LOG_ENDS_SIZE);
+    char *text = alloc_try_bytes(LOG_ENDS_SIZE);
     if (text != NULL && unpack != NULL) {
         status = log_unpack_read(unpack, offset, text, LOG_ENDS_SIZE, &size);
     } else if (text != NULL) {
         ssize_t got = pread(file, text, LOG_ENDS_SIZE, (off_t)offset);
         size = got > 0 ? (size_t)got : 0;
     }
-    bool done = text != NULL && (size == 0 || buffer_append(out, text, size));
+    bool done = text != NULL && (size == 0 || buffer_try_append(out, text, size));
     free(text);
     return done ? status : fail(STATUS_NO_MEMORY, "read the lines of a file");
 }

@@ -514,7 +514,7 @@ void log_folder_list_ignored(const struct log_files *files, bool names_subfolder
         const char *why = why_ignored(files, dirfd(listing), entry->d_name, names_subfolders);
         buffer_clear(&name);
         if (why != NULL && text_append_clean(&name, slice_of(entry->d_name)) &&
-            buffer_append(&name, "", 1)) {
+            buffer_try_append(&name, "", 1)) {
             on_skip(context, name.data, LOG_SKIP_ASIDE, why);
         }
     }

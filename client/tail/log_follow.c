@@ -142,8 +142,8 @@ static void on_skip(void *context, const char *member, enum log_skip skip, const
     if (follow->folder != NULL) {
         name_file(follow, &path);
     }
-    const bool is_named = buffer_append(&path, "/", path.size > 0 && member[0] != '\0') &&
-                          buffer_append(&path, member, strlen(member) + 1);
+    const bool is_named = buffer_try_append(&path, "/", path.size > 0 && member[0] != '\0') &&
+                          buffer_try_append(&path, member, strlen(member) + 1);
     if (follow->options.on_skip != NULL) {
         follow->options.on_skip(follow->options.context, is_named ? path.data : member, skip, why);
     }
@@ -695,7 +695,7 @@ static struct status open_at(struct log_follow *follow, const char *checkpoint_p
     } else if (!failed(status)) {
         status = resume(follow, &checkpoint);
         if (!failed(status) && checkpoint.context.size > 0 &&
-            !buffer_append(context, checkpoint.context.data, checkpoint.context.size)) {
+            !buffer_try_append(context, checkpoint.context.data, checkpoint.context.size)) {
             status = fail(STATUS_NO_MEMORY, "open %s", follow->files.path);
         }
     }
@@ -721,7 +721,7 @@ static struct status open_all(struct log_follow *follow, const char *path,
     struct status status = log_files_init(&follow->files, path, checkpoint_path);
     if (!failed(status) && follow->files.is_folder) {
         follow->in_series = true;
-        follow->folder = alloc_zeroed(1, sizeof(*follow->folder));
+        follow->folder = alloc_try_zeroed(1, sizeof(*follow->folder));
         status = follow->folder == NULL ? fail(STATUS_NO_MEMORY, "open %s", path) : OK;
     }
     if (!failed(status)) {
@@ -733,7 +733,7 @@ static struct status open_all(struct log_follow *follow, const char *path,
 struct status log_follow_open(const char *path, const char *checkpoint_path, struct buffer *context,
                               struct log_follow **out)
 {
-    struct log_follow *follow = alloc_zeroed(1, sizeof(*follow));
+    struct log_follow *follow = alloc_try_zeroed(1, sizeof(*follow));
     if (follow == NULL) {
         return fail(STATUS_NO_MEMORY, "open %s", path);
     }

@@ -227,7 +227,7 @@ static la_ssize_t on_read(struct archive *archive, void *context, const void **o
         if (layer->tail.size > ZIP_END_TAIL_SIZE) {
             buffer_consume(&layer->tail, layer->tail.size - ZIP_END_TAIL_SIZE);
         }
-        if (!buffer_append(&layer->tail, chunk.data, chunk.size)) {
+        if (!buffer_try_append(&layer->tail, chunk.data, chunk.size)) {
             return ARCHIVE_FATAL;
         }
     }
@@ -285,7 +285,7 @@ static struct status read_zip_tail(struct layer *layer)
 {
     const uint64_t file_size = layer->all->file_size;
     const size_t size = file_size < ZIP_END_TAIL_SIZE ? (size_t)file_size : ZIP_END_TAIL_SIZE;
-    if (!buffer_reserve(&layer->tail, size)) {
+    if (!buffer_try_reserve(&layer->tail, size)) {
         return fail(STATUS_NO_MEMORY, "unpack a log");
     }
     const ssize_t got = pread(layer->all->file, layer->tail.data, size, (off_t)(file_size - size));
@@ -453,7 +453,7 @@ static void name_member(struct log_layers *layers, struct archive_entry *entry)
     size_t size = top(layers)->path_size;
     while (scan_literal(&rest, "./") || scan_literal(&rest, "/")) {
     }
-    (void)buffer_append(&clean, "/", size > 0); /* A part of the name serves, too. */
+    (void)buffer_try_append(&clean, "/", size > 0); /* A part of the name serves, too. */
     (void)text_append_clean(&clean, slice_cut(rest, LOG_LAYERS_PATH_SIZE));
     (void)slice_to_text(slice_cut(buffer_slice(&clean), sizeof(layers->path) - size - 1),
                         layers->path + size, sizeof(layers->path) - size);
@@ -601,7 +601,7 @@ struct status log_layers_open(int file, bool enters_archives, struct log_layers 
     if (fstat(file, &info) != 0) {
         return fail_errno(errno, "stat the log");
     }
-    struct log_layers *layers = alloc_bytes(sizeof(*layers));
+    struct log_layers *layers = alloc_try_bytes(sizeof(*layers));
     if (layers == NULL) {
         return fail(STATUS_NO_MEMORY, "unpack a log");
     }

@@ -83,7 +83,7 @@ struct status log_scratch_flush(struct log_scratch *scratch)
 
 void log_scratch_append(struct log_scratch *scratch, struct slice bytes)
 {
-    if (!buffer_append(&scratch->pending, bytes.data, bytes.size)) {
+    if (!buffer_try_append(&scratch->pending, bytes.data, bytes.size)) {
         scratch->status = fail(STATUS_NO_MEMORY, "write a temporary file");
     }
     scratch->size += bytes.size;

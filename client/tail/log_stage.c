@@ -44,10 +44,11 @@ static void skip(void *context, const char *path, enum log_skip kind, const char
 
 static struct status add_piece(struct log_stage *stage, struct piece piece, const char *path)
 {
-    struct piece *pieces = alloc_resize(stage->pieces, (stage->piece_count + 1) * sizeof(*pieces));
+    struct piece *pieces =
+        alloc_try_resize(stage->pieces, (stage->piece_count + 1) * sizeof(*pieces));
     if (pieces != NULL) {
         stage->pieces = pieces;
-        piece.path = path == NULL ? NULL : alloc_text(path);
+        piece.path = path == NULL ? NULL : alloc_try_text(path);
     }
     if (pieces == NULL || (path != NULL && piece.path == NULL)) {
         return fail(STATUS_NO_MEMORY, "unpack a log");
@@ -117,8 +118,8 @@ static struct status on_line(void *context, const struct siem_line *line)
         return OK;
     }
     if (line->what.has_frame && stage->head.size < LOG_ENDS_SIZE &&
-        !(buffer_append(&stage->head, line->text.data, line->text.size) &&
-          buffer_append(&stage->head, "\n", 1))) {
+        !(buffer_try_append(&stage->head, line->text.data, line->text.size) &&
+          buffer_try_append(&stage->head, "\n", 1))) {
         return fail(STATUS_NO_MEMORY, "sort an export");
     }
     if (stage->sort == NULL) {
@@ -234,7 +235,7 @@ static bool continues(const struct log_stage *stage, const struct piece *before,
 {
     const size_t tail_size = before->size < LOG_ENDS_SIZE ? (size_t)before->size : LOG_ENDS_SIZE;
     const size_t head_size = next->size < LOG_ENDS_SIZE ? (size_t)next->size : LOG_ENDS_SIZE;
-    char *text = alloc_bytes(2 * LOG_ENDS_SIZE);
+    char *text = alloc_try_bytes(2 * LOG_ENDS_SIZE);
     const bool does =
         text != NULL && compare_subfolders(before, next) == 0 &&
         !failed(log_scratch_read(&stage->scratch, before->offset + before->size - tail_size, text,
@@ -304,7 +305,7 @@ static void arrange(struct log_stage *stage)
 struct status log_stage_create(int file, const struct log_stage_options *options,
                                struct log_stage **out)
 {
-    struct log_stage *stage = alloc_zeroed(1, sizeof(*stage));
+    struct log_stage *stage = alloc_try_zeroed(1, sizeof(*stage));
     if (stage == NULL) {
         return fail(STATUS_NO_MEMORY, "unpack a log");
     }

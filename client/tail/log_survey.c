@@ -38,7 +38,8 @@ static struct status survey_line(void *context, const struct siem_line *line)
     if (sample->size > (is_header ? LOG_ENDS_SIZE : 0)) {
         return OK;
     }
-    return buffer_append(sample, line->text.data, line->text.size) && buffer_append(sample, "\n", 1)
+    return buffer_try_append(sample, line->text.data, line->text.size) &&
+                   buffer_try_append(sample, "\n", 1)
                ? OK
                : fail(STATUS_NO_MEMORY, "look through an export");
 }
@@ -47,7 +48,7 @@ static struct status report_lines(struct survey *survey, struct log_part *part)
 {
     const struct buffer *line = &survey->first_lines[part->kind];
     const size_t headers_size = survey->headers.size;
-    if (!buffer_append(&survey->headers, line->data, line->size)) {
+    if (!buffer_try_append(&survey->headers, line->data, line->size)) {
         return fail(STATUS_NO_MEMORY, "look through an export");
     }
     part->sample = buffer_slice(&survey->headers);

@@ -38,7 +38,7 @@ struct status log_unpack_open(int file, struct log_unpack **out)
     if (!log_unpack_is_packed(file)) {
         return OK;
     }
-    *out = alloc_zeroed(1, sizeof(**out));
+    *out = alloc_try_zeroed(1, sizeof(**out));
     if (*out == NULL) {
         return fail(STATUS_NO_MEMORY, "open a compressed log");
     }

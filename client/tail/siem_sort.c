@@ -346,7 +346,7 @@ static struct status write_run(struct siem_sort *sort)
     if (sort->run_count == SIEM_SORT_RUNS_MAX) {
         return fail(STATUS_FULL, "the export is too large to be sorted; export shorter periods");
     }
-    struct run *runs = alloc_resize(sort->runs, (sort->run_count + 1) * sizeof(*runs));
+    struct run *runs = alloc_try_resize(sort->runs, (sort->run_count + 1) * sizeof(*runs));
     if (runs == NULL) {
         return fail(STATUS_NO_MEMORY, "sort an export");
     }
@@ -361,10 +361,10 @@ static struct status keep_line(struct siem_sort *sort, struct key key, struct sl
 {
     const size_t offset = sort->lines.size;
     key.size = (uint32_t)text.size + 1;
-    if (!buffer_append(&sort->places, &offset, sizeof(offset)) ||
-        !buffer_append(&sort->lines, &key, sizeof(key)) ||
-        !buffer_append(&sort->lines, text.data, text.size) ||
-        !buffer_append(&sort->lines, "\n", 1)) {
+    if (!buffer_try_append(&sort->places, &offset, sizeof(offset)) ||
+        !buffer_try_append(&sort->lines, &key, sizeof(key)) ||
+        !buffer_try_append(&sort->lines, text.data, text.size) ||
+        !buffer_try_append(&sort->lines, "\n", 1)) {
         return fail(STATUS_NO_MEMORY, "sort an export");
     }
     return sort->lines.size >= sort->run_size ? write_run(sort) : OK;
@@ -458,7 +458,7 @@ static struct status keep_header(struct siem_sort *sort, struct header *earliest
                                : OK;
     earliest->key = key;
     buffer_clear(&earliest->text);
-    if (!buffer_append(&earliest->text, text.data, text.size)) {
+    if (!buffer_try_append(&earliest->text, text.data, text.size)) {
         return fail(STATUS_NO_MEMORY, "sort an export");
     }
     return status;
@@ -543,7 +543,7 @@ static struct status load(struct siem_sort *sort, struct run *run, size_t size)
     if (wanted > run->end - run->offset) {
         wanted = (size_t)(run->end - run->offset);
     }
-    if (!buffer_reserve(&run->bytes, wanted)) {
+    if (!buffer_try_reserve(&run->bytes, wanted)) {
         return fail(STATUS_NO_MEMORY, "sort an export");
     }
     struct status status =
@@ -633,7 +633,7 @@ struct siem_sort_findings siem_sort_findings(const struct siem_sort *sort)
 
 struct siem_sort *siem_sort_create(size_t run_size)
 {
-    struct siem_sort *sort = alloc_zeroed(1, sizeof(*sort));
+    struct siem_sort *sort = alloc_try_zeroed(1, sizeof(*sort));
     if (sort != NULL) {
         sort->run_size = run_size;
     }

@@ -75,7 +75,7 @@ static void say_json(struct web_answer *answer, json_t *object)
 {
     char *text = object == NULL ? NULL : json_dumps(object, JSON_COMPACT);
     answer->type = JSON_TYPE;
-    if (text == NULL || !buffer_append(&answer->body, text, strlen(text))) {
+    if (text == NULL || !buffer_try_append(&answer->body, text, strlen(text))) {
         answer->status = HTTP_INTERNAL;
     }
     free(text);
@@ -127,7 +127,7 @@ static void say_result(struct web_answer *answer, const struct codec *codec, con
     answer->type = JSON_TYPE;
     if (!failed(status) && answer->ignored[0] != '\0') {
         answer->body.size--; /* The closing brace. Nothing in the text needs an escape. */
-        status = buffer_print(&answer->body, ",\"ignored\":\"%s\"}", answer->ignored)
+        status = buffer_try_print(&answer->body, ",\"ignored\":\"%s\"}", answer->ignored)
                      ? OK
                      : fail(STATUS_NO_MEMORY, "answer");
     }
@@ -160,8 +160,8 @@ static void call(const struct web_api *api, const struct web_request *request,
     struct arena arena = {0};
     struct connection_request ask = {.method = method};
     struct connection_error error = {0};
-    void *params = arena_alloc(&arena, 1, row->params->size);
-    void *result = arena_alloc(&arena, 1, row->result->size);
+    void *params = arena_try_alloc(&arena, 1, row->params->size);
+    void *result = arena_try_alloc(&arena, 1, row->result->size);
     struct status status = params == NULL || result == NULL
                                ? fail(STATUS_NO_MEMORY, "call %s", row->name)
                                : web_params_check(request, row->params, answer);
@@ -490,7 +490,7 @@ static void handle_file(const struct web_request *request, struct web_answer *an
     }
     if (page_file_count == 0 && strcmp(request->path, "/") == 0) {
         answer->status = HTTP_OK;
-        (void)buffer_append(&answer->body, no_page, sizeof no_page - 1);
+        (void)buffer_try_append(&answer->body, no_page, sizeof no_page - 1);
     } else {
         say_error(answer, HTTP_NOT_FOUND, RPC_NOT_FOUND, "there is no such page");
     }
@@ -499,7 +499,7 @@ static void handle_file(const struct web_request *request, struct web_answer *an
 static void say_word(struct web_answer *answer, bool good, const char *word)
 {
     answer->status = good ? HTTP_OK : HTTP_UNAVAILABLE;
-    (void)buffer_print(&answer->body, "%s\n", word);
+    (void)buffer_try_print(&answer->body, "%s\n", word);
 }
 
 /* False: answered. A node that is down cannot check a token, so its metrics are then refused. */

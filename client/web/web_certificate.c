@@ -26,7 +26,7 @@ static struct status read_file(const char *path, struct buffer *out)
     bool done = true;
     size_t size = fread(block, 1, sizeof block, file);
     while (size > 0 && done && out->size <= X509_PEM_SIZE_MAX) {
-        done = buffer_append(out, block, size);
+        done = buffer_try_append(out, block, size);
         size = fread(block, 1, sizeof block, file);
     }
     bool broken = ferror(file) != 0;
@@ -42,7 +42,7 @@ struct status web_certificate_read(const char *certificate_path, const char *key
                                    struct buffer *certificate, struct secret *key)
 {
     struct buffer bytes = {0};
-    struct status status = buffer_reserve(&bytes, X509_PEM_SIZE_MAX + 8192)
+    struct status status = buffer_try_reserve(&bytes, X509_PEM_SIZE_MAX + 8192)
                                ? read_file(certificate_path, certificate)
                                : fail(STATUS_NO_MEMORY, "read the key");
     if (!failed(status)) {
@@ -80,7 +80,7 @@ static struct status issue(struct slice ca_key, struct slice key, struct buffer 
         serial[1] ^= 1U; /* Another serial number than its issuer's. */
         status = x509_issue(buffer_slice(&ca), ca_key, buffer_slice(&request), &subject, out);
     }
-    if (!failed(status) && !buffer_append(out, ca.data, ca.size)) {
+    if (!failed(status) && !buffer_try_append(out, ca.data, ca.size)) {
         status = fail(STATUS_NO_MEMORY, "make a certificate");
     }
     buffer_release(&ca);

@@ -249,7 +249,7 @@ static void close_stream(struct web_stream *base)
 
 struct web_stream *web_events_open(struct web_events *events, struct slice session)
 {
-    struct stream *stream = alloc_zeroed(1, sizeof *stream);
+    struct stream *stream = alloc_try_zeroed(1, sizeof *stream);
     if (stream == NULL || session.size != sizeof stream->session) {
         free(stream);
         return NULL;
@@ -273,7 +273,7 @@ struct web_stream *web_events_open(struct web_events *events, struct slice sessi
 
 struct status web_events_create(struct web_node *node, struct web_events **out)
 {
-    struct web_events *events = alloc_zeroed(1, sizeof *events);
+    struct web_events *events = alloc_try_zeroed(1, sizeof *events);
     if (events == NULL) {
         return fail(STATUS_NO_MEMORY, "start the events");
     }

@@ -51,17 +51,17 @@ static bool print_row(struct buffer *out, const struct rpc_record *row)
     char time[CLOCK_TEXT_SIZE];
     return csv_text(out, slice_of(clock_format(record->start_ms, time)), ",") &&
            csv_text(out, record->serial, ",") &&
-           buffer_print(out, "%llu,", (unsigned long long)record->mid) &&
+           buffer_try_print(out, "%llu,", (unsigned long long)record->mid) &&
            csv_text(out, record->sender, ",") && print_list(out, record, csv_recipients) &&
-           buffer_print(out, "%llu,", (unsigned long long)record->recipient_count) &&
+           buffer_try_print(out, "%llu,", (unsigned long long)record->recipient_count) &&
            csv_text(out, record->subject, ",") && csv_text(out, record->disposition, ",") &&
-           buffer_print(out, "%llu,", (unsigned long long)record->size) &&
+           buffer_try_print(out, "%llu,", (unsigned long long)record->size) &&
            csv_text(out, record->sender_ip, ",") && csv_text(out, record->message_id, ",") &&
            csv_text(out, record->request.user, ",") && print_list(out, record, csv_verdicts) &&
            print_list(out, record, csv_files) && csv_text(out, row->class, ",") &&
            csv_text(out, is_web ? record->request.action : record->response, ",") &&
            csv_text(out, is_web ? slice_of("") : record->from, ",") &&
-           buffer_print(out, "%s\r\n", record->cut ? "yes" : "");
+           buffer_try_print(out, "%s\r\n", record->cut ? "yes" : "");
 }
 
 /* The file is made while it is sent, a page at a time. */
@@ -160,10 +160,10 @@ static void close_download(struct web_stream *stream)
 static struct status begin_download(struct download *download, const struct web_request *request,
                                     struct connection_error *error)
 {
-    const struct slice params = arena_copy(&download->arena, request->params);
+    const struct slice params = arena_try_copy(&download->arena, request->params);
     size_t size = 0;
     download->options = options_of(request);
-    if (params.data == NULL || !buffer_append(&download->text, head, sizeof head - 1) ||
+    if (params.data == NULL || !buffer_try_append(&download->text, head, sizeof head - 1) ||
         failed(codec_keep(&rpc_options_codec, &download->options, &download->arena, &size))) {
         return fail(STATUS_NO_MEMORY, "write a file");
     }
@@ -177,7 +177,7 @@ static struct status begin_download(struct download *download, const struct web_
 static struct status open_download(struct web_node *node, const struct web_request *request,
                                    struct web_stream **out, struct connection_error *error)
 {
-    struct download *download = alloc_zeroed(1, sizeof *download);
+    struct download *download = alloc_try_zeroed(1, sizeof *download);
     if (download == NULL) {
         return fail(STATUS_NO_MEMORY, "write a file");
     }
@@ -221,11 +221,12 @@ static bool print_top(struct buffer *out, const struct rpc_top_value *value, boo
 {
     char time[CLOCK_TEXT_SIZE];
     return csv_text(out, value->value, ",") && csv_text(out, value->label, ",") &&
-           buffer_print(out, "%llu,%llu,%llu,", (unsigned long long)value->messages,
-                        (unsigned long long)value->threats, (unsigned long long)value->delivered) &&
+           buffer_try_print(out, "%llu,%llu,%llu,", (unsigned long long)value->messages,
+                            (unsigned long long)value->threats,
+                            (unsigned long long)value->delivered) &&
            csv_text(out, slice_of(clock_format(value->last_seen_ms, time)), ",") &&
-           buffer_print(out, "%llu,%s\r\n", (unsigned long long)value->blocked,
-                        is_exact ? "exact" : "not proven");
+           buffer_try_print(out, "%llu,%s\r\n", (unsigned long long)value->blocked,
+                            is_exact ? "exact" : "not proven");
 }
 
 static struct status write_report(struct web_node *node, const struct web_request *request,
@@ -246,7 +247,7 @@ static struct status write_report(struct web_node *node, const struct web_reques
         status = rpc_check_searched(&query.search, top.searched);
     }
     const struct rpc_top_value *values = top.values.items;
-    bool good = failed(status) || buffer_append(out, titles, sizeof titles - 1);
+    bool good = failed(status) || buffer_try_append(out, titles, sizeof titles - 1);
     for (size_t i = 0; i < top.values.count && good; i++) {
         good = print_top(out, &values[i], top.exact);
     }
@@ -296,7 +297,7 @@ static struct status write_affected(struct web_node *node, const struct web_requ
     if (!failed(status) && file.query.list.size == 0) {
         status = fail(STATUS_INVALID, "name a `list`");
     }
-    if (!failed(status) && !buffer_append(out, titles, sizeof titles - 1)) {
+    if (!failed(status) && !buffer_try_append(out, titles, sizeof titles - 1)) {
         status = fail(STATUS_NO_MEMORY, "write a file");
     }
     for (bool more = !failed(status); more; more = !failed(status) && file.query.after.size > 0) {
@@ -363,7 +364,7 @@ static struct status write_triage(struct web_node *node, const struct web_reques
     if (!failed(status)) {
         status = ask_triage(&file, &first, error);
     }
-    bool done = buffer_append(out, titles, sizeof titles - 1);
+    bool done = buffer_try_append(out, titles, sizeof titles - 1);
     for (size_t i = 0; i < first.lists.count && !failed(status); i++) {
         status = add_triage_list(&file, first, i, out, error);
     }

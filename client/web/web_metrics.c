@@ -75,8 +75,8 @@ static bool print_number(struct buffer *out, const char *name, const char *kind,
                          uint64_t number)
 {
     return number == UINT64_MAX /* Not known. */
-           || buffer_print(out, "# HELP muster_%s %s\n# TYPE muster_%s %s\nmuster_%s %llu\n", name,
-                           help, name, kind, name, (unsigned long long)number);
+           || buffer_try_print(out, "# HELP muster_%s %s\n# TYPE muster_%s %s\nmuster_%s %llu\n",
+                               name, help, name, kind, name, (unsigned long long)number);
 }
 
 /* Only the leader knows how the others are; a follower describes itself.
@@ -85,21 +85,22 @@ static bool print_members(struct buffer *out, const struct rpc_cluster_status *c
 {
     const struct rpc_member *members = cluster->members.items;
     bool done =
-        buffer_print(out, "# HELP muster_member_connected The leader can reach the member.\n"
-                          "# TYPE muster_member_connected gauge\n");
+        buffer_try_print(out, "# HELP muster_member_connected The leader can reach the member.\n"
+                              "# TYPE muster_member_connected gauge\n");
     for (size_t i = 0; i < cluster->members.count && done; i++) {
         const bool is_reached = members[i].self ? cluster->leader.size > 0 : members[i].connected;
         if (leads || members[i].self) {
-            done = buffer_print(out, "muster_member_connected{node=\"%.*s\"} %d\n",
-                                SLICE_ARG(members[i].name), is_reached);
+            done = buffer_try_print(out, "muster_member_connected{node=\"%.*s\"} %d\n",
+                                    SLICE_ARG(members[i].name), is_reached);
         }
     }
-    done = done && buffer_print(out, "# HELP muster_member_lag_entries Entries behind the leader's "
-                                     "log.\n# TYPE muster_member_lag_entries gauge\n");
+    done = done &&
+           buffer_try_print(out, "# HELP muster_member_lag_entries Entries behind the leader's "
+                                 "log.\n# TYPE muster_member_lag_entries gauge\n");
     for (size_t i = 0; i < cluster->members.count && done; i++) {
         if ((leads || members[i].self) && members[i].lag != UINT64_MAX) {
-            done = buffer_print(out, "muster_member_lag_entries{node=\"%.*s\"} %llu\n",
-                                SLICE_ARG(members[i].name), (unsigned long long)members[i].lag);
+            done = buffer_try_print(out, "muster_member_lag_entries{node=\"%.*s\"} %llu\n",
+                                    SLICE_ARG(members[i].name), (unsigned long long)members[i].lag);
         }
     }
     return done;
@@ -109,13 +110,13 @@ static bool print_members(struct buffer *out, const struct rpc_cluster_status *c
 static bool print_label(struct buffer *out, const char *start, struct slice value)
 {
     const char *bytes = value.data;
-    bool done = buffer_print(out, "%s=\"", start);
+    bool done = buffer_try_print(out, "%s=\"", start);
     for (size_t i = 0; i < value.size && done; i++) {
         bool needs_escape = bytes[i] == '"' || bytes[i] == '\\' || bytes[i] == '\n';
-        done =
-            buffer_print(out, "%s%c", needs_escape ? "\\" : "", bytes[i] == '\n' ? 'n' : bytes[i]);
+        done = buffer_try_print(out, "%s%c", needs_escape ? "\\" : "",
+                                bytes[i] == '\n' ? 'n' : bytes[i]);
     }
-    return done && buffer_print(out, "\"");
+    return done && buffer_try_print(out, "\"");
 }
 
 static uint64_t is_silent(const struct rpc_appliance *appliance)
@@ -148,14 +149,14 @@ static bool print_appliances(struct buffer *out, const struct codec_list *list)
     bool done = true;
     for (size_t row = 0; row < sizeof rows / sizeof rows[0] && done; row++) {
         const char *name = rows[row].name;
-        done = buffer_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", name,
-                            rows[row].help, name);
+        done = buffer_try_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", name,
+                                rows[row].help, name);
         for (size_t i = 0; i < list->count && done; i++) {
-            done =
-                buffer_print(out, "muster_%s", name) &&
-                print_label(out, "{serial", appliances[i].serial) &&
-                print_label(out, ",name", appliances[i].name) &&
-                buffer_print(out, "} %llu\n", (unsigned long long)rows[row].number(&appliances[i]));
+            done = buffer_try_print(out, "muster_%s", name) &&
+                   print_label(out, "{serial", appliances[i].serial) &&
+                   print_label(out, ",name", appliances[i].name) &&
+                   buffer_try_print(out, "} %llu\n",
+                                    (unsigned long long)rows[row].number(&appliances[i]));
         }
     }
     return done;
@@ -262,15 +263,15 @@ static bool print_kinds(struct buffer *out, const struct rpc_retention *retentio
     const struct rpc_retention_kind *kinds = list->items;
     bool done = true;
     for (size_t row = 0; row < sizeof rows / sizeof rows[0] && done; row++) {
-        done = buffer_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", rows[row][0],
-                            rows[row][1], rows[row][0]);
+        done = buffer_try_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", rows[row][0],
+                                rows[row][1], rows[row][0]);
         for (size_t i = 0; i < list->count && done; i++) {
             const uint64_t numbers[] = {kinds[i].days * DAY_S, kinds[i].records, kinds[i].size,
                                         kinds[i].oldest_ms / 1000,
                                         count_waiting(retention, kinds[i].kind)};
-            done = buffer_print(out, "muster_%s", rows[row][0]) &&
+            done = buffer_try_print(out, "muster_%s", rows[row][0]) &&
                    print_label(out, "{kind", kinds[i].kind) &&
-                   buffer_print(out, "} %llu\n", (unsigned long long)numbers[row]);
+                   buffer_try_print(out, "} %llu\n", (unsigned long long)numbers[row]);
         }
     }
     return done;

@@ -24,7 +24,7 @@ struct web_node {
 
 struct status web_node_create(const char *socket_path, struct web_node **out)
 {
-    struct web_node *node = alloc_zeroed(1, sizeof *node);
+    struct web_node *node = alloc_try_zeroed(1, sizeof *node);
     if (node == NULL) {
         return fail(STATUS_NO_MEMORY, "start the gateway");
     }

@@ -26,7 +26,7 @@ static struct status check_fields(const struct web_request *request, const struc
                     "the address has an unknown argument\nGive the fields as JSON, in %s.",
                     is_posted ? "the body" : "the argument params");
     }
-    void *params = arena_alloc(&arena, 1, codec->size);
+    void *params = arena_try_alloc(&arena, 1, codec->size);
     const struct status status =
         params == NULL
             ? fail(STATUS_NO_MEMORY, "read JSON")

@@ -64,7 +64,7 @@ void web_relay_release(struct web_relay *relay)
 
 bool web_relay_print_metrics(const struct web_relay *relay, struct buffer *out)
 {
-    return buffer_print(
+    return buffer_try_print(
         out,
         "# HELP muster_relay_requests_total Requests to the relay of this gateway.\n"
         "# TYPE muster_relay_requests_total counter\n"
@@ -155,9 +155,9 @@ static struct status add_warning(struct inquiry *inquiry, const char *code, json
 
 static bool print_error(const char *code, const char *message, struct buffer *out)
 {
-    return buffer_print(out,
-                        "{\"errors\":[{\"type\":\"fatal\",\"code\":\"%s\",\"message\":\"%s\"}]}",
-                        code, message);
+    return buffer_try_print(
+        out, "{\"errors\":[{\"type\":\"fatal\",\"code\":\"%s\",\"message\":\"%s\"}]}", code,
+        message);
 }
 
 static struct rpc_relay_question question_of(const json_t *observable)
@@ -256,7 +256,7 @@ static bool are_observables(const json_t *list)
 
 static int on_dumped(const char *bytes, size_t size, void *out)
 {
-    return buffer_append(out, bytes, size) ? 0 : -1;
+    return buffer_try_append(out, bytes, size) ? 0 : -1;
 }
 
 static struct status write_docs(const struct inquiry *inquiry, struct buffer *out)
@@ -323,7 +323,8 @@ static struct status ask_for_tile(const struct inquiry *inquiry, struct rpc_rela
             INCOMPLETE_TILE,
             "muster's archive did not answer; choose a shorter period or try again", out));
     } else if (!failed(status)) {
-        status = unless_out_of_memory(buffer_print(out, "{\"data\":%.*s}", SLICE_ARG(answer.data)));
+        status =
+            unless_out_of_memory(buffer_try_print(out, "{\"data\":%.*s}", SLICE_ARG(answer.data)));
     }
     arena_release(&arena);
     return status;
@@ -424,8 +425,9 @@ static struct status serve(struct web_relay *relay, const struct route *route,
     arena_release(&arena);
     if (!failed(status)) {
         note_accepted(relay, hash);
-        status = route->fixed != NULL ? unless_out_of_memory(buffer_print(out, "%s", route->fixed))
-                                      : route->answer(&inquiry, request->body, out);
+        status = route->fixed != NULL
+                     ? unless_out_of_memory(buffer_try_print(out, "%s", route->fixed))
+                     : route->answer(&inquiry, request->body, out);
     }
     (void)sem_post(&relay->places);
     return status;

@@ -240,8 +240,8 @@ static struct web_answer refusal_of(unsigned status, const char *words)
     if (status == MHD_HTTP_FORBIDDEN || status == MHD_HTTP_UNAUTHORIZED) {
         code = RPC_UNAUTHORIZED;
     }
-    (void)buffer_print(&answer.body, "{\"code\":%d,\"message\":\"%s\",\"helps\":\"\"}", (int)code,
-                       words);
+    (void)buffer_try_print(&answer.body, "{\"code\":%d,\"message\":\"%s\",\"helps\":\"\"}",
+                           (int)code, words);
     return answer;
 }
 
@@ -476,7 +476,7 @@ static bool take_body(struct web_server *server, struct MHD_Connection *connecti
                                        "the mail is larger than 50 MiB: send its headers alone");
     }
     return exchange->refusal.status != 0 ||
-           buffer_append(&exchange->body, part.body.data, part.body.size);
+           buffer_try_append(&exchange->body, part.body.data, part.body.size);
 }
 
 /* For the headers, each part of the body, and the end. NOLINTNEXTLINE(readability-function-size) */
@@ -494,7 +494,7 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
             struct web_answer answer = refusal_of(status, words);
             return send_answer(connection, &answer);
         }
-        *slot = alloc_zeroed(1, sizeof *exchange);
+        *slot = alloc_try_zeroed(1, sizeof *exchange);
         return *slot == NULL ? MHD_NO : MHD_YES;
     }
     struct web_request request = {.verb = verb, .path = path, .body = {data, *size}};
@@ -547,7 +547,7 @@ static struct status keep_identity(struct web_server *server)
     if (!failed(status)) {
         memcpy(server->key_text.pages, options->key.data, options->key.size);
     }
-    server->certificate_text = alloc_zeroed(1, options->certificate.size + 1);
+    server->certificate_text = alloc_try_zeroed(1, options->certificate.size + 1);
     if (failed(status) || server->certificate_text == NULL) {
         return failed(status) ? status : fail(STATUS_NO_MEMORY, "read the certificate");
     }
@@ -584,7 +584,7 @@ static struct status start_daemon(struct web_server *server)
 
 struct status web_server_start(const struct web_server_options *options, struct web_server **out)
 {
-    struct web_server *server = alloc_zeroed(1, sizeof *server);
+    struct web_server *server = alloc_try_zeroed(1, sizeof *server);
     if (server == NULL) {
         return fail(STATUS_NO_MEMORY, "start the server");
     }

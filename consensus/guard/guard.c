@@ -75,7 +75,7 @@ static void barrier_on_done(struct raft_barrier *request, int status)
 
 static bool append_barrier(struct guard *guard)
 {
-    struct barrier *barrier = alloc_zeroed(1, sizeof *barrier);
+    struct barrier *barrier = alloc_try_zeroed(1, sizeof *barrier);
     if (barrier == NULL) {
         return false;
     }
@@ -367,7 +367,7 @@ static void io_close(struct raft_io *io, raft_io_close_cb callback)
 
 struct status guard_create(const struct guard_options *options, struct guard **out)
 {
-    struct guard *guard = alloc_zeroed(1, sizeof *guard);
+    struct guard *guard = alloc_try_zeroed(1, sizeof *guard);
     if (guard == NULL) {
         return fail(STATUS_NO_MEMORY, "guard");
     }

@@ -244,7 +244,7 @@ struct status wal_truncate(struct wal *wal, raft_index index)
         return fail(STATUS_INVALID, "truncate from entry %llu of %llu, snapshot at %llu", index,
                     wal->next_index - 1, wal->put_index);
     }
-    struct wal_request *request = alloc_bytes(sizeof *request);
+    struct wal_request *request = alloc_try_bytes(sizeof *request);
     if (request == NULL) {
         return fail(STATUS_NO_MEMORY, "truncate");
     }

@@ -70,7 +70,7 @@ static struct status check_options(const struct wal_options *options)
 
 static struct wal *create(const struct wal_options *options)
 {
-    struct wal *wal = alloc_zeroed(1, sizeof *wal);
+    struct wal *wal = alloc_try_zeroed(1, sizeof *wal);
     if (wal == NULL) {
         return NULL;
     }
@@ -99,7 +99,7 @@ static void on_async_freed(uv_handle_t *handle)
 
 static struct status start_thread(struct wal *wal, struct uv_loop_s *loop)
 {
-    uv_async_t *async = alloc_bytes(sizeof *async);
+    uv_async_t *async = alloc_try_bytes(sizeof *async);
     if (async == NULL) {
         return fail(STATUS_NO_MEMORY, "start the log's writer");
     }

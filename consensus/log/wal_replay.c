@@ -136,7 +136,7 @@ static struct status header_read(struct wal *wal, struct segment *segment)
 /* Read a whole segment into fresh memory. */
 static struct status segment_load(struct wal *wal, const struct segment *segment, uint8_t **out)
 {
-    uint8_t *bytes = alloc_bytes(segment->header.segment_size);
+    uint8_t *bytes = alloc_try_bytes(segment->header.segment_size);
     if (bytes == NULL) {
         return fail(STATUS_NO_MEMORY, "read a segment");
     }
@@ -250,7 +250,7 @@ struct status segments_open(struct wal *wal, const uint64_t *numbers, size_t cou
     if (count == 0) {
         return OK;
     }
-    out->items = alloc_zeroed(count, sizeof *out->items);
+    out->items = alloc_try_zeroed(count, sizeof *out->items);
     if (out->items == NULL) {
         return fail(STATUS_NO_MEMORY, "open the log");
     }
@@ -373,7 +373,7 @@ static struct status replay_bytes(struct replay *replay, const struct segment *s
 static struct status replay_one(struct wal *wal, const struct segment *segment, size_t known_end,
                                 struct replay *replay)
 {
-    struct wal_file *file = alloc_bytes(sizeof *file);
+    struct wal_file *file = alloc_try_bytes(sizeof *file);
     if (file == NULL) {
         return fail(STATUS_NO_MEMORY, "open the log");
     }

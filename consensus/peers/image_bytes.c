@@ -25,7 +25,7 @@ struct status image_bytes_hash(int fd, uint64_t size, const atomic_bool *cancell
                                EVP_MD_CTX *digest)
 {
     struct status status = OK;
-    char *bytes = alloc_bytes(READ_SIZE);
+    char *bytes = alloc_try_bytes(READ_SIZE);
     if (bytes == NULL) {
         return fail(STATUS_NO_MEMORY, "hash an image");
     }
@@ -159,7 +159,7 @@ static void on_removed(uv_work_t *work, int error)
 void image_bytes_remove(struct uv_loop_s *loop, const char *path)
 {
     size_t size = strlen(path) + sizeof IMAGE_GONE_SUFFIX;
-    struct removal *removal = alloc_bytes(sizeof *removal + size);
+    struct removal *removal = alloc_try_bytes(sizeof *removal + size);
     if (removal == NULL) {
         (void)unlink(path); /* Without a worker this blocks the loop. */
         return;

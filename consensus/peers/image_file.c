@@ -207,7 +207,7 @@ void image_file_begin(struct image_file *file, bool go_on)
 
 struct status image_file_add(struct image_file *file, struct slice bytes, bool *full)
 {
-    if (!buffer_append(&file->collected, bytes.data, bytes.size)) {
+    if (!buffer_try_append(&file->collected, bytes.data, bytes.size)) {
         return fail(STATUS_NO_MEMORY, "receive an image");
     }
     if (!file->busy && file->collected.size >= IMAGE_FILE_WORK_SIZE) {
@@ -245,7 +245,7 @@ struct status image_file_open(struct uv_loop_s *loop, const char *path,
     if (strlen(path) >= IMAGE_PATH_SIZE) {
         return fail(STATUS_INVALID, "a path has at most %u bytes", IMAGE_PATH_SIZE - 1);
     }
-    struct image_file *file = alloc_zeroed(1, sizeof *file);
+    struct image_file *file = alloc_try_zeroed(1, sizeof *file);
     if (file == NULL) {
         return fail(STATUS_NO_MEMORY, "receive an image");
     }

@@ -113,7 +113,7 @@ static struct status copy(struct writing *writing, char *bytes)
 static struct status run_both(struct writing *writing)
 {
     pthread_t thread;
-    char *bytes = alloc_bytes(COPY_SIZE);
+    char *bytes = alloc_try_bytes(COPY_SIZE);
     if (bytes == NULL) {
         return fail(STATUS_NO_MEMORY, "write an image");
     }
@@ -253,7 +253,7 @@ struct status image_spool_create(const struct image_spool_options *options,
                                  struct image_spool **out)
 {
     char path[IMAGE_PATH_SIZE];
-    struct image_spool *spool = alloc_zeroed(1, sizeof *spool);
+    struct image_spool *spool = alloc_try_zeroed(1, sizeof *spool);
     if (spool == NULL) {
         return fail(STATUS_NO_MEMORY, "serve images");
     }

@@ -311,7 +311,7 @@ static const struct gate_options gate_options = {
 
 struct status peers_open(const struct peers_options *options, struct peers **out)
 {
-    struct peers *peers = alloc_zeroed(1, sizeof *peers);
+    struct peers *peers = alloc_try_zeroed(1, sizeof *peers);
     if (peers == NULL) {
         return fail(STATUS_NO_MEMORY, "peer network");
     }

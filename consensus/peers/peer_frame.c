@@ -124,7 +124,8 @@ bool frame_put_hello(struct buffer *out, unsigned version, enum frame_purpose pu
     memcpy(bytes + FRAME_HEADER_SIZE + 4, &little, sizeof little);
     bytes[FRAME_HEADER_SIZE + 6] = (uint8_t)purpose;
     bytes[FRAME_HEADER_SIZE + 7] = (uint8_t)address_size;
-    return buffer_append(out, bytes, sizeof bytes) && buffer_append(out, address, address_size);
+    return buffer_try_append(out, bytes, sizeof bytes) &&
+           buffer_try_append(out, address, address_size);
 }
 
 bool frame_put_ask(struct buffer *out, const struct frame_ask *ask)
@@ -137,7 +138,7 @@ bool frame_put_ask(struct buffer *out, const struct frame_ask *ask)
     memcpy(bytes + FRAME_HEADER_SIZE, &size, sizeof size);
     memcpy(bytes + FRAME_HEADER_SIZE + sizeof size, ask->digest, sizeof ask->digest);
     memcpy(bytes + FRAME_HEADER_SIZE + FRAME_IMAGE_ASK_SIZE, indexes, sizeof indexes);
-    return buffer_append(out, bytes, FRAME_HEADER_SIZE + size_max[kind]);
+    return buffer_try_append(out, bytes, FRAME_HEADER_SIZE + size_max[kind]);
 }
 
 bool frame_put_begin(struct buffer *out, enum frame_kind kind, uint64_t offset, uint64_t size)
@@ -146,7 +147,7 @@ bool frame_put_begin(struct buffer *out, enum frame_kind kind, uint64_t offset, 
     uint64_t little[2] = {htole64(offset), htole64(size)};
     frame_header(kind, FRAME_IMAGE_BEGIN_SIZE, bytes);
     memcpy(bytes + FRAME_HEADER_SIZE, little, sizeof little);
-    return buffer_append(out, bytes, sizeof bytes);
+    return buffer_try_append(out, bytes, sizeof bytes);
 }
 
 bool frame_put_refused(struct buffer *out, enum frame_refusal refusal, const char *words)
@@ -155,7 +156,7 @@ bool frame_put_refused(struct buffer *out, enum frame_refusal refusal, const cha
     uint8_t bytes[FRAME_HEADER_SIZE + 1];
     frame_header(FRAME_REFUSED, 1 + size, bytes);
     bytes[FRAME_HEADER_SIZE] = (uint8_t)refusal;
-    return buffer_append(out, bytes, sizeof bytes) && buffer_append(out, words, size);
+    return buffer_try_append(out, bytes, sizeof bytes) && buffer_try_append(out, words, size);
 }
 
 struct status frame_get_hello(const struct frame *frame, struct frame_hello *out)

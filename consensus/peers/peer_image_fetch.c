@@ -396,7 +396,7 @@ struct status peer_image_fetch(struct peers *peers, struct peer_image *image, ui
                                const char *path, peer_image_done done)
 {
     struct image_fetch *fetch =
-        fault_fires(FAULT_IMAGE_FETCH) ? NULL : alloc_zeroed(1, sizeof *fetch);
+        fault_fires(FAULT_IMAGE_FETCH) ? NULL : alloc_try_zeroed(1, sizeof *fetch);
     if (fetch == NULL) {
         return fail(STATUS_NO_MEMORY, "fetch an image");
     }

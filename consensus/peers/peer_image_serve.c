@@ -348,7 +348,7 @@ static struct status make(struct link *link, const struct frame_ask *ask)
     struct peers *peers = link->peers;
     const struct peers_options *options = &peers->options;
     struct image_source *source =
-        fault_fires(FAULT_IMAGE_SERVE) ? NULL : alloc_zeroed(1, sizeof *source);
+        fault_fires(FAULT_IMAGE_SERVE) ? NULL : alloc_try_zeroed(1, sizeof *source);
     if (source == NULL) {
         return fail(STATUS_NO_MEMORY, "serve an image");
     }

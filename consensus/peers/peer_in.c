@@ -307,7 +307,7 @@ static void drop_unknown(struct peers *peers)
 void peer_in_on_connection(struct listener *listener, void *context)
 {
     struct peers *peers = context;
-    struct link *link = peers->closing ? NULL : alloc_zeroed(1, sizeof *link);
+    struct link *link = peers->closing ? NULL : alloc_try_zeroed(1, sizeof *link);
     if (link == NULL) {
         peers->statistics.connections_refused++;
         listener_refuse(listener);

@@ -290,7 +290,7 @@ static struct peer_out *reuse(struct peers *peers, uint64_t node_id)
         idle = out->state == OUT_IDLE ? out : idle;
     }
     if (count < OUTS_MAX) {
-        struct peer_out *made = alloc_zeroed(1, sizeof *made);
+        struct peer_out *made = alloc_try_zeroed(1, sizeof *made);
         if (made != NULL) {
             *made = (struct peer_out){.peers = peers, .next = peers->outs, .node_id = node_id};
             peers->outs = made;
@@ -310,7 +310,7 @@ static struct status put_waiting(struct peer_out *out, const struct slice *piece
     }
     size_t size_before = out->waiting.size;
     for (size_t i = 0; i < count; i++) {
-        if (!buffer_append(&out->waiting, pieces[i].data, pieces[i].size)) {
+        if (!buffer_try_append(&out->waiting, pieces[i].data, pieces[i].size)) {
             out->waiting.size = size_before; /* Half a frame would break all that follow. */
             return fail(STATUS_NO_MEMORY, "queue a message");
         }

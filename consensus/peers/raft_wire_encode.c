@@ -12,7 +12,7 @@
 /* The callers have reserved what they put, so these cannot fail. */
 static void put_bytes(struct buffer *out, const void *data, size_t size)
 {
-    bool put = buffer_append(out, data, size);
+    bool put = buffer_try_append(out, data, size);
     assert(put);
 }
 
@@ -117,7 +117,7 @@ static struct status encode_append(const struct raft_append_entries *append, uin
         return status;
     }
     struct buffer *head = &out->head;
-    if (!buffer_reserve(head, WIRE_APPEND_SIZE + count * WIRE_ENTRY_SIZE)) {
+    if (!buffer_try_reserve(head, WIRE_APPEND_SIZE + count * WIRE_ENTRY_SIZE)) {
         return fail(STATUS_NO_MEMORY, "encode a message");
     }
     uint64_t last = append->prev_log_index + count;
@@ -166,7 +166,8 @@ static struct status encode_install(const struct raft_install_snapshot *install,
         return status;
     }
     struct buffer *head = &out->head;
-    if (!buffer_reserve(head, WIRE_INSTALL_SIZE + servers_size + wire_padded(install->data.len))) {
+    if (!buffer_try_reserve(head,
+                            WIRE_INSTALL_SIZE + servers_size + wire_padded(install->data.len))) {
         return fail(STATUS_NO_MEMORY, "encode a message");
     }
     put_header(head, RAFT_IO_INSTALL_SNAPSHOT, 0, install->conf.n);
@@ -194,7 +195,7 @@ static struct status encode_install(const struct raft_install_snapshot *install,
 static struct status encode_small(const struct raft_wire_message *message,
                                   struct raft_wire_encoded *out)
 {
-    if (!buffer_reserve(&out->head, WIRE_APPEND_SIZE)) { /* None of them is larger. */
+    if (!buffer_try_reserve(&out->head, WIRE_APPEND_SIZE)) { /* None of them is larger. */
         return fail(STATUS_NO_MEMORY, "encode a message");
     }
     const struct raft_message *raft = &message->raft;

@@ -64,7 +64,7 @@ struct status case_file_json(const struct rpc_case *casebook, struct buffer *out
     const struct rpc_case_observable *observables = casebook->observables.items;
     const struct rpc_case_remark *notes = casebook->notes.items;
     struct ctim_pair *pairs =
-        arena_alloc(&arena, casebook->observables.count + casebook->notes.count, sizeof *pairs);
+        arena_try_alloc(&arena, casebook->observables.count + casebook->notes.count, sizeof *pairs);
     if (pairs == NULL) {
         return fail(STATUS_NO_MEMORY, "write a case");
     }
@@ -86,8 +86,8 @@ struct status case_file_json(const struct rpc_case *casebook, struct buffer *out
     };
     ctim_casebook_write(&json, &file);
     arena_release(&arena);
-    return json.failed || !buffer_append(out, "\n", 1) ? fail(STATUS_NO_MEMORY, "write a case")
-                                                       : OK;
+    return json.failed || !buffer_try_append(out, "\n", 1) ? fail(STATUS_NO_MEMORY, "write a case")
+                                                           : OK;
 }
 
 static bool put_time(struct buffer *out, uint64_t at_ms, const char *end)
@@ -98,8 +98,8 @@ static bool put_time(struct buffer *out, uint64_t at_ms, const char *end)
 
 static bool put_count(struct buffer *out, bool is_counted, uint64_t count, const char *end)
 {
-    return is_counted ? buffer_print(out, "%llu%s", (unsigned long long)count, end)
-                      : buffer_print(out, "%s", end);
+    return is_counted ? buffer_try_print(out, "%llu%s", (unsigned long long)count, end)
+                      : buffer_try_print(out, "%s", end);
 }
 
 static bool put_row(struct buffer *out, const struct rpc_case_observable *observable)
@@ -116,7 +116,7 @@ struct status case_file_csv(const struct rpc_case *casebook, struct buffer *out)
 {
     static const char head[] = CSV_MARK "type,value,messages,last seen,added by,added,requests\r\n";
     const struct rpc_case_observable *observables = casebook->observables.items;
-    bool good = buffer_append(out, head, sizeof head - 1);
+    bool good = buffer_try_append(out, head, sizeof head - 1);
     for (size_t i = 0; i < casebook->observables.count && good; i++) {
         good = put_row(out, &observables[i]);
     }

@@ -13,7 +13,7 @@
 
 static void append(struct json_writer *json, const void *bytes, size_t size)
 {
-    if (!json->failed && !buffer_append(json->out, bytes, size)) {
+    if (!json->failed && !buffer_try_append(json->out, bytes, size)) {
         json->failed = true;
     }
 }

@@ -38,7 +38,7 @@ static bool append_fence(struct buffer *out, size_t size)
 {
     bool good = true;
     for (size_t i = 0; i < size && good; i++) {
-        good = buffer_append(out, "`", 1);
+        good = buffer_try_append(out, "`", 1);
     }
     return good;
 }
@@ -53,8 +53,8 @@ static bool append_content(struct buffer *out, struct slice text, bool is_cell)
         /* Renderers disagree on whether a backslash before "\|" escapes its backslash. */
         bool is_bar = is_cell && bytes[i] == '|';
         const char *escape = is_bar && i > 0 && bytes[i - 1] == '\\' ? " \\" : "\\";
-        good = (!is_bar || buffer_append(out, escape, strlen(escape))) &&
-               buffer_append(out, control_size > 0 ? " " : &bytes[i], 1);
+        good = (!is_bar || buffer_try_append(out, escape, strlen(escape))) &&
+               buffer_try_append(out, control_size > 0 ? " " : &bytes[i], 1);
         i += control_size > 0 ? control_size : 1;
     }
     return good;
@@ -67,12 +67,12 @@ static bool append(struct buffer *out, struct slice text, bool is_cell)
         plain_size++;
     }
     if (plain_size == text.size) {
-        return buffer_append(out, text.data, text.size);
+        return buffer_try_append(out, text.data, text.size);
     }
     size_t run = longest_backtick_run(text);
     size_t padding = run > 0 ? 1 : 0; /* A renderer takes one blank off each end. */
-    return append_fence(out, run + 1) && buffer_append(out, " ", padding) &&
-           append_content(out, text, is_cell) && buffer_append(out, " ", padding) &&
+    return append_fence(out, run + 1) && buffer_try_append(out, " ", padding) &&
+           append_content(out, text, is_cell) && buffer_try_append(out, " ", padding) &&
            append_fence(out, run + 1);
 }
 

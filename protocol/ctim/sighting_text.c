@@ -52,7 +52,7 @@ static void describe(struct description *description, const char *label, struct 
     buffer_clear(&description->filtered);
     description->good = description->good &&
                         withheld_append(description->withheld, text, &description->filtered) &&
-                        buffer_print(out, "%s%s: ", out->size > 0 ? "; " : "", label) &&
+                        buffer_try_print(out, "%s%s: ", out->size > 0 ? "; " : "", label) &&
                         markdown_append(out, buffer_slice(&description->filtered));
     if (out->size > DETAILS_SIZE_MAX) {
         out->size = size_before;
@@ -89,19 +89,20 @@ static bool describe_cuts(const struct description *description)
     struct buffer *out = description->out;
     bool good = true;
     if (description->left_out > 0) {
-        good = buffer_print(out, "; cut: %zu more details do not fit here", description->left_out);
+        good =
+            buffer_try_print(out, "; cut: %zu more details do not fit here", description->left_out);
     }
     if (record->recipient_count > record->recipients.count && record->recipients.count > 0 &&
         (description->withheld->omitted & SIGHTING_OMIT_RECIPIENTS) == 0) {
-        good = good && buffer_print(out, "; cut: only %zu of %" PRIu64 " recipients are listed",
-                                    record->recipients.count, record->recipient_count);
+        good = good && buffer_try_print(out, "; cut: only %zu of %" PRIu64 " recipients are listed",
+                                        record->recipients.count, record->recipient_count);
     }
     if (has_cut_link(record)) {
-        good = good && buffer_print(out, "; cut: only the first %d bytes of a URL are kept",
-                                    RECORD_KEY_SIZE_MAX);
+        good = good && buffer_try_print(out, "; cut: only the first %d bytes of a URL are kept",
+                                        RECORD_KEY_SIZE_MAX);
     }
-    return good &&
-           (!record->cut || buffer_print(out, "; cut: the log says more than muster has stored"));
+    return good && (!record->cut ||
+                    buffer_try_print(out, "; cut: the log says more than muster has stored"));
 }
 
 bool sighting_describe(const struct withheld *withheld, struct buffer *out)
@@ -134,10 +135,11 @@ bool sighting_describe(const struct withheld *withheld, struct buffer *out)
 static bool append_parameter(struct buffer *out, const char *name, struct slice value)
 {
     const unsigned char *bytes = value.data;
-    bool good = buffer_print(out, "&%s=", name);
+    bool good = buffer_try_print(out, "&%s=", name);
     for (size_t i = 0; i < value.size && good; i++) {
         bool is_plain = isalnum(bytes[i]) || bytes[i] == '-' || bytes[i] == '.';
-        good = is_plain ? buffer_append(out, &bytes[i], 1) : buffer_print(out, "%%%02X", bytes[i]);
+        good = is_plain ? buffer_try_append(out, &bytes[i], 1)
+                        : buffer_try_print(out, "%%%02X", bytes[i]);
     }
     return good;
 }
@@ -167,13 +169,13 @@ bool sighting_link(const struct withheld *withheld, struct slice page_url, struc
     uint64_t until_ms = record->last_ms < RECORD_TIME_MAX_MS - SECOND_MS
                             ? record->last_ms + SECOND_MS
                             : RECORD_TIME_MAX_MS;
-    if (!buffer_print(out, "%.*s/#/messages?from=%s&until=%s", SLICE_ARG(page_url),
-                      clock_format(from_ms, from), clock_format(until_ms, until)) ||
+    if (!buffer_try_print(out, "%.*s/#/messages?from=%s&until=%s", SLICE_ARG(page_url),
+                          clock_format(from_ms, from), clock_format(until_ms, until)) ||
         !append_parameter(out, "serial", record->serial)) {
         return false;
     }
     if (record->mid != 0) {
-        return buffer_print(out, "&mid=%" PRIu64, record->mid);
+        return buffer_try_print(out, "&mid=%" PRIu64, record->mid);
     }
     if (record_form_of(record)->kind == RECORD_WEB) {
         return append_parameter(out, "direction", record->direction) &&

@@ -558,8 +558,8 @@ static bool append_masked(const struct withheld *withheld, struct slice text, st
     for (size_t at = 0; at < text.size && good;) {
         uint64_t found = 0;
         size_t size = withheld_at(withheld, text, at, &found);
-        good = size > 0 ? buffer_append(out, MASK, strlen(MASK))
-                        : buffer_append(out, (const char *)text.data + at, 1);
+        good = size > 0 ? buffer_try_append(out, MASK, strlen(MASK))
+                        : buffer_try_append(out, (const char *)text.data + at, 1);
         at += size > 0 ? size : 1;
     }
     return good;
@@ -600,7 +600,7 @@ static bool append_with_links_filtered(const struct withheld *withheld, struct s
         const char *end = at + text.size;
         const char *from = find_link(text);
         if (from == NULL) {
-            return buffer_append(out, at, text.size);
+            return buffer_try_append(out, at, text.size);
         }
         const char *to = memchr(from, ' ', (size_t)(end - from));
         to = to != NULL ? to : end;
@@ -614,7 +614,7 @@ static bool append_with_links_filtered(const struct withheld *withheld, struct s
         if (memmem(to, (size_t)(word_end - to), "...", 3) != NULL) {
             url.size = 0; /* Cut by record_verdict_shorten(); only its dots are sent. */
         }
-        if (!buffer_print(out, "%.*s%.*s", (int)(from - at), at, SLICE_ARG(url))) {
+        if (!buffer_try_print(out, "%.*s%.*s", (int)(from - at), at, SLICE_ARG(url))) {
             return false;
         }
         text = (struct slice){to, (size_t)(end - to)};

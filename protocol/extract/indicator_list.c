@@ -93,9 +93,9 @@ static bool add_as(struct reading *reading, enum record_key_kind kind, const cha
     }
     const struct record_observable found = {
         .type = slice_of(kind == RECORD_KEY_IP && has(text, ":") ? "ipv6" : type),
-        .value = arena_copy(reading->arena, text)};
+        .value = arena_try_copy(reading->arena, text)};
     reading->has_no_memory |=
-        found.value.data == NULL || !buffer_append(&reading->found, &found, sizeof found);
+        found.value.data == NULL || !buffer_try_append(&reading->found, &found, sizeof found);
     return true;
 }
 
@@ -150,7 +150,7 @@ static bool add_path(struct reading *reading, struct slice text, const char *sla
     for (size_t i = 0; has_host && i < 2; i++) {
         struct buffer link = {0};
         reading->has_no_memory |=
-            !buffer_print(&link, "%s://%.*s", i == 0 ? "https" : "http", SLICE_ARG(text));
+            !buffer_try_print(&link, "%s://%.*s", i == 0 ? "https" : "http", SLICE_ARG(text));
         is_added |= add_as(reading, RECORD_KEY_URL, "url", buffer_slice(&link));
         buffer_release(&link);
     }
@@ -452,7 +452,7 @@ struct status indicator_list_next(struct indicator_list *list, struct arena *are
     list->text = after(list->text, entry.size);
     read_entry(&reading, entry, &list->layout);
     const size_t count = reading.found.size / sizeof(struct record_observable);
-    void *items = arena_alloc(arena, count, sizeof(struct record_observable));
+    void *items = arena_try_alloc(arena, count, sizeof(struct record_observable));
     if (items != NULL && count > 0) {
         memcpy(items, reading.found.data, reading.found.size);
     }

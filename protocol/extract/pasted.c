@@ -455,7 +455,7 @@ static bool is_internal(enum record_key_kind kind, struct slice value)
 struct slice pivot_refang(struct slice text, struct arena *arena)
 {
     const char *bytes = text.data;
-    char *out = arena_alloc(arena, text.size + 1, 1);
+    char *out = arena_try_alloc(arena, text.size + 1, 1);
     size_t used = 0;
     if (out == NULL) {
         return text;
@@ -488,7 +488,7 @@ struct status pivot_normalise(struct slice type, struct slice value, struct aren
     bool is_v6 = kind == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
     *out = (struct record_observable){
         .type = slice_of(is_v6 ? "ipv6" : record_key_kind_name(kind)),
-        .value = arena_copy(arena, value),
+        .value = arena_try_copy(arena, value),
         .internal = is_internal(kind, value),
     };
     return out->value.data != NULL ? OK : fail(STATUS_NO_MEMORY, "read an observable");
@@ -498,7 +498,7 @@ static struct status view_found(const struct finder *finder, struct arena *arena
                                 struct rpc_pivot_found *out)
 {
     const struct observables *list = &finder->list;
-    struct rpc_found *rows = arena_alloc(arena, list->count, sizeof *rows);
+    struct rpc_found *rows = arena_try_alloc(arena, list->count, sizeof *rows);
 
     if (rows == NULL || list->no_memory) {
         return fail(STATUS_NO_MEMORY, "find observables");
@@ -519,9 +519,9 @@ static struct status view_found(const struct finder *finder, struct arena *arena
 
 struct status pivot_find(struct slice text, struct arena *arena, struct rpc_pivot_found *out)
 {
-    struct finder *finder = arena_alloc(arena, 1, sizeof *finder);
-    struct record_observable *items = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof *items);
-    struct slice *stood = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof *stood);
+    struct finder *finder = arena_try_alloc(arena, 1, sizeof *finder);
+    struct record_observable *items = arena_try_alloc(arena, PIVOT_FOUND_MAX, sizeof *items);
+    struct slice *stood = arena_try_alloc(arena, PIVOT_FOUND_MAX, sizeof *stood);
     struct slice copy = mail_parts_decode(arena, text);
 
     if (finder == NULL || items == NULL || stood == NULL || copy.data == NULL) {

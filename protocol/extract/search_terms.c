@@ -13,7 +13,8 @@ static struct status begin_term(struct search_terms *terms, struct arena *arena)
         return fail_as("search_too_long", STATUS_INVALID, "a search has at most %d criteria",
                        SEARCH_TERMS_MAX);
     }
-    struct search_choice *choices = arena_alloc(arena, SEARCH_VALUE_CHOICES_MAX, sizeof *choices);
+    struct search_choice *choices =
+        arena_try_alloc(arena, SEARCH_VALUE_CHOICES_MAX, sizeof *choices);
     if (choices == NULL) {
         return fail(STATUS_NO_MEMORY, "read a search");
     }
@@ -35,7 +36,7 @@ struct status search_terms_add(struct search_terms *terms, struct search_choice 
 static struct status add_key(struct search_terms *terms, struct slice key, struct slice value,
                              struct arena *arena)
 {
-    struct search_choice choice = {.text = arena_copy(arena, value)};
+    struct search_choice choice = {.text = arena_try_copy(arena, value)};
     if (choice.text.data == NULL) {
         return fail(STATUS_NO_MEMORY, "read a search");
     }

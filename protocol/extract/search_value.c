@@ -306,7 +306,7 @@ static bool offer(struct search_term *term, enum record_key_kind kind, const cha
         (kind == RECORD_KEY_VERDICT && !record_verdict_is_class(slice_of(joined)))) {
         return true;
     }
-    const struct slice kept = arena_copy(arena, slice_of(joined));
+    const struct slice kept = arena_try_copy(arena, slice_of(joined));
     term->choices[term->count++] = (struct search_choice){.kind = kind, .text = kept};
     return kept.data != NULL;
 }

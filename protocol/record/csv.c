@@ -38,18 +38,18 @@ bool csv_text(struct buffer *out, struct slice text, const char *end)
 {
     const char *bytes = text.data;
     bool may_begin_cell = true;
-    bool done = buffer_append(out, "\"", 1);
+    bool done = buffer_try_append(out, "\"", 1);
     for (size_t i = 0; i < text.size && done; i++) {
         const char c = bytes[i];
         if (may_begin_cell &&
             is_formula((struct slice){.data = &bytes[i], .size = text.size - i})) {
-            done = buffer_append(out, "'", 1);
+            done = buffer_try_append(out, "'", 1);
         }
-        done = done && buffer_append(out, &c, 1) && (c != '"' || buffer_append(out, &c, 1));
+        done = done && buffer_try_append(out, &c, 1) && (c != '"' || buffer_try_append(out, &c, 1));
         may_begin_cell =
             c == ';' || c == '\t' || c == '\r' || c == '\n' || (c == '"' && may_begin_cell);
     }
-    return done && buffer_print(out, "\"%s", end);
+    return done && buffer_try_print(out, "\"%s", end);
 }
 
 static bool is_among(const struct slice *names, size_t count, struct slice name)
@@ -72,12 +72,13 @@ bool csv_recipients(struct buffer *out, const struct message_record *record)
     for (size_t i = 0; i < count + record->outcomes.count && done; i++) {
         struct slice name = i < count ? accepted[i] : outcomes[i - count].recipient;
         if (name.size > 0 && (i < count || !is_among(accepted, count, name))) {
-            done = buffer_print(out, "%s%.*s", named > 0 ? ", " : "", SLICE_ARG(name));
+            done = buffer_try_print(out, "%s%.*s", named > 0 ? ", " : "", SLICE_ARG(name));
             named++;
         }
     }
     if (done && record->recipient_count > named) {
-        done = buffer_print(out, " +%llu", (unsigned long long)(record->recipient_count - named));
+        done =
+            buffer_try_print(out, " +%llu", (unsigned long long)(record->recipient_count - named));
     }
     return done;
 }
@@ -87,7 +88,7 @@ bool csv_verdicts(struct buffer *out, const struct message_record *record)
     const struct slice *verdicts = record->verdicts.items;
     bool done = true;
     for (size_t i = 0; i < record->verdicts.count && done; i++) {
-        done = buffer_print(out, "%s%.*s", i > 0 ? " | " : "", SLICE_ARG(verdicts[i]));
+        done = buffer_try_print(out, "%s%.*s", i > 0 ? " | " : "", SLICE_ARG(verdicts[i]));
     }
     return done;
 }
@@ -98,8 +99,9 @@ bool csv_files(struct buffer *out, const struct message_record *record)
     bool done = true;
     for (size_t i = 0; i < record->attachments.count && done; i++) {
         const bool has_both = files[i].name.size > 0 && files[i].sha256.size > 0;
-        done = buffer_print(out, "%s%.*s%s%.*s%s", i > 0 ? " | " : "", SLICE_ARG(files[i].name),
-                            has_both ? " (" : "", SLICE_ARG(files[i].sha256), has_both ? ")" : "");
+        done =
+            buffer_try_print(out, "%s%.*s%s%.*s%s", i > 0 ? " | " : "", SLICE_ARG(files[i].name),
+                             has_both ? " (" : "", SLICE_ARG(files[i].sha256), has_both ? ")" : "");
     }
     return done;
 }

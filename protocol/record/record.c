@@ -370,7 +370,7 @@ static bool add_key(const struct key_adder *adder, enum record_key_kind kind, st
     if (!is_key || (!adder->repeats && has_key(adder->list, kind, normal))) {
         return true;
     }
-    struct slice kept = arena_copy(adder->arena, normal);
+    struct slice kept = arena_try_copy(adder->arena, normal);
     if (kept.data == NULL) {
         return false;
     }
@@ -504,7 +504,7 @@ static bool add_parents(struct record_key_list *parents, struct slice domain, st
         if (has_key(parents, RECORD_KEY_MAILBOX, value)) {
             break;
         }
-        const struct slice kept = arena_copy(arena, value);
+        const struct slice kept = arena_try_copy(arena, value);
         if (kept.data == NULL) {
             return false;
         }
@@ -550,8 +550,8 @@ struct status record_narrow_keys(enum record_key_kind kind, struct slice text, s
     if (domain.size == 0) {
         return OK;
     }
-    const struct slice parent = arena_copy(arena, parent_value(domain, buffer));
-    struct record_key *keys = arena_alloc(arena, RECORD_NARROW_KEY_COUNT, sizeof *keys);
+    const struct slice parent = arena_try_copy(arena, parent_value(domain, buffer));
+    struct record_key *keys = arena_try_alloc(arena, RECORD_NARROW_KEY_COUNT, sizeof *keys);
     if (parent.data == NULL || keys == NULL) {
         return fail(STATUS_NO_MEMORY, "read a question");
     }
@@ -576,9 +576,9 @@ bool record_link_targets(const struct message_record *record, struct arena *aren
             continue;
         }
         if (out->items == NULL) {
-            out->items = arena_alloc(arena, record->observables.count, sizeof target);
+            out->items = arena_try_alloc(arena, record->observables.count, sizeof target);
         }
-        target = arena_copy(arena, target);
+        target = arena_try_copy(arena, target);
         if (out->items == NULL || target.data == NULL) {
             return false;
         }
@@ -601,7 +601,8 @@ struct status record_keys_at_level(const struct message_record *record, uint64_t
     const size_t count_max = whole.observables.count + single + RECORD_DERIVED_KEYS_MAX +
                              PARENT_KEYS_MAX +
                              2 * (targets.count + whole.recipients.count + whole.outcomes.count);
-    *out = (struct record_key_list){.items = arena_reserve(arena, count_max, sizeof(*out->items))};
+    *out =
+        (struct record_key_list){.items = arena_try_reserve(arena, count_max, sizeof(*out->items))};
     if (!is_read || out->items == NULL || !add_keys(&adder, &whole, has_roster) ||
         !record_derived_keys(&whole, &targets, level, arena, out) ||
         (level >= MESSAGE_ROUTE_LEVEL && !add_parent_keys(&adder, has_roster)) ||

@@ -89,7 +89,7 @@ static void collect(struct collector *to, enum record_key_kind kind, struct slic
         to->overflow |= UINT64_C(1) << (unsigned)kind;
         return;
     }
-    struct slice kept = arena_copy(to->arena, value);
+    struct slice kept = arena_try_copy(to->arena, value);
     if (kept.data == NULL) {
         to->no_memory = true;
         return;
@@ -920,7 +920,7 @@ struct status record_question(enum record_key_kind kind, struct slice text, stru
     struct collector to = {
         .list = out, .arena = arena, .count_max = QUESTION_KEYS_MAX, .size_max = SIZE_MAX};
     *out = (struct record_key_list){0};
-    out->items = arena_alloc(arena, QUESTION_KEYS_MAX, sizeof(*out->items));
+    out->items = arena_try_alloc(arena, QUESTION_KEYS_MAX, sizeof(*out->items));
     if (out->items != NULL && slice_is_text(text)) {
         collect_question(&to, kind, text);
     }
@@ -929,7 +929,7 @@ struct status record_question(enum record_key_kind kind, struct slice text, stru
     }
     for (size_t i = 0; i < out->count; i++) {
         char room[RECORD_KEY_SIZE_MAX + 1];
-        out->items[i].older = arena_copy(arena, record_key_older(&out->items[i], text, room));
+        out->items[i].older = arena_try_copy(arena, record_key_older(&out->items[i], text, room));
         to.no_memory = to.no_memory || out->items[i].older.data == NULL;
     }
     return out->items == NULL || to.no_memory ? fail(STATUS_NO_MEMORY, "read a question") : OK;

@@ -71,10 +71,10 @@ bool record_add_caption(struct message_record *record, struct arena *arena)
     }
     (void)snprintf(text, sizeof(text), "%.*s %.*s", SLICE_ARG(request->method),
                    SLICE_ARG(request->url));
-    record->subject = arena_copy(arena, slice_cut(slice_of(text), MESSAGE_SUBJECT_SIZE_MAX));
+    record->subject = arena_try_copy(arena, slice_cut(slice_of(text), MESSAGE_SUBJECT_SIZE_MAX));
     (void)snprintf(text, sizeof(text), "%.*s/%03u", SLICE_ARG(request->result),
                    (unsigned)request->status);
-    record->response = arena_copy(arena, slice_cut(slice_of(text), MESSAGE_TEXT_SIZE_MAX));
+    record->response = arena_try_copy(arena, slice_cut(slice_of(text), MESSAGE_TEXT_SIZE_MAX));
     record->from = request->user;
     record->sbrs = request->reputation;
     record->sender_group = request->identity;

@@ -466,8 +466,8 @@ struct status message_outcomes_merge(const struct message_record *one,
     size_t count = second + other->outcomes.count;
     const struct message_outcome *lists[] = {one->outcomes.items, other->outcomes.items};
     const struct message_outcome overall[] = {overall_of(one), overall_of(other)};
-    struct message_outcome *outcomes = arena_alloc(arena, count, sizeof(*outcomes));
-    bool *paired = arena_alloc(arena, count, sizeof(*paired));
+    struct message_outcome *outcomes = arena_try_alloc(arena, count, sizeof(*outcomes));
+    bool *paired = arena_try_alloc(arena, count, sizeof(*paired));
     if (outcomes == NULL || paired == NULL) {
         return fail(STATUS_NO_MEMORY, "put a message together");
     }

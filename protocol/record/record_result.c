@@ -321,7 +321,7 @@ static bool add_outcome(const struct message_record *record, const struct messag
     struct codec_list *recipients = &results[at].recipients;
     if (at == list->count) {
         results[list->count++] = result;
-        recipients->items = arena_alloc(arena, record->outcomes.count, sizeof(struct slice));
+        recipients->items = arena_try_alloc(arena, record->outcomes.count, sizeof(struct slice));
     }
     results[at].at_ms = result.at_ms > results[at].at_ms ? result.at_ms : results[at].at_ms;
     if (recipients->items != NULL && outcome->recipient.size > 0) {
@@ -334,7 +334,8 @@ bool record_results(const struct message_record *record, struct arena *arena,
                     struct codec_list *out)
 {
     const struct message_outcome *outcomes = record->outcomes.items;
-    struct record_result *results = arena_alloc(arena, record->outcomes.count + 1, sizeof *results);
+    struct record_result *results =
+        arena_try_alloc(arena, record->outcomes.count + 1, sizeof *results);
     bool done = results != NULL;
     *out = (struct codec_list){.items = results};
     for (size_t i = 0; done && i < record->outcomes.count; i++) {
@@ -358,7 +359,7 @@ bool record_findings(const struct message_record *record, struct arena *arena,
                      struct codec_list *out)
 {
     const struct slice *verdicts = record->verdicts.items;
-    struct slice *findings = arena_alloc(arena, record->verdicts.count, sizeof *findings);
+    struct slice *findings = arena_try_alloc(arena, record->verdicts.count, sizeof *findings);
     *out = (struct codec_list){.items = findings};
     for (size_t i = 0; findings != NULL && i < record->verdicts.count; i++) {
         const char *finding = record_verdict_class(verdicts[i]);

@@ -124,7 +124,7 @@ bool roster_is_valid(struct slice text)
 /* No data when memory runs out. */
 static struct slice complete(struct slice mailbox, struct slice domain, struct arena *arena)
 {
-    char *whole = arena_alloc(arena, mailbox.size + domain.size, 1);
+    char *whole = arena_try_alloc(arena, mailbox.size + domain.size, 1);
     if (whole != NULL) {
         memcpy(mempcpy(whole, mailbox.data, mailbox.size), domain.data, domain.size);
     }
@@ -272,8 +272,8 @@ static struct slice write_lines(const struct entries *all, struct arena *arena)
         const size_t left_out =
             domain.size > 0 && slice_equal(domain, last_domain) ? domain.size - 1 : 0;
         done = (entry->rid == next_rid ||
-                buffer_print(&text, "%llu", (unsigned long long)entry->rid)) &&
-               buffer_print(
+                buffer_try_print(&text, "%llu", (unsigned long long)entry->rid)) &&
+               buffer_try_print(
                    &text, "%c%.*s\n", states[entry->state].letter,
                    SLICE_ARG(((struct slice){entry->address.size > 0 ? entry->address.data : "",
                                              entry->address.size - left_out})));
@@ -282,7 +282,7 @@ static struct slice write_lines(const struct entries *all, struct arena *arena)
     }
     struct slice kept = buffer_slice(&text);
     (void)count_lines(buffer_slice(&text), &kept.size);
-    kept = done ? arena_copy(arena, kept) : (struct slice){0};
+    kept = done ? arena_try_copy(arena, kept) : (struct slice){0};
     buffer_release(&text);
     return kept;
 }
@@ -357,9 +357,9 @@ bool roster_expand(struct message_record *record, struct arena *arena)
     size_t size;
     const size_t line_count = count_lines(record->roster, &size);
     const struct message_outcome *listed = record->outcomes.items;
-    struct entries all = {.items = arena_alloc(arena, line_count, sizeof *all.items)};
+    struct entries all = {.items = arena_try_alloc(arena, line_count, sizeof *all.items)};
     struct message_outcome *outcomes =
-        arena_alloc(arena, record->outcomes.count + line_count, sizeof *outcomes);
+        arena_try_alloc(arena, record->outcomes.count + line_count, sizeof *outcomes);
     size_t count = 0;
     if (all.items == NULL || outcomes == NULL ||
         !read_lines(record->roster, line_count, arena, &all)) {
@@ -386,9 +386,9 @@ bool roster_fold(struct message_record *record, struct slice other, const struct
     size_t size;
     const size_t counts[] = {count_lines(record->roster, &size), count_lines(other, &size)};
     more = more != NULL ? more : &none;
-    struct entries all = {
-        .items = arena_alloc(arena, counts[0] + counts[1] + record->outcomes.count + more->count,
-                             sizeof *all.items)};
+    struct entries all = {.items = arena_try_alloc(
+                              arena, counts[0] + counts[1] + record->outcomes.count + more->count,
+                              sizeof *all.items)};
     if (all.items == NULL || !read_lines(record->roster, counts[0], arena, &all) ||
         !read_lines(other, counts[1], arena, &all)) {
         return false;

@@ -162,9 +162,9 @@ bool answer_gaps_csv(const struct answer_gaps *gaps, struct buffer *out)
     for (int gap = GAP_COUNT - 1; gap >= 0 && done; gap--) {
         char text[ANSWER_GAP_TEXT_SIZE];
         if (answer_gap_text(gaps, (enum answer_gap)gap, clock_format, text)) {
-            done = buffer_print(out, "\"%s: %s\"\r\n",
-                                answer_gap_is_error((enum answer_gap)gap) ? CSV_INCOMPLETE : "NOTE",
-                                text);
+            done = buffer_try_print(
+                out, "\"%s: %s\"\r\n",
+                answer_gap_is_error((enum answer_gap)gap) ? CSV_INCOMPLETE : "NOTE", text);
         }
     }
     return done;

@@ -24,7 +24,7 @@ bool affected_csv_rows(struct buffer *out, const struct rpc_affected_list *list)
     bool done = true;
     for (size_t i = 0; i < list->rows.count && done; i++) {
         done = csv_text(out, list->list, ",") && csv_text(out, rows[i].person, ",") &&
-               buffer_print(out, "%llu,", (unsigned long long)rows[i].count) &&
+               buffer_try_print(out, "%llu,", (unsigned long long)rows[i].count) &&
                csv_text(out, slice_of(clock_format(rows[i].first_ms, time)), ",") &&
                csv_text(out, slice_of(clock_format(rows[i].last_ms, time)), ",") &&
                csv_text(out, rows[i].detail, "\r\n");

@@ -192,21 +192,21 @@ struct status rpc_frame_parse(struct slice bytes, struct rpc_frame *out, bool *i
 static bool append_byte(struct buffer *out, unsigned byte)
 {
     uint8_t value = (uint8_t)byte;
-    return buffer_append(out, &value, 1);
+    return buffer_try_append(out, &value, 1);
 }
 
 static bool append_u32(struct buffer *out, uint32_t number)
 {
     const uint8_t bytes[5] = {0xCE, (uint8_t)(number >> 24U), (uint8_t)(number >> 16U),
                               (uint8_t)(number >> 8U), (uint8_t)number};
-    return buffer_append(out, bytes, sizeof bytes);
+    return buffer_try_append(out, bytes, sizeof bytes);
 }
 
 static bool append_text(struct buffer *out, struct slice text)
 {
     const uint8_t header[3] = {0xDA, (uint8_t)(text.size >> 8U), (uint8_t)text.size};
-    return text.size <= UINT16_MAX && buffer_append(out, header, sizeof header) &&
-           buffer_append(out, text.data, text.size);
+    return text.size <= UINT16_MAX && buffer_try_append(out, header, sizeof header) &&
+           buffer_try_append(out, text.data, text.size);
 }
 
 bool rpc_frame_begin_request(struct buffer *out, uint32_t id, const char *method)

@@ -64,8 +64,8 @@ struct status access_pages_merge(const struct rpc_accesses *pages, size_t count,
         gap_count += pages[i].gaps.count;
     }
     *out = (struct rpc_accesses){
-        .entries.items = arena_alloc(arena, entry_count, sizeof(struct rpc_access)),
-        .gaps.items = arena_alloc(arena, gap_count, sizeof(struct rpc_access_gap)),
+        .entries.items = arena_try_alloc(arena, entry_count, sizeof(struct rpc_access)),
+        .gaps.items = arena_try_alloc(arena, gap_count, sizeof(struct rpc_access_gap)),
     };
     if (out->entries.items == NULL || out->gaps.items == NULL) {
         return fail(STATUS_NO_MEMORY, "merge the access logs");
@@ -130,7 +130,7 @@ static void finish_one(struct access_review *review)
 static void note_gap(struct part *part, const char *cause, const char *detail)
 {
     part->gap.cause = slice_of(cause);
-    part->gap.detail = arena_copy(&part->review->call->arena, slice_of(detail));
+    part->gap.detail = arena_try_copy(&part->review->call->arena, slice_of(detail));
     part->gap.detail.size = part->gap.detail.data == NULL ? 0 : part->gap.detail.size;
     *part->page = (struct rpc_accesses){.gaps = {&part->gap, 1}};
 }
@@ -151,7 +151,7 @@ static void on_asked(void *context, struct status status, uint64_t error, struct
     struct arena *arena = &part->review->call->arena;
     part->ask = NULL;
     if (!failed(status)) {
-        const struct slice kept = arena_copy(arena, result);
+        const struct slice kept = arena_try_copy(arena, result);
         status = kept.data == NULL
                      ? fail(STATUS_NO_MEMORY, "keep its answer")
                      : codec_decode(&rpc_accesses_codec, CODEC_NAMES, kept, arena, part->page);
@@ -221,8 +221,8 @@ static struct status make_parts(struct access_review *review, bool asks_others)
     }
     const struct member *members = list.items;
     review->count = list.count;
-    review->parts = arena_alloc(&call->arena, list.count + 1, sizeof *review->parts);
-    review->pages = arena_alloc(&call->arena, list.count + 1, sizeof *review->pages);
+    review->parts = arena_try_alloc(&call->arena, list.count + 1, sizeof *review->parts);
+    review->pages = arena_try_alloc(&call->arena, list.count + 1, sizeof *review->pages);
     if (review->parts == NULL || review->pages == NULL) {
         return fail(STATUS_NO_MEMORY, "read the access log");
     }
@@ -240,7 +240,7 @@ static struct status make_parts(struct access_review *review, bool asks_others)
 void access_review_begin(struct call *call, bool asks_others)
 {
     struct access_log *log = call->daemon->access_log;
-    struct access_review *review = arena_alloc(&call->arena, 1, sizeof *review);
+    struct access_review *review = arena_try_alloc(&call->arena, 1, sizeof *review);
     struct rpc_access_query query;
     if (!call_params(call, &query)) {
         return;

@@ -132,11 +132,11 @@ static bool copy_texts(struct directory_job *job, struct codec_list names)
     struct slice *const texts[] = {
         &place->urls,   &place->ca_pem, &place->user,      &place->base,    &place->attribute,
         &place->filter, &place->admins, &place->operators, &place->viewers, &place->helpdesk};
-    job->users = arena_alloc(&job->arena, names.count, sizeof *job->users);
+    job->users = arena_try_alloc(&job->arena, names.count, sizeof *job->users);
     job->user_count = names.count;
     bool good = job->users != NULL;
     for (size_t i = 0; good && i < sizeof texts / sizeof texts[0]; i++) {
-        *texts[i] = arena_copy(&job->arena, *texts[i]);
+        *texts[i] = arena_try_copy(&job->arena, *texts[i]);
         good = texts[i]->data != NULL;
     }
     for (size_t i = 0; good && i < names.count; i++) {
@@ -196,7 +196,7 @@ static struct status enqueue(struct directory_jobs *jobs, struct directory_job *
 struct status directory_ask(struct directory_jobs *jobs, struct daemon *daemon,
                             const struct directory_question *question)
 {
-    struct directory_job *job = alloc_zeroed(1, sizeof *job);
+    struct directory_job *job = alloc_try_zeroed(1, sizeof *job);
     if (job == NULL) {
         return fail(STATUS_NO_MEMORY, "ask the directory");
     }

@@ -37,7 +37,7 @@ bool account_of(const struct message_record *message, struct arena *arena,
         out->kind = RECORD_KEY_SENDER;
         (void)record_key_normalise(out->kind, sender_strip_batv(message->sender), room, &text);
     }
-    out->text = text.size > 0 ? arena_copy(arena, text) : text;
+    out->text = text.size > 0 ? arena_try_copy(arena, text) : text;
     return out->text.size > 0 && out->text.data != NULL;
 }
 
@@ -49,7 +49,7 @@ static const char *class_of(struct search_choice account)
 bool account_print(struct search_choice account, struct buffer *out)
 {
     return search_value_print(out, slice_of(key_row_get(account.kind)->text_name), account.text) &&
-           buffer_print(out, " class:%s", class_of(account));
+           buffer_try_print(out, " class:%s", class_of(account));
 }
 
 void account_activity_add(struct account_activity *activity, const struct message_record *message)
@@ -144,7 +144,7 @@ static struct status read_page(struct tally *tally, struct record_position *posi
                                                                    << 32U |
                                                                crc32c(0, views[i].id)};
         if (views[i].fits && views[i].sequence <= tally->through &&
-            !buffer_append(&tally->sent, &sent, sizeof sent)) {
+            !buffer_try_append(&tally->sent, &sent, sizeof sent)) {
             status = fail(STATUS_NO_MEMORY, "count an account's messages");
         }
     }

@@ -126,7 +126,7 @@ static void add_people(struct alert_finding *finding, const struct message_recor
 
 static bool keep_text(struct arena *arena, struct slice *text, size_t size_max)
 {
-    *text = arena_copy(arena, slice_cut(*text, size_max));
+    *text = arena_try_copy(arena, slice_cut(*text, size_max));
     return text->data != NULL;
 }
 
@@ -404,7 +404,7 @@ static struct status stories_at(const struct codec_list *revisions, uint64_t seq
                                 struct arena *arena, struct codec_list *out)
 {
     const struct record_view *all = revisions->items;
-    struct record_view *kept = arena_alloc(arena, revisions->count, sizeof *kept);
+    struct record_view *kept = arena_try_alloc(arena, revisions->count, sizeof *kept);
     size_t count = 0;
     if (kept == NULL) {
         return no_memory();
@@ -434,7 +434,7 @@ static struct status read_held(struct store *store, struct change *change, uint6
                                       .id = slice_of(message_record_id(&original, id)),
                                       .below = UINT64_MAX};
     struct codec_list revisions = {0};
-    struct message_record *held = arena_alloc(change->scratch, 1, sizeof *held);
+    struct message_record *held = arena_try_alloc(change->scratch, 1, sizeof *held);
     struct status status =
         held == NULL ? no_memory()
                      : store_story(store, change->scratch, &query, STORY_REVISIONS_MAX, &revisions);

@@ -16,8 +16,8 @@ _Static_assert(RPC_ALERT_PEOPLE_MAX == STORE_ALERT_PEOPLE_MAX &&
 static bool print_part(struct buffer *out, const char *before, struct slice text, const char *after)
 {
     const struct slice part = slice_cut(text, PART_SIZE_MAX);
-    return text.size == 0 || buffer_print(out, "%s%.*s%s%s", before, SLICE_ARG(part),
-                                          part.size < text.size ? "..." : "", after);
+    return text.size == 0 || buffer_try_print(out, "%s%.*s%s%s", before, SLICE_ARG(part),
+                                              part.size < text.size ? "..." : "", after);
 }
 
 static bool print_people(struct buffer *out, const struct alert_finding *finding)
@@ -26,7 +26,8 @@ static bool print_people(struct buffer *out, const struct alert_finding *finding
     const size_t size_max = out->size + PEOPLE_SIZE_MAX;
     size_t count = 0;
     if (finding->people.count == 0) {
-        return buffer_print(out, "unknown %s", finding->kind == ALERT_WEB ? "users" : "recipients");
+        return buffer_try_print(out, "unknown %s",
+                                finding->kind == ALERT_WEB ? "users" : "recipients");
     }
     for (; count < finding->people.count &&
            (count == 0 || out->size + people[count].size + 2 <= size_max);
@@ -36,31 +37,32 @@ static bool print_people(struct buffer *out, const struct alert_finding *finding
         }
     }
     return (count == finding->people.count && !finding->has_more_people) ||
-           buffer_print(out, " and others");
+           buffer_try_print(out, " and others");
 }
 
 static bool print_count(struct buffer *out, const struct alert_finding *finding)
 {
     const uint64_t count = finding->count;
-    return buffer_print(out, " (%llu %s%s)", (unsigned long long)count,
-                        finding->kind == ALERT_WEB ? "request" : "message", count == 1 ? "" : "s");
+    return buffer_try_print(out, " (%llu %s%s)", (unsigned long long)count,
+                            finding->kind == ALERT_WEB ? "request" : "message",
+                            count == 1 ? "" : "s");
 }
 
 static bool print_malware(struct buffer *out, const struct alert_finding *finding)
 {
-    return buffer_print(out, "malware") && print_part(out, " ", finding->detail, "") &&
-           print_part(out, " in ", finding->value, "") && buffer_print(out, " was delivered to ") &&
-           print_people(out, finding);
+    return buffer_try_print(out, "malware") && print_part(out, " ", finding->detail, "") &&
+           print_part(out, " in ", finding->value, "") &&
+           buffer_try_print(out, " was delivered to ") && print_people(out, finding);
 }
 
 static bool print_mail(struct buffer *out, const struct alert_finding *finding)
 {
-    return buffer_print(out, "mail") &&
+    return buffer_try_print(out, "mail") &&
            print_part(out, finding->count > 1 ? " such as \"" : " \"", finding->detail, "\"") &&
            print_part(out, ", which matches the watch \"", finding->watch, "\",") &&
-           buffer_print(out, finding->has_reached
-                                 ? " was delivered to "
-                                 : " arrived, but was not delivered so far, to ") &&
+           buffer_try_print(out, finding->has_reached
+                                     ? " was delivered to "
+                                     : " arrived, but was not delivered so far, to ") &&
            print_people(out, finding);
 }
 
@@ -75,7 +77,7 @@ static bool print_web(struct buffer *out, const struct alert_finding *finding)
 static bool print_account(struct buffer *out, const struct alert_finding *finding)
 {
     return print_part(out, "the account ", finding->value, " sends far more than usual") &&
-           (!finding->is_guess || buffer_print(out, " (a guess, as older mail is missing)")) &&
+           (!finding->is_guess || buffer_try_print(out, " (a guess, as older mail is missing)")) &&
            print_part(out, ": \"", finding->detail, "\"");
 }
 
@@ -113,7 +115,7 @@ bool alert_describe(const struct alert_view *alert, struct arena *arena, struct 
     *out = (struct rpc_alert){
         .number = alert->number,
         .kind = slice_of(kinds[finding.kind].name),
-        .what = arena_copy(arena, slice_cut(buffer_slice(&text), RPC_TEXT_SIZE_MAX)),
+        .what = arena_try_copy(arena, slice_cut(buffer_slice(&text), RPC_TEXT_SIZE_MAX)),
         .raised_ms = alert->raised_ms,
         .changed_ms = alert->changed_ms,
         .count = finding.count,

@@ -112,10 +112,10 @@ bool convicted_file_print(const struct convicted_file *one, const char *finding,
     const bool has_digest = one->file.sha256.size > 0;
     bool done = !has_digest || search_value_print(out, slice_of("sha256"), one->file.sha256);
     if (one->threat.size > 0) {
-        done = done && (!has_digest || buffer_print(out, " or ")) &&
+        done = done && (!has_digest || buffer_try_print(out, " or ")) &&
                search_value_print(out, slice_of("threat"), one->threat);
     } else if (!has_digest) {
-        done = buffer_print(out, "verdict:%s", finding);
+        done = buffer_try_print(out, "verdict:%s", finding);
     }
-    return done && buffer_print(out, " class:mail");
+    return done && buffer_try_print(out, " class:mail");
 }

@@ -47,7 +47,7 @@ static struct status add_entry(struct watch_set *set, struct watch_entry entry, 
     struct status status = record_question(entry.choice.kind, entry.choice.text, &scratch, &keys);
     if (!failed(status) && keys.count > 0) {
         entry.key.kind = keys.items[0].kind;
-        entry.key.value = arena_copy(arena, keys.items[0].value);
+        entry.key.value = arena_try_copy(arena, keys.items[0].value);
         set->entries[set->entry_count++] = entry;
         status = entry.key.value.data != NULL ? OK : no_memory();
     }
@@ -89,8 +89,8 @@ struct status watch_set_init(struct watch_set *set, struct codec_list watched, s
     for (size_t i = 0; i < set->count; i++) {
         count += set->watches[i].observables.count;
     }
-    set->terms = arena_alloc(arena, set->count, sizeof *set->terms);
-    set->entries = arena_alloc(arena, CASE_CHOICES_MAX * count, sizeof *set->entries);
+    set->terms = arena_try_alloc(arena, set->count, sizeof *set->terms);
+    set->entries = arena_try_alloc(arena, CASE_CHOICES_MAX * count, sizeof *set->entries);
     if (set->terms == NULL || set->entries == NULL) {
         return no_memory();
     }
@@ -198,10 +198,10 @@ bool watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit
         indicator->kind == RECORD_KEY_SENDER || indicator->kind == RECORD_KEY_FROM;
     const char *key = is_address ? "from" : key_row_get(indicator->kind)->text_name;
     const bool done = watch->search.size > 0
-                          ? buffer_append(out, watch->search.data, watch->search.size)
+                          ? buffer_try_append(out, watch->search.data, watch->search.size)
                           : search_value_print(out, slice_of(key), indicator->text);
     return done &&
-           buffer_print(out, " class:%s", is_web ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL);
+           buffer_try_print(out, " class:%s", is_web ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL);
 }
 
 /* ---- What people give ---- */
@@ -264,14 +264,14 @@ static struct status keep_entry(const struct indicator_entry *entry, struct aren
 {
     const struct record_observable *found = entry->indicators.items;
     if (entry->unread.size > 0 && skipped->count++ == 0) {
-        skipped->first = arena_copy(arena, slice_cut(entry->unread, INDICATOR_UNREAD_SIZE_MAX));
+        skipped->first = arena_try_copy(arena, slice_cut(entry->unread, INDICATOR_UNREAD_SIZE_MAX));
     }
     if (out->count + entry->indicators.count > LINES_MAX) {
         return too_long();
     }
     for (size_t i = 0; i < entry->indicators.count; i++) {
         struct observable *kept = (struct observable *)out->items + out->count++;
-        *kept = (struct observable){found[i].type, arena_copy(arena, found[i].value)};
+        *kept = (struct observable){found[i].type, arena_try_copy(arena, found[i].value)};
         if (kept->value.data == NULL) {
             return no_memory();
         }
@@ -283,7 +283,8 @@ struct status watch_read_indicators(struct slice text, struct arena *arena, stru
                                     struct watch_skipped *skipped)
 {
     struct indicator_list list = {.text = text};
-    *out = (struct codec_list){.items = arena_alloc(arena, LINES_MAX, sizeof(struct observable))};
+    *out =
+        (struct codec_list){.items = arena_try_alloc(arena, LINES_MAX, sizeof(struct observable))};
     *skipped = (struct watch_skipped){0};
     struct status status = out->items != NULL ? OK : no_memory();
     for (size_t lines = 0; !failed(status) && list.text.size > 0;) {

@@ -36,7 +36,8 @@ struct path {
 /* `value` is escaped. */
 static void append(struct path *path, const char *text, struct slice value)
 {
-    path->has_failed |= !buffer_print(&path->text, "%s", text) || !url_escape(value, &path->text);
+    path->has_failed |=
+        !buffer_try_print(&path->text, "%s", text) || !url_escape(value, &path->text);
 }
 
 static void append_text(struct path *path, const char *text)
@@ -259,8 +260,8 @@ static struct status search(struct visit *visit, const struct quarantine_query *
     struct rest_answer answer;
     /* With half of either pair, offset and limit or orderBy and orderDir, no data comes. */
     path.has_failed =
-        !buffer_print(&path.text, "/quarantine/messages?offset=0&limit=%d&orderDir=desc",
-                      query->is_trial ? 1 : QUARANTINE_ROWS_MAX);
+        !buffer_try_print(&path.text, "/quarantine/messages?offset=0&limit=%d&orderDir=desc",
+                          query->is_trial ? 1 : QUARANTINE_ROWS_MAX);
     append(&path,
            is_spam ? "&orderBy=date&quarantineType=spam"
                    : "&orderBy=received&quarantineType=pvo&quarantines=",
@@ -319,7 +320,7 @@ struct status quarantine_act(struct visit *visit, enum quarantine_action action,
                              struct slice quarantine, uint64_t mid)
 {
     const bool is_release = action == QUARANTINE_RELEASE;
-    const char *name = arena_copy(&visit->arena, without_mark(quarantine)).data;
+    const char *name = arena_try_copy(&visit->arena, without_mark(quarantine)).data;
     if (mid > INT64_MAX || !slice_is_text(quarantine)) {
         return fail(STATUS_INVALID, "no quarantine has such a name or number");
     }

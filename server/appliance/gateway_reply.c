@@ -53,7 +53,7 @@ static size_t mend_escape(char *text)
 static json_t *read_reply(struct slice body)
 {
     struct arena arena = {0};
-    char *text = (char *)(uintptr_t)arena_copy(&arena, body).data;
+    char *text = (char *)(uintptr_t)arena_try_copy(&arena, body).data;
     const bool is_text = slice_is_text(body);
     for (size_t at = 0; text != NULL && at < body.size; at += mend_escape(text + at)) {
         if (!is_text && (unsigned char)text[at] > 0x7F) {
@@ -107,13 +107,13 @@ static struct status read_dictionary(const json_t *data, struct arena *arena,
     const size_t count = json_array_size(words);
     const uint64_t announced = json_number(json_object_get(data, "words_count"), "term_count",
                                            json_is_array(words) ? 0 : UINT64_MAX);
-    struct slice *terms = arena_alloc(arena, count, sizeof *terms);
+    struct slice *terms = arena_try_alloc(arena, count, sizeof *terms);
     if (announced > count) {
         return not_understood();
     }
     bool has_memory = terms != NULL;
     for (size_t i = 0; has_memory && i < count; i++) {
-        terms[i] = arena_copy(arena, first_text(json_array_get(words, i)));
+        terms[i] = arena_try_copy(arena, first_text(json_array_get(words, i)));
         has_memory = terms[i].data != NULL;
         if (has_memory && terms[i].size == 0) {
             return not_understood();
@@ -175,7 +175,7 @@ static struct slice copy_printable(struct arena *arena, struct slice text)
 {
     char printable[JSON_ERROR_SIZE];
     json_quote(text, printable);
-    return arena_copy(arena, slice_of(printable));
+    return arena_try_copy(arena, slice_of(printable));
 }
 
 static struct status read_filter(const json_t *item, struct arena *arena, struct filter *out)
@@ -184,7 +184,7 @@ static struct status read_filter(const json_t *item, struct arena *arena, struct
     *out = (struct filter){
         .name = copy_printable(arena, json_text(item, "name")),
         .invalid_reason = copy_printable(arena, json_text(item, "invalid_reason")),
-        .rules = arena_copy(arena, rules).data,
+        .rules = arena_try_copy(arena, rules).data,
         .order = json_number(item, "order", 0),
     };
     if (out->name.data == NULL || out->invalid_reason.data == NULL || out->rules == NULL) {
@@ -201,7 +201,7 @@ struct status gateway_reply_filters(struct slice body, struct arena *arena, stru
     json_t *reply = read_reply(body);
     const json_t *data = json_object_get(reply, "data");
     const size_t count = json_array_size(data);
-    struct filter *all = arena_alloc(arena, count, sizeof *all);
+    struct filter *all = arena_try_alloc(arena, count, sizeof *all);
     struct status status = json_is_array(data) || is_empty_reply(reply) ? OK : not_understood();
     if (all == NULL) {
         status = fail(STATUS_NO_MEMORY, "read the filters");
@@ -245,7 +245,7 @@ struct copier {
 
 static struct slice copy_slice(struct copier *copier, struct slice text)
 {
-    const struct slice copy = arena_copy(copier->arena, slice_cut(text, GATEWAY_TEXT_SIZE_MAX));
+    const struct slice copy = arena_try_copy(copier->arena, slice_cut(text, GATEWAY_TEXT_SIZE_MAX));
     copier->has_failed |= copy.data == NULL;
     return copy;
 }
@@ -278,7 +278,7 @@ static struct quarantine_row read_row(struct copier *copier, const json_t *item)
     const json_t *listed = either(attributes, "recipient", "envelopeRecipient");
     const size_t total = json_array_size(listed);
     const size_t count = total < QUARANTINE_RECIPIENTS_MAX ? total : QUARANTINE_RECIPIENTS_MAX;
-    struct slice *recipients = arena_alloc(copier->arena, count, sizeof *recipients);
+    struct slice *recipients = arena_try_alloc(copier->arena, count, sizeof *recipients);
     copier->has_failed |= recipients == NULL;
     for (size_t i = 0; recipients != NULL && i < count; i++) {
         recipients[i] = copy_text(copier, json_array_get(listed, i));
@@ -305,7 +305,7 @@ static struct status read_rows(const json_t *reply, struct arena *arena,
     const uint64_t total = json_number(json_object_get(reply, "meta"), "totalCount", UINT64_MAX);
     const size_t listed = json_array_size(data);
     const size_t count = listed < QUARANTINE_ROWS_MAX ? listed : QUARANTINE_ROWS_MAX;
-    struct quarantine_row *rows = arena_alloc(arena, count, sizeof *rows);
+    struct quarantine_row *rows = arena_try_alloc(arena, count, sizeof *rows);
     struct copier copier = {arena, rows == NULL};
     if (!json_is_array(data) && total != 0 && !is_empty_reply(reply)) {
         return not_understood();

@@ -511,7 +511,7 @@ static struct slice explain_unread(struct arena *arena, const struct lookup_visi
                               : slice_of("the time ran out");
     }
     (void)snprintf(text, sizeof text, "%s: %.*s", own->visit.name, SLICE_ARG(why));
-    return arena_copy(arena, slice_of(text));
+    return arena_try_copy(arena, slice_of(text));
 }
 
 /* A gateway and a management appliance may each hold a message that looks the same. */
@@ -583,7 +583,8 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
 
 static void finish(const struct lookup *lookup)
 {
-    struct rpc_held_copy *copies = arena_alloc(&lookup->call->arena, lookup->count, sizeof *copies);
+    struct rpc_held_copy *copies =
+        arena_try_alloc(&lookup->call->arena, lookup->count, sizeof *copies);
     size_t count = 0;
     if (copies == NULL) {
         call_fail(lookup->call, fail(STATUS_NO_MEMORY, "look for held copies"));
@@ -623,7 +624,7 @@ static bool add_visit(struct lookup *lookup, const struct entry_access *access)
     own->lookup = lookup;
     own->serial = access->serial;
     own->is_manager = entry_is_manager(access);
-    own->findings = arena_alloc(&lookup->call->arena, lookup->count, sizeof *own->findings);
+    own->findings = arena_try_alloc(&lookup->call->arena, lookup->count, sizeof *own->findings);
     for (size_t i = 0; own->findings != NULL && i < lookup->count; i++) {
         if (may_hold(own, &lookup->messages[i])) {
             own->findings[i].state = COPY_UNREAD;
@@ -651,7 +652,7 @@ static struct status plan_visits(struct lookup *lookup)
         return status;
     }
     const struct appliance_entry *entries = view.entries.items;
-    lookup->visits = arena_alloc(arena, view.entries.count, sizeof *lookup->visits);
+    lookup->visits = arena_try_alloc(arena, view.entries.count, sizeof *lookup->visits);
     bool done = lookup->visits != NULL;
     for (size_t i = 0; i < view.entries.count && done; i++) {
         done = !entry_has_rest(&entries[i]) || add_visit(lookup, &entries[i].access);
@@ -661,7 +662,7 @@ static struct status plan_visits(struct lookup *lookup)
 
 void held_copies_find(struct call *call, struct codec_list messages, held_copies_found found)
 {
-    struct lookup *lookup = arena_alloc(&call->arena, 1, sizeof *lookup);
+    struct lookup *lookup = arena_try_alloc(&call->arena, 1, sizeof *lookup);
     if (lookup == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "look for held copies"));
         return;

@@ -261,7 +261,7 @@ static bool add_jobs(struct daemon *daemon, const struct action_view *action,
         if (outcomes[i].state != ACTION_ASKED) {
             continue;
         }
-        struct remedy_job *job = alloc_zeroed(1, sizeof *job);
+        struct remedy_job *job = alloc_try_zeroed(1, sizeof *job);
         if (job == NULL) {
             abandon_jobs(*end);
             return false;

@@ -25,8 +25,9 @@ static size_t on_bytes(char *bytes, size_t size, size_t count, void *context)
 {
     struct http_call *call = context;
     call->overflowed = size * count > REST_ANSWER_SIZE_MAX - call->received.size;
-    return !call->overflowed && buffer_append(&call->received, bytes, size * count) ? size * count
-                                                                                    : 0;
+    return !call->overflowed && buffer_try_append(&call->received, bytes, size * count)
+               ? size * count
+               : 0;
 }
 
 /* NOLINTNEXTLINE(bugprone-easily-swappable-parameters): libcurl's signature. */
@@ -126,7 +127,7 @@ static struct status perform(struct visit *visit, struct http_call *call, struct
         return failure(visit, call, code);
     }
     out->code = (unsigned)answered;
-    out->body = arena_copy(&visit->arena, buffer_slice(&call->received));
+    out->body = arena_try_copy(&visit->arena, buffer_slice(&call->received));
     return out->body.data == NULL ? fail(STATUS_UNKNOWN, "there is no memory for its answer") : OK;
 }
 
@@ -213,8 +214,8 @@ static struct status exchange(struct visit *visit, struct rest_request request,
     if (failed(status)) {
         return status;
     }
-    if (!buffer_print(&url, "%.*s%.*s%c", SLICE_ARG(access->rest_url), SLICE_ARG(request.path),
-                      '\0')) {
+    if (!buffer_try_print(&url, "%.*s%.*s%c", SLICE_ARG(access->rest_url), SLICE_ARG(request.path),
+                          '\0')) {
         return fail(STATUS_NO_MEMORY, "call its REST API");
     }
     write_authorization(visit, authorization);
@@ -312,7 +313,7 @@ static struct status read_pin(CURL *easy, char out[REST_PIN_SIZE])
 
 struct status rest_identify(struct visit *visit, struct slice url, char out[REST_PIN_SIZE])
 {
-    struct http_call call = {.method = "GET", .url = arena_copy(&visit->arena, url).data};
+    struct http_call call = {.method = "GET", .url = arena_try_copy(&visit->arena, url).data};
     const bool is_ready = call.url != NULL && set_up(visit, &call) && ignore_issuer(call.easy) &&
                           curl_easy_setopt(call.easy, CURLOPT_CONNECT_ONLY, 1L) == CURLE_OK &&
                           curl_easy_setopt(call.easy, CURLOPT_CERTINFO, 1L) == CURLE_OK;

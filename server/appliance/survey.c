@@ -53,7 +53,7 @@ static void continue_round(struct survey_rounds *rounds, struct daemon *daemon,
             continue;
         }
         struct round_visit *own =
-            begun_count++ < STEP_VISITS_MAX ? alloc_zeroed(1, sizeof *own) : NULL;
+            begun_count++ < STEP_VISITS_MAX ? alloc_try_zeroed(1, sizeof *own) : NULL;
         if (own == NULL) {
             return;
         }
@@ -140,8 +140,8 @@ void survey_before(struct call *call, struct slice serial, void (*next)(struct c
 {
     struct entries_view view = {0};
     const struct status status = store_entries(call->daemon->store, &call->arena, &view);
-    struct survey *survey = arena_alloc(&call->arena, 1, sizeof *survey);
-    struct survey_visit *visits = arena_alloc(&call->arena, view.entries.count, sizeof *visits);
+    struct survey *survey = arena_try_alloc(&call->arena, 1, sizeof *survey);
+    struct survey_visit *visits = arena_try_alloc(&call->arena, view.entries.count, sizeof *visits);
     if (failed(status) || survey == NULL || visits == NULL) {
         call_fail_unchanged(call,
                             failed(status) ? status : fail(STATUS_NO_MEMORY, "look at appliances"));

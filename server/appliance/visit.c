@@ -78,7 +78,7 @@ static struct status recall_stop(struct visit *visit)
     if (found == NULL || found->term == 0) {
         return OK;
     }
-    struct unstored_stop *stop = arena_alloc(&visit->arena, 1, sizeof *stop);
+    struct unstored_stop *stop = arena_try_alloc(&visit->arena, 1, sizeof *stop);
     if (stop == NULL) {
         return fail(STATUS_NO_MEMORY, "visit an appliance");
     }

@@ -31,7 +31,7 @@ static struct status read_records(struct work *work, uint64_t from, uint64_t end
                                   struct arena *arena, struct codec_list *out)
 {
     struct record_query query = {.before_sequence = end + 1};
-    struct record_view *records = arena_alloc(arena, count_max, sizeof *records);
+    struct record_view *records = arena_try_alloc(arena, count_max, sizeof *records);
     struct status status = records == NULL ? fail(STATUS_NO_MEMORY, "read records") : OK;
     *out = (struct codec_list){.items = records};
     while (!failed(status) && out->count < count_max && query.before_sequence > from + 1) {
@@ -99,7 +99,7 @@ static struct status read_entries(struct work *work)
     uint64_t from = work->batch->mark;
     struct status status = skip_gap(work, &from);
     work->end = advance(work, from, count_max);
-    work->entries = arena_alloc(&work->arena, count_max, sizeof *work->entries);
+    work->entries = arena_try_alloc(&work->arena, count_max, sizeof *work->entries);
     if (work->entries == NULL) {
         return fail(STATUS_NO_MEMORY, "read records");
     }
@@ -141,7 +141,7 @@ static bool may_lack_parts(const struct work *work, const struct archive_entry *
 static struct status merge_entries(struct work *work)
 {
     struct archive_named **asked =
-        arena_alloc(&work->arena, work->count, sizeof(struct archive_named *));
+        arena_try_alloc(&work->arena, work->count, sizeof(struct archive_named *));
     struct status status = asked == NULL ? fail(STATUS_NO_MEMORY, "merge messages") : OK;
     size_t count = 0;
     for (size_t i = 0; i < work->count && !failed(status); i++) {

@@ -14,7 +14,7 @@
 
 static void end_line(struct archive_bulk *bulk, const struct json_writer *json)
 {
-    bulk->failed = bulk->failed || json->failed || !buffer_append(&bulk->body, "\n", 1);
+    bulk->failed = bulk->failed || json->failed || !buffer_try_append(&bulk->body, "\n", 1);
 }
 
 static void add_action(struct archive_bulk *bulk, struct archive_action action,
@@ -31,8 +31,8 @@ static void add_action(struct archive_bulk *bulk, struct archive_action action,
     json_close(&json, '}');
     json_close(&json, '}');
     end_line(bulk, &json);
-    bulk->failed =
-        bulk->failed || !buffer_append(&bulk->sequences, &action.sequence, sizeof action.sequence);
+    bulk->failed = bulk->failed ||
+                   !buffer_try_append(&bulk->sequences, &action.sequence, sizeof action.sequence);
 }
 
 void archive_bulk_put(struct archive_bulk *bulk, struct archive_action action,
@@ -48,9 +48,9 @@ void archive_bulk_vacate(struct archive_bulk *bulk, struct archive_action action
                          const struct record_view *record)
 {
     add_action(bulk, action, record, record->observed_at_ms);
-    if (!buffer_print(&bulk->body, "{\"muster\":{\"sequence\":%llu,\"stored_ms\":%llu}}\n",
-                      (unsigned long long)record->sequence,
-                      (unsigned long long)record->stored_at_ms)) {
+    if (!buffer_try_print(&bulk->body, "{\"muster\":{\"sequence\":%llu,\"stored_ms\":%llu}}\n",
+                          (unsigned long long)record->sequence,
+                          (unsigned long long)record->stored_at_ms)) {
         bulk->failed = true;
     }
 }

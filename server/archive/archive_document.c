@@ -187,7 +187,7 @@ static struct status read_stored(struct slice text, struct arena *arena, struct 
 {
     struct buffer bytes = {0};
     struct status status = base64url_decode(text, &bytes);
-    const struct slice kept = arena_copy(arena, buffer_slice(&bytes));
+    const struct slice kept = arena_try_copy(arena, buffer_slice(&bytes));
     buffer_release(&bytes);
     if (kept.data == NULL) {
         return fail(STATUS_NO_MEMORY, "read a document");
@@ -263,7 +263,7 @@ bool archive_revisions_add(struct codec_list *revisions, const struct codec_list
                            struct arena *arena)
 {
     const size_t count = revisions->count + more->count;
-    struct record_view *all = arena_alloc(arena, count, sizeof *all);
+    struct record_view *all = arena_try_alloc(arena, count, sizeof *all);
     if (all == NULL) {
         return false;
     }
@@ -320,13 +320,14 @@ static void write_properties(struct json_writer *json)
 static bool write_template(const char *prefix, struct buffer *out)
 {
     struct json_writer json = {.out = out};
-    json.failed = !buffer_print(out,
-                                "{\"index_patterns\":[\"%s-mail-*\",\"%s-web-*\"],\"priority\":100,"
-                                "\"version\":%d,\"template\":{\"settings\":" TEMPLATE_SETTINGS
-                                ",\"mappings\":{\"dynamic\":false,\"properties\":{",
-                                prefix, prefix, TEMPLATE_VERSION);
+    json.failed =
+        !buffer_try_print(out,
+                          "{\"index_patterns\":[\"%s-mail-*\",\"%s-web-*\"],\"priority\":100,"
+                          "\"version\":%d,\"template\":{\"settings\":" TEMPLATE_SETTINGS
+                          ",\"mappings\":{\"dynamic\":false,\"properties\":{",
+                          prefix, prefix, TEMPLATE_VERSION);
     write_properties(&json);
-    return !json.failed && buffer_print(out, "}}}}");
+    return !json.failed && buffer_try_print(out, "}}}}");
 }
 
 struct status archive_template_install(struct archive_link *link)

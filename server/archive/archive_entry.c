@@ -65,7 +65,7 @@ struct status archive_entry_read(struct store *store, const struct record_view *
         newest = revisions[i].sequence > newest ? revisions[i].sequence : newest;
         revisions[i].serial = record->serial;
         revisions[i].id = record->id;
-        revisions[i].body = arena_copy(arena, revisions[i].body);
+        revisions[i].body = arena_try_copy(arena, revisions[i].body);
         has_memory = has_memory && revisions[i].body.data != NULL;
     }
     *out = (struct archive_entry){

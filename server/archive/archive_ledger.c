@@ -82,7 +82,7 @@ struct status archive_ledger_read(const char *prefix, const json_t *answer, stru
          json_number(json_object_get(answer, "_shards"), "total", 1) != 0)) {
         return fail(STATUS_IO, "the answer is not one of OpenSearch");
     }
-    out->items = arena_alloc(arena, count, sizeof(struct archive_month));
+    out->items = arena_try_alloc(arena, count, sizeof(struct archive_month));
     if (out->items == NULL) {
         return fail(STATUS_NO_MEMORY, "count the archive");
     }
@@ -262,7 +262,7 @@ struct status archive_ledger_count(struct archive_link *link, const struct codec
     struct status status = count_indices(link, up_to(INT64_MAX), arena, &present);
     status = failed(status) ? status : date_indices(link, ledger, arena, &present);
     struct archive_month *months =
-        arena_alloc(arena, ledger->count + present.count, sizeof *months);
+        arena_try_alloc(arena, ledger->count + present.count, sizeof *months);
     *out = (struct codec_list){.items = months};
     if (months == NULL) {
         return fail(STATUS_NO_MEMORY, "count the archive");
@@ -287,15 +287,15 @@ static struct status delete_index(struct archive_link *link, struct slice index)
 {
     struct buffer path = {0};
     json_t *answer = NULL;
-    bool has_memory = buffer_append(&path, "/", 1);
+    bool has_memory = buffer_try_append(&path, "/", 1);
     for (size_t i = 0; i < index.size && has_memory; i++) {
         const unsigned char byte = ((const unsigned char *)index.data)[i];
         has_memory = isalnum(byte) || byte == '-' || byte == '.' || byte == '_'
-                         ? buffer_append(&path, &byte, 1)
-                         : buffer_print(&path, "%%%02X", byte);
+                         ? buffer_try_append(&path, &byte, 1)
+                         : buffer_try_print(&path, "%%%02X", byte);
     }
     struct status status = fail(STATUS_NO_MEMORY, "write a request");
-    if (has_memory && buffer_append(&path, "", 1)) {
+    if (has_memory && buffer_try_append(&path, "", 1)) {
         const struct archive_request request = {.method = "DELETE",
                                                 .path = (const char *)path.data};
         status = archive_link_call(link, &request, &answer);

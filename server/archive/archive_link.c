@@ -145,16 +145,16 @@ static struct status make_authorization(struct archive_link *link, struct slice 
 struct status archive_link_create(struct archive_shared *shared, const struct archive_place *place,
                                   struct slice password, struct archive_link **out)
 {
-    struct archive_link *link = alloc_zeroed(1, sizeof *link);
+    struct archive_link *link = alloc_try_zeroed(1, sizeof *link);
     *out = NULL;
     if (link == NULL) {
         return fail(STATUS_NO_MEMORY, "connect to the archive");
     }
-    const struct slice urls = arena_copy(&link->arena, place->urls);
+    const struct slice urls = arena_try_copy(&link->arena, place->urls);
     link->shared = shared;
-    link->prefix = arena_copy(&link->arena, place->prefix);
-    link->instance = arena_copy(&link->arena, place->instance);
-    link->ca_pem = arena_copy(&link->arena, place->ca_pem);
+    link->prefix = arena_try_copy(&link->arena, place->prefix);
+    link->instance = arena_try_copy(&link->arena, place->instance);
+    link->ca_pem = arena_try_copy(&link->arena, place->ca_pem);
     struct status status = archive_place_check(place);
     if (urls.data == NULL || link->prefix.data == NULL || link->instance.data == NULL ||
         link->ca_pem.data == NULL) {
@@ -404,7 +404,8 @@ struct status archive_link_call(struct archive_link *link, const struct archive_
             break;
         }
         buffer_clear(&url);
-        if (!buffer_print(&url, "%.*s%s%c", SLICE_ARG(link->urls[index]), request->path, '\0')) {
+        if (!buffer_try_print(&url, "%.*s%s%c", SLICE_ARG(link->urls[index]), request->path,
+                              '\0')) {
             link->status = fail(STATUS_NO_MEMORY, "call the archive");
             break;
         }

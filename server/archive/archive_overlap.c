@@ -98,7 +98,7 @@ bool archive_overlap_merge(struct codec_list *own, const struct codec_list *arch
                            struct arena *arena)
 {
     const struct record_view *revisions = archived->items;
-    struct record_view *others = arena_alloc(arena, archived->count, sizeof *others);
+    struct record_view *others = arena_try_alloc(arena, archived->count, sizeof *others);
     size_t count = 0;
     for (size_t i = 0; others != NULL && i < archived->count; i++) {
         if (!is_copy(own, &revisions[i])) {
@@ -165,7 +165,7 @@ static bool add_sequence(struct archive_overlap *overlap, uint64_t sequence, boo
         overlap->last_sequence = sequence;
     }
     return add_member(&overlap->added, key_of(sequence, key), is_partial) &&
-           (!is_partial || buffer_append(&overlap->partial, &sequence, sizeof sequence));
+           (!is_partial || buffer_try_append(&overlap->partial, &sequence, sizeof sequence));
 }
 
 static uint64_t time_of(const struct message_story *story, const struct record_view *revision)
@@ -191,10 +191,10 @@ static bool add_message(struct archive_overlap *overlap, const struct merged *me
     for (size_t i = 0; own_count > 0 && i < story->revision_count && is_done; i++) {
         const struct record_view *revision = &merged->revisions[i];
         const struct record_position change = {time_of(story, revision), awaited};
-        is_done = is_partial ? buffer_append(&overlap->changes, &change, sizeof change)
+        is_done = is_partial ? buffer_try_append(&overlap->changes, &change, sizeof change)
                              : exclude(overlap, merged->archived, change.time_ms);
         if (is_done && !is_partial && awaited > 0) {
-            is_done = buffer_append(&overlap->own_changes, &change, sizeof change);
+            is_done = buffer_try_append(&overlap->own_changes, &change, sizeof change);
         }
         if (is_done && revision->fate != RECORD_ARCHIVED) {
             is_done = add_sequence(overlap, revision->sequence, is_partial);
@@ -288,7 +288,7 @@ struct status archive_overlap_add_hits(struct archive_overlap *overlap,
                                        const struct codec_list *hits)
 {
     struct arena arena = {0};
-    struct record_view *records = arena_alloc(&arena, hits->count, sizeof *records);
+    struct record_view *records = arena_try_alloc(&arena, hits->count, sizeof *records);
     if (records == NULL) {
         return fail(STATUS_NO_MEMORY, "read documents");
     }

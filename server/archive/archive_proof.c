@@ -178,7 +178,7 @@ struct status archive_proof_records(struct archive_proof *proof, const struct co
 static struct status read_listed(struct store *store, const struct deleted_record *listed,
                                  size_t *end, struct arena *arena, struct codec_list *out)
 {
-    struct record_view *records = arena_alloc(arena, STEP_COUNT, sizeof *records);
+    struct record_view *records = arena_try_alloc(arena, STEP_COUNT, sizeof *records);
     *out = (struct codec_list){.items = records};
     if (records == NULL) {
         return fail(STATUS_NO_MEMORY, "read records");

@@ -88,7 +88,7 @@ json_t *archive_query_class(enum retention_class class)
 
 static int append(const char *bytes, size_t size, void *buffer)
 {
-    return buffer_append(buffer, bytes, size) ? 0 : -1;
+    return buffer_try_append(buffer, bytes, size) ? 0 : -1;
 }
 
 static bool is_whole(const json_t *answer)
@@ -135,7 +135,7 @@ static struct status read_hit(const json_t *hit, struct arena *arena, struct arc
         return fail(STATUS_IO, "an index of the archive lacks muster's mappings");
     }
     out->position = (struct record_position){(uint64_t)time_ms, (uint64_t)sequence};
-    out->id = arena_copy(arena, json_text(hit, "_id"));
+    out->id = arena_try_copy(arena, json_text(hit, "_id"));
     return out->id.data != NULL ? status : fail(STATUS_NO_MEMORY, "read documents");
 }
 
@@ -143,7 +143,7 @@ struct status archive_query_read_hits(const json_t *answer, struct arena *arena,
                                       struct codec_list *out)
 {
     const json_t *list = json_object_get(json_object_get(answer, "hits"), "hits");
-    struct archive_hit *hits = arena_alloc(arena, json_array_size(list), sizeof *hits);
+    struct archive_hit *hits = arena_try_alloc(arena, json_array_size(list), sizeof *hits);
     struct status status = hits == NULL ? fail(STATUS_NO_MEMORY, "read documents") : OK;
     if (!json_is_array(list)) {
         status = fail(STATUS_IO, "the answer is not one of OpenSearch");
@@ -209,7 +209,7 @@ struct status archive_query_find(struct archive_link *link, json_t *query,
 static bool add_to_named(struct archive_named *named, const struct archive_hit *hit,
                          struct arena *arena)
 {
-    struct archive_hit *hits = arena_alloc(arena, named->hits.count + 1, sizeof *hits);
+    struct archive_hit *hits = arena_try_alloc(arena, named->hits.count + 1, sizeof *hits);
     if (hits == NULL) {
         return false;
     }

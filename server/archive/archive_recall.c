@@ -91,8 +91,8 @@ static struct status add_copy(struct archive_recall *recall, const struct messag
             continue;
         }
         const size_t count = copy->observables.count;
-        struct record_observable *all = arena_alloc(&recall->arena, count + 1, sizeof *all);
-        const struct slice digest = arena_copy(&recall->arena, file_of(recall, original));
+        struct record_observable *all = arena_try_alloc(&recall->arena, count + 1, sizeof *all);
+        const struct slice digest = arena_try_copy(&recall->arena, file_of(recall, original));
         if (all == NULL || digest.data == NULL) {
             return fail(STATUS_NO_MEMORY, "read documents");
         }
@@ -131,7 +131,7 @@ static struct status read_page(struct archive_recall *recall)
     struct codec_list found = {0};
     recall->next = (struct record_position){0};
     recall->stories = (struct codec_list){
-        .items = arena_alloc(&recall->arena, FILE_PARTS_MAX, sizeof(struct message_story))};
+        .items = arena_try_alloc(&recall->arena, FILE_PARTS_MAX, sizeof(struct message_story))};
     if (recall->stories.items == NULL) {
         return fail(STATUS_NO_MEMORY, "read documents");
     }

@@ -41,7 +41,7 @@ static void settle_rejected(struct bundle *bundle, struct bundle_entity *entity,
 {
     if (!entity->settled) {
         entity->rejected = true;
-        entity->reason = alloc_text(reason);
+        entity->reason = alloc_try_text(reason);
         bundle->refused_count += entity->size > 0 ? 1 : 0;
     }
     settle(bundle, entity);
@@ -171,8 +171,8 @@ struct status bundle_fill(struct bundle *bundle, struct slice cluster_id, uint64
 
     bundle->from = from;
     bundle->to = from;
-    bundle->entities = alloc_zeroed(count, sizeof bundle->entities[0]);
-    bundle->by_digest = alloc_zeroed(count, sizeof bundle->by_digest[0]);
+    bundle->entities = alloc_try_zeroed(count, sizeof bundle->entities[0]);
+    bundle->by_digest = alloc_try_zeroed(count, sizeof bundle->by_digest[0]);
     if (bundle->entities == NULL || bundle->by_digest == NULL) {
         bundle_release(bundle);
         return fail(STATUS_NO_MEMORY, "fill a bundle");
@@ -192,8 +192,8 @@ static bool append_entity(const struct bundle *bundle, const struct bundle_entit
                           struct buffer *out)
 {
     bool first = out->size == sizeof request_head - 1;
-    return (first || buffer_append(out, ",", 1)) &&
-           buffer_append(out, bundle->text.data + entity->offset, entity->size);
+    return (first || buffer_try_append(out, ",", 1)) &&
+           buffer_try_append(out, bundle->text.data + entity->offset, entity->size);
 }
 
 /* A record that was delivered: the cloud names it again, as `exists`, whenever it can name any. */
@@ -215,13 +215,13 @@ struct status bundle_request(struct bundle *bundle, struct buffer *out)
     const struct bundle_entity *witness = range->asked ? find_witness(bundle) : NULL;
 
     buffer_clear(out);
-    bool written = buffer_append(out, request_head, sizeof request_head - 1) &&
+    bool written = buffer_try_append(out, request_head, sizeof request_head - 1) &&
                    (witness == NULL || append_entity(bundle, witness, out));
     for (size_t i = range->first; i < range->end && written; i++) {
         const struct bundle_entity *entity = &bundle->entities[i];
         written = entity->settled || append_entity(bundle, entity, out);
     }
-    if (!written || !buffer_append(out, request_tail, sizeof request_tail - 1)) {
+    if (!written || !buffer_try_append(out, request_tail, sizeof request_tail - 1)) {
         return fail(STATUS_NO_MEMORY, "write a bundle's request");
     }
     bundle->requests++;
@@ -470,7 +470,7 @@ struct status bundle_rejects(const struct bundle *bundle, struct arena *arena,
 {
     assert(bundle->entities != NULL);
     struct export_reject *items =
-        arena_alloc(arena, bundle->entity_count, sizeof(struct export_reject));
+        arena_try_alloc(arena, bundle->entity_count, sizeof(struct export_reject));
 
     if (items == NULL) {
         return fail(STATUS_NO_MEMORY, "list a bundle's rejects");

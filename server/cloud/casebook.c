@@ -156,7 +156,7 @@ static struct status list_withheld(const struct case_work *work, struct arena *a
                                    struct codec_list *out)
 {
     const struct case_observable *all = work->view.observables.items;
-    struct observable *items = arena_alloc(arena, work->view.observables.count, sizeof *items);
+    struct observable *items = arena_try_alloc(arena, work->view.observables.count, sizeof *items);
     *out = (struct codec_list){.items = items};
     if (items == NULL) {
         return fail(STATUS_NO_MEMORY, "list withheld observables");

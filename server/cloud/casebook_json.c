@@ -61,14 +61,14 @@ static uint64_t read_tlp(struct slice name)
 static bool read_item(const json_t *item, const char *key, size_t size_max, struct arena *arena,
                       struct slice *out)
 {
-    *out = arena_copy(arena, json_text(item, key));
+    *out = arena_try_copy(arena, json_text(item, key));
     return out->data != NULL && out->size <= size_max && json_object_get(item, key) != NULL;
 }
 
 static bool read_observables(const json_t *array, struct arena *arena, struct codec_list *out)
 {
     size_t count = json_array_size(array);
-    struct observable *items = arena_alloc(arena, count, sizeof *items);
+    struct observable *items = arena_try_alloc(arena, count, sizeof *items);
     bool good = items != NULL && count <= STORE_CASE_OBSERVABLES_MAX;
     for (size_t i = 0; i < count && good; i++) {
         const json_t *item = json_array_get(array, i);
@@ -82,7 +82,7 @@ static bool read_observables(const json_t *array, struct arena *arena, struct co
 static bool read_texts(const json_t *array, struct arena *arena, struct codec_list *out)
 {
     size_t count = json_array_size(array);
-    struct case_text *items = arena_alloc(arena, count, sizeof *items);
+    struct case_text *items = arena_try_alloc(arena, count, sizeof *items);
     bool good = items != NULL && count <= STORE_CASE_NOTES_MAX;
     size_t kept = 0;
     for (size_t i = 0; i < count && good; i++) {
@@ -114,8 +114,8 @@ static struct status read_content(const json_t *object, struct arena *arena,
                                   struct case_content *out)
 {
     *out = (struct case_content){
-        .title = arena_copy(arena, json_text(object, "title")),
-        .description = arena_copy(arena, json_text(object, "description")),
+        .title = arena_try_copy(arena, json_text(object, "title")),
+        .description = arena_try_copy(arena, json_text(object, "description")),
         .tlp = read_tlp(json_text(object, "tlp")),
     };
     if (!read_observables(json_object_get(object, "observables"), arena, &out->observables) ||
@@ -134,7 +134,7 @@ struct status casebook_read(const json_t *object, struct arena *arena, struct ca
         return fail(STATUS_INVALID, "the cloud answered with something other than a casebook");
     }
     struct status status = read_content(object, arena, out);
-    out->cloud_id = arena_copy(arena, id);
+    out->cloud_id = arena_try_copy(arena, id);
     return status;
 }
 
@@ -183,7 +183,7 @@ static bool ctim_of(const struct case_content *content, struct arena *arena,
     const struct observable *observables = content->observables.items;
     const struct case_text *texts = content->texts.items;
     size_t count = content->observables.count;
-    struct ctim_pair *pairs = arena_alloc(arena, count + content->texts.count, sizeof *pairs);
+    struct ctim_pair *pairs = arena_try_alloc(arena, count + content->texts.count, sizeof *pairs);
     if (pairs == NULL) {
         return false;
     }

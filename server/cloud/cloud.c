@@ -58,7 +58,7 @@ static void on_proposed(void *argument, struct status status, struct apply_outco
 struct status cloud_propose(struct cloud *cloud, const struct command *command, cloud_done done)
 {
     struct command stamped = *command;
-    struct cloud_proposal *proposal = alloc_bytes(sizeof *proposal);
+    struct cloud_proposal *proposal = alloc_try_bytes(sizeof *proposal);
 
     if (proposal == NULL) {
         return fail(STATUS_NO_MEMORY, "propose");
@@ -268,7 +268,7 @@ static struct status copy_endpoints(struct cloud_endpoints *copy, const struct e
         return status;
     }
     if (from->ca_pem.size > 0 &&
-        !buffer_append(&copy->ca_pem, from->ca_pem.data, from->ca_pem.size)) {
+        !buffer_try_append(&copy->ca_pem, from->ca_pem.data, from->ca_pem.size)) {
         return fail(STATUS_NO_MEMORY, "keep an endpoint's CA");
     }
     copy->row.ca_pem = buffer_slice(&copy->ca_pem);
@@ -297,7 +297,7 @@ static struct status prepare_cloud(struct cloud *cloud, const struct cloud_conte
 
 struct status cloud_create(const struct cloud_context *context, struct cloud **out)
 {
-    struct cloud *cloud = alloc_zeroed(1, sizeof *cloud);
+    struct cloud *cloud = alloc_try_zeroed(1, sizeof *cloud);
 
     if (cloud == NULL) {
         return fail(STATUS_NO_MEMORY, "create the cloud's workers");

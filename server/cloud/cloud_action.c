@@ -75,13 +75,13 @@ static bool write_path(const struct action_view *action, struct buffer *out)
     size_t size = mark != NULL ? (size_t)(mark - bytes) : action->action.size;
     struct slice more = {bytes + size, action->action.size - size};
 
-    bool done = buffer_print(out, TRIGGER_PATH "%.*s?observable_type=", (int)size, bytes) &&
-                url_escape(action->type, out) && buffer_print(out, "&observable_value=") &&
+    bool done = buffer_try_print(out, TRIGGER_PATH "%.*s?observable_type=", (int)size, bytes) &&
+                url_escape(action->type, out) && buffer_try_print(out, "&observable_value=") &&
                 url_escape(action->value, out);
     if (done && more.size > 0) {
-        done = buffer_print(out, "&%.*s", (int)more.size - 1, bytes + size + 1);
+        done = buffer_try_print(out, "&%.*s", (int)more.size - 1, bytes + size + 1);
     }
-    return done && buffer_append(out, "", 1);
+    return done && buffer_try_append(out, "", 1);
 }
 
 static struct status post(struct cloud_trigger *trigger, const struct action_view *action)

@@ -152,7 +152,7 @@ struct status cloud_begin_probe(struct cloud *cloud, enum probe_mode mode, const
         return fail(STATUS_BUSY, "a check of the cloud is under way; try again when it has ended");
     }
     cloud_end_probe(cloud);
-    struct probe_run *run = cloud->probe = alloc_zeroed(1, sizeof *run);
+    struct probe_run *run = cloud->probe = alloc_try_zeroed(1, sizeof *run);
     if (run == NULL) {
         return fail(STATUS_NO_MEMORY, "check the cloud");
     }

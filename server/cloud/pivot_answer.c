@@ -36,7 +36,7 @@ static enum disposition disposition_of(const json_t *document)
 /* Cut at a character, without controls and changes of direction, without blanks around it. */
 static struct slice tidy(struct arena *arena, struct slice text, size_t size_max)
 {
-    struct slice copy = arena_copy(arena, text);
+    struct slice copy = arena_try_copy(arena, text);
     char *bytes = (char *)(uintptr_t)copy.data;
     size_t kept = 0;
 
@@ -94,7 +94,7 @@ static void *add_row(struct codec_list *list, size_t size)
 
 static bool make_list(struct arena *arena, struct codec_list *list, size_t size)
 {
-    *list = (struct codec_list){.items = arena_alloc(arena, PIVOT_ROWS_MAX, size)};
+    *list = (struct codec_list){.items = arena_try_alloc(arena, PIVOT_ROWS_MAX, size)};
     return list->items != NULL;
 }
 
@@ -248,7 +248,7 @@ struct status pivot_read_links(const json_t *answer, struct arena *arena, void *
             .module = module,
             .title = text_of(arena, item, "title", PIVOT_TITLE_SIZE_MAX),
             .about = text_of(arena, item, "description", PIVOT_ABOUT_SIZE_MAX),
-            .url = arena_copy(arena, url),
+            .url = arena_try_copy(arena, url),
         };
     }
     return status;
@@ -260,12 +260,12 @@ struct status pivot_read_links(const json_t *answer, struct arena *arena, void *
 static bool append_parameter(struct slice parameter, struct buffer *out)
 {
     const char *bytes = parameter.data;
-    bool done = buffer_append(out, memchr(out->data, '?', out->size) != NULL ? "&" : "?", 1);
+    bool done = buffer_try_append(out, memchr(out->data, '?', out->size) != NULL ? "&" : "?", 1);
 
     for (size_t i = 0; done && i < parameter.size; i++) {
         struct slice byte = {&bytes[i], 1};
         done = bytes[i] != '\0' && strchr("=%+", bytes[i]) != NULL
-                   ? buffer_append(out, byte.data, 1)
+                   ? buffer_try_append(out, byte.data, 1)
                    : url_escape(byte, out);
     }
     return done;
@@ -306,10 +306,10 @@ static struct status name_action(const json_t *item, struct arena *arena, struct
     struct buffer text = {0};
 
     *out = (struct slice){0};
-    bool done = url_escape(instance, &text) && buffer_append(&text, "/", 1) &&
+    bool done = url_escape(instance, &text) && buffer_try_append(&text, "/", 1) &&
                 url_escape(action, &text) && append_parameters(json_text(item, "url"), &text);
     if (done && is_id(instance) && is_id(action) && text.size <= PIVOT_ACTION_SIZE_MAX) {
-        *out = arena_copy(arena, buffer_slice(&text));
+        *out = arena_try_copy(arena, buffer_slice(&text));
         done = out->data != NULL;
     }
     buffer_release(&text);
@@ -452,7 +452,7 @@ struct status pivot_read_found(const json_t *answer, struct arena *arena, void *
     struct rpc_pivot_found *found = out;
     size_t count = json_array_size(answer);
     count = count > PIVOT_FOUND_MAX ? PIVOT_FOUND_MAX : count;
-    struct rpc_found *rows = arena_alloc(arena, count, sizeof *rows);
+    struct rpc_found *rows = arena_try_alloc(arena, count, sizeof *rows);
 
     *found = (struct rpc_pivot_found){.found.items = rows, .more = json_array_size(answer) > count};
     for (size_t i = 0; rows != NULL && i < count; i++) {

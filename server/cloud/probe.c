@@ -387,11 +387,11 @@ static void view_questions(const struct probe *probe, struct arena *arena,
                    all[FAMILY_PRIVATE_INTEL]);
     out[3] = question("Do successful answers carry X-Ratelimit-Org-Remaining?",
                       all[FAMILY_VISIBILITY] + all[FAMILY_PRIVATE_INTEL] > 0,
-                      arena_copy(arena, slice_of(text)));
+                      arena_try_copy(arena, slice_of(text)));
     (void)snprintf(text, sizeof text, "At least %llu days: the oldest one has that age.",
                    (unsigned long long)probe->oldest_days);
     out[4] = question("How long are private sightings kept?", false,
-                      probe->oldest_days > 0 ? arena_copy(arena, slice_of(text))
+                      probe->oldest_days > 0 ? arena_try_copy(arena, slice_of(text))
                                              : slice_of("None older than a day was found."));
 }
 
@@ -402,7 +402,7 @@ struct status probe_view(const struct probe *probe, struct arena *arena, struct 
                                            [PROBE_FAILED] = "failed",
                                            [PROBE_SKIPPED] = "skipped"};
     struct rpc_probe_row *rows =
-        arena_alloc(arena, probe->row_count + QUESTION_COUNT, sizeof *rows);
+        arena_try_alloc(arena, probe->row_count + QUESTION_COUNT, sizeof *rows);
     if (rows == NULL) {
         return fail(STATUS_NO_MEMORY, "show the check");
     }

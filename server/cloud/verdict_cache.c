@@ -56,8 +56,8 @@ const struct kept_verdict *verdict_cache_find(const struct verdict_cache *cache,
 void verdict_cache_keep(struct verdict_cache *cache, const struct kept_verdict *verdict)
 {
     if (cache->places == NULL) {
-        cache->places =
-            alloc_zeroed((size_t)VERDICT_CACHE_SETS * VERDICT_CACHE_WAYS, sizeof *cache->places);
+        cache->places = alloc_try_zeroed((size_t)VERDICT_CACHE_SETS * VERDICT_CACHE_WAYS,
+                                         sizeof *cache->places);
     }
     if (cache->places == NULL) {
         return;

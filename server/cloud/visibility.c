@@ -167,7 +167,7 @@ static struct status prepare(struct visibility_call *call, const struct authoris
     if (size < 0 || (size_t)size >= sizeof call->url) {
         return fail(STATUS_INVALID, "the URL of this request is too long");
     }
-    return buffer_append(&call->body, request->body.data, request->body.size)
+    return buffer_try_append(&call->body, request->body.data, request->body.size)
                ? OK
                : fail(STATUS_NO_MEMORY, "ask Cisco XDR");
 }

@@ -228,7 +228,7 @@ enum cloud_check admission_of_cloud(struct store *store, enum cloud_check answer
 bool admission_problems(const struct admission *admission, struct arena *arena,
                         struct codec_list *out)
 {
-    struct rpc_problem *problems = arena_alloc(arena, admission->count, sizeof *problems);
+    struct rpc_problem *problems = arena_try_alloc(arena, admission->count, sizeof *problems);
     if (problems == NULL) {
         return false;
     }
@@ -262,7 +262,7 @@ bool admission_merge(const struct admission *own, const struct codec_list *their
                      struct arena *arena, struct codec_list *out)
 {
     struct codec_list first;
-    struct rpc_problem *all = arena_alloc(arena, own->count + theirs->count, sizeof *all);
+    struct rpc_problem *all = arena_try_alloc(arena, own->count + theirs->count, sizeof *all);
     if (all == NULL || !admission_problems(own, arena, &first)) {
         return false;
     }
@@ -275,16 +275,16 @@ void admission_message(const struct admission *admission, char *out, size_t out_
 {
     struct buffer text = {0};
     for (size_t i = 0; i < admission->count; i++) {
-        (void)buffer_print(&text, "%s[%s] %s", i == 0 ? "" : " ",
-                           refusal_name(admission->reasons[i]),
-                           refusal_reason(admission->reasons[i]));
+        (void)buffer_try_print(&text, "%s[%s] %s", i == 0 ? "" : " ",
+                               refusal_name(admission->reasons[i]),
+                               refusal_reason(admission->reasons[i]));
     }
     if (admission->look.size > 0) {
-        (void)buffer_print(&text, " Last look: %.*s.", SLICE_ARG(admission->look));
+        (void)buffer_try_print(&text, " Last look: %.*s.", SLICE_ARG(admission->look));
     }
     for (size_t i = 0; i < admission->count; i++) {
-        (void)buffer_print(&text, "%s%s", i == 0 ? "\n" : " ",
-                           refusal_remedy(admission->reasons[i]));
+        (void)buffer_try_print(&text, "%s%s", i == 0 ? "\n" : " ",
+                               refusal_remedy(admission->reasons[i]));
     }
     (void)snprintf(out, out_size, "%.*s", SLICE_ARG(buffer_slice(&text)));
     buffer_release(&text);

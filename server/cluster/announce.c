@@ -38,7 +38,7 @@ struct announcer {
 
 struct status announcer_create(struct daemon *daemon, struct announcer **out)
 {
-    struct announcer *announcer = alloc_zeroed(1, sizeof *announcer);
+    struct announcer *announcer = alloc_try_zeroed(1, sizeof *announcer);
     if (announcer == NULL) {
         return fail(STATUS_NO_MEMORY, "start the announcer");
     }
@@ -104,7 +104,7 @@ static bool tell(struct daemon *daemon, struct arena *arena, struct rpc_announce
         return false;
     }
     const struct member *all = members.items;
-    struct rpc_address_news *news = arena_alloc(arena, members.count + 1, sizeof *news);
+    struct rpc_address_news *news = arena_try_alloc(arena, members.count + 1, sizeof *news);
     if (news == NULL) {
         return false;
     }

@@ -57,7 +57,7 @@ struct doubt {
 
 struct status doubt_create(struct daemon *daemon, struct doubt **out)
 {
-    struct doubt *doubt = alloc_zeroed(1, sizeof *doubt);
+    struct doubt *doubt = alloc_try_zeroed(1, sizeof *doubt);
     if (doubt == NULL) {
         return fail(STATUS_NO_MEMORY, "start the doubt");
     }

@@ -86,7 +86,7 @@ static void become(struct joiner *joiner, enum joiner_state next)
 
 struct status joiner_create(struct daemon *daemon, struct joiner **out)
 {
-    struct joiner *joiner = alloc_zeroed(1, sizeof *joiner);
+    struct joiner *joiner = alloc_try_zeroed(1, sizeof *joiner);
     if (joiner == NULL) {
         return fail(STATUS_NO_MEMORY, "start the joiner");
     }

@@ -124,10 +124,10 @@ struct status join_identity(struct daemon *daemon, const struct join_token *toke
     }
     if (admitted->cluster_key.size != RPC_SECRET_SIZE ||
         !slice_to_text(admitted->cluster_id, staged->cluster_id, sizeof staged->cluster_id) ||
-        !buffer_append(&staged->ca_certificate, admitted->ca_certificate.data,
-                       admitted->ca_certificate.size) ||
-        !buffer_append(&staged->certificate, admitted->certificate.data,
-                       admitted->certificate.size)) {
+        !buffer_try_append(&staged->ca_certificate, admitted->ca_certificate.data,
+                           admitted->ca_certificate.size) ||
+        !buffer_try_append(&staged->certificate, admitted->certificate.data,
+                           admitted->certificate.size)) {
         return fail(STATUS_INVALID, "the cluster's answer is not complete");
     }
     struct status status = check_authority(token, admitted);

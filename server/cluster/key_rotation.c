@@ -22,7 +22,7 @@ _Static_assert(KEY_CHECK_SIZE == STORE_HASH_SIZE, "the state keeps a check as a 
 
 static struct slice copy_wrapped(struct arena *arena, struct buffer *wrapped)
 {
-    struct slice copy = arena_copy(arena, buffer_slice(wrapped));
+    struct slice copy = arena_try_copy(arena, buffer_slice(wrapped));
     buffer_release(wrapped);
     return copy;
 }
@@ -60,7 +60,7 @@ static struct status wrap_to_all(const struct key_context *context, struct arena
     struct status status = store_members(context->store, arena, &members);
     const struct member *all = members.items;
     struct key_holder *holders =
-        failed(status) ? NULL : arena_alloc(arena, members.count, sizeof *holders);
+        failed(status) ? NULL : arena_try_alloc(arena, members.count, sizeof *holders);
     if (!failed(status) && holders == NULL) {
         status = fail(STATUS_NO_MEMORY, "wrap the cluster key");
     }
@@ -93,7 +93,7 @@ struct status key_rotate_make(const struct key_context *context, struct arena *a
         status = key_check(secret_slice(&key), check);
     }
     if (!failed(status)) {
-        out->check = arena_copy(arena, (struct slice){.data = check, .size = sizeof check});
+        out->check = arena_try_copy(arena, (struct slice){.data = check, .size = sizeof check});
         status = out->check.data == NULL ? fail(STATUS_NO_MEMORY, "make a cluster key")
                                          : wrap_to_all(context, arena, secret_slice(&key), out);
     }
@@ -131,7 +131,7 @@ static struct status make_reseal(const struct key_context *context,
     struct status status = store_sealed(context->store, arena, &sealed, before);
     const struct sealed_view *views = sealed.items;
     struct resealed *values =
-        failed(status) ? NULL : arena_alloc(arena, sealed.count, sizeof *values);
+        failed(status) ? NULL : arena_try_alloc(arena, sealed.count, sizeof *values);
     if (!failed(status) && values == NULL) {
         status = fail(STATUS_NO_MEMORY, "reseal a secret");
     }
@@ -141,7 +141,7 @@ static struct status make_reseal(const struct key_context *context,
     *out = (struct key_reseal){
         .epoch = rotation->epoch,
         .check = rotation->check,
-        .before = arena_copy(arena, (struct slice){.data = before, .size = sizeof before}),
+        .before = arena_try_copy(arena, (struct slice){.data = before, .size = sizeof before}),
         .values = {.items = values, .count = sealed.count},
     };
     return failed(status) ? wrap(status, "reseal the secrets") : OK;

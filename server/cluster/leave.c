@@ -86,7 +86,7 @@ static void become(struct leaver *leaver, enum leaver_state next)
 
 struct status leaver_create(struct daemon *daemon, struct leaver **out)
 {
-    struct leaver *leaver = alloc_zeroed(1, sizeof *leaver);
+    struct leaver *leaver = alloc_try_zeroed(1, sizeof *leaver);
     if (leaver == NULL) {
         return fail(STATUS_NO_MEMORY, "start the leaver");
     }

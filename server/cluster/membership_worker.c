@@ -181,7 +181,7 @@ static bool look(struct membership *membership, struct arena *arena, struct memb
     uint64_t now_ms = clock_monotonic_ms();
     struct cluster_view cluster;
     struct codec_list members;
-    struct consensus_status *raft = arena_alloc(arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_try_alloc(arena, 1, sizeof *raft);
     if (raft == NULL || failed(store_cluster(daemon->store, arena, &cluster)) ||
         failed(store_members(daemon->store, arena, &members)) || members.count == 0) {
         return false;
@@ -333,7 +333,7 @@ struct slice membership_why_not_out(struct membership *membership, uint64_t node
 
 struct status membership_create(struct daemon *daemon, struct membership **out)
 {
-    struct membership *membership = alloc_zeroed(1, sizeof *membership);
+    struct membership *membership = alloc_try_zeroed(1, sizeof *membership);
     if (membership == NULL) {
         return fail(STATUS_NO_MEMORY, "start the membership worker");
     }

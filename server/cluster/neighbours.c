@@ -64,7 +64,7 @@ struct neighbours {
 
 struct status neighbours_create(struct daemon *daemon, struct neighbours **out)
 {
-    struct neighbours *neighbours = alloc_zeroed(1, sizeof *neighbours);
+    struct neighbours *neighbours = alloc_try_zeroed(1, sizeof *neighbours);
     if (neighbours == NULL) {
         return fail(STATUS_NO_MEMORY, "track the other members");
     }

@@ -67,7 +67,7 @@ struct status reset_view(struct daemon *daemon, struct arena *arena, bool check,
 {
     struct discarded list = {
         .arena = arena,
-        .items = arena_alloc(arena, RPC_DISCARDED_MAX, sizeof *list.items),
+        .items = arena_try_alloc(arena, RPC_DISCARDED_MAX, sizeof *list.items),
     };
     struct cluster_view cluster = {0};
     struct export_view export = {0};

@@ -57,7 +57,7 @@ struct saved {
 
 struct status saved_create(struct daemon *daemon, struct saved **out)
 {
-    struct saved *saved = alloc_zeroed(1, sizeof *saved);
+    struct saved *saved = alloc_try_zeroed(1, sizeof *saved);
     if (saved == NULL) {
         return fail(STATUS_NO_MEMORY, "manage the saved data");
     }
@@ -248,7 +248,7 @@ static struct status read_batch(struct saved *saved, struct arena *arena, struct
     if (failed(status)) {
         return status;
     }
-    struct message_record *records = arena_alloc(arena, found.count, sizeof *records);
+    struct message_record *records = arena_try_alloc(arena, found.count, sizeof *records);
     if (records == NULL) {
         return fail(STATUS_NO_MEMORY, "read saved records");
     }

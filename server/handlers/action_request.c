@@ -29,7 +29,7 @@ struct status action_show(struct arena *arena, const struct action_view *action,
 {
     const struct remedy_outcome *stored = action->outcomes.items;
     struct rpc_action_outcome *outcomes =
-        arena_alloc(arena, action->outcomes.count, sizeof *outcomes);
+        arena_try_alloc(arena, action->outcomes.count, sizeof *outcomes);
     if (outcomes == NULL) {
         return fail(STATUS_NO_MEMORY, "show a response action");
     }
@@ -88,7 +88,7 @@ void action_request_reply(struct call *call)
 
 void *action_request_create(struct call *call, size_t size)
 {
-    call->state = arena_alloc(&call->arena, 1, size);
+    call->state = arena_try_alloc(&call->arena, 1, size);
     if (call->state == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "ask for a response action"));
     }
@@ -197,7 +197,7 @@ static struct status find_gateways(struct call *call, enum action_target target,
         return status;
     }
     const struct appliance_entry *all = view.entries.items;
-    struct slice *names = arena_alloc(&call->arena, view.entries.count, sizeof *names);
+    struct slice *names = arena_try_alloc(&call->arena, view.entries.count, sizeof *names);
     if (names == NULL) {
         return fail(STATUS_NO_MEMORY, "list the gateways");
     }

@@ -33,7 +33,7 @@ struct writer {
 
 static void put(struct writer *writer, const char *words)
 {
-    writer->has_failed |= !buffer_append(writer->out, words, strlen(words));
+    writer->has_failed |= !buffer_try_append(writer->out, words, strlen(words));
 }
 
 static void put_text(struct writer *writer, struct slice text)
@@ -49,7 +49,8 @@ static void put_cell(struct writer *writer, const char *before, struct slice tex
 
 static void put_number(struct writer *writer, const char *before, uint64_t number)
 {
-    writer->has_failed |= !buffer_print(writer->out, "%s%llu", before, (unsigned long long)number);
+    writer->has_failed |=
+        !buffer_try_print(writer->out, "%s%llu", before, (unsigned long long)number);
 }
 
 static void put_count(struct writer *writer, uint64_t count, const char *one, const char *many)
@@ -63,7 +64,7 @@ static void put_time(struct writer *writer, const char *before, uint64_t at_ms)
 {
     char text[CLOCK_TEXT_SIZE];
     (void)clock_format(at_ms, text);
-    writer->has_failed |= !buffer_print(writer->out, "%s%.10s %.5s", before, text, text + 11);
+    writer->has_failed |= !buffer_try_print(writer->out, "%s%.10s %.5s", before, text, text + 11);
 }
 
 static void begin_section(struct writer *writer, const char *title)

@@ -95,7 +95,8 @@ static bool view_observables(struct arena *arena, uint64_t omitted, const struct
                              struct codec_list *out)
 {
     const struct case_observable *items = view->observables.items;
-    struct rpc_case_observable *rows = arena_alloc(arena, view->observables.count, sizeof *rows);
+    struct rpc_case_observable *rows =
+        arena_try_alloc(arena, view->observables.count, sizeof *rows);
     for (size_t i = 0; rows != NULL && i < view->observables.count; i++) {
         const struct observable *observable = &items[i].observable;
         bool address = slice_equal(observable->type, slice_of("ip")) ||
@@ -117,7 +118,7 @@ static bool view_observables(struct arena *arena, uint64_t omitted, const struct
 static bool view_notes(struct arena *arena, const struct case_view *view, struct codec_list *out)
 {
     const struct case_note_view *items = view->notes.items;
-    struct rpc_case_remark *rows = arena_alloc(arena, view->notes.count, sizeof *rows);
+    struct rpc_case_remark *rows = arena_try_alloc(arena, view->notes.count, sizeof *rows);
     for (size_t i = 0; rows != NULL && i < view->notes.count; i++) {
         rows[i] = (struct rpc_case_remark){
             .id = view_text(arena, "%llu", (unsigned long long)items[i].id),
@@ -133,7 +134,7 @@ static bool view_notes(struct arena *arena, const struct case_view *view, struct
 static bool view_activity(struct arena *arena, const struct case_view *view, struct codec_list *out)
 {
     const struct case_activity *items = view->activity.items;
-    struct rpc_case_activity *rows = arena_alloc(arena, view->activity.count, sizeof *rows);
+    struct rpc_case_activity *rows = arena_try_alloc(arena, view->activity.count, sizeof *rows);
     for (size_t i = 0; rows != NULL && i < view->activity.count; i++) {
         rows[i] = (struct rpc_case_activity){
             .at_ms = items[i].at_ms,
@@ -155,7 +156,7 @@ static struct status view_related(struct call *call, const struct case_view *vie
         store_case_related(call->daemon->store, &call->arena, view, RPC_CASE_RELATED_MAX, &related);
     const struct case_relative *items = related.items;
     struct rpc_case_relative *rows =
-        failed(status) ? NULL : arena_alloc(&call->arena, related.count, sizeof *rows);
+        failed(status) ? NULL : arena_try_alloc(&call->arena, related.count, sizeof *rows);
     if (rows == NULL) {
         return failed(status) ? status : fail(STATUS_NO_MEMORY, "show a case");
     }
@@ -177,7 +178,7 @@ static struct slice view_investigation(struct call *call, const struct case_view
                                        enum region region)
 {
     const struct case_observable *items = view->observables.items;
-    struct investigated *all = arena_alloc(&call->arena, view->observables.count, sizeof *all);
+    struct investigated *all = arena_try_alloc(&call->arena, view->observables.count, sizeof *all);
     const char *portal = region_portal(region, call->daemon->config.portal_url);
     struct slice url = {0};
     if (view->saved_revision == view->revision && view->fault == CASE_FAULT_NONE) {
@@ -230,7 +231,7 @@ static struct status view_cloud(struct call *call, const struct case_view *view,
         view->saved_revision != view->revision) {
         char reason[STATUS_MESSAGE_SIZE];
         cloud_case_explain(call->daemon->cloud, reason);
-        out->error = arena_copy(&call->arena, slice_of(reason));
+        out->error = arena_try_copy(&call->arena, slice_of(reason));
     }
     const struct slice name = has_client ? credential.region : registration.region;
     if (name.size > 0 && failed(region_parse(name, &region))) {

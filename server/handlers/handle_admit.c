@@ -109,7 +109,7 @@ static struct status make_token(struct call *call, struct token_state *state, ui
     random_bytes(token.id, sizeof token.id);
     random_bytes(token.secret, sizeof token.secret);
     hex_encode((struct slice){.data = token.id, .size = sizeof token.id}, id);
-    state->token_id = arena_copy(&call->arena, slice_of(id));
+    state->token_id = arena_try_copy(&call->arena, slice_of(id));
     struct status status = x509_fingerprint(buffer_slice(&call->daemon->identity.ca_certificate),
                                             token.ca_fingerprint);
     if (!failed(status) && !hex_decode(cluster_id, token.cluster_id, sizeof token.cluster_id)) {
@@ -128,7 +128,7 @@ static struct status make_token(struct call *call, struct token_state *state, ui
         status = format_token(&token, &text);
     }
     if (!failed(status)) {
-        state->token = arena_copy(&call->arena, buffer_slice(&text));
+        state->token = arena_try_copy(&call->arena, buffer_slice(&text));
         status = state->token.data == NULL ? fail(STATUS_NO_MEMORY, "make a join token") : OK;
     }
     if (text.data != NULL) {
@@ -143,7 +143,7 @@ void handle_token_create(struct call *call)
 {
     struct rpc_token_create params;
     uint8_t hash[STORE_HASH_SIZE];
-    struct token_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct token_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
     if (!call_params(call, &params)) {
         return;
     }
@@ -190,7 +190,7 @@ void handle_token_list(struct call *call)
     struct codec_list tokens;
     struct status status = store_join_tokens(call->daemon->store, &call->arena, &tokens);
     struct rpc_token *rows =
-        failed(status) ? NULL : arena_alloc(&call->arena, tokens.count, sizeof *rows);
+        failed(status) ? NULL : arena_try_alloc(&call->arena, tokens.count, sizeof *rows);
     if (failed(status) || rows == NULL) {
         call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list join tokens"));
         return;
@@ -262,7 +262,7 @@ static struct status verify_statement(struct call *call, struct admit_state *sta
     }
     if (!failed(status)) {
         state->node_id = node_id_of_key_hash(hash);
-        state->statement = arena_copy(&call->arena, buffer_slice(&statement));
+        state->statement = arena_try_copy(&call->arena, buffer_slice(&statement));
         status = state->statement.data == NULL ? fail(STATUS_NO_MEMORY, "admit") : OK;
     }
     buffer_release(&statement);
@@ -301,7 +301,7 @@ static void reply_admitted(struct call *call, bool with_secrets)
     struct daemon *daemon = call->daemon;
     const struct admit_state *state = call->state;
     const struct identity *identity = &daemon->identity;
-    struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_try_alloc(&call->arena, 1, sizeof *raft);
     struct cluster_view cluster = {0};
     struct rpc_admitted admitted = {0};
     struct status status = raft == NULL ? fail(STATUS_NO_MEMORY, "admit") : OK;
@@ -392,7 +392,7 @@ static void certify_and_propose(struct call *call, struct admit_state *state)
     struct status status = issue_certificate(call->daemon, ISSUE_NODE, state->admit.request,
                                              state->admit.name, ISSUE_NODE_DAYS, &certificate);
     if (!failed(status)) {
-        state->issued = arena_copy(&call->arena, buffer_slice(&certificate));
+        state->issued = arena_try_copy(&call->arena, buffer_slice(&certificate));
         status = state->issued.data == NULL ? fail(STATUS_NO_MEMORY, "admit") : OK;
     }
     if (failed(status)) {
@@ -493,7 +493,7 @@ static void on_probed(struct call *call)
 
 void handle_cluster_admit(struct call *call)
 {
-    struct admit_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct admit_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
     if (state == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "admit"));
         return;

@@ -118,7 +118,7 @@ static void on_applied(struct call *call, struct apply_outcome outcome)
 
 static void propose(struct call *call, struct command *command, struct slice message)
 {
-    struct rpc_done *done = call->state = arena_alloc(&call->arena, 1, sizeof *done);
+    struct rpc_done *done = call->state = arena_try_alloc(&call->arena, 1, sizeof *done);
     if (done == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "change alerts"));
         return;

@@ -75,10 +75,10 @@ static struct status make_token(struct call *call, struct slice *token,
     struct buffer text = {0};
     random_bytes(bytes, sizeof bytes);
     (void)SHA256(bytes, sizeof bytes, hash);
-    const bool is_written = buffer_reserve(&text, 2 * (size_t)RPC_API_TOKEN_SIZE_MAX) &&
-                            buffer_print(&text, RPC_API_TOKEN_PREFIX) &&
+    const bool is_written = buffer_try_reserve(&text, 2 * (size_t)RPC_API_TOKEN_SIZE_MAX) &&
+                            buffer_try_print(&text, RPC_API_TOKEN_PREFIX) &&
                             base64url_encode((struct slice){bytes, sizeof bytes}, &text);
-    *token = is_written ? arena_copy(&call->arena, buffer_slice(&text)) : (struct slice){0};
+    *token = is_written ? arena_try_copy(&call->arena, buffer_slice(&text)) : (struct slice){0};
     secret_wipe(bytes, sizeof bytes);
     secret_wipe_buffer(&text);
     return token->data != NULL ? OK : fail(STATUS_NO_MEMORY, "create a token");
@@ -98,7 +98,7 @@ void handle_api_token_create(struct call *call)
     if (!call_params(call, &params)) {
         return;
     }
-    struct rpc_api_token *created = call->state = arena_alloc(&call->arena, 1, sizeof *created);
+    struct rpc_api_token *created = call->state = arena_try_alloc(&call->arena, 1, sizeof *created);
     if (created == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "create a token"));
         return;
@@ -133,7 +133,7 @@ void handle_api_token_list(struct call *call)
 {
     struct codec_list tokens = {0};
     const struct status status = store_api_tokens(call->daemon->store, &call->arena, &tokens);
-    struct rpc_api_token *rows = arena_alloc(&call->arena, tokens.count, sizeof *rows);
+    struct rpc_api_token *rows = arena_try_alloc(&call->arena, tokens.count, sizeof *rows);
     if (failed(status) || rows == NULL) {
         call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list tokens"));
         return;

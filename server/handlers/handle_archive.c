@@ -155,7 +155,7 @@ static void on_checked(struct read_job *job)
 void handle_archive_check(struct call *call)
 {
     struct daemon *daemon = call->daemon;
-    struct trial *trial = alloc_zeroed(1, sizeof *trial);
+    struct trial *trial = alloc_try_zeroed(1, sizeof *trial);
     struct status status = trial == NULL
                                ? fail(STATUS_NO_MEMORY, "check the archive")
                                : store_archive(daemon->store, &trial->arena, &trial->view);
@@ -339,7 +339,7 @@ void handle_archive_enable(struct call *call)
         call_fail(call, fail(STATUS_INVALID, "give both a user and a password, or neither"));
         return;
     }
-    struct trial *trial = alloc_zeroed(1, sizeof *trial);
+    struct trial *trial = alloc_try_zeroed(1, sizeof *trial);
     if (trial == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "enable the archive"));
         return;
@@ -441,7 +441,7 @@ void handle_archive_retention(struct call *call)
     if (!call_params(call, &params) || !read_view(call, &view)) {
         return;
     }
-    struct retention_change *change = arena_alloc(&call->arena, 1, sizeof *change);
+    struct retention_change *change = arena_try_alloc(&call->arena, 1, sizeof *change);
     if (change == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "set the archive's retention"));
         return;

@@ -73,7 +73,7 @@ static struct status fill_page(struct fetch *fetch, const struct codec_list *fou
     struct rpc_archive_fetched *page = &fetch->page;
     size_t size = 0;
     page->records.items =
-        arena_alloc(&fetch->arena, RPC_RECORDS_MAX, sizeof(struct message_record));
+        arena_try_alloc(&fetch->arena, RPC_RECORDS_MAX, sizeof(struct message_record));
     struct status status =
         page->records.items == NULL ? fail(STATUS_NO_MEMORY, "read the archive") : OK;
     for (size_t i = 0; i < found->count && !failed(status); i++) {
@@ -128,7 +128,7 @@ void handle_archive_fetch(struct call *call)
     if (!call_params(call, &params)) {
         return;
     }
-    struct fetch *fetch = alloc_zeroed(1, sizeof *fetch);
+    struct fetch *fetch = alloc_try_zeroed(1, sizeof *fetch);
     struct status status = fetch == NULL ? fail(STATUS_NO_MEMORY, "read the archive")
                                          : store_archive(daemon->store, &fetch->arena, &view);
     if (!failed(status)) {

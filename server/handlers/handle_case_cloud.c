@@ -30,7 +30,7 @@ static void reply_case(struct call *call, struct rpc_case *casebook)
 static void on_refreshed(void *argument, struct status status)
 {
     struct call *call = argument;
-    struct rpc_case *casebook = arena_alloc(&call->arena, 1, sizeof *casebook);
+    struct rpc_case *casebook = arena_try_alloc(&call->arena, 1, sizeof *casebook);
     if (!failed(status)) {
         status = casebook == NULL ? fail(STATUS_NO_MEMORY, "show a case")
                                   : case_view(call, *(const uint64_t *)call->state, casebook);
@@ -46,7 +46,7 @@ static void on_refreshed(void *argument, struct status status)
 void handle_case_refresh(struct call *call)
 {
     struct rpc_case_id params;
-    uint64_t *id = arena_alloc(&call->arena, 1, sizeof *id);
+    uint64_t *id = arena_try_alloc(&call->arena, 1, sizeof *id);
     if (!asks_leader(call) || !call_params(call, &params)) {
         return;
     }
@@ -85,7 +85,7 @@ struct status check_case_removal_in_cloud(struct call *call, uint64_t id)
 static struct status view_found(struct call *call, const json_t *found, struct rpc_cloud_cases *out)
 {
     size_t count = json_array_size(found);
-    struct rpc_cloud_case *rows = arena_alloc(&call->arena, count, sizeof *rows);
+    struct rpc_cloud_case *rows = arena_try_alloc(&call->arena, count, sizeof *rows);
     if (rows == NULL) {
         return fail(STATUS_NO_MEMORY, "list casebooks");
     }
@@ -100,13 +100,13 @@ static struct status view_found(struct call *call, const json_t *found, struct r
         bool too_large = failed(casebook_read(one, &call->arena, &content));
         struct slice owner = json_text(one, "owner");
         rows[out->cases.count++] = (struct rpc_cloud_case){
-            .cloud_id = arena_copy(&call->arena, id),
-            .title =
-                arena_copy(&call->arena, slice_cut(json_text(one, "title"), RPC_TITLE_SIZE_MAX)),
+            .cloud_id = arena_try_copy(&call->arena, id),
+            .title = arena_try_copy(&call->arena,
+                                    slice_cut(json_text(one, "title"), RPC_TITLE_SIZE_MAX)),
             .count = json_array_size(json_object_get(one, "observables")),
             .too_large = too_large,
             .by = owner.size > RPC_ACTOR_SIZE_MAX ? (struct slice){0}
-                                                  : arena_copy(&call->arena, owner),
+                                                  : arena_try_copy(&call->arena, owner),
         };
     }
     return OK;
@@ -162,7 +162,7 @@ static void reply_change(struct call *call, struct rpc_case *casebook)
 
 static void on_mirrored(struct call *call, struct apply_outcome outcome)
 {
-    struct rpc_case *casebook = arena_alloc(&call->arena, 1, sizeof *casebook);
+    struct rpc_case *casebook = arena_try_alloc(&call->arena, 1, sizeof *casebook);
     struct status status = casebook == NULL ? fail(STATUS_NO_MEMORY, "show a case")
                                             : case_view(call, outcome.value, casebook);
     if (failed(status)) {

@@ -180,7 +180,7 @@ static struct status list_actions(struct call *call, struct slice name, uint64_t
     }
     const struct action_view *stored = filed.items;
     const size_t count = filed.count + history.actions.count + STORE_ACTIONS_MAX;
-    struct rpc_pivot_answer *rows = arena_alloc(&call->arena, count, sizeof *rows);
+    struct rpc_pivot_answer *rows = arena_try_alloc(&call->arena, count, sizeof *rows);
     if (rows == NULL) {
         return fail(STATUS_NO_MEMORY, "list the actions of a case");
     }

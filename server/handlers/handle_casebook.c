@@ -112,7 +112,7 @@ static struct status take_observable(struct arena *arena, const struct record_ob
     bool is_v6 = kind->key == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
     *out = (struct observable){
         .type = slice_of(kind->key == RECORD_KEY_IP ? (is_v6 ? "ipv6" : "ip") : kind->type),
-        .value = arena_copy(arena, value),
+        .value = arena_try_copy(arena, value),
     };
     return out->value.data == NULL ? fail(STATUS_NO_MEMORY, "take an observable") : OK;
 }
@@ -121,7 +121,7 @@ static struct status take_observables(struct call *call, const struct codec_list
                                       struct codec_list *out)
 {
     const struct record_observable *items = given->items;
-    struct observable *taken = arena_alloc(&call->arena, given->count, sizeof *taken);
+    struct observable *taken = arena_try_alloc(&call->arena, given->count, sizeof *taken);
     struct status status = taken == NULL ? fail(STATUS_NO_MEMORY, "take observables") : OK;
     for (size_t i = 0; i < given->count && !failed(status); i++) {
         status = take_observable(&call->arena, &items[i], &taken[i]);
@@ -144,7 +144,7 @@ void handle_case_show(struct call *call)
     if (!call_params(call, &params)) {
         return;
     }
-    struct rpc_case *casebook = arena_alloc(&call->arena, 1, sizeof *casebook);
+    struct rpc_case *casebook = arena_try_alloc(&call->arena, 1, sizeof *casebook);
     struct status status = casebook == NULL ? fail(STATUS_NO_MEMORY, "show a case")
                                             : case_find(call, params.casebook, &id);
     if (!failed(status)) {
@@ -161,7 +161,7 @@ static struct status view_brief(struct call *call, const struct case_brief *brie
                                 const struct codec_list *holders, struct rpc_case_brief *out)
 {
     const struct case_holder *items = holders->items;
-    struct slice *names = arena_alloc(&call->arena, holders->count, sizeof *names);
+    struct slice *names = arena_try_alloc(&call->arena, holders->count, sizeof *names);
     size_t count = 0;
     for (size_t i = 0; names != NULL && i < holders->count; i++) {
         if (items[i].casebook == brief->id) {
@@ -211,11 +211,11 @@ static void add_other_forms(struct arena *arena, struct slice text, struct case_
     bool is_known = record_key_as_logged(RECORD_KEY_URL, text, buffer, &value) ||
                     record_key_as_logged(RECORD_KEY_DOMAIN, text, buffer, &value) ||
                     record_key_normalise(RECORD_KEY_SENDER, text, buffer, &value);
-    filter->values[0] = is_known ? arena_copy(arena, value) : (struct slice){0};
-    filter->values[1] = record_domain_decode(text, buffer, &value) ? arena_copy(arena, value)
+    filter->values[0] = is_known ? arena_try_copy(arena, value) : (struct slice){0};
+    filter->values[1] = record_domain_decode(text, buffer, &value) ? arena_try_copy(arena, value)
                                                                    : older_link(arena, text);
     if (record_key_normalise(RECORD_KEY_MESSAGE_ID, text, buffer, &value)) {
-        filter->values[2] = arena_copy(arena, value);
+        filter->values[2] = arena_try_copy(arena, value);
     }
 }
 
@@ -240,7 +240,7 @@ static struct status list_cases(struct call *call, const struct rpc_case_query *
     if (failed(status)) {
         return status;
     }
-    struct rpc_case_brief *rows = arena_alloc(&call->arena, found.count, sizeof *rows);
+    struct rpc_case_brief *rows = arena_try_alloc(&call->arena, found.count, sizeof *rows);
     if (rows == NULL) {
         return fail(STATUS_NO_MEMORY, "list cases");
     }
@@ -296,7 +296,7 @@ static void on_changed(struct call *call, struct apply_outcome outcome)
 static void propose_change(struct call *call, struct status status, struct command *command,
                            uint64_t id, uint64_t asked)
 {
-    struct change *change = arena_alloc(&call->arena, 1, sizeof *change);
+    struct change *change = arena_try_alloc(&call->arena, 1, sizeof *change);
     if (!failed(status) && change == NULL) {
         status = fail(STATUS_NO_MEMORY, "change a case");
     }

@@ -26,7 +26,7 @@ static struct slice hex_text(struct arena *arena, struct slice bytes)
     if (bytes.size == X509_HASH_SIZE) {
         hex_encode(bytes, hex);
     }
-    return arena_copy(arena, slice_of(hex));
+    return arena_try_copy(arena, slice_of(hex));
 }
 
 static const char *state_name(uint64_t not_after_ms, uint64_t now_ms)
@@ -104,8 +104,8 @@ void handle_cluster_certificates(struct call *call)
         status = store_web_certificates(store, &call->arena, clock_now_ms(), &web);
     }
     if (!failed(status)) {
-        list.rows = arena_alloc(&call->arena, 1 + members.count + operators.count + web.count,
-                                sizeof *list.rows);
+        list.rows = arena_try_alloc(&call->arena, 1 + members.count + operators.count + web.count,
+                                    sizeof *list.rows);
         status = list.rows == NULL ? fail(STATUS_NO_MEMORY, "list certificates") : OK;
     }
     if (failed(status)) {

@@ -38,7 +38,7 @@ void handle_cluster_status(struct call *call)
 
 void handle_cluster_members(struct call *call)
 {
-    struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_try_alloc(&call->arena, 1, sizeof *raft);
     struct rpc_members view = {.freshness = daemon_freshness(call->daemon, call->options.stale)};
     struct status status = fail(STATUS_NO_MEMORY, "list members");
     if (raft != NULL) {
@@ -329,7 +329,7 @@ static void remove_other(struct call *call, uint64_t node_id, bool force)
         }
         return;
     }
-    struct removal *removal = arena_alloc(&call->arena, 1, sizeof *removal);
+    struct removal *removal = arena_try_alloc(&call->arena, 1, sizeof *removal);
     struct status status = fail(STATUS_NO_MEMORY, "remove a node");
     if (removal != NULL) {
         *removal = (struct removal){.node_id = node_id, .force = force};

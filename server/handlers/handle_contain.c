@@ -107,7 +107,7 @@ static struct status take_from_search(struct arena *arena, const struct search_t
                                       struct codec_list *out)
 {
     *out = (struct codec_list){
-        .items = arena_alloc(arena, RPC_CASE_CHANGE_MAX, sizeof(struct record_observable))};
+        .items = arena_try_alloc(arena, RPC_CASE_CHANGE_MAX, sizeof(struct record_observable))};
     for (size_t i = 0; out->items != NULL && i < terms->count; i++) {
         take_from_term(&terms->items[i], out);
     }
@@ -172,11 +172,11 @@ static bool print_criterion(struct buffer *out, struct slice key, struct slice v
     if (value.size == 0) {
         return true;
     }
-    if (out->size > 0 && !buffer_append(out, " ", 1)) {
+    if (out->size > 0 && !buffer_try_append(out, " ", 1)) {
         return false;
     }
     if (slice_equal(key, slice_of(SEARCH_KEY_QUERY))) {
-        return buffer_append(out, value.data, value.size);
+        return buffer_try_append(out, value.data, value.size);
     }
     return search_value_print(
         out, record_key_kind_parse(key, &kind) ? slice_of(key_row_get(kind)->text_name) : key,
@@ -193,7 +193,7 @@ static struct slice print_search(struct arena *arena, const struct rpc_search *s
     }
     done = done && print_criterion(&text, slice_of("serial"), search->serial);
     const struct slice copy =
-        done ? arena_copy(arena, slice_cut(buffer_slice(&text), WAVE_SEARCH_SIZE_MAX))
+        done ? arena_try_copy(arena, slice_cut(buffer_slice(&text), WAVE_SEARCH_SIZE_MAX))
              : (struct slice){0};
     buffer_release(&text);
     return copy;
@@ -267,14 +267,14 @@ struct holding {
 
 static struct slice copy_text(struct holding *holding, struct slice text)
 {
-    const struct slice copy = arena_copy(holding->arena, text);
+    const struct slice copy = arena_try_copy(holding->arena, text);
     holding->has_no_memory |= copy.data == NULL;
     return copy;
 }
 
 static struct codec_list copy_texts(struct holding *holding, struct codec_list texts)
 {
-    struct slice *copies = arena_alloc(holding->arena, texts.count, sizeof *copies);
+    struct slice *copies = arena_try_alloc(holding->arena, texts.count, sizeof *copies);
     if (copies == NULL) {
         holding->has_no_memory = true;
         return (struct codec_list){0};
@@ -359,7 +359,7 @@ static struct slice name_quarantine(struct holding *holding, const struct record
 static void add_member(struct holding *holding, const struct wave_member *member)
 {
     const struct record_result *holds = member->holds.items;
-    struct rpc_wave_message *message = arena_alloc(holding->arena, 1, sizeof *message);
+    struct rpc_wave_message *message = arena_try_alloc(holding->arena, 1, sizeof *message);
     if (message == NULL) {
         holding->has_no_memory = true;
         return;
@@ -391,7 +391,7 @@ static struct status list_held(struct call *call, const struct wave_reading *rea
     struct containing *containing = call->state;
     struct holding holding = {.containing = containing, .arena = &call->arena};
     containing->held.items =
-        arena_alloc(&call->arena, WAVE_COPIES_MAX, sizeof(struct held_message));
+        arena_try_alloc(&call->arena, WAVE_COPIES_MAX, sizeof(struct held_message));
     holding.has_no_memory = containing->held.items == NULL;
     for (size_t i = reading->member_count;
          i > 0 && !holding.has_no_memory && !containing->plan.more_copies; i--) {
@@ -406,7 +406,7 @@ static struct status list_gateways(struct call *call, struct containing *contain
 {
     const struct appliance_entry *entries = containing->entries.items;
     struct codec_list *out = &containing->plan.gateways;
-    struct slice *names = arena_alloc(&call->arena, containing->entries.count, sizeof *names);
+    struct slice *names = arena_try_alloc(&call->arena, containing->entries.count, sizeof *names);
     out->items = names;
     for (size_t i = 0; names != NULL && i < containing->entries.count; i++) {
         if (entry_has_rest(&entries[i]) && !entry_is_manager(&entries[i].access)) {
@@ -554,7 +554,7 @@ static void on_read(struct read_job *read)
 
 static void begin(struct call *call, bool is_plan)
 {
-    struct containing *containing = arena_alloc(&call->arena, 1, sizeof *containing);
+    struct containing *containing = arena_try_alloc(&call->arena, 1, sizeof *containing);
     if (containing == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "read a wave"));
         return;
@@ -563,7 +563,7 @@ static void begin(struct call *call, bool is_plan)
         return;
     }
     struct status status = read_question(call, containing);
-    struct wave_job *job = failed(status) ? NULL : alloc_zeroed(1, sizeof *job);
+    struct wave_job *job = failed(status) ? NULL : alloc_try_zeroed(1, sizeof *job);
     if (job == NULL) {
         call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "read a wave"));
         return;

@@ -17,7 +17,7 @@
 static bool view_features(struct call *call, const struct credential_view *credential,
                           struct codec_list *out)
 {
-    struct rpc_feature *features = arena_alloc(&call->arena, FEATURE_COUNT, sizeof *features);
+    struct rpc_feature *features = arena_try_alloc(&call->arena, FEATURE_COUNT, sizeof *features);
     if (features == NULL) {
         return false;
     }
@@ -28,7 +28,7 @@ static bool view_features(struct call *call, const struct credential_view *crede
         features[feature] = (struct rpc_feature){
             .feature = slice_of(feature_name((enum feature)feature)),
             .available = available,
-            .missing = arena_copy(&call->arena, slice_of(missing)),
+            .missing = arena_try_copy(&call->arena, slice_of(missing)),
         };
     }
     *out = (struct codec_list){.items = features, .count = FEATURE_COUNT};
@@ -63,7 +63,7 @@ void handle_credentials_list(struct call *call)
     struct codec_list credentials;
     struct status status = store_credentials(call->daemon->store, &call->arena, &credentials);
     struct rpc_credential *rows =
-        failed(status) ? NULL : arena_alloc(&call->arena, credentials.count, sizeof *rows);
+        failed(status) ? NULL : arena_try_alloc(&call->arena, credentials.count, sizeof *rows);
     if (!failed(status) && rows == NULL) {
         status = fail(STATUS_NO_MEMORY, "list the API clients");
     }
@@ -403,7 +403,7 @@ void handle_credentials_select(struct call *call)
     struct credential_view present;
     struct credential_view next;
     struct store *store = call->daemon->store;
-    struct slice *lost = arena_alloc(&call->arena, 1, sizeof *lost);
+    struct slice *lost = arena_try_alloc(&call->arena, 1, sizeof *lost);
     if (lost == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "select an API client"));
         return;

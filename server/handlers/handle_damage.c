@@ -70,7 +70,7 @@ static void on_applied(struct call *call, struct apply_outcome outcome)
 void handle_peer_quarantine(struct call *call)
 {
     struct rpc_quarantine params;
-    struct quarantine_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct quarantine_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
     struct member member;
     if (state == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "quarantine a node"));

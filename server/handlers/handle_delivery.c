@@ -265,11 +265,12 @@ static bool print_criterion(struct buffer *out, const char *joint, const char *k
                             struct slice value)
 {
     const char *bytes = value.data;
-    bool done = buffer_print(out, "%s%s:\"", out->size > 0 ? joint : "", key);
+    bool done = buffer_try_print(out, "%s%s:\"", out->size > 0 ? joint : "", key);
     for (size_t i = 0; i < value.size && done; i++) {
-        done = buffer_append(out, &bytes[i], 1) && (bytes[i] != '"' || buffer_append(out, "\"", 1));
+        done = buffer_try_append(out, &bytes[i], 1) &&
+               (bytes[i] != '"' || buffer_try_append(out, "\"", 1));
     }
-    return done && buffer_print(out, "\"");
+    return done && buffer_try_print(out, "\"");
 }
 
 static bool print_word(struct buffer *out, const struct word *word)
@@ -377,7 +378,7 @@ static bool join_result(struct rpc_delivery_result *into, const struct rpc_deliv
                         struct arena *arena)
 {
     const struct codec_list lists[] = {into->recipients, more->recipients};
-    struct slice *all = arena_alloc(arena, lists[0].count + lists[1].count, sizeof *all);
+    struct slice *all = arena_try_alloc(arena, lists[0].count + lists[1].count, sizeof *all);
     into->recipients = (struct codec_list){.items = all};
     for (size_t list = 0; list < 2 && all != NULL; list++) {
         for (size_t i = 0; i < lists[list].count; i++) {
@@ -392,7 +393,7 @@ static bool join_result(struct rpc_delivery_result *into, const struct rpc_deliv
 /* Results that differ only in what is hidden become one. */
 static bool copy_results(struct codec_list results, struct arena *arena, struct codec_list *out)
 {
-    struct rpc_delivery_result *shown = arena_alloc(arena, results.count, sizeof *shown);
+    struct rpc_delivery_result *shown = arena_try_alloc(arena, results.count, sizeof *shown);
     bool done = shown != NULL;
     *out = (struct codec_list){.items = shown};
     for (size_t i = 0; i < results.count && done; i++) {
@@ -431,7 +432,7 @@ static bool copy_message(const struct rpc_record *row, struct arena *arena,
 static void reply(struct call *call, const struct rpc_records *found)
 {
     const struct rpc_record *rows = found->records.items;
-    struct rpc_delivery *shown = arena_alloc(&call->arena, found->records.count, sizeof *shown);
+    struct rpc_delivery *shown = arena_try_alloc(&call->arena, found->records.count, sizeof *shown);
     struct rpc_deliveries view = {
         .messages.items = shown,
         .more = found->more,

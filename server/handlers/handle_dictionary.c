@@ -209,7 +209,7 @@ void handle_dictionary_show(struct call *call)
         !action_gateways(call, ACTION_ON_DICTIONARIES, params.name, &gateways)) {
         return;
     }
-    struct showing *showing = arena_alloc(&call->arena, 1, sizeof *showing);
+    struct showing *showing = arena_try_alloc(&call->arena, 1, sizeof *showing);
     if (params.name.size == 0 || showing == NULL) {
         call_fail(call, showing == NULL ? fail(STATUS_NO_MEMORY, "read the dictionaries")
                                         : fail(STATUS_INVALID, "name an appliance"));

@@ -47,7 +47,7 @@ static size_t find_domain(struct listing *listing, struct slice name)
             return i;
         }
     }
-    name = *count < DOMAINS_MAX ? arena_copy(&listing->arena, name) : (struct slice){0};
+    name = *count < DOMAINS_MAX ? arena_try_copy(&listing->arena, name) : (struct slice){0};
     if (name.data == NULL) {
         return DOMAINS_MAX;
     }
@@ -146,7 +146,7 @@ void learn_own_domains(struct call *call, own_domains_learnt next)
 {
     const struct rpc_search delivered = {.key = slice_of(SEARCH_KEY_QUERY),
                                          .value = slice_of("class:incoming result:delivered")};
-    struct listing *listing = alloc_zeroed(1, sizeof *listing);
+    struct listing *listing = alloc_try_zeroed(1, sizeof *listing);
     if (listing == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "list the own domains"));
         return;
@@ -191,7 +191,7 @@ static struct status join_domains(const struct codec_list *list, struct buffer *
             return fail_as("domain_invalid", STATUS_INVALID, "not a valid domain: %.*s",
                            SLICE_ARG(slice_cut(names[i], 80)));
         }
-        if (!buffer_print(out, "%s%.*s", i > 0 ? "," : "", SLICE_ARG(name))) {
+        if (!buffer_try_print(out, "%s%.*s", i > 0 ? "," : "", SLICE_ARG(name))) {
             return fail(STATUS_NO_MEMORY, "set the own domains");
         }
     }
@@ -211,7 +211,7 @@ void handle_domain_set(struct call *call)
     struct status status = join_domains(&params.domains, &text);
     struct command command = {.type = COMMAND_OWN_DOMAINS_SET,
                               .body.own_domains_set.domains =
-                                  arena_copy(&call->arena, buffer_slice(&text))};
+                                  arena_try_copy(&call->arena, buffer_slice(&text))};
     buffer_release(&text);
     if (!failed(status) && command.body.own_domains_set.domains.data == NULL) {
         status = fail(STATUS_NO_MEMORY, "set the own domains");

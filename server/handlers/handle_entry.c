@@ -146,7 +146,7 @@ struct errand {
 /* NULL if the call is answered. */
 static struct errand *create_errand(struct call *call)
 {
-    struct errand *errand = arena_alloc(&call->arena, 1, sizeof *errand);
+    struct errand *errand = arena_try_alloc(&call->arena, 1, sizeof *errand);
     if (errand == NULL) {
         call_fail_unchanged(call, fail(STATUS_NO_MEMORY, "visit an appliance"));
     } else {
@@ -378,7 +378,8 @@ static bool plan_sides(struct errand *errand, const struct entries_view *view,
 {
     const struct appliance_entry *all = view->entries.items;
     errand->is_manager = entry_is_manager(&checked->access);
-    errand->sides = arena_alloc(&errand->call->arena, view->entries.count, sizeof *errand->sides);
+    errand->sides =
+        arena_try_alloc(&errand->call->arena, view->entries.count, sizeof *errand->sides);
     for (size_t i = 0; errand->sides != NULL && i < view->entries.count; i++) {
         if (entry_has_rest(checked) && entry_has_rest(&all[i]) &&
             entry_is_manager(&all[i].access) != errand->is_manager) {

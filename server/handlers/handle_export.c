@@ -164,7 +164,7 @@ void handle_dead_letters(struct call *call)
         store_dead_letters(call->daemon->store, &call->arena, params.after,
                            params.limit == 0 ? PAGE_LIMIT_DEFAULT : params.limit, &letters);
     struct rpc_dead_letter *rows =
-        failed(status) ? NULL : arena_alloc(&call->arena, letters.count, sizeof *rows);
+        failed(status) ? NULL : arena_try_alloc(&call->arena, letters.count, sizeof *rows);
     if (failed(status) || rows == NULL) {
         call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list dead letters"));
         return;
@@ -218,7 +218,7 @@ static void discard_next(struct call *call, struct apply_outcome outcome)
 void handle_pending_discard(struct call *call)
 {
     struct export_view export;
-    struct discard_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct discard_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
     if (state == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "discard pending records"));
         return;
@@ -285,7 +285,7 @@ static void settle(struct call *call)
 {
     struct rpc_sequence params;
     struct codec_list letters = {0};
-    struct settle_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct settle_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
     if (!call_params(call, &params)) {
         return;
     }

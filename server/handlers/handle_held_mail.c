@@ -111,8 +111,8 @@ static void begin_search(struct call *call, const struct rpc_quarantine_search *
     if (!action_gateways(call, ACTION_ON_QUARANTINES, params->appliance, &names)) {
         return;
     }
-    struct held_search *search = arena_alloc(&call->arena, 1, sizeof *search);
-    struct held_visit *visits = arena_alloc(&call->arena, names.count, sizeof *visits);
+    struct held_search *search = arena_try_alloc(&call->arena, 1, sizeof *search);
+    struct held_visit *visits = arena_try_alloc(&call->arena, names.count, sizeof *visits);
     if (search == NULL || visits == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "search a quarantine"));
         return;
@@ -186,7 +186,7 @@ static void reply_search(struct held_search *search)
     struct rpc_pivot_fault faults[STORE_ENTRIES_MAX];
     struct rpc_quarantine_messages view = {.messages.items = messages, .faults.items = faults};
     struct found_row *all =
-        arena_alloc(arena, search->visit_count * QUARANTINE_ROWS_MAX, sizeof *all);
+        arena_try_alloc(arena, search->visit_count * QUARANTINE_ROWS_MAX, sizeof *all);
     size_t count = 0;
     struct origins origins;
     const struct status status = origins_load(search->call->daemon->store, arena, &origins);

@@ -78,7 +78,7 @@ static struct slice query_of(const struct record_observable *indicator, struct a
         key = slice_of("ip");
     }
     const struct slice query = search_value_print(&text, key, indicator->value)
-                                   ? arena_copy(arena, buffer_slice(&text))
+                                   ? arena_try_copy(arena, buffer_slice(&text))
                                    : (struct slice){0};
     buffer_release(&text);
     return query;
@@ -182,8 +182,8 @@ static void run_job(struct read_job *read)
     job->noted_kinds = 0;
     job->hits = (struct rpc_indicator_hits){
         .rows.items =
-            arena_alloc(&report->arena, INDICATOR_ROWS_MAX, sizeof(struct rpc_indicator_row)),
-        .unread.items = arena_alloc(&report->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
+            arena_try_alloc(&report->arena, INDICATOR_ROWS_MAX, sizeof(struct rpc_indicator_row)),
+        .unread.items = arena_try_alloc(&report->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
     };
     if (job->hits.rows.items == NULL || job->hits.unread.items == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "look up indicators");
@@ -218,7 +218,7 @@ void handle_report_indicators(struct call *call)
         call_fail(call, fail(STATUS_INVALID, "the period ends before it begins"));
         return;
     }
-    struct indicator_job *job = alloc_zeroed(1, sizeof *job);
+    struct indicator_job *job = alloc_try_zeroed(1, sizeof *job);
     if (job == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "look up indicators"));
         return;

@@ -27,11 +27,11 @@ static struct status list_holders(struct call *call, const struct key_rotation_v
 {
     struct daemon *daemon = call->daemon;
     struct codec_list members;
-    struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_try_alloc(&call->arena, 1, sizeof *raft);
     struct status status = store_members(daemon->store, &call->arena, &members);
     const struct member *all = members.items;
     struct rpc_key_holder *rows =
-        failed(status) ? NULL : arena_alloc(&call->arena, members.count, sizeof *rows);
+        failed(status) ? NULL : arena_try_alloc(&call->arena, members.count, sizeof *rows);
     if (failed(status) || raft == NULL || rows == NULL) {
         return failed(status) ? status : fail(STATUS_NO_MEMORY, "check the cluster key");
     }
@@ -63,7 +63,7 @@ static struct status list_recovery_keys(struct call *call, struct codec_list *ou
         return status;
     }
     const struct backup_key *keys = backup.keys.items;
-    struct rpc_lasting_key *rows = arena_alloc(&call->arena, BACKUP_KEYS_MAX, sizeof *rows);
+    struct rpc_lasting_key *rows = arena_try_alloc(&call->arena, BACKUP_KEYS_MAX, sizeof *rows);
     if (rows == NULL) {
         return fail(STATUS_NO_MEMORY, "list the recovery keys");
     }

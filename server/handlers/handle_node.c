@@ -19,7 +19,7 @@
 
 void handle_node_version(struct call *call)
 {
-    struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_try_alloc(&call->arena, 1, sizeof *raft);
     if (raft == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "report the version"));
         return;
@@ -171,7 +171,7 @@ static struct codec_list describe_fields(struct call *call, const struct codec *
 {
     /* What a forwarded call answers is the other method's matter: it has no result of its own. */
     struct slice *rows =
-        codec == NULL ? NULL : arena_alloc(&call->arena, codec->field_count, sizeof *rows);
+        codec == NULL ? NULL : arena_try_alloc(&call->arena, codec->field_count, sizeof *rows);
     if (rows == NULL) {
         return (struct codec_list){0};
     }
@@ -187,7 +187,7 @@ static struct codec_list describe_fields(struct call *call, const struct codec *
 
 void handle_describe(struct call *call)
 {
-    struct rpc_method_view *rows = arena_alloc(&call->arena, RPC_METHOD_COUNT, sizeof *rows);
+    struct rpc_method_view *rows = arena_try_alloc(&call->arena, RPC_METHOD_COUNT, sizeof *rows);
     if (rows == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "describe the RPC"));
         return;

@@ -106,9 +106,10 @@ static struct status name_nodes(struct call *call, struct buffer *out)
             continue;
         }
         hex_encode((struct slice){.data = hash, .size = sizeof hash}, key);
-        status = buffer_print(out, RPC_NODE_LINE "%.*s %s\n", SLICE_ARG(member[i].rpc_address), key)
-                     ? OK
-                     : fail(STATUS_NO_MEMORY, "add a user");
+        status =
+            buffer_try_print(out, RPC_NODE_LINE "%.*s %s\n", SLICE_ARG(member[i].rpc_address), key)
+                ? OK
+                : fail(STATUS_NO_MEMORY, "add a user");
     }
     return status;
 }
@@ -139,13 +140,14 @@ static struct status make_operator(struct call *call, const struct rpc_operator_
     }
     if (!failed(status)) {
         const struct buffer *ca = &daemon->identity.ca_certificate;
-        out->key = arena_copy(&call->arena, secret_slice(&key));
-        status =
-            buffer_append(&chain, ca->data, ca->size) ? OK : fail(STATUS_NO_MEMORY, "add a user");
+        out->key = arena_try_copy(&call->arena, secret_slice(&key));
+        status = buffer_try_append(&chain, ca->data, ca->size)
+                     ? OK
+                     : fail(STATUS_NO_MEMORY, "add a user");
         if (!failed(status)) {
             status = name_nodes(call, &chain);
         }
-        out->certificate = arena_copy(&call->arena, buffer_slice(&chain));
+        out->certificate = arena_try_copy(&call->arena, buffer_slice(&chain));
     }
     secret_release(&key);
     buffer_release(&request);
@@ -158,7 +160,7 @@ void handle_operator_add(struct call *call)
     struct rpc_operator_add params;
     uint8_t fingerprint[X509_HASH_SIZE];
     uint64_t role = ROLE_NONE;
-    struct rpc_operator_added *added = arena_alloc(&call->arena, 1, sizeof *added);
+    struct rpc_operator_added *added = arena_try_alloc(&call->arena, 1, sizeof *added);
     if (!call_params(call, &params)) {
         return;
     }
@@ -198,7 +200,7 @@ void handle_operator_add(struct call *call)
 
 static struct slice hex_text(struct call *call, struct slice bytes)
 {
-    char *text = arena_alloc(&call->arena, 2 * bytes.size + 1, 1);
+    char *text = arena_try_alloc(&call->arena, 2 * bytes.size + 1, 1);
     if (text == NULL) {
         return (struct slice){0};
     }
@@ -211,7 +213,7 @@ void handle_operator_list(struct call *call)
     struct codec_list operators = {0};
     struct status status = store_operators(call->daemon->store, &call->arena, &operators);
     struct rpc_operator *rows =
-        failed(status) ? NULL : arena_alloc(&call->arena, operators.count, sizeof *rows);
+        failed(status) ? NULL : arena_try_alloc(&call->arena, operators.count, sizeof *rows);
     if (failed(status) || rows == NULL) {
         call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list users"));
         return;
@@ -296,7 +298,7 @@ void handle_audit_list(struct call *call)
         store_audit_find(call->daemon->store, &call->arena, &filter,
                          params.limit == 0 ? PAGE_LIMIT_DEFAULT : params.limit, &lines, &next);
     struct rpc_audit_line *rows =
-        failed(status) ? NULL : arena_alloc(&call->arena, lines.count, sizeof *rows);
+        failed(status) ? NULL : arena_try_alloc(&call->arena, lines.count, sizeof *rows);
     if (failed(status) || rows == NULL) {
         call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list the audit log"));
         return;

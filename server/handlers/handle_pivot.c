@@ -70,7 +70,7 @@ static struct status join_found(struct call *call, struct find_state *state)
 {
     const struct rpc_found *theirs = state->theirs.found.items;
     size_t count = state->found.found.count;
-    struct rpc_found *rows = arena_alloc(&call->arena, PIVOT_FOUND_MAX, sizeof *rows);
+    struct rpc_found *rows = arena_try_alloc(&call->arena, PIVOT_FOUND_MAX, sizeof *rows);
     if (rows == NULL) {
         return fail(STATUS_NO_MEMORY, "list observables");
     }
@@ -107,7 +107,7 @@ void handle_pivot_find(struct call *call)
     if (!call_params(call, &params)) {
         return;
     }
-    struct find_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct find_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
     struct status status = state == NULL ? fail(STATUS_NO_MEMORY, "find observables")
                                          : pivot_find(params.text, &call->arena, &state->found);
     if (failed(status)) {
@@ -138,7 +138,7 @@ void handle_pivot_find(struct call *call)
 static void on_verdicts(struct verdict_question *question, struct status status)
 {
     struct call *call = question->argument;
-    struct rpc_verdict *rows = arena_alloc(&call->arena, question->count, sizeof *rows);
+    struct rpc_verdict *rows = arena_try_alloc(&call->arena, question->count, sizeof *rows);
     if (!failed(status) && rows == NULL) {
         status = fail(STATUS_NO_MEMORY, "answer with verdicts");
     }
@@ -159,7 +159,7 @@ static struct status read_wants(struct call *call, const struct codec_list *obse
 {
     const struct record_observable *asked = observables->items;
     struct status status = OK;
-    question->wants = arena_alloc(&call->arena, observables->count, sizeof *question->wants);
+    question->wants = arena_try_alloc(&call->arena, observables->count, sizeof *question->wants);
     if (question->wants == NULL) {
         return fail(STATUS_NO_MEMORY, "ask for verdicts");
     }
@@ -181,7 +181,7 @@ void handle_pivot_verdicts(struct call *call)
     if (!asks_leader(call) || !call_params(call, &params)) {
         return;
     }
-    struct verdict_question *question = arena_alloc(&call->arena, 1, sizeof *question);
+    struct verdict_question *question = arena_try_alloc(&call->arena, 1, sizeof *question);
     struct status status = question == NULL ? fail(STATUS_NO_MEMORY, "ask for verdicts")
                                             : read_wants(call, &params.observables, question);
     if (failed(status)) {
@@ -252,7 +252,7 @@ static struct status join_faults(struct call *call, const struct menu_state *sta
                                  struct codec_list *out)
 {
     const struct codec_list *lists[] = {&state->links.faults, &state->actions.faults};
-    struct rpc_pivot_fault *rows = arena_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
+    struct rpc_pivot_fault *rows = arena_try_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
     if (rows == NULL) {
         return fail(STATUS_NO_MEMORY, "answer with a menu");
     }
@@ -340,7 +340,7 @@ void handle_pivot_menu(struct call *call)
     if (!read_one(call, &observable)) {
         return;
     }
-    struct menu_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct menu_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
     if (state == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "make a menu"));
         return;
@@ -378,8 +378,8 @@ void handle_pivot_observe(struct call *call)
     if (!read_one(call, &observable)) {
         return;
     }
-    struct cloud_ask *ask = arena_alloc(&call->arena, 1, sizeof *ask);
-    void *report = arena_alloc(&call->arena, 1, sizeof(struct rpc_pivot_report));
+    struct cloud_ask *ask = arena_try_alloc(&call->arena, 1, sizeof *ask);
+    void *report = arena_try_alloc(&call->arena, 1, sizeof(struct rpc_pivot_report));
     if (ask == NULL || report == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "ask the sources"));
         return;

@@ -33,7 +33,7 @@ void handle_pivot_actions(struct call *call)
     struct status status =
         store_actions(call->daemon->store, &call->arena, params.after, limit + 1, &actions);
     struct rpc_pivot_answer *rows =
-        failed(status) ? NULL : arena_alloc(&call->arena, actions.count, sizeof *rows);
+        failed(status) ? NULL : arena_try_alloc(&call->arena, actions.count, sizeof *rows);
     if (rows == NULL) {
         call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list actions"));
         return;
@@ -64,7 +64,7 @@ static struct slice one_form(struct call *call, struct slice value)
     for (unsigned kind = RECORD_KEY_IP; kind <= RECORD_KEY_SENDER && normal.size == 0; kind++) {
         (void)record_key_normalise((enum record_key_kind)kind, value, buffer, &normal);
     }
-    normal = arena_copy(&call->arena, normal);
+    normal = arena_try_copy(&call->arena, normal);
     return normal.size > 0 ? normal : value;
 }
 
@@ -83,7 +83,7 @@ static struct status values_asked(struct call *call, const struct rpc_pivot_hist
         return status;
     }
     const struct case_observable *items = view.observables.items;
-    struct slice *values = arena_alloc(&call->arena, view.observables.count, sizeof *values);
+    struct slice *values = arena_try_alloc(&call->arena, view.observables.count, sizeof *values);
     for (size_t i = 0; values != NULL && i < view.observables.count; i++) {
         values[i] = one_form(call, items[i].observable.value);
     }
@@ -117,7 +117,7 @@ struct status action_history(struct call *call, struct rpc_pivot_history params,
 {
     struct codec_list values = {0};
     struct codec_list actions = {0};
-    struct rpc_pivot_answer *rows = arena_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
+    struct rpc_pivot_answer *rows = arena_try_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
     struct rpc_pivot_answers view = {
         .actions.items = rows, .freshness = daemon_freshness(call->daemon, call->options.stale)};
     struct status status = rows != NULL ? values_asked(call, &params, &values)

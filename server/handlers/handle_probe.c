@@ -37,7 +37,7 @@ static void on_audited(struct call *call, struct apply_outcome outcome)
 static void begin(struct call *call, struct slice word)
 {
     struct command command = {.type = COMMAND_CLOUD_PROBE, .body.cloud_probe.mode = word};
-    enum probe_mode *mode = call->state = arena_alloc(&call->arena, 1, sizeof *mode);
+    enum probe_mode *mode = call->state = arena_try_alloc(&call->arena, 1, sizeof *mode);
     if (mode == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "check the cloud"));
         return;

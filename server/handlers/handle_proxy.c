@@ -51,7 +51,7 @@ static struct status make_secret(struct call *call, struct slice *out,
                                  uint8_t hash[STORE_HASH_SIZE])
 {
     uint8_t bytes[RPC_SECRET_SIZE];
-    char *text = arena_alloc(&call->arena, SECRET_SIZE + 1, 1);
+    char *text = arena_try_alloc(&call->arena, SECRET_SIZE + 1, 1);
     if (text == NULL) {
         return fail(STATUS_NO_MEMORY, "create a secret");
     }
@@ -78,7 +78,7 @@ void handle_proxy_enable(struct call *call)
     if (!call_params(call, &groups)) {
         return;
     }
-    struct rpc_proxy *answer = call->state = arena_alloc(&call->arena, 1, sizeof *answer);
+    struct rpc_proxy *answer = call->state = arena_try_alloc(&call->arena, 1, sizeof *answer);
     struct status status = store_proxy(call->daemon->store, &call->arena, &row);
     if (answer == NULL) {
         status = fail(STATUS_NO_MEMORY, "enable the proxy");

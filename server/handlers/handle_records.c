@@ -148,7 +148,7 @@ void handle_records_submit(struct call *call)
         .ops = &ops,
         .context = call,
     };
-    call->state = arena_alloc(&call->arena, 1, sizeof(struct submission));
+    call->state = arena_try_alloc(&call->arena, 1, sizeof(struct submission));
     status = call->state != NULL ? ingest_start(call->state, &request)
                                  : fail(STATUS_NO_MEMORY, "store records");
     if (failed(status)) {

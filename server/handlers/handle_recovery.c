@@ -132,7 +132,7 @@ void handle_recovery_key(struct call *call)
         call_refuse(call, REFUSAL_LEVEL);
         return;
     }
-    struct new_key *key = arena_alloc(&call->arena, 1, sizeof *key);
+    struct new_key *key = arena_try_alloc(&call->arena, 1, sizeof *key);
     if (key == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "make a recovery key"));
         return;
@@ -307,7 +307,7 @@ static const struct codec note_codec = CODEC(struct note, "note", note_fields);
 void handle_snapshot_begin(struct call *call)
 {
     const struct note note = {slice_of(call->daemon->config.name), NOTE_DEADLINE_MS};
-    struct rpc_snapshot_begin *begin = arena_alloc(&call->arena, 1, sizeof *begin);
+    struct rpc_snapshot_begin *begin = arena_try_alloc(&call->arena, 1, sizeof *begin);
     if (begin == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "begin a snapshot"));
         return;

@@ -287,7 +287,7 @@ static void on_surveyed(struct call *call)
 static void propose_after_survey(struct call *call, const struct command *command,
                                  struct slice serial)
 {
-    struct command *kept = arena_alloc(&call->arena, 1, sizeof *kept);
+    struct command *kept = arena_try_alloc(&call->arena, 1, sizeof *kept);
     if (kept == NULL) {
         call_fail_unchanged(call, fail(STATUS_NO_MEMORY, "look at the appliances"));
         return;
@@ -309,7 +309,7 @@ static void propose_begin(struct call *call, const struct rpc_register *params,
     if (!failed(status) && params->token.size > 0) {
         status = device_seal(&sealer, "registration_token", params->token, &sealed_token);
     }
-    const struct slice token = arena_copy(&call->arena, buffer_slice(&sealed_token));
+    const struct slice token = arena_try_copy(&call->arena, buffer_slice(&sealed_token));
     if (!failed(status) && token.size != sealed_token.size) {
         status = fail(STATUS_NO_MEMORY, "keep the registration token");
     }

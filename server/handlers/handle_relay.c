@@ -117,7 +117,7 @@ static struct status append(struct observation *observation, struct slice sighti
         out->size + sighting.size + sizeof ",]" > RELAY_ANSWER_SIZE_MAX) {
         return fail(STATUS_BUSY, "the answer has reached its size limit");
     }
-    return buffer_print(out, "%c%.*s", out->size == 0 ? '[' : ',', SLICE_ARG(sighting))
+    return buffer_try_print(out, "%c%.*s", out->size == 0 ? '[' : ',', SLICE_ARG(sighting))
                ? OK
                : fail(STATUS_NO_MEMORY, "list sightings");
 }
@@ -237,7 +237,7 @@ static void run(struct read_job *job)
     for (size_t i = 0; i < KINDS_MAX && kinds[i] != 0 && !failed(job->status); i++) {
         job->status = is_omitted(observation, kinds[i]) ? OK : add_all(observation, kinds[i]);
     }
-    if (!failed(job->status) && !buffer_print(out, "%s]", out->size == 0 ? "[" : "")) {
+    if (!failed(job->status) && !buffer_try_print(out, "%s]", out->size == 0 ? "[" : "")) {
         job->status = fail(STATUS_NO_MEMORY, "list sightings");
     }
 }
@@ -270,7 +270,7 @@ static void observe(struct call *call, const struct type_row *row, struct slice 
     char room[RECORD_KEY_SIZE_MAX + 1];
     uint64_t now_ms = clock_monotonic_ms();
     uint64_t left_ms = call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0;
-    struct observation *observation = alloc_zeroed(1, sizeof *observation);
+    struct observation *observation = alloc_try_zeroed(1, sizeof *observation);
     if (observation == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "search records"));
         return;
@@ -281,14 +281,14 @@ static void observe(struct call *call, const struct type_row *row, struct slice 
     observation->row = row;
     observation->options = (struct sighting_options){
         .omitted = omitted,
-        .page_url = arena_copy(&observation->arena, slice_of(call->daemon->config.page_url)),
+        .page_url = arena_try_copy(&observation->arena, slice_of(call->daemon->config.page_url)),
         .asked_type = slice_of(row->type),
-        .asked_value = arena_copy(&observation->arena, value),
+        .asked_value = arena_try_copy(&observation->arena, value),
     };
     observation->end_at_ms = now_ms + left_ms / 2; /* Other observables of the question wait. */
-    observation->value = arena_copy(&observation->arena, normal_form(row, value, room));
+    observation->value = arena_try_copy(&observation->arena, normal_form(row, value, room));
     observation->cluster_id =
-        arena_copy(&observation->arena, slice_of(call->daemon->identity.cluster_id));
+        arena_try_copy(&observation->arena, slice_of(call->daemon->identity.cluster_id));
     if (observation->value.data == NULL || observation->cluster_id.data == NULL ||
         observation->options.asked_value.data == NULL) {
         observation->job.status = fail(STATUS_NO_MEMORY, "search records");
@@ -355,7 +355,7 @@ void relay_admit(struct call *call, struct slice authorization, relay_admitted a
                                        .method = slice_of(rpc_methods[RPC_EXPORT_STATUS].name)};
     const struct caller relay = {
         .role = RPC_ROLE_VIEWER, .actor = "relay", .node_id = call->caller.node_id};
-    relay_admitted *kept = call->state = arena_alloc(&call->arena, 1, sizeof *kept);
+    relay_admitted *kept = call->state = arena_try_alloc(&call->arena, 1, sizeof *kept);
     struct status status = check_caller(call, authorization);
     if (failed(status) || kept == NULL) {
         call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "answer the cloud"));

@@ -71,7 +71,7 @@ static void begin_tile(struct call *call, const struct tile_query *query)
     const uint64_t now_ms = clock_monotonic_ms();
     const uint64_t left_ms = call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0;
     const uint64_t span_ms = left_ms / 4 * 3; /* An unproven list must still arrive in time. */
-    struct tile_job *job = alloc_zeroed(1, sizeof *job);
+    struct tile_job *job = alloc_try_zeroed(1, sizeof *job);
     if (job == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "make a tile"));
         return;

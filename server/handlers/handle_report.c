@@ -66,12 +66,12 @@ static void end_job(struct job *job)
 static struct job *begin_job(struct call *call, void (*run)(struct job *job))
 {
     static const char empty_map = (char)0x80;
-    struct job *job = alloc_zeroed(1, sizeof *job);
+    struct job *job = alloc_try_zeroed(1, sizeof *job);
     if (job == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "make a report"));
         return NULL;
     }
-    struct slice params = arena_copy(&job->report.arena, buffer_slice(&call->params));
+    struct slice params = arena_try_copy(&job->report.arena, buffer_slice(&call->params));
     if (params.size == 0) {
         params = (struct slice){.data = &empty_map, .size = 1};
     }
@@ -189,7 +189,7 @@ static struct status add_case(struct job *job, struct slice name)
     const struct case_observable *items = view.observables.items;
     struct search_term term = {
         .choices =
-            arena_alloc(arena, CASE_CHOICES_MAX * view.observables.count, sizeof *term.choices),
+            arena_try_alloc(arena, CASE_CHOICES_MAX * view.observables.count, sizeof *term.choices),
         .implies_reply_to = true};
     const uint64_t key_level = store_key_level(job->read.call->daemon->store);
     for (size_t i = 0; term.choices != NULL && i < view.observables.count; i++) {
@@ -287,7 +287,7 @@ static struct status list_appliances(struct job *job)
     struct codec_list members = {0};
     struct status status = store_members(job->read.call->daemon->store, arena, &members);
     const struct member *member = members.items;
-    struct rpc_flow_appliance *rows = arena_alloc(arena, RPC_MEMBERS_MAX, sizeof *rows);
+    struct rpc_flow_appliance *rows = arena_try_alloc(arena, RPC_MEMBERS_MAX, sizeof *rows);
     if (!failed(status) && rows == NULL) {
         status = fail(STATUS_NO_MEMORY, "make a report");
     }

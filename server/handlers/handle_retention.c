@@ -132,7 +132,7 @@ static struct retention_job *make_job(struct call *call, const struct retention_
 {
     struct daemon *daemon = call->daemon;
     const uint64_t now_ms = clock_now_ms();
-    struct retention_job *job = arena_alloc(&call->arena, 1, sizeof *job);
+    struct retention_job *job = arena_try_alloc(&call->arena, 1, sizeof *job);
     if (job == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "read the retention"));
         return NULL;
@@ -411,7 +411,7 @@ void handle_retention_log(struct call *call)
         return;
     }
     const size_t count_max = params.limit == 0 ? LOG_LINES_DEFAULT : (size_t)params.limit;
-    struct rpc_deletion_line *lines = arena_alloc(&call->arena, count_max, sizeof *lines);
+    struct rpc_deletion_line *lines = arena_try_alloc(&call->arena, count_max, sizeof *lines);
     const struct status status = lines == NULL
                                      ? fail(STATUS_NO_MEMORY, "read the deletion log")
                                      : store_deletion_log(call->daemon->store, &call->arena,

@@ -26,7 +26,7 @@ void handle_saved_list(struct call *call)
 {
     size_t count;
     const struct saved_life *lives = saved_lives(call->daemon->saved, &count);
-    struct rpc_saved_life *rows = arena_alloc(&call->arena, count, sizeof *rows);
+    struct rpc_saved_life *rows = arena_try_alloc(&call->arena, count, sizeof *rows);
     if (rows == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "list the saved data"));
         return;

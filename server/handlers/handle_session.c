@@ -143,7 +143,7 @@ static bool open_by_directory(struct call *call, const struct rpc_session_open *
 static void open_as_spelled(struct call *call, struct slice name)
 {
     struct rpc_session_open *params = call->state;
-    const struct slice kept = arena_copy(&call->arena, name);
+    const struct slice kept = arena_try_copy(&call->arena, name);
     session_untry(call->daemon->sessions, params->name, params->origin);
     params->name = kept;
     if (kept.data == NULL) {
@@ -187,7 +187,7 @@ static bool open_by_directory(struct call *call, const struct rpc_session_open *
 
 void handle_session_open(struct call *call)
 {
-    struct rpc_session_open *params = arena_alloc(&call->arena, 1, sizeof *params);
+    struct rpc_session_open *params = arena_try_alloc(&call->arena, 1, sizeof *params);
     struct operator_view found;
     if (params == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "open a session"));
@@ -365,7 +365,7 @@ void handle_session_list(struct call *call)
 {
     const struct sessions *sessions = call->daemon->sessions;
     uint64_t now_ms = clock_monotonic_ms();
-    struct rpc_session *rows = arena_alloc(&call->arena, RPC_SESSIONS_MAX, sizeof *rows);
+    struct rpc_session *rows = arena_try_alloc(&call->arena, RPC_SESSIONS_MAX, sizeof *rows);
     struct rpc_sessions view = {.sessions = {.items = rows}};
     for (size_t i = 0; rows != NULL && i < RPC_SESSIONS_MAX; i++) {
         const struct session *session = &sessions->all[i];
@@ -410,7 +410,7 @@ static void on_hashed(struct call *call, struct status status, struct slice hash
 
 void handle_operator_password(struct call *call)
 {
-    struct rpc_operator_password *params = arena_alloc(&call->arena, 1, sizeof *params);
+    struct rpc_operator_password *params = arena_try_alloc(&call->arena, 1, sizeof *params);
     if (params == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "set a password"));
         return;
@@ -465,7 +465,7 @@ static void on_web_hashed(struct call *call, struct status status, struct slice 
         call_fail(call, status);
         return;
     }
-    added->hash = arena_copy(&call->arena, hash);
+    added->hash = arena_try_copy(&call->arena, hash);
     random_bytes(fingerprint, sizeof fingerprint);
     struct command command = {
         .type = COMMAND_OPERATOR_PUT,
@@ -483,7 +483,7 @@ static void on_web_hashed(struct call *call, struct status status, struct slice 
 void add_web_operator(struct call *call, const struct rpc_operator_add *params, uint64_t role,
                       bool exists)
 {
-    struct web_operator *added = arena_alloc(&call->arena, 1, sizeof *added);
+    struct web_operator *added = arena_try_alloc(&call->arena, 1, sizeof *added);
     struct status status = password_judge(params->web, params->name);
     if (!failed(status) && exists) {
         status =

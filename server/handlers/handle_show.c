@@ -227,7 +227,7 @@ void handle_records_show(struct call *call)
     show->page.tells_history = true;
     show->end_at_ms = call->deadline_at_ms;
     show->asked = asked;
-    show->asked.serial = arena_copy(&show->page.arena, asked.serial);
+    show->asked.serial = arena_try_copy(&show->page.arena, asked.serial);
     if (asked.mid == 0 && (asked.icid == 0 || asked.serial.size == 0)) {
         status = fail(STATUS_INVALID, "specify a MID; a connection or a web request also needs the "
                                       "appliance's serial (--serial)");

@@ -70,7 +70,7 @@ static void begin_triage(struct call *call, const struct rpc_own_domains *own)
     if (!call_params(call, &asked)) {
         return;
     }
-    struct triage_job *job = alloc_zeroed(1, sizeof *job);
+    struct triage_job *job = alloc_try_zeroed(1, sizeof *job);
     if (job == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "triage a mail"));
         return;

@@ -97,7 +97,7 @@ static void begin_next(struct passwords *passwords)
 static struct status make_job(struct call *call, struct slice password, struct slice like,
                               struct password_job **out)
 {
-    struct password_job *job = alloc_zeroed(1, sizeof *job);
+    struct password_job *job = alloc_try_zeroed(1, sizeof *job);
     struct status status = job == NULL ? fail(STATUS_NO_MEMORY, "hash a password")
                                        : secret_reserve(&job->password, password.size + 1);
     if (failed(status)) {

@@ -65,7 +65,7 @@ static struct codec_list silent_logs(struct arena *arena, const struct appliance
                                      uint64_t now_ms)
 {
     const struct source_view *sources = view->sources.items;
-    struct rpc_silent_log *logs = arena_alloc(arena, view->sources.count, sizeof *logs);
+    struct rpc_silent_log *logs = arena_try_alloc(arena, view->sources.count, sizeof *logs);
     size_t count = 0;
     for (size_t i = 0; logs != NULL && i < view->sources.count; i++) {
         if (is_silent_alone(view, &sources[i], now_ms)) {
@@ -115,7 +115,7 @@ struct status appliance_list(struct store *store, struct arena *arena, uint64_t 
     if (failed(status)) {
         return status;
     }
-    struct rpc_appliance *rows = arena_alloc(arena, stored.count, sizeof *rows);
+    struct rpc_appliance *rows = arena_try_alloc(arena, stored.count, sizeof *rows);
     if (rows == NULL) {
         return fail(STATUS_NO_MEMORY, "list appliances");
     }

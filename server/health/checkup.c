@@ -304,7 +304,7 @@ static void on_synced(uv_work_t *work, int code)
 
 static struct status look_at_disk(struct checkup *checkup)
 {
-    struct sync_job *job = alloc_zeroed(1, sizeof *job);
+    struct sync_job *job = alloc_try_zeroed(1, sizeof *job);
     if (job == NULL) {
         return fail(STATUS_NO_MEMORY, "check the disk");
     }
@@ -354,7 +354,7 @@ void checkup_begin(struct call *call)
     if (!call_params(call, &params)) {
         return;
     }
-    struct checkup *checkup = daemon->checkup == NULL ? alloc_zeroed(1, sizeof *checkup) : NULL;
+    struct checkup *checkup = daemon->checkup == NULL ? alloc_try_zeroed(1, sizeof *checkup) : NULL;
     if (checkup == NULL) {
         call_fail(call,
                   daemon->checkup != NULL

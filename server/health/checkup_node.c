@@ -90,7 +90,7 @@ static void look_at_libraries(struct findings *findings, struct daemon *daemon)
 {
     const curl_version_info_data *curl = curl_version_info(CURLVERSION_NOW);
     char text[STATUS_MESSAGE_SIZE];
-    struct consensus_status *raft = arena_alloc(findings->arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_try_alloc(findings->arena, 1, sizeof *raft);
     checks_library(findings, "musterd", MUSTER_VERSION, 0, 0);
     if (raft != NULL) {
         consensus_status(daemon->consensus, raft);

@@ -382,7 +382,7 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
 {
     struct problem_list list = {
         .arena = arena,
-        .items = arena_alloc(arena, RPC_PROBLEMS_MAX, sizeof *list.items),
+        .items = arena_try_alloc(arena, RPC_PROBLEMS_MAX, sizeof *list.items),
     };
     if (list.items == NULL) {
         return fail(STATUS_NO_MEMORY, "list problems");

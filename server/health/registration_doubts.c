@@ -32,7 +32,7 @@ static struct status view_leftovers(struct store *store, struct arena *arena,
 {
     struct entries_view entries;
     const struct registration_leftover *all = leftovers->items;
-    struct rpc_leftover *rows = arena_alloc(arena, leftovers->count, sizeof *rows);
+    struct rpc_leftover *rows = arena_try_alloc(arena, leftovers->count, sizeof *rows);
     if (rows == NULL) {
         return fail(STATUS_NO_MEMORY, "list forgotten registrations");
     }

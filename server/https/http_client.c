@@ -226,7 +226,7 @@ static int set_timer(CURLM *multi, long timeout_ms, void *context)
 
 static struct http_socket *watch(struct http_client *client, curl_socket_t fd)
 {
-    struct http_socket *socket = alloc_zeroed(1, sizeof *socket);
+    struct http_socket *socket = alloc_try_zeroed(1, sizeof *socket);
 
     if (socket == NULL) {
         return NULL;
@@ -277,7 +277,7 @@ static size_t on_bytes(char *bytes, size_t size, size_t count, void *context)
         call->overflowed = true;
         return CURL_WRITEFUNC_ERROR;
     }
-    return buffer_append(&call->received, bytes, arrived) ? arrived : CURL_WRITEFUNC_ERROR;
+    return buffer_try_append(&call->received, bytes, arrived) ? arrived : CURL_WRITEFUNC_ERROR;
 }
 
 /* ---- libcurl, begun and ended ---- */
@@ -330,7 +330,7 @@ struct status http_start(struct http_client *client, struct http_call *call, htt
         call->response_size_max = HTTP_RESPONSE_SIZE_DEFAULT;
     }
     CURLcode code = http_setup(easy, call, client->user_agent, client->proxy_url, on_bytes);
-    if (code != CURLE_OK || !buffer_reserve(&call->received, RECEIVE_SIZE_FIRST)) {
+    if (code != CURLE_OK || !buffer_try_reserve(&call->received, RECEIVE_SIZE_FIRST)) {
         curl_easy_cleanup(easy);
         return fail(code == CURLE_OK ? STATUS_NO_MEMORY : STATUS_INVALID, "start an HTTPS call: %s",
                     curl_easy_strerror(code));
@@ -406,14 +406,14 @@ struct status http_client_open(struct uv_loop_s *loop, const char *user_agent,
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
         return fail(STATUS_IO, "start libcurl");
     }
-    struct http_client *client = alloc_zeroed(1, sizeof *client);
+    struct http_client *client = alloc_try_zeroed(1, sizeof *client);
     if (client == NULL) {
         curl_global_cleanup();
         return fail(STATUS_NO_MEMORY, "open the HTTPS client");
     }
     client->loop = loop;
-    client->user_agent = alloc_text(user_agent);
-    client->proxy_url = proxy_url != NULL ? alloc_text(proxy_url) : NULL;
+    client->user_agent = alloc_try_text(user_agent);
+    client->proxy_url = proxy_url != NULL ? alloc_try_text(proxy_url) : NULL;
     bool copied = client->user_agent != NULL && (client->proxy_url != NULL) == (proxy_url != NULL);
     if (!copied || !open_multi(client)) {
         free_client(client);

@@ -19,7 +19,8 @@ bool url_escape(struct slice text, struct buffer *out)
         bool plain = (bytes[i] >= '0' && bytes[i] <= '9') || (bytes[i] >= 'a' && bytes[i] <= 'z') ||
                      (bytes[i] >= 'A' && bytes[i] <= 'Z') ||
                      (bytes[i] != '\0' && strchr("-._~", bytes[i]) != NULL);
-        done = plain ? buffer_append(out, &bytes[i], 1) : buffer_print(out, "%%%02X", bytes[i]);
+        done = plain ? buffer_try_append(out, &bytes[i], 1)
+                     : buffer_try_print(out, "%%%02X", bytes[i]);
     }
     return done;
 }
@@ -28,7 +29,7 @@ static struct slice keep(struct buffer *url, bool good, struct arena *arena)
 {
     struct slice kept = {0};
     if (good && url->size <= INVESTIGATE_URL_SIZE_MAX) {
-        kept = arena_copy(arena, buffer_slice(url));
+        kept = arena_try_copy(arena, buffer_slice(url));
     }
     buffer_release(url);
     return kept;
@@ -43,7 +44,7 @@ struct slice investigate_casebook(const char *portal, struct slice cloud_id, str
         return (struct slice){0};
     }
     const struct slice uuid = {.data = (const char *)cloud_id.data + prefix, .size = UUID_SIZE};
-    bool good = buffer_print(&url, "%s/investigate?spid=", portal) && url_escape(uuid, &url);
+    bool good = buffer_try_print(&url, "%s/investigate?spid=", portal) && url_escape(uuid, &url);
     return keep(&url, good, arena);
 }
 
@@ -73,9 +74,10 @@ struct slice investigate_observables(const char *portal, const struct investigat
                                      size_t count, struct arena *arena)
 {
     struct buffer url = {0};
-    bool good = count > 0 && buffer_print(&url, "%s/investigate?q=", portal);
+    bool good = count > 0 && buffer_try_print(&url, "%s/investigate?q=", portal);
     for (size_t i = 0; good && i < count && url.size <= INVESTIGATE_URL_SIZE_MAX; i++) {
-        good = (i == 0 || buffer_print(&url, "%%0A")) && append_observable(&url, &observables[i]);
+        good =
+            (i == 0 || buffer_try_print(&url, "%%0A")) && append_observable(&url, &observables[i]);
     }
     return keep(&url, good, arena);
 }

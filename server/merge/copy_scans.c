@@ -36,7 +36,7 @@ static struct status no_memory(void)
 static bool add_waiting(struct copy_scans *scans, struct slice serial, uint64_t mid)
 {
     const struct original original = {serial, mid};
-    return mid == 0 || buffer_append(&scans->waiting, &original, sizeof original);
+    return mid == 0 || buffer_try_append(&scans->waiting, &original, sizeof original);
 }
 
 struct status copy_scans_note(struct copy_scans *scans, const struct record_batch *batch)
@@ -65,8 +65,8 @@ static struct status read_revisions(struct revision_reader *reader, struct origi
     struct status status = revision_walk_next(&walk, &part);
     while (!failed(status)) {
         part.serial = named.serial;
-        status = buffer_append(memory, &part, sizeof part) ? revision_walk_next(&walk, &part)
-                                                           : no_memory();
+        status = buffer_try_append(memory, &part, sizeof part) ? revision_walk_next(&walk, &part)
+                                                               : no_memory();
     }
     *out = (struct revisions){(void *)memory->data, memory->size / sizeof part};
     return status.code == STATUS_NOT_FOUND ? OK : status;
@@ -88,7 +88,8 @@ static bool add_unless_stored(struct copy_scans *scans, const struct revisions *
             return true;
         }
     }
-    return failed(message_record_check(part)) || buffer_append(&scans->parts, part, sizeof *part);
+    return failed(message_record_check(part)) ||
+           buffer_try_append(&scans->parts, part, sizeof *part);
 }
 
 /* An original that has copies, with the revisions of its MID. */

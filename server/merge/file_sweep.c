@@ -129,12 +129,12 @@ bool file_sweep_describe(const struct file_sweep *sweep, struct buffer *out)
     bool has_name = record_names(&named, RECORD_NAME_THREAT, names) > 0;
     struct slice threat = has_name ? slice_cut(names[0], THREAT_SIZE_MAX) : slice_of("");
     bool has_recipients = sweep->recipients[0] != '\0';
-    return buffer_print(out, "malware%s%.*s%s%s was delivered to %s%s (%zu message%s)",
-                        has_name ? " " : "", SLICE_ARG(threat),
-                        sweep->file_name[0] != '\0' ? " in " : "", sweep->file_name,
-                        has_recipients ? sweep->recipients : "unknown recipients",
-                        has_recipients && sweep->has_more_recipients ? " and others" : "",
-                        sweep->delivered_count, sweep->delivered_count == 1 ? "" : "s");
+    return buffer_try_print(out, "malware%s%.*s%s%s was delivered to %s%s (%zu message%s)",
+                            has_name ? " " : "", SLICE_ARG(threat),
+                            sweep->file_name[0] != '\0' ? " in " : "", sweep->file_name,
+                            has_recipients ? sweep->recipients : "unknown recipients",
+                            has_recipients && sweep->has_more_recipients ? " and others" : "",
+                            sweep->delivered_count, sweep->delivered_count == 1 ? "" : "s");
 }
 
 /* ---- Which messages lack the verdict ---- */
@@ -175,7 +175,7 @@ static struct status add_part(struct file_sweep *sweep, struct file_step *step,
                               const struct message_story *story)
 {
     const struct message_record *message = &story->whole;
-    struct part_lists *lists = arena_alloc(&step->arena, 1, sizeof *lists);
+    struct part_lists *lists = arena_try_alloc(&step->arena, 1, sizeof *lists);
     if (lists == NULL) {
         return fail(STATUS_NO_MEMORY, "add a verdict");
     }

@@ -161,7 +161,7 @@ static struct malicious_file *table_add(struct file_table *table, struct slice s
     if (file != NULL) {
         return file;
     }
-    file = alloc_zeroed(1, sizeof *file);
+    file = alloc_try_zeroed(1, sizeof *file);
     if (file == NULL) {
         return NULL;
     }
@@ -212,7 +212,8 @@ static bool add_verdict(struct malicious_file *file, struct slice verdict)
     if (file->verdict_count == FILE_VERDICTS_MAX) {
         return true;
     }
-    bool added = buffer_append(&file->verdicts[file->verdict_count], verdict.data, verdict.size);
+    bool added =
+        buffer_try_append(&file->verdicts[file->verdict_count], verdict.data, verdict.size);
     file->verdict_count += added;
     return added;
 }
@@ -531,7 +532,7 @@ static struct status recall_message(struct file_verdicts *worker, const struct m
     if (first == NULL) {
         return OK;
     }
-    struct file_sweep *sweep = arena_alloc(&worker->step.arena, 1, sizeof *sweep);
+    struct file_sweep *sweep = arena_try_alloc(&worker->step.arena, 1, sizeof *sweep);
     if (sweep == NULL) {
         return fail(STATUS_NO_MEMORY, "add a verdict");
     }
@@ -595,7 +596,7 @@ size_t file_verdicts_alerts(const struct file_verdicts *worker, uint64_t now_ms,
 struct status file_verdicts_create(const struct file_verdicts_options *options,
                                    struct file_verdicts **out)
 {
-    *out = alloc_zeroed(1, sizeof **out);
+    *out = alloc_try_zeroed(1, sizeof **out);
     if (*out == NULL) {
         return fail(STATUS_NO_MEMORY, "start the worker for verdicts on files");
     }

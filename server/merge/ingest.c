@@ -158,8 +158,8 @@ static struct status collect_raised(struct ingest *ingest)
         }
         record.revision = choice.revision;
         ingest->is_accepted[index] = ingest->is_accepted[index] || choice.was_stored;
-        if (!buffer_append(&ingest->raised, &record, sizeof record) ||
-            !buffer_append(&ingest->raised_from, &index, sizeof index)) {
+        if (!buffer_try_append(&ingest->raised, &record, sizeof record) ||
+            !buffer_try_append(&ingest->raised_from, &index, sizeof index)) {
             return fail(STATUS_NO_MEMORY, "compare records");
         }
     }

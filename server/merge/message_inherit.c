@@ -98,8 +98,8 @@ static bool inherit_recipients(struct message_record expanded, struct arena *are
     }
     const struct message_outcome *before = original->outcomes.items;
     struct message_outcome *outcomes =
-        arena_alloc(arena, original->outcomes.count, sizeof *outcomes);
-    struct slice *recipients = arena_alloc(arena, original->outcomes.count, sizeof *recipients);
+        arena_try_alloc(arena, original->outcomes.count, sizeof *outcomes);
+    struct slice *recipients = arena_try_alloc(arena, original->outcomes.count, sizeof *recipients);
     if (outcomes == NULL || recipients == NULL) {
         return false;
     }
@@ -130,7 +130,7 @@ struct status message_inherit_rejections(struct message_record original, bool is
 {
     struct message_outcome *rejected =
         roster_expand(&original, arena)
-            ? arena_alloc(arena, original.outcomes.count, sizeof *rejected)
+            ? arena_try_alloc(arena, original.outcomes.count, sizeof *rejected)
             : NULL;
     if (rejected == NULL) {
         return fail(STATUS_NO_MEMORY, "merge a message");
@@ -199,7 +199,7 @@ struct status message_pass_on(const struct message_record *original,
                               struct message_record *out)
 {
     const struct slice *verdicts = earlier->verdicts.items;
-    struct slice *findings = arena_alloc(arena, earlier->verdicts.count, sizeof *findings);
+    struct slice *findings = arena_try_alloc(arena, earlier->verdicts.count, sizeof *findings);
     if (findings == NULL) {
         return fail(STATUS_NO_MEMORY, "merge a message");
     }

@@ -486,7 +486,8 @@ static struct status unite(const struct item_rules *rules, const struct codec_li
         *out = *other;
         return OK;
     }
-    *out = (struct codec_list){.items = arena_alloc(arena, one->count + other->count, rules->size)};
+    *out = (struct codec_list){.items =
+                                   arena_try_alloc(arena, one->count + other->count, rules->size)};
     if (out->items == NULL) {
         return fail(STATUS_NO_MEMORY, "merge a message");
     }
@@ -514,7 +515,7 @@ static struct status events_of(const struct message_record *part,
         disposition_of_name(held->disposition) != MESSAGE_QUARANTINED) {
         return OK;
     }
-    struct quarantine_event *event = arena_alloc(arena, 1, sizeof *event);
+    struct quarantine_event *event = arena_try_alloc(arena, 1, sizeof *event);
     if (event == NULL) {
         return fail(STATUS_NO_MEMORY, "merge a message");
     }
@@ -532,7 +533,8 @@ static struct status reopen_outcomes(struct message_record *part, struct arena *
     if (disposition != MESSAGE_REJECTED && disposition != MESSAGE_ABORTED) {
         return OK;
     }
-    struct message_outcome *outcomes = arena_alloc(arena, part->outcomes.count, sizeof *outcomes);
+    struct message_outcome *outcomes =
+        arena_try_alloc(arena, part->outcomes.count, sizeof *outcomes);
     if (outcomes == NULL) {
         return fail(STATUS_NO_MEMORY, "merge a message");
     }

@@ -34,7 +34,7 @@ static struct status add_history(const struct message_record *earlier, struct ar
             continue;
         }
         if (history->items == NULL) {
-            history->items = arena_alloc(arena, MESSAGE_OUTCOMES_MAX, sizeof *outcomes);
+            history->items = arena_try_alloc(arena, MESSAGE_OUTCOMES_MAX, sizeof *outcomes);
         }
         if (history->items == NULL) {
             return fail(STATUS_NO_MEMORY, "merge messages");
@@ -130,8 +130,8 @@ struct status message_stories_group(const struct codec_list *revisions, struct a
 {
     const struct record_view *views = revisions->items;
     *out = (struct codec_list){
-        .items = arena_alloc(arena, revisions->count, sizeof(struct message_story))};
-    struct message_record *records = arena_alloc(arena, revisions->count, sizeof *records);
+        .items = arena_try_alloc(arena, revisions->count, sizeof(struct message_story))};
+    struct message_record *records = arena_try_alloc(arena, revisions->count, sizeof *records);
     if (out->items == NULL || records == NULL) {
         return fail(STATUS_NO_MEMORY, "merge messages");
     }

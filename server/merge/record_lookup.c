@@ -48,7 +48,7 @@ bool record_lookup_is_spent(const struct record_lookup *lookup)
 
 static struct message_record *new_record(const struct record_lookup *lookup)
 {
-    return arena_alloc(lookup->reader.arena, 1, sizeof(struct message_record));
+    return arena_try_alloc(lookup->reader.arena, 1, sizeof(struct message_record));
 }
 
 static void note_shift(const struct message_record *part, const struct message_record *record,
@@ -125,7 +125,8 @@ static bool have_same_id(const struct message_record *one, const struct message_
 static bool enter_records(struct record_lookup *lookup, const struct record_batch *batch,
                           size_t first, size_t end)
 {
-    struct lookup_entry *entries = arena_alloc(lookup->reader.arena, end - first, sizeof *entries);
+    struct lookup_entry *entries =
+        arena_try_alloc(lookup->reader.arena, end - first, sizeof *entries);
     for (size_t i = first; entries != NULL && i < end; i++) {
         struct lookup_entry **bucket = bucket_of(lookup, &batch->records[i]);
         entries[i - first] = (struct lookup_entry){.record = &batch->records[i],
@@ -141,8 +142,8 @@ static bool enter_records(struct record_lookup *lookup, const struct record_batc
 static bool enter_earlier(struct record_lookup *lookup, size_t index)
 {
     if (lookup->buckets == NULL) {
-        lookup->buckets =
-            arena_alloc(lookup->reader.arena, lookup->batch->count, sizeof(struct lookup_entry *));
+        lookup->buckets = arena_try_alloc(lookup->reader.arena, lookup->batch->count,
+                                          sizeof(struct lookup_entry *));
     }
     bool done = lookup->buckets != NULL;
     for (; done && lookup->in_flight != NULL; lookup->in_flight = lookup->in_flight->newer) {

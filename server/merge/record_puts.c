@@ -42,7 +42,7 @@ static struct status index_record(const struct message_record *record, uint64_t 
     if (failed(status)) {
         return status;
     }
-    struct index_key *index = arena_alloc(arena, keys.count + 1, sizeof *index);
+    struct index_key *index = arena_try_alloc(arena, keys.count + 1, sizeof *index);
     if (index == NULL) {
         return fail(STATUS_NO_MEMORY, "take a record");
     }
@@ -65,14 +65,14 @@ static struct status pack_keys(struct maker *maker, const struct message_record 
     struct status status =
         index_record(record, maker->options->level, is_late, &maker->keys, &keys);
     const struct index_key *items = keys.items;
-    bool done = buffer_reserve(packed, USUAL_SIZE);
+    bool done = buffer_try_reserve(packed, USUAL_SIZE);
     for (size_t i = 0; done && i < keys.count; i++) {
         /* Only a roster of international names can grow so much, and its keys come last. */
         const bool fits = packed->size + (size_t)2 * STORE_KEY_SIZE_MAX < STORE_KEYS_SIZE_MAX;
         done = !(fits || items[i].kind == STORE_KEY_LATE.kind) ||
                record_put_pack_key(put, &items[i], packed);
     }
-    put->packed_keys = arena_copy(maker->options->arena, buffer_slice(packed));
+    put->packed_keys = arena_try_copy(maker->options->arena, buffer_slice(packed));
     buffer_clear(packed);
     arena_reset(&maker->keys);
     return done && put->packed_keys.data != NULL ? status : fail(STATUS_NO_MEMORY, "take a record");
@@ -112,7 +112,7 @@ static struct status make_put(struct maker *maker, const struct message_record *
     *out = (struct record_put){
         .kind = record_form_of(record)->kind,
         .serial = record->serial,
-        .id = arena_copy(options->arena, slice_of(message_record_id(record, id))),
+        .id = arena_try_copy(options->arena, slice_of(message_record_id(record, id))),
         .revision = record->revision,
         .observed_at_ms = merged->start_ms,
     };
@@ -229,16 +229,16 @@ struct status record_puts_make(const struct record_puts_options *options,
                                const struct codec_list *records, struct record_batch *batch,
                                struct codec_list *out)
 {
-    struct record_put *puts = arena_alloc(options->arena, records->count, sizeof *puts);
+    struct record_put *puts = arena_try_alloc(options->arena, records->count, sizeof *puts);
     size_t offset = options->bodies->size;
     *out = (struct codec_list){.items = puts};
     *batch = (struct record_batch){
         .records = records->items,
-        .found = arena_alloc(options->arena, records->count, sizeof *batch->found),
+        .found = arena_try_alloc(options->arena, records->count, sizeof *batch->found),
         .count = records->count,
     };
     if (puts == NULL || batch->found == NULL ||
-        !buffer_reserve(options->bodies, records->count * USUAL_SIZE)) {
+        !buffer_try_reserve(options->bodies, records->count * USUAL_SIZE)) {
         return fail(STATUS_NO_MEMORY, "take records");
     }
     struct maker maker = {.options = options};

@@ -43,7 +43,7 @@ struct status scanned_threats_complete(struct store *store, struct arena *arena,
         struct buffer body = {0};
         status = merge_body(store, &scratch, &views[i], &body);
         if (!failed(status) && body.size > 0) {
-            views[i].body = arena_copy(arena, buffer_slice(&body));
+            views[i].body = arena_try_copy(arena, buffer_slice(&body));
             status = views[i].body.data != NULL ? OK : fail(STATUS_NO_MEMORY, "merge a message");
         }
         buffer_release(&body);

@@ -26,9 +26,10 @@ static void take_time(uint64_t *at_ms, uint64_t first_ms)
 static bool take_times(struct message_record *copy, const struct message_record *first,
                        struct arena *arena)
 {
-    struct message_outcome *outcomes = arena_alloc(arena, copy->outcomes.count, sizeof *outcomes);
+    struct message_outcome *outcomes =
+        arena_try_alloc(arena, copy->outcomes.count, sizeof *outcomes);
     struct quarantine_event *events =
-        arena_alloc(arena, copy->quarantine_events.count, sizeof *events);
+        arena_try_alloc(arena, copy->quarantine_events.count, sizeof *events);
     const struct message_outcome *first_outcomes = first->outcomes.items;
     const struct quarantine_event *first_events = first->quarantine_events.items;
     if (outcomes == NULL || events == NULL) {

@@ -507,7 +507,7 @@ int life_run(const struct config *config, struct life_next *next)
     if (uv_loop_init(&loop) != 0) {
         return 1;
     }
-    struct life *life = alloc_zeroed(1, sizeof *life);
+    struct life *life = alloc_try_zeroed(1, sizeof *life);
     if (life == NULL) {
         (void)uv_loop_close(&loop);
         return 1;

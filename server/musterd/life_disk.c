@@ -74,7 +74,7 @@ static void yield_if_full(struct life *life, uint64_t now_ms)
         return;
     }
     struct arena arena = {0};
-    struct consensus_status *raft = arena_alloc(&arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_try_alloc(&arena, 1, sizeof *raft);
     watch->not_before_ms = now_ms + YIELD_EVERY_MS;
     if (raft != NULL) {
         consensus_status(daemon->consensus, raft);

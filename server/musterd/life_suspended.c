@@ -120,7 +120,7 @@ void life_retry(struct daemon *daemon)
     if (daemon->phase != DAEMON_SUSPENDED || life->probe != NULL) {
         return;
     }
-    struct probe *probe = alloc_zeroed(1, sizeof *probe);
+    struct probe *probe = alloc_try_zeroed(1, sizeof *probe);
     if (probe == NULL) {
         return; /* Tried again in time. */
     }

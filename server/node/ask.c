@@ -129,7 +129,7 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
     if (ask->finished) {
         return;
     }
-    if (!buffer_append(&ask->input, bytes.data, bytes.size)) {
+    if (!buffer_try_append(&ask->input, bytes.data, bytes.size)) {
         stream_close_because(stream, fail(STATUS_NO_MEMORY, "read an answer"));
         return;
     }
@@ -222,9 +222,9 @@ static void on_begin(uv_timer_t *timer)
 struct status ask_start(struct uv_loop_s *loop, struct tls_context *tls,
                         const struct ask_question *question, struct ask **out)
 {
-    struct ask *ask = alloc_zeroed(1, sizeof *ask);
+    struct ask *ask = alloc_try_zeroed(1, sizeof *ask);
     if (ask == NULL ||
-        !buffer_append(&ask->request, question->request.data, question->request.size)) {
+        !buffer_try_append(&ask->request, question->request.data, question->request.size)) {
         free(ask);
         return fail(STATUS_NO_MEMORY, "ask another node");
     }

@@ -202,7 +202,7 @@ void call_relay(struct call *call, struct slice result)
     }
     struct buffer frame = {0};
     if (!rpc_frame_begin_result(&frame, call->id) ||
-        !buffer_append(&frame, result.data, result.size)) {
+        !buffer_try_append(&frame, result.data, result.size)) {
         call_fail(call, fail(STATUS_NO_MEMORY, "relay an answer"));
     } else {
         send_result(call, &frame, frame.size - result.size);
@@ -347,8 +347,8 @@ uint64_t call_patience_ms(const struct call *call)
 struct call *call_create(struct daemon *daemon, const struct rpc_frame *frame,
                          const struct caller *caller, void *connection, call_answer answer)
 {
-    struct call *call = alloc_zeroed(1, sizeof *call);
-    if (call == NULL || !buffer_append(&call->params, frame->params.data, frame->params.size)) {
+    struct call *call = alloc_try_zeroed(1, sizeof *call);
+    if (call == NULL || !buffer_try_append(&call->params, frame->params.data, frame->params.size)) {
         free(call);
         return NULL;
     }

@@ -46,7 +46,7 @@ struct status daemon_no_leader(struct daemon *daemon)
     size_t used = 0;
     unsigned voters = 0;
     unsigned reached = 0;
-    struct consensus_status *raft = arena_alloc(&arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_try_alloc(&arena, 1, sizeof *raft);
     if (raft == NULL) {
         return fail(STATUS_NO_MEMORY, "find the leader");
     }

@@ -27,7 +27,7 @@ struct status file_read(const char *path, size_t size_max, struct buffer *out)
     struct status status = OK;
     size_t size_before = out->size;
     for (;;) {
-        if (!buffer_reserve(out, 4096)) {
+        if (!buffer_try_reserve(out, 4096)) {
             status = fail(STATUS_NO_MEMORY, "read %s", path);
             break;
         }

@@ -97,8 +97,8 @@ static struct status open_under_root(const struct secret *root, const char *what
 
 static struct status copy_buffer(struct slice bytes, struct buffer *out)
 {
-    return buffer_append(out, bytes.data, bytes.size) ? OK
-                                                      : fail(STATUS_NO_MEMORY, "copy identity");
+    return buffer_try_append(out, bytes.data, bytes.size) ? OK
+                                                          : fail(STATUS_NO_MEMORY, "copy identity");
 }
 
 static void take_members(struct slice bytes, struct identity *out)

@@ -69,7 +69,7 @@ static struct status machine_apply(void *context, uint64_t index, const struct s
     struct apply_outcome *all = count <= APPLY_BATCH ? applied : NULL;
     struct arena arena = {0};
     if (all == NULL) {
-        all = arena_alloc(&arena, count, sizeof *all);
+        all = arena_try_alloc(&arena, count, sizeof *all);
     }
     if (all == NULL) {
         return fail(STATUS_NO_MEMORY, "apply entry %llu", (unsigned long long)index);
@@ -214,7 +214,7 @@ static struct status salvage_apply(void *context, uint64_t index, const struct s
                                    size_t count, struct outcome *outcomes)
 {
     struct arena arena = {0};
-    struct apply_outcome *applied = arena_alloc(&arena, count, sizeof *applied);
+    struct apply_outcome *applied = arena_try_alloc(&arena, count, sizeof *applied);
     struct status status = applied == NULL ? fail(STATUS_NO_MEMORY, "apply")
                                            : store_apply(context, index, commands, count, applied);
     for (size_t i = 0; !failed(status) && i < count; i++) {

@@ -71,7 +71,7 @@ enum verdict comparer_judge(const uint8_t ours[STORE_DIGEST_SIZE], const struct 
 
 struct status comparer_create(struct daemon *daemon, struct comparer **out)
 {
-    struct comparer *comparer = alloc_zeroed(1, sizeof *comparer);
+    struct comparer *comparer = alloc_try_zeroed(1, sizeof *comparer);
     if (comparer == NULL) {
         return fail(STATUS_NO_MEMORY, "start the comparer");
     }

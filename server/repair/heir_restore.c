@@ -103,10 +103,10 @@ static struct status take_cluster(struct heir *heir, const struct cluster_view *
     /* A cluster of one that others cannot join begins as every standalone node did. */
     staged->bootstrap = cluster->name.size == 0;
     if (!slice_to_text(cluster->cluster_id, staged->cluster_id, sizeof staged->cluster_id) ||
-        !buffer_append(&staged->ca_certificate, cluster->ca_certificate.data,
-                       cluster->ca_certificate.size) ||
-        !buffer_append(&staged->sealed_ca_key, cluster->sealed_ca_key.data,
-                       cluster->sealed_ca_key.size)) {
+        !buffer_try_append(&staged->ca_certificate, cluster->ca_certificate.data,
+                           cluster->ca_certificate.size) ||
+        !buffer_try_append(&staged->sealed_ca_key, cluster->sealed_ca_key.data,
+                           cluster->sealed_ca_key.size)) {
         return fail(STATUS_NO_MEMORY, "take the cluster's identity");
     }
     struct status status = secret_copy(&staged->node_key, secret_slice(&heir->before.node_key));

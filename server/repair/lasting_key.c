@@ -103,7 +103,7 @@ struct status lasting_key_wrap(struct slice public_key, struct slice secret, str
     random_bytes(nonce, sizeof nonce);
     EVP_PKEY *ephemeral = EVP_PKEY_Q_keygen(NULL, NULL, "X25519");
     struct status status = public_of(ephemeral, keys.ephemeral) &&
-                                   buffer_append(out, keys.ephemeral, sizeof keys.ephemeral)
+                                   buffer_try_append(out, keys.ephemeral, sizeof keys.ephemeral)
                                ? derive(ephemeral, keys.recipient, &keys, &wrapping)
                                : fail(STATUS_NO_MEMORY, "make an ephemeral key");
     if (!failed(status)) {

@@ -11,7 +11,7 @@
 
 struct status position_of(struct daemon *daemon, struct arena *arena, struct rpc_position *out)
 {
-    struct consensus_status *raft = arena_alloc(arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_try_alloc(arena, 1, sizeof *raft);
     struct cluster_view cluster = {.lineage = 1};
     struct member self = {.standing = STANDING_JOINING};
     if (raft == NULL) {

@@ -48,7 +48,7 @@ struct rebuild {
 
 struct status rebuild_create(struct daemon *daemon, struct rebuild **out)
 {
-    struct rebuild *rebuild = alloc_zeroed(1, sizeof *rebuild);
+    struct rebuild *rebuild = alloc_try_zeroed(1, sizeof *rebuild);
     if (rebuild == NULL) {
         return fail(STATUS_NO_MEMORY, "start the rebuild");
     }

@@ -50,7 +50,7 @@ struct recoverer {
 
 struct status recoverer_create(struct daemon *daemon, struct recoverer **out)
 {
-    struct recoverer *recoverer = alloc_zeroed(1, sizeof *recoverer);
+    struct recoverer *recoverer = alloc_try_zeroed(1, sizeof *recoverer);
     if (recoverer == NULL) {
         return fail(STATUS_NO_MEMORY, "start the recoverer");
     }
@@ -142,7 +142,7 @@ static void on_position(void *context, struct status status, uint64_t error, str
     struct plan_member *member = &recoverer->plan.members[inquiry->row];
     (void)error;
     inquiry->ask = NULL;
-    struct slice bytes = arena_copy(arena, result); /* What is decoded borrows from it. */
+    struct slice bytes = arena_try_copy(arena, result); /* What is decoded borrows from it. */
     if (!failed(status)) {
         status = codec_decode(&rpc_position_codec, CODEC_NAMES, bytes, arena, &member->position);
     }

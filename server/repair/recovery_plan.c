@@ -58,7 +58,7 @@ struct status plan_begin(struct plan *plan, struct daemon *daemon, struct arena 
     *plan = (struct plan){
         .daemon = daemon,
         .arena = arena,
-        .raft = arena_alloc(arena, 1, sizeof *plan->raft),
+        .raft = arena_try_alloc(arena, 1, sizeof *plan->raft),
     };
     if (plan->raft == NULL) {
         return fail(STATUS_NO_MEMORY, "plan a recovery");
@@ -264,7 +264,7 @@ static struct rpc_survivor view_member(const struct plan *plan, const struct pla
 
 void plan_view(const struct plan *plan, struct rpc_recovery *out)
 {
-    struct rpc_survivor *rows = arena_alloc(plan->arena, plan->count, sizeof *rows);
+    struct rpc_survivor *rows = arena_try_alloc(plan->arena, plan->count, sizeof *rows);
     for (size_t i = 0; rows != NULL && i < plan->count; i++) {
         rows[i] = view_member(plan, &plan->members[i]);
     }

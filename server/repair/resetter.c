@@ -24,7 +24,7 @@ struct resetter {
 
 struct status resetter_create(struct daemon *daemon, struct resetter **out)
 {
-    struct resetter *resetter = alloc_zeroed(1, sizeof *resetter);
+    struct resetter *resetter = alloc_try_zeroed(1, sizeof *resetter);
     if (resetter == NULL) {
         return fail(STATUS_NO_MEMORY, "start the resetter");
     }
@@ -52,7 +52,7 @@ static struct status write_view(const struct resetter *resetter, struct slice re
 {
     const struct identity *identity = &resetter->daemon->identity;
     struct arena *arena = &resetter->call->arena;
-    struct slice *items = arena_alloc(arena, 3, sizeof *items);
+    struct slice *items = arena_try_alloc(arena, 3, sizeof *items);
     if (items == NULL) {
         return fail(STATUS_NO_MEMORY, "list what a reset discards");
     }

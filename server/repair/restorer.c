@@ -42,7 +42,7 @@ struct restorer {
 
 struct status restorer_create(struct daemon *daemon, struct restorer **out)
 {
-    struct restorer *restorer = alloc_zeroed(1, sizeof *restorer);
+    struct restorer *restorer = alloc_try_zeroed(1, sizeof *restorer);
     if (restorer == NULL) {
         return fail(STATUS_NO_MEMORY, "start the restorer");
     }

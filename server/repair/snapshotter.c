@@ -77,7 +77,7 @@ struct snapshotter {
 
 struct status snapshotter_create(struct daemon *daemon, struct snapshotter **out)
 {
-    struct snapshotter *snapshotter = alloc_zeroed(1, sizeof *snapshotter);
+    struct snapshotter *snapshotter = alloc_try_zeroed(1, sizeof *snapshotter);
     if (snapshotter == NULL) {
         return fail(STATUS_NO_MEMORY, "start the snapshotter");
     }
@@ -401,7 +401,7 @@ static struct status read_part(struct snapshotter *snapshotter, struct call *cal
 {
     uint64_t left = offset < snapshotter->size ? snapshotter->size - offset : 0;
     size_t size = left < RPC_SNAPSHOT_PART_MAX ? (size_t)left : RPC_SNAPSHOT_PART_MAX;
-    void *bytes = arena_alloc(&call->arena, size + 1, 1);
+    void *bytes = arena_try_alloc(&call->arena, size + 1, 1);
     if (bytes == NULL) {
         return fail(STATUS_NO_MEMORY, "read the snapshot");
     }

@@ -38,7 +38,7 @@ static void note_step(const struct heir *heir, const char *step)
 
 static bool copy_bytes(const struct buffer *from, struct buffer *to)
 {
-    return from->size == 0 || buffer_append(to, from->data, from->size);
+    return from->size == 0 || buffer_try_append(to, from->data, from->size);
 }
 
 /* The same node of the same cluster; who admitted it, long ago, does not matter any more. */

@@ -371,7 +371,7 @@ static void add_links(struct gathering *gathering, const struct message_record *
             continue;
         }
         const struct mention mention = add_link(gathering, observables[i].value, record->start_ms);
-        if (!buffer_append(&gathering->mentions, &mention, sizeof mention)) {
+        if (!buffer_try_append(&gathering->mentions, &mention, sizeof mention)) {
             gathering->report->status = fail(STATUS_NO_MEMORY, "list the affected people");
         }
     }
@@ -681,8 +681,8 @@ static struct status make_answer(struct gathering *gathering,
                slice_equal(asked->list, slice_of(affected_list_name(AFFECTED_FAMILIAR)))) {
         last = AFFECTED_FAMILIAR;
     }
-    out->links.items = arena_alloc(arena, gathering->urls.count + gathering->hosts.count,
-                                   sizeof(struct rpc_affected_link));
+    out->links.items = arena_try_alloc(arena, gathering->urls.count + gathering->hosts.count,
+                                       sizeof(struct rpc_affected_link));
     if (out->links.items == NULL) {
         return fail(STATUS_NO_MEMORY, "list the affected people");
     }

@@ -36,7 +36,7 @@ static struct slice keep(struct arena *arena, struct slice text, size_t size_max
                        SLICE_ARG(slice_cut(text, size_max - strlen("…"))));
         text = slice_of(cut);
     }
-    return arena_copy(arena, text);
+    return arena_try_copy(arena, text);
 }
 
 void affected_tally_add(struct affected_tally *tally, struct meeting meeting)
@@ -53,7 +53,7 @@ void affected_tally_add(struct affected_tally *tally, struct meeting meeting)
                          ? last->detail
                          : keep(&tally->texts, meeting.detail, RPC_AFFECTED_DETAIL_SIZE_MAX);
     if (meeting.person.data == NULL || meeting.host.data == NULL || meeting.detail.data == NULL ||
-        !buffer_append(&tally->meetings, &meeting, sizeof meeting)) {
+        !buffer_try_append(&tally->meetings, &meeting, sizeof meeting)) {
         tally->is_full = true;
     }
 }
@@ -147,7 +147,7 @@ static int compare_names(const void *left, const void *right)
 static bool list_names(struct affected_tally *tally, size_t count, struct codec_list *out)
 {
     const struct meeting *meetings = meetings_of(tally);
-    struct slice *names = arena_alloc(&tally->texts, count, sizeof *names);
+    struct slice *names = arena_try_alloc(&tally->texts, count, sizeof *names);
     *out = (struct codec_list){.items = names};
     if (names == NULL) {
         return false;
@@ -213,10 +213,10 @@ static struct slice place_of(const struct meeting *meeting, char out[PLACE_SIZE]
 static struct rpc_affected_row row_of(const struct meeting *meetings, size_t count,
                                       struct arena *arena)
 {
-    struct rpc_affected_row row = {.person = arena_copy(arena, meetings[0].person),
+    struct rpc_affected_row row = {.person = arena_try_copy(arena, meetings[0].person),
                                    .first_ms = meetings[0].at_ms,
                                    .last_ms = meetings[count - 1].at_ms,
-                                   .detail = arena_copy(arena, meetings[count - 1].detail),
+                                   .detail = arena_try_copy(arena, meetings[count - 1].detail),
                                    .wrapped = true};
     for (size_t i = 0; i < count; i++) {
         row.wrapped = row.wrapped && meetings[i].is_wrapped;
@@ -256,7 +256,7 @@ static bool add_row(struct listing *listing, const struct meeting *meetings, siz
         return true;
     }
     if (list->rows.count == listing->row_max) {
-        list->next = arena_copy(arena, place_of(listing->added, place));
+        list->next = arena_try_copy(arena, place_of(listing->added, place));
         return list->next.data != NULL;
     }
     struct rpc_affected_row row = row_of(meetings, count, arena);
@@ -270,7 +270,7 @@ static bool begin_lists(const struct rpc_affected_query *asked, struct codec_lis
                         struct arena *arena, struct listing listings[AFFECTED_LIST_COUNT],
                         struct codec_list *out)
 {
-    struct rpc_affected_list *lists = arena_alloc(arena, AFFECTED_LIST_COUNT, sizeof *lists);
+    struct rpc_affected_list *lists = arena_try_alloc(arena, AFFECTED_LIST_COUNT, sizeof *lists);
     bool done = lists != NULL;
     for (size_t i = 0; i < AFFECTED_LIST_COUNT && done; i++) {
         lists[i].list = slice_of(affected_list_name((enum affected_list)i));
@@ -279,7 +279,7 @@ static bool begin_lists(const struct rpc_affected_query *asked, struct codec_lis
                                                                          : 0;
         listings[i] = (struct listing){
             .list = &lists[i], .row_max = row_max, .after = asked->after, .names = names};
-        lists[i].rows.items = arena_alloc(arena, row_max, sizeof(struct rpc_affected_row));
+        lists[i].rows.items = arena_try_alloc(arena, row_max, sizeof(struct rpc_affected_row));
         done = lists[i].rows.items != NULL;
     }
     *out =

@@ -222,7 +222,7 @@ static bool make_room(struct call *call, struct rpc_case *casebook)
 {
     struct rpc_case_observable *observables = casebook->observables.items;
     size_t count = casebook->observables.count;
-    struct rpc_case_day *days = arena_alloc(&call->arena, count * RPC_CASE_DAYS, sizeof *days);
+    struct rpc_case_day *days = arena_try_alloc(&call->arena, count * RPC_CASE_DAYS, sizeof *days);
     for (size_t i = 0; days != NULL && i < count; i++) {
         observables[i].days.items = days + i * RPC_CASE_DAYS;
     }
@@ -237,7 +237,7 @@ void case_trend_begin(struct call *call, struct rpc_case *casebook, case_trend_d
         reads_are_busy(reads) || (reads->archive != NULL && reads_are_busy(reads->archive));
     bool wanted = casebook->observables.count > 0 && !(call->changing && is_busy);
     struct trend *trend =
-        wanted && make_room(call, casebook) ? alloc_zeroed(1, sizeof *trend) : NULL;
+        wanted && make_room(call, casebook) ? alloc_try_zeroed(1, sizeof *trend) : NULL;
     if (trend == NULL) {
         done(call, casebook);
         return;

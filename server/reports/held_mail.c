@@ -28,7 +28,7 @@ struct holding {
 
 static struct slice keep(struct holding *holding, struct slice text)
 {
-    const struct slice kept = arena_copy(&holding->report->arena, text);
+    const struct slice kept = arena_try_copy(&holding->report->arena, text);
     holding->no_memory = holding->no_memory || kept.data == NULL;
     return kept;
 }
@@ -57,7 +57,7 @@ static struct rpc_held_place *find_place(struct holding *holding, struct slice n
     }
     struct rpc_held_reason *reasons =
         list->count < RPC_HELD_PLACES_MAX
-            ? arena_alloc(&holding->report->arena, RPC_HELD_REASONS_MAX, sizeof *reasons)
+            ? arena_try_alloc(&holding->report->arena, RPC_HELD_REASONS_MAX, sizeof *reasons)
             : NULL;
     if (reasons == NULL) {
         holding->out->complete = false;
@@ -201,12 +201,12 @@ static void finish_place(struct holding *holding, struct rpc_held_place *place)
 {
     struct buffer text = {0};
     const bool is_quarantine = is_held(place->disposition);
-    bool done = buffer_print(&text, "result:%.*s", SLICE_ARG(place->disposition));
+    bool done = buffer_try_print(&text, "result:%.*s", SLICE_ARG(place->disposition));
     if (place->place.size > 0 && is_quarantine) {
-        done = done && buffer_append(&text, " ", 1) &&
+        done = done && buffer_try_append(&text, " ", 1) &&
                search_value_print(&text, slice_of("quarantine"), place->place);
     } else if (place->place.size > 0) {
-        done = done && buffer_print(&text, " to:@%.*s", SLICE_ARG(place->place));
+        done = done && buffer_try_print(&text, " to:@%.*s", SLICE_ARG(place->place));
     }
     place->query = keep(holding, buffer_slice(&text));
     holding->no_memory = holding->no_memory || !done;
@@ -219,7 +219,7 @@ void held_mail(struct report *report, const struct search_plan *plan, struct rpc
 {
     struct holding holding = {.report = report, .out = out};
     struct rpc_held_place *places =
-        arena_alloc(&report->arena, RPC_HELD_PLACES_MAX, sizeof *places);
+        arena_try_alloc(&report->arena, RPC_HELD_PLACES_MAX, sizeof *places);
     if (places == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "list held mail");
         return;

@@ -23,9 +23,10 @@ struct status ranked_values_compile(const struct key_row *key, struct value_filt
         return OK;
     }
     struct buffer anchored = {0};
-    regex_t *expression = alloc_bytes(sizeof *expression);
-    const bool is_compiled = expression != NULL && buffer_print(&anchored, "^(%s)$", key->ranked) &&
-                             buffer_append(&anchored, "", 1) &&
+    regex_t *expression = alloc_try_bytes(sizeof *expression);
+    const bool is_compiled = expression != NULL &&
+                             buffer_try_print(&anchored, "^(%s)$", key->ranked) &&
+                             buffer_try_append(&anchored, "", 1) &&
                              regcomp(expression, anchored.data, REG_EXTENDED | REG_NOSUB) == 0;
     buffer_release(&anchored);
     if (!is_compiled) {

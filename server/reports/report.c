@@ -200,7 +200,8 @@ static void count_appliances(struct report *report, struct selection *selection,
         uint64_t count = appliances->count == RPC_MEMBERS_MAX || is_listed(appliances, key.value)
                              ? 0
                              : selection_narrow(selection, messages, &key, share);
-        struct slice serial = count > 0 ? arena_copy(&report->arena, key.value) : (struct slice){0};
+        struct slice serial =
+            count > 0 ? arena_try_copy(&report->arena, key.value) : (struct slice){0};
         if (serial.data != NULL) {
             rows[appliances->count++] =
                 (struct rpc_flow_appliance){.serial = serial, .messages = count};
@@ -308,7 +309,7 @@ void report_flow(struct report *report, const struct search_plan *plan, struct r
 {
     const size_t count =
         (steps.period.until_ms - steps.period.from_ms + steps.step_ms - 1) / steps.step_ms;
-    struct rpc_flow_step *rows = arena_alloc(&report->arena, count, sizeof *rows);
+    struct rpc_flow_step *rows = arena_try_alloc(&report->arena, count, sizeof *rows);
     if (rows == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "make a report");
         return;

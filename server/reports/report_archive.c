@@ -333,7 +333,7 @@ static void read_appliances(const json_t *scope, struct arena *arena, struct rpc
     for (size_t i = 0; i < json_array_size(buckets); i++) {
         const json_t *bucket = json_array_get(buckets, i);
         const struct slice serial =
-            arena_copy(arena, slice_cut(json_text(bucket, "key"), RECORD_SERIAL_SIZE_MAX));
+            arena_try_copy(arena, slice_cut(json_text(bucket, "key"), RECORD_SERIAL_SIZE_MAX));
         const uint64_t messages = json_number(bucket, "doc_count", 0);
         size_t row = 0;
         while (row < out->appliances.count && !slice_equal(rows[row].serial, serial)) {
@@ -409,11 +409,11 @@ struct ranked_values report_archive_rank(struct archive_ranking *ranking, size_t
         json_number(values, "doc_count_error_upper_bound", values == NULL ? 0 : UINT32_MAX);
     const size_t count = at_most(json_array_size(buckets), count_max);
     struct ranked_values out = {
-        .items = arena_alloc(arena, count, sizeof *out.items), .error = error, .bound = error};
+        .items = arena_try_alloc(arena, count, sizeof *out.items), .error = error, .bound = error};
     for (; out.count < count; out.count++) {
         const json_t *bucket = json_array_get(buckets, out.count);
         const struct slice value =
-            arena_copy(arena, slice_cut(json_text(bucket, "key"), RECORD_KEY_SIZE_MAX));
+            arena_try_copy(arena, slice_cut(json_text(bucket, "key"), RECORD_KEY_SIZE_MAX));
         if (out.items == NULL || value.data == NULL) {
             ranking->report->status = fail(STATUS_NO_MEMORY, "make a report");
             break;
@@ -457,8 +457,8 @@ static void read_row(const struct archive_ranking *ranking, const json_t *bucket
     if (!failed(archive_query_read_hits(json_object_get(bucket, "newest"), &arena, &hits)) &&
         hits.count > 0 && !failed(archive_hit_story(hits.items, &arena, &story))) {
         row->label =
-            arena_copy(&ranking->report->arena,
-                       report_top_label(&story.whole, ranking->asked.key->kind, row->value));
+            arena_try_copy(&ranking->report->arena,
+                           report_top_label(&story.whole, ranking->asked.key->kind, row->value));
     }
     arena_release(&arena);
 }

@@ -90,8 +90,8 @@ static struct slice read_label(struct report *report, uint64_t sequence,
     const struct record_view *view = found.items;
     if (!failed(report->status) && found.count > 0 &&
         !failed(codec_decode(&message_record_codec, CODEC_SHORT, view->body, &arena, &record))) {
-        label = arena_copy(&report->arena,
-                           report_top_label(&record, (enum record_key_kind)key->kind, key->value));
+        label = arena_try_copy(
+            &report->arena, report_top_label(&record, (enum record_key_kind)key->kind, key->value));
     }
     arena_release(&arena);
     return label;
@@ -110,7 +110,7 @@ static const void *describe_row(void *context, struct top_value row, const uint6
 {
     const struct columns *columns = context;
     struct report *report = columns->report;
-    struct rpc_top_value *out = arena_alloc(columns->selection->arena, 1, sizeof *out);
+    struct rpc_top_value *out = arena_try_alloc(columns->selection->arena, 1, sizeof *out);
     if (out == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "make a report");
         return NULL;
@@ -183,7 +183,7 @@ static void rank_in_cluster(struct columns *columns, size_t limit, struct rpc_to
     const struct top_values top = find_top(columns, limit, true);
     for (size_t i = 0; i < top.count && !failed(report->status); i++) {
         rows[i] = *(const struct rpc_top_value *)top.items[i].details;
-        rows[i].value = arena_copy(&report->arena, top.items[i].value);
+        rows[i].value = arena_try_copy(&report->arena, top.items[i].value);
         if (rows[i].value.data == NULL) {
             report->status = fail(STATUS_NO_MEMORY, "make a report");
         }
@@ -285,7 +285,8 @@ static struct candidate choose_values(struct archive_ranking *ranking, struct to
                                       .count = top.count,
                                       .bound = top.count == depth ? top.items[depth - 1].count : 0};
     const struct ranked_values archived = report_archive_rank(ranking, depth);
-    struct candidate *all = arena_alloc(&report->arena, own.count + archived.count, sizeof *all);
+    struct candidate *all =
+        arena_try_alloc(&report->arena, own.count + archived.count, sizeof *all);
     const size_t count = all == NULL ? 0 : list_candidates(own, archived, all);
     const bool is_own_later = slice_compare(last_named(own), last_named(archived)) > 0;
     struct candidate rival = {.value = last_named(is_own_later ? own : archived),
@@ -294,7 +295,7 @@ static struct candidate choose_values(struct archive_ranking *ranking, struct to
     out->values.count = 0;
     for (size_t i = 0; i < count && has_memory; i++) {
         if (i < ranking->asked.limit + SPARE_ROWS) {
-            rows[i] = (struct rpc_top_value){.value = arena_copy(&report->arena, all[i].value)};
+            rows[i] = (struct rpc_top_value){.value = arena_try_copy(&report->arena, all[i].value)};
             has_memory = rows[i].value.data != NULL;
             out->values.count += has_memory;
         } else {
@@ -392,7 +393,7 @@ void report_top(struct report *report, const struct search_plan *plan, struct re
 {
     asked.limit = asked.limit == 0 ? RPC_TOP_DEFAULT : asked.limit;
     struct rpc_top_value *rows =
-        arena_alloc(&report->arena, asked.limit + SPARE_ROWS, sizeof *rows);
+        arena_try_alloc(&report->arena, asked.limit + SPARE_ROWS, sizeof *rows);
     if (rows == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "make a report");
         return;

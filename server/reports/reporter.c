@@ -177,7 +177,7 @@ static struct status describe_cluster(struct store *store, struct arena *arena,
         return status;
     }
     const struct member *member = members.items;
-    struct slice *serials = arena_alloc(arena, members.count, sizeof *serials);
+    struct slice *serials = arena_try_alloc(arena, members.count, sizeof *serials);
     if (serials == NULL) {
         return fail(STATUS_NO_MEMORY, "make a report");
     }
@@ -217,7 +217,7 @@ void reporter_step(struct reporter *reporter, struct daemon *daemon, uint64_t no
         log_write(LOG_LEVEL_DEBUG, "hourly reports wait for the export", NULL, 0);
         return;
     }
-    struct round *round = alloc_zeroed(1, sizeof *round);
+    struct round *round = alloc_try_zeroed(1, sizeof *round);
     if (round == NULL) {
         return; /* The next round tries again. */
     }

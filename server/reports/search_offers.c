@@ -48,13 +48,13 @@ static struct search_count count(struct report *report, const struct rpc_search 
 static bool add_time(struct buffer *text, const char *key, struct slice time)
 {
     return time.size == 0 ||
-           buffer_print(text, "%s%s:%.*s", text->size > 0 ? " " : "", key, SLICE_ARG(time));
+           buffer_try_print(text, "%s%s:%.*s", text->size > 0 ? " " : "", key, SLICE_ARG(time));
 }
 
 /* Move a text to the report's arena. `done`: it was written whole. */
 static struct slice keep_text(struct offering *offering, struct buffer *text, bool done)
 {
-    const struct slice kept = arena_copy(&offering->report->arena, buffer_slice(text));
+    const struct slice kept = arena_try_copy(&offering->report->arena, buffer_slice(text));
     buffer_release(text);
     if (!done || kept.data == NULL) {
         offering->report->status = fail(STATUS_NO_MEMORY, "explain a search");
@@ -71,9 +71,10 @@ static struct slice rewrite(struct offering *offering, size_t first, size_t end,
     for (size_t i = 0; i < offering->terms.count && done; i++) {
         const bool stays = i < first || i >= end;
         if (stays || (i == first && with.key.size > 0)) {
-            done = (text.size == 0 || buffer_append(&text, " ", 1)) &&
-                   (stays ? buffer_print(&text, "%.*s", SLICE_ARG(offering->terms.items[i].typed))
-                          : search_value_print(&text, with.key, with.value));
+            done =
+                (text.size == 0 || buffer_try_append(&text, " ", 1)) &&
+                (stays ? buffer_try_print(&text, "%.*s", SLICE_ARG(offering->terms.items[i].typed))
+                       : search_value_print(&text, with.key, with.value));
         }
     }
     done = done && add_time(&text, "since", offering->terms.since) &&
@@ -216,12 +217,12 @@ static void try_browsing(struct offering *offering)
     bool done = true;
     for (size_t i = 0; i < offering->terms.count; i++) {
         const struct search_term *term = &offering->terms.items[i];
-        done = done && buffer_print(&text, "%.*s ", SLICE_ARG(term->typed));
+        done = done && buffer_try_print(&text, "%.*s ", SLICE_ARG(term->typed));
         if (!term->excludes && words.value.size == 0) {
             words.value = term->values[0].value;
         }
     }
-    done = done && buffer_print(&text, "class:" RECORD_DIRECTION_WEB);
+    done = done && buffer_try_print(&text, "class:" RECORD_DIRECTION_WEB);
     try_offer(offering, "browsing", words, with_text(offering, &text, done));
 }
 
@@ -258,11 +259,11 @@ static void try_counted(struct offering *offering, struct search_count own)
     const char *classes = own.requests > 0 ? "(" RECORD_CLASS_MAIL " or " RECORD_DIRECTION_WEB ")"
                                            : RECORD_CLASS_MAIL;
     /* The period comes first, since the last term may lack its closing quote. */
-    bool done = buffer_print(&text, "class:%s", classes) &&
+    bool done = buffer_try_print(&text, "class:%s", classes) &&
                 add_time(&text, "since", offering->terms.since) &&
                 add_time(&text, "until", offering->terms.until);
     for (size_t i = 0; i < offering->terms.count && done; i++) {
-        done = buffer_print(&text, " %.*s", SLICE_ARG(offering->terms.items[i].typed));
+        done = buffer_try_print(&text, " %.*s", SLICE_ARG(offering->terms.items[i].typed));
     }
     search.value = keep_text(offering, &text, done);
     if (search.value.size <= RECORD_KEY_SIZE_MAX) {
@@ -288,8 +289,8 @@ static void try_connections(struct offering *offering, struct slice sender)
         return;
     }
     const bool done =
-        buffer_print(&text, "domain:%.*s -to:%.*s reason:sender_group or tls or login or limit",
-                     SLICE_ARG(domain), SLICE_ARG(domain));
+        buffer_try_print(&text, "domain:%.*s -to:%.*s reason:sender_group or tls or login or limit",
+                         SLICE_ARG(domain), SLICE_ARG(domain));
     try_offer(offering, "connections",
               (struct rpc_search_key){slice_of("domain"), domain_of(sender)},
               with_text(offering, &text, done));
@@ -324,8 +325,8 @@ static void try_blanks(struct offering *offering, size_t index)
         if (bytes[at] < JAPANESE_FIRST_BYTE_MIN) {
             continue;
         }
-        const bool done = buffer_append(&text, bytes, at) && buffer_append(&text, " ", 1) &&
-                          buffer_append(&text, bytes + at, typed->value.size - at);
+        const bool done = buffer_try_append(&text, bytes, at) && buffer_try_append(&text, " ", 1) &&
+                          buffer_try_append(&text, bytes + at, typed->value.size - at);
         const struct rpc_search_key about = {typed->key, keep_text(offering, &text, done)};
         struct rpc_search search = *offering->asked;
         search.value = rewrite(offering, index, index + 1, about);
@@ -427,8 +428,8 @@ void search_explain(struct report *report, const struct rpc_search *asked,
                     struct rpc_explanation *out)
 {
     struct offering offering = {.report = report, .asked = asked, .offers = &out->offers};
-    struct rpc_term *terms = arena_alloc(&report->arena, SEARCH_TERMS_MAX, sizeof *terms);
-    out->offers.items = arena_alloc(&report->arena, RPC_OFFERS_MAX, sizeof(struct rpc_offer));
+    struct rpc_term *terms = arena_try_alloc(&report->arena, SEARCH_TERMS_MAX, sizeof *terms);
+    out->offers.items = arena_try_alloc(&report->arena, RPC_OFFERS_MAX, sizeof(struct rpc_offer));
     if (terms == NULL || out->offers.items == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "explain a search");
         return;

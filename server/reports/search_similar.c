@@ -52,7 +52,7 @@ static struct slice fold(struct slice text, struct arena *arena)
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice folded;
     (void)record_key_normalise(RECORD_KEY_USER, text, buffer, &folded);
-    return arena_copy(arena, folded);
+    return arena_try_copy(arena, folded);
 }
 
 static void add_value(struct comparing *comparing, struct slice value)
@@ -63,7 +63,7 @@ static void add_value(struct comparing *comparing, struct slice value)
         at++;
     }
     if (at == found->count) {
-        value = at < SEARCH_SIMILAR_MAX ? arena_copy(&comparing->report->arena, value)
+        value = at < SEARCH_SIMILAR_MAX ? arena_try_copy(&comparing->report->arena, value)
                                         : (struct slice){0};
         if (value.data == NULL) {
             return;

@@ -131,9 +131,9 @@ static bool count_flow(const struct filling *filling, struct rpc_flow *out)
     const struct search_plan plan = search_plan_all(filling->period, RECORD_CLASS_MAIL);
     const struct report_steps steps = {filling->period,
                                        filling->query->days == 1 ? REPORT_HOUR_MS : REPORT_DAY_MS};
-    *out =
-        (struct rpc_flow){.appliances.items = arena_alloc(&filling->report->arena, RPC_MEMBERS_MAX,
-                                                          sizeof(struct rpc_flow_appliance))};
+    *out = (struct rpc_flow){.appliances.items =
+                                 arena_try_alloc(&filling->report->arena, RPC_MEMBERS_MAX,
+                                                 sizeof(struct rpc_flow_appliance))};
     if (out->appliances.items != NULL) {
         report_flow(filling->report, &plan, steps, out);
     }
@@ -209,7 +209,7 @@ static bool append_value(const struct filling *filling, const struct rpc_top_val
     struct buffer masked = {0};
     if (type != NULL && (withheld_by(&withheld, slice_of(type), row->value) != 0 ||
                          record_ip_is_internal(row->value))) {
-        return buffer_print(out, "(withheld)");
+        return buffer_try_print(out, "(withheld)");
     }
     bool done =
         withheld_append(&withheld, row->label.size > 0 ? row->label : row->value, &masked) &&
@@ -221,12 +221,12 @@ static bool append_value(const struct filling *filling, const struct rpc_top_val
 static json_t *make_line(const struct filling *filling, const struct rpc_top_value *row)
 {
     struct buffer line = {0};
-    bool done = buffer_print(&line, "| ") && append_value(filling, row, &line) &&
-                buffer_print(&line, " | %llu |", (unsigned long long)row->messages) &&
+    bool done = buffer_try_print(&line, "| ") && append_value(filling, row, &line) &&
+                buffer_try_print(&line, " | %llu |", (unsigned long long)row->messages) &&
                 (filling->query->tile->is_web
-                     ? buffer_print(&line, " %llu |", (unsigned long long)row->blocked)
-                     : buffer_print(&line, " %llu | %llu |", (unsigned long long)row->threats,
-                                    (unsigned long long)row->delivered));
+                     ? buffer_try_print(&line, " %llu |", (unsigned long long)row->blocked)
+                     : buffer_try_print(&line, " %llu | %llu |", (unsigned long long)row->threats,
+                                        (unsigned long long)row->delivered));
     json_t *text = done ? json_stringn(line.data, line.size) : NULL;
     buffer_release(&line);
     return text;

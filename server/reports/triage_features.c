@@ -92,7 +92,7 @@ static bool is_content(const struct rpc_triage_feature *feature)
 /* A copy in the report's arena; empty after a failure. */
 static struct slice keep(struct report *report, struct slice text)
 {
-    const struct slice copy = arena_copy(&report->arena, text);
+    const struct slice copy = arena_try_copy(&report->arena, text);
     if (copy.data == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "triage a mail");
         return slice_of("");
@@ -928,7 +928,7 @@ void triage_features_links(const struct triage_features *features, struct affect
 bool triage_features_of(const struct triage_features *features,
                         const struct message_record *message, struct codec_list *out)
 {
-    struct slice *names = arena_alloc(&features->report->arena, COUNT(kinds), sizeof *names);
+    struct slice *names = arena_try_alloc(&features->report->arena, COUNT(kinds), sizeof *names);
     *out = (struct codec_list){.items = names};
     for (size_t kind = 0; kind < COUNT(kinds) && names != NULL; kind++) {
         bool found = false;

@@ -389,7 +389,7 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
 void triage_mail(struct report *report, const struct rpc_triage_query *asked,
                  const struct rpc_own_domains *own, struct rpc_triage *out)
 {
-    struct triage *triage = arena_alloc(&report->arena, 1, sizeof *triage);
+    struct triage *triage = arena_try_alloc(&report->arena, 1, sizeof *triage);
     if (triage == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "triage a mail");
         return;

@@ -78,8 +78,8 @@ static struct slice print_header(struct report *report, const char *name, struct
 {
     struct buffer text = {0};
     struct slice kept = {0};
-    if (buffer_print(&text, "%s: %.*s", name, SLICE_ARG(value))) {
-        kept = arena_copy(&report->arena, slice_cut(buffer_slice(&text), WAVE_TEXT_SIZE_MAX));
+    if (buffer_try_print(&text, "%s: %.*s", name, SLICE_ARG(value))) {
+        kept = arena_try_copy(&report->arena, slice_cut(buffer_slice(&text), WAVE_TEXT_SIZE_MAX));
     }
     if (kept.data == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "read a wave");

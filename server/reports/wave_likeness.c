@@ -97,7 +97,7 @@ static struct slice normalise_sender(struct report *report, struct slice sender,
     if (!record_key_normalise(RECORD_KEY_SENDER, sender, buffer, &key)) {
         return sender;
     }
-    key = arena_copy(&report->arena, key);
+    key = arena_try_copy(&report->arena, key);
     if (key.data == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "read a wave");
         return sender;
@@ -398,7 +398,7 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
     const size_t count = reading->member_count;
     const bool ignores_tags = may_ignore_tags(reading, search, reported, observables);
     struct candidate model = {0};
-    struct candidate *all = arena_alloc(&report->arena, count, sizeof *all);
+    struct candidate *all = arena_try_alloc(&report->arena, count, sizeof *all);
     if (all == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "read a wave");
         return;

@@ -35,14 +35,14 @@ struct walk {
 
 static struct slice keep(struct walk *walk, struct slice text, size_t size_max)
 {
-    const struct slice copy = arena_copy(&walk->report->arena, slice_cut(text, size_max));
+    const struct slice copy = arena_try_copy(&walk->report->arena, slice_cut(text, size_max));
     walk->has_no_memory |= copy.data == NULL;
     return copy;
 }
 
 static void *allocate(struct walk *walk, size_t count, size_t size)
 {
-    void *items = arena_alloc(&walk->report->arena, count, size);
+    void *items = arena_try_alloc(&walk->report->arena, count, size);
     walk->has_no_memory |= items == NULL;
     return items;
 }
@@ -208,7 +208,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
         .holds = holds,
         .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
     };
-    walk->has_no_memory |= !buffer_append(&walk->members, &member, sizeof member);
+    walk->has_no_memory |= !buffer_try_append(&walk->members, &member, sizeof member);
 }
 
 /* A copy need not have the link that found its original. But it must be for a recipient who was asked

@@ -188,14 +188,14 @@ static struct status take_message(struct choice *choice, const struct codec_list
     bool is_done = true;
     for (size_t i = 0; is_done && i < revisions->count; i++) {
         const struct deleted_record record = {views[i].sequence};
-        is_done = buffer_append(&choice->records, &record, sizeof record) &&
+        is_done = buffer_try_append(&choice->records, &record, sizeof record) &&
                   (revisions->count == 1 ||
-                   buffer_append(&choice->grouped, &views[i].sequence, sizeof(uint64_t)));
+                   buffer_try_append(&choice->grouped, &views[i].sequence, sizeof(uint64_t)));
         choice->size += views[i].body.size;
     }
     const struct chosen_message message = {time_ms, record_count(choice)};
     choice->released.pending_max -= facts->pending_count;
-    if (!is_done || !buffer_append(&choice->messages, &message, sizeof message)) {
+    if (!is_done || !buffer_try_append(&choice->messages, &message, sizeof message)) {
         return fail(STATUS_NO_MEMORY, "choose records to delete");
     }
     return OK;
@@ -282,7 +282,7 @@ static struct status list_messages(const struct choice *choice, size_t count, st
     out->oldest_ms = messages[0].time_ms;
     out->newest_ms = messages[count - 1].time_ms;
     out->records = (struct codec_list){
-        .items = arena_alloc(arena, records, sizeof(struct deleted_record)), .count = records};
+        .items = arena_try_alloc(arena, records, sizeof(struct deleted_record)), .count = records};
     if (out->records.items == NULL) {
         return fail(STATUS_NO_MEMORY, "choose records to delete");
     }

@@ -76,7 +76,7 @@ static void run_in_turn(struct call *call)
     struct rpc_turns *turns = call->daemon->turns;
     bool may_wait = call->caller.role <= RPC_ROLE_OPERATOR || call->caller.role == RPC_ROLE_FEED;
     bool waits = may_wait && turns != NULL && rpc_turns_late(turns);
-    struct turn_work *work = waits ? arena_alloc(&call->arena, 1, sizeof *work) : NULL;
+    struct turn_work *work = waits ? arena_try_alloc(&call->arena, 1, sizeof *work) : NULL;
     if (work == NULL) {
         run_handler(call);
         return;
@@ -321,7 +321,7 @@ static void unwrap_forward(struct call *call)
     struct buffer params = {0};
     if (!slice_to_text(forward.actor, call->caller.actor, sizeof call->caller.actor) ||
         !slice_to_text(forward.origin, call->caller.origin, sizeof call->caller.origin) ||
-        !buffer_append(&params, forward.params.data, forward.params.size)) {
+        !buffer_try_append(&params, forward.params.data, forward.params.size)) {
         buffer_release(&params);
         call_fail(call, fail(STATUS_INVALID, "the caller's name or origin is too long"));
         return;

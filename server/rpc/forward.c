@@ -63,7 +63,7 @@ struct forwarder {
 
 struct status forwarder_create(struct daemon *daemon, struct forwarder **out)
 {
-    struct forwarder *forwarder = alloc_zeroed(1, sizeof *forwarder);
+    struct forwarder *forwarder = alloc_try_zeroed(1, sizeof *forwarder);
     if (forwarder == NULL) {
         return fail(STATUS_NO_MEMORY, "start the forwarder");
     }
@@ -299,7 +299,7 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
     };
     struct forwarder *forwarder = context;
     (void)stream;
-    if (!buffer_append(&forwarder->input, bytes.data, bytes.size)) {
+    if (!buffer_try_append(&forwarder->input, bytes.data, bytes.size)) {
         end_stream(forwarder, fail(STATUS_NO_MEMORY, "read from the leader"));
         return;
     }
@@ -409,7 +409,7 @@ static struct status send_call(struct forwarder *forwarder, const struct call *c
         status = stream_write(forwarder->stream, &bytes, 1);
     } else if (!failed(status) && forwarder->unsent.size + frame.size > FORWARD_UNSENT_MAX) {
         status = fail(STATUS_BUSY, "the connection to the leader is congested; try again");
-    } else if (!failed(status) && !buffer_append(&forwarder->unsent, frame.data, frame.size)) {
+    } else if (!failed(status) && !buffer_try_append(&forwarder->unsent, frame.data, frame.size)) {
         status = fail(STATUS_NO_MEMORY, "forward %s", call->row->name);
     }
     secret_wipe_buffer(&frame);

@@ -404,7 +404,7 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
     }
     connection->active_at_ms = clock_monotonic_ms();
     move_to_front(connection);
-    if (!buffer_append(&connection->input, bytes.data, bytes.size)) {
+    if (!buffer_try_append(&connection->input, bytes.data, bytes.size)) {
         stream_close_because(stream, fail(STATUS_NO_MEMORY, "read a request"));
         return;
     }

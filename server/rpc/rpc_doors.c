@@ -69,7 +69,7 @@ static uint64_t connections_max(const struct config *config)
 struct status rpc_doors_create(struct daemon *daemon, struct rpc_doors **out)
 {
     const struct config *config = &daemon->config;
-    struct rpc_doors *doors = alloc_zeroed(1, sizeof *doors);
+    struct rpc_doors *doors = alloc_try_zeroed(1, sizeof *doors);
     if (doors == NULL) {
         return fail(STATUS_NO_MEMORY, "open the admin RPC");
     }

@@ -65,7 +65,7 @@ static void on_connection(struct listener *listener, void *context)
     struct connection *connection =
         server->draining || (local && !rpc_doors_has_room(server->doors))
             ? NULL
-            : alloc_zeroed(1, sizeof *connection);
+            : alloc_try_zeroed(1, sizeof *connection);
     if (connection == NULL) {
         listener_refuse(listener);
         return;
@@ -131,7 +131,7 @@ struct status rpc_server_open(struct daemon *daemon, struct rpc_server **out)
     if (failed(status)) {
         return status;
     }
-    struct rpc_server *server = alloc_zeroed(1, sizeof *server);
+    struct rpc_server *server = alloc_try_zeroed(1, sizeof *server);
     status = server == NULL ? fail(STATUS_NO_MEMORY, "open the admin RPC")
                             : rpc_doors_create(daemon, &server->doors);
     if (failed(status)) {

@@ -231,7 +231,7 @@ static struct status find_hits(const struct message_finder *finder, size_t count
                                struct arena *arena, struct codec_list *out,
                                struct record_position *next)
 {
-    struct hit *hits = arena_alloc(arena, finder->plan->branch_count * count_max, sizeof *hits);
+    struct hit *hits = arena_try_alloc(arena, finder->plan->branch_count * count_max, sizeof *hits);
     size_t count = 0;
     if (hits == NULL) {
         return fail(STATUS_NO_MEMORY, "search records");
@@ -290,7 +290,7 @@ static struct status add_overlap(struct archive_reach *reach, const struct codec
                                  struct arena *arena)
 {
     const struct hit *hits = list->items;
-    struct record_view *records = arena_alloc(arena, list->count, sizeof *records);
+    struct record_view *records = arena_try_alloc(arena, list->count, sizeof *records);
     size_t count = 0;
     if (records == NULL) {
         return fail(STATUS_NO_MEMORY, "search records");
@@ -336,7 +336,7 @@ static struct status add_documents(const struct message_finder *finder, size_t c
         return status;
     }
     const struct archive_hit *documents = found.items;
-    struct hit *hits = arena_alloc(arena, list->count + found.count, sizeof *hits);
+    struct hit *hits = arena_try_alloc(arena, list->count + found.count, sizeof *hits);
     if (hits == NULL) {
         return fail(STATUS_NO_MEMORY, "search records");
     }

@@ -79,8 +79,9 @@ static void cut_results(struct codec_list *list)
 static bool shorten(const struct search_terms *terms, struct rpc_record *row, struct arena *arena)
 {
     struct message_record *record = &row->record;
-    struct message_outcome *outcomes = arena_alloc(arena, record->outcomes.count, sizeof *outcomes);
-    struct slice *recipients = arena_alloc(arena, MESSAGE_RECIPIENTS_MAX, sizeof *recipients);
+    struct message_outcome *outcomes =
+        arena_try_alloc(arena, record->outcomes.count, sizeof *outcomes);
+    struct slice *recipients = arena_try_alloc(arena, MESSAGE_RECIPIENTS_MAX, sizeof *recipients);
     if (outcomes == NULL || recipients == NULL) {
         return false;
     }
@@ -184,7 +185,7 @@ struct status record_page_add(struct record_page *page, const struct message_sto
         view->next = view->records.count > 0 ? rows[view->records.count - 1].sequence : 0;
         return OK;
     }
-    struct slice kept = arena_copy(&page->arena, buffer_slice(&page->scratch));
+    struct slice kept = arena_try_copy(&page->arena, buffer_slice(&page->scratch));
     if (kept.data == NULL) {
         return fail(STATUS_NO_MEMORY, "list records");
     }
@@ -224,7 +225,7 @@ static void on_read(struct read_job *job)
 
 void *record_page_create(struct call *call, size_t size, size_t limit)
 {
-    struct record_page *page = alloc_zeroed(1, size);
+    struct record_page *page = alloc_try_zeroed(1, size);
     if (page == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "search records"));
         return NULL;
@@ -238,8 +239,9 @@ void *record_page_create(struct call *call, size_t size, size_t limit)
 static struct status make_room(struct record_page *page)
 {
     const struct daemon *daemon = page->job.call->daemon;
-    page->cluster_id = arena_copy(&page->arena, slice_of(daemon->identity.cluster_id));
-    page->view.records.items = arena_alloc(&page->arena, page->limit, sizeof(struct rpc_record));
+    page->cluster_id = arena_try_copy(&page->arena, slice_of(daemon->identity.cluster_id));
+    page->view.records.items =
+        arena_try_alloc(&page->arena, page->limit, sizeof(struct rpc_record));
     return page->cluster_id.data == NULL || page->view.records.items == NULL
                ? fail(STATUS_NO_MEMORY, "search records")
                : OK;

@@ -81,7 +81,7 @@ static struct status narrow_last_key(struct record_query *query, const struct se
     if (failed(status) || keys.count == 0) {
         return status;
     }
-    struct index_key *narrow = arena_alloc(arena, keys.count, sizeof *narrow);
+    struct index_key *narrow = arena_try_alloc(arena, keys.count, sizeof *narrow);
     if (narrow == NULL) {
         return fail(STATUS_NO_MEMORY, "plan a search");
     }
@@ -124,7 +124,7 @@ struct status search_plan_branch(struct search_plan *plan, struct arena *arena)
     bool is_chosen[SEARCH_TERMS_MAX] = {0};
     const size_t narrow_count = choose_terms(terms, false, 1, is_chosen);
     plan->branch_count = choose_terms(terms, true, narrow_count, is_chosen);
-    struct search_branch *branches = arena_alloc(arena, plan->branch_count, sizeof *branches);
+    struct search_branch *branches = arena_try_alloc(arena, plan->branch_count, sizeof *branches);
     struct status status = branches != NULL ? OK : fail(STATUS_NO_MEMORY, "plan a search");
     for (size_t number = 0; number < plan->branch_count && !failed(status); number++) {
         choose_choices(terms, is_chosen, number, &branches[number]);
@@ -186,7 +186,7 @@ struct status search_plan_of(const struct rpc_search *search, struct arena *aren
                              struct search_plan *out)
 {
     *out = (struct search_plan){.period = period_through(search->since_ms, search->until_ms),
-                                .serial = arena_copy(arena, search->serial)};
+                                .serial = arena_try_copy(arena, search->serial)};
     struct status status = out->serial.data != NULL ? search_terms_of(search, arena, &out->terms)
                                                     : fail(STATUS_NO_MEMORY, "plan a search");
     out->period = period_both(out->period, search_terms_period(&out->terms, clock_now_ms()));

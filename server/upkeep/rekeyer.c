@@ -97,7 +97,7 @@ static bool carry_over(struct key_set *set, const struct index_key *old, struct 
         has_key(set, old->kind, value)) {
         return true;
     }
-    value = arena_copy(arena, value);
+    value = arena_try_copy(arena, value);
     set->items[set->count++] = (struct index_key){.kind = old->kind, .value = value};
     return value.data != NULL;
 }
@@ -133,7 +133,7 @@ struct reader {
 static struct status read_revisions(struct reader *reader, const struct record_view *own,
                                     struct codec_list *out)
 {
-    struct record_view *views = arena_alloc(reader->arena, STORY_REVISIONS_MAX, sizeof *views);
+    struct record_view *views = arena_try_alloc(reader->arena, STORY_REVISIONS_MAX, sizeof *views);
     struct story_query query = {
         .kind = own->kind, .serial = own->serial, .id = own->id, .below = UINT64_MAX};
     struct status status = views == NULL ? fail(STATUS_NO_MEMORY, "index older records") : OK;
@@ -215,7 +215,7 @@ static struct status pack_keys(struct reader *reader, const struct outdated_reco
     const size_t count_max =
         reader->level > STORE_LEVEL_REKEY ? STORE_RECORD_KEYS_MAX : STORE_SPELLED_KEYS_MAX;
     const size_t count = keys.count + record->keys.count;
-    struct key_set set = {.items = arena_alloc(reader->arena, count, sizeof *set.items),
+    struct key_set set = {.items = arena_try_alloc(reader->arena, count, sizeof *set.items),
                           .count_max = count < count_max ? count : count_max,
                           .knows_results = knows_results};
     bool done = set.items != NULL && choose_keys(&set, record, &keys, reader->arena);
@@ -236,7 +236,7 @@ static struct status make_command(struct store *store, struct arena *arena,
                                   const struct rekey_work *work, struct index_rekey *out)
 {
     const struct outdated_record *records = work->records.items;
-    struct record_rekey *rekeys = arena_alloc(arena, work->records.count, sizeof *rekeys);
+    struct record_rekey *rekeys = arena_try_alloc(arena, work->records.count, sizeof *rekeys);
     struct status status = rekeys == NULL ? fail(STATUS_NO_MEMORY, "index older records") : OK;
     struct buffer packed = {0};
     size_t read_size = 0;
@@ -253,7 +253,7 @@ static struct status make_command(struct store *store, struct arena *arena,
         status = pack_keys(&reader, &records[count], &packed);
         rekeys[count] =
             (struct record_rekey){.sequence = records[count].view.sequence,
-                                  .packed_keys = arena_copy(arena, buffer_slice(&packed))};
+                                  .packed_keys = arena_try_copy(arena, buffer_slice(&packed))};
         if (rekeys[count].packed_keys.data == NULL) {
             status = fail(STATUS_NO_MEMORY, "index older records");
         }

@@ -53,7 +53,8 @@ static struct codec_list observables_without(struct merging *merging, const stru
 {
     const struct observable *items = list->items;
     const struct codec_list *written = &merging->step->content.observables;
-    struct observable *left = arena_alloc(merging->apply->txn->arena, list->count, sizeof *left);
+    struct observable *left =
+        arena_try_alloc(merging->apply->txn->arena, list->count, sizeof *left);
     struct codec_list out = {.items = left};
     if (left == NULL) {
         txn_fail(merging->apply->txn, fail(STATUS_NO_MEMORY, "merge a case"));

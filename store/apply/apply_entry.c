@@ -13,7 +13,7 @@
 static struct appliance_entry *insert(struct txn *txn, struct entries_view *view, struct slice name)
 {
     const struct appliance_entry *before = view->entries.items;
-    struct appliance_entry *all = arena_alloc(txn->arena, view->entries.count + 1, sizeof *all);
+    struct appliance_entry *all = arena_try_alloc(txn->arena, view->entries.count + 1, sizeof *all);
     size_t at = 0;
     if (all == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "add an appliance"));

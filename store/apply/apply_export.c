@@ -59,7 +59,7 @@ static void note_selection(struct txn *txn, const struct export_advance *advance
     if (!is_open && !advance->only_threats) {
         return;
     }
-    struct screened_span *spans = arena_alloc(txn->arena, count + 1, sizeof *spans);
+    struct screened_span *spans = arena_try_alloc(txn->arena, count + 1, sizeof *spans);
     if (spans == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "move the mark"));
         return;
@@ -222,7 +222,8 @@ enum refusal apply_cloud_calls(struct apply *apply, const struct cloud_calls *ca
     }
     calls_row_get(apply->txn, &row);
     const struct calls_minute *old = row.counts.items;
-    struct calls_minute *kept = arena_alloc(apply->txn->arena, row.counts.count + 1, sizeof *kept);
+    struct calls_minute *kept =
+        arena_try_alloc(apply->txn->arena, row.counts.count + 1, sizeof *kept);
     size_t count = 0;
     if (kept == NULL) {
         txn_fail(apply->txn, fail(STATUS_NO_MEMORY, "count calls"));

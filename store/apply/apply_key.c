@@ -136,7 +136,7 @@ enum refusal apply_key_give(struct apply *apply, const struct key_give *give)
         return REFUSAL_NONE;
     }
     size_t count = rotation.holders.count;
-    struct key_holder *all = arena_alloc(apply->txn->arena, count + 1, sizeof *all);
+    struct key_holder *all = arena_try_alloc(apply->txn->arena, count + 1, sizeof *all);
     if (all == NULL) {
         txn_fail(apply->txn, fail(STATUS_NO_MEMORY, "give the key"));
         return REFUSAL_NONE;

@@ -20,7 +20,7 @@ static size_t find_token(struct codec_list tokens, struct slice name)
 /* Room for one more item, with the present ones at its beginning. NULL: the transaction has failed. */
 static void *grow(struct txn *txn, struct codec_list list, size_t item_size)
 {
-    void *items = arena_alloc(txn->arena, list.count + 1, item_size);
+    void *items = arena_try_alloc(txn->arena, list.count + 1, item_size);
     if (items == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "add to a list"));
     } else if (list.count > 0) {

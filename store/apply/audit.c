@@ -535,7 +535,7 @@ void audit_write(struct txn *txn, uint64_t index, const struct command *command,
     uint8_t hash[STORE_HASH_SIZE] = {0};
     struct buffer *row = &txn->scratch;
     buffer_clear(row);
-    struct status status = buffer_append(row, hash, sizeof hash)
+    struct status status = buffer_try_append(row, hash, sizeof hash)
                                ? codec_encode(&audit_codec, CODEC_TAGS, &line, row)
                                : fail(STATUS_NO_MEMORY, "write the audit");
     if (failed(status)) {

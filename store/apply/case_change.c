@@ -13,7 +13,7 @@
 /* A copy with room for some more items; without items if memory runs out, which is latched. */
 static void *grow(struct apply *apply, const struct codec_list *list, size_t more, size_t size)
 {
-    char *items = arena_alloc(apply->txn->arena, list->count + more, size);
+    char *items = arena_try_alloc(apply->txn->arena, list->count + more, size);
     if (items == NULL) {
         txn_fail(apply->txn, fail(STATUS_NO_MEMORY, "change a case"));
     } else if (list->count > 0) {
@@ -81,7 +81,7 @@ void case_tell(struct apply *apply, struct case_view *row, enum case_deed deed, 
 {
     size_t kept =
         row->activity.count < CASE_ACTIVITY_MAX ? row->activity.count : CASE_ACTIVITY_MAX - 1;
-    struct case_activity *items = arena_alloc(apply->txn->arena, kept + 1, sizeof *items);
+    struct case_activity *items = arena_try_alloc(apply->txn->arena, kept + 1, sizeof *items);
     if (items == NULL) {
         txn_fail(apply->txn, fail(STATUS_NO_MEMORY, "change a case"));
         return;

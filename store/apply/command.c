@@ -47,7 +47,7 @@ struct status command_encode(const struct command *command, struct buffer *out)
     }
     size_t size_before = out->size;
     const uint8_t header[COMMAND_HEADER_SIZE] = {COMMAND_FORMAT, (uint8_t)command->type};
-    if (!buffer_append(out, header, sizeof header)) {
+    if (!buffer_try_append(out, header, sizeof header)) {
         return fail(STATUS_NO_MEMORY, "encode %s", codec->name);
     }
     struct status status = codec_encode(&stamp_codec, CODEC_TAGS, &command->stamp, out);

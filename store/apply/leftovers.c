@@ -46,7 +46,7 @@ void leftovers_add(struct apply *apply, struct registration_view *registration)
     const struct registration_leftover *before = registration->leftovers.items;
     const size_t before_count = registration->leftovers.count;
     struct registration_leftover *all =
-        arena_alloc(apply->txn->arena, before_count + 1, sizeof *all);
+        arena_try_alloc(apply->txn->arena, before_count + 1, sizeof *all);
     if (all == NULL) {
         txn_fail(apply->txn, fail(STATUS_NO_MEMORY, "forget a registration"));
         return;

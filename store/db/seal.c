@@ -70,7 +70,7 @@ struct status seal_close(struct slice key, uint32_t key_epoch, const struct seal
         return fail(STATUS_INVALID, "seal: key of %zu bytes, epoch %u, secret of %zu bytes",
                     key.size, key_epoch, plain.size);
     }
-    if (!buffer_reserve(out, plain.size + SEAL_OVERHEAD)) {
+    if (!buffer_try_reserve(out, plain.size + SEAL_OVERHEAD)) {
         return fail(STATUS_NO_MEMORY, "seal");
     }
     EVP_CIPHER_CTX *context = context_new();

@@ -183,8 +183,8 @@ static int put(struct txn *txn, enum table table, struct slice key, struct slice
     }
     uint64_t checksum = checksum_of(table, key, value);
     buffer_clear(&txn->sealed);
-    if (!buffer_append(&txn->sealed, value.data, value.size) ||
-        !buffer_append(&txn->sealed, &checksum, sizeof checksum)) {
+    if (!buffer_try_append(&txn->sealed, value.data, value.size) ||
+        !buffer_try_append(&txn->sealed, &checksum, sizeof checksum)) {
         return ENOMEM;
     }
     MDB_val mdb_key = val_of(key);
@@ -391,7 +391,7 @@ void row_decode(struct txn *txn, struct slice stored, const struct codec *codec,
     if (failed(txn->status)) {
         return;
     }
-    struct slice copy = arena_copy(txn->arena, stored);
+    struct slice copy = arena_try_copy(txn->arena, stored);
     if (copy.data == NULL) {
         txn->status = fail(STATUS_NO_MEMORY, "read %s", codec->name);
         return;

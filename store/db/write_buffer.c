@@ -101,7 +101,7 @@ bool write_buffer_fits(const struct write_buffer *buffer, const struct buffered_
 bool write_buffer_add(struct write_buffer *buffer, const struct buffered_record *record)
 {
     if (buffer->memory == NULL) {
-        buffer->memory = alloc_bytes(buffer->size_max);
+        buffer->memory = alloc_try_bytes(buffer->size_max);
     }
     if (buffer->memory == NULL) {
         return false;

@@ -75,7 +75,7 @@ static bool add_person(struct alert_finding *sum, struct slice person, struct ar
         sum->has_more_people = true;
         return true;
     }
-    struct slice *people = arena_alloc(arena, sum->people.count + 1, sizeof *people);
+    struct slice *people = arena_try_alloc(arena, sum->people.count + 1, sizeof *people);
     if (people == NULL) {
         return false;
     }
@@ -189,7 +189,7 @@ void alert_row_delete(struct txn *txn, uint64_t number)
 
 struct codec_list alert_rows_all(struct txn *txn)
 {
-    struct alert_view *all = arena_alloc(txn->arena, STORE_ALERTS_MAX, sizeof *all);
+    struct alert_view *all = arena_try_alloc(txn->arena, STORE_ALERTS_MAX, sizeof *all);
     size_t count = 0;
     struct scan scan;
     if (all == NULL) {

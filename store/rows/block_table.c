@@ -201,7 +201,7 @@ static void join_pieces(struct txn *txn, uint64_t first, struct slice piece, str
     const uint64_t size = FRAME_HEADER_SIZE + big_endian_get((const uint8_t *)piece.data + 8, 4);
     unsigned number = 1;
     do {
-        if (!buffer_append(out, piece.data, piece.size)) {
+        if (!buffer_try_append(out, piece.data, piece.size)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "read a record"));
         }
     } while (out->size < size && get_piece(txn, first, ++number, &piece));
@@ -317,8 +317,8 @@ void block_table_add(struct txn *txn, struct slice frame, const struct block_rec
     uint8_t header[FRAME_HEADER_SIZE];
     (void)big_endian_put(big_endian_put(header, mix_page(0, frame), 8), frame.size, 4);
     buffer_clear(joined);
-    if (!buffer_append(joined, header, sizeof header) ||
-        !buffer_append(joined, frame.data, frame.size)) {
+    if (!buffer_try_append(joined, header, sizeof header) ||
+        !buffer_try_append(joined, frame.data, frame.size)) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "store a block of records"));
         return;
     }

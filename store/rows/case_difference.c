@@ -61,8 +61,8 @@ static bool differ_observables(const struct case_view *wanted, const struct case
 {
     const struct case_observable *ours = wanted->observables.items;
     const struct observable *theirs = cloud->observables.items;
-    struct observable *added = arena_alloc(arena, wanted->observables.count, sizeof *added);
-    struct observable *dropped = arena_alloc(arena, cloud->observables.count, sizeof *dropped);
+    struct observable *added = arena_try_alloc(arena, wanted->observables.count, sizeof *added);
+    struct observable *dropped = arena_try_alloc(arena, cloud->observables.count, sizeof *dropped);
     if (added == NULL || dropped == NULL) {
         return false;
     }
@@ -87,8 +87,8 @@ static bool differ_texts(const struct case_view *wanted, const struct case_conte
 {
     const struct case_note_view *ours = wanted->notes.items;
     const struct case_text *theirs = cloud->texts.items;
-    struct case_text *added = arena_alloc(arena, wanted->notes.count, sizeof *added);
-    struct case_text *dropped = arena_alloc(arena, cloud->texts.count, sizeof *dropped);
+    struct case_text *added = arena_try_alloc(arena, wanted->notes.count, sizeof *added);
+    struct case_text *dropped = arena_try_alloc(arena, cloud->texts.count, sizeof *dropped);
     if (added == NULL || dropped == NULL) {
         return false;
     }

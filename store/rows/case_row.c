@@ -254,7 +254,7 @@ void case_action_list(struct txn *txn, uint64_t id, struct codec_list *out)
 {
     uint64_t numbers[STORE_CASE_ACTIONS_MAX];
     const size_t count = find_actions(txn, id, numbers);
-    struct action_view *rows = arena_alloc(txn->arena, count, sizeof *rows);
+    struct action_view *rows = arena_try_alloc(txn->arena, count, sizeof *rows);
     *out = (struct codec_list){.items = rows};
     if (rows == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "read the actions of a case"));

@@ -430,7 +430,7 @@ static int compare_changes(const void *left, const void *right)
 static bool keep_text(struct txn *txn, struct slice *text, struct slice *kept)
 {
     if (kept->data == NULL || !slice_equal(*text, *kept)) {
-        *kept = arena_copy(txn->arena, *text);
+        *kept = arena_try_copy(txn->arena, *text);
     }
     *text = *kept;
     return kept->data != NULL;
@@ -438,7 +438,7 @@ static bool keep_text(struct txn *txn, struct slice *text, struct slice *kept)
 
 void identity_pages_reserve(struct txn *txn, size_t block_count, struct buffer *list)
 {
-    if (!buffer_reserve(list, block_count * BLOCK_RECORDS_MAX * sizeof(struct change))) {
+    if (!buffer_try_reserve(list, block_count * BLOCK_RECORDS_MAX * sizeof(struct change))) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "list identities"));
     }
 }
@@ -460,7 +460,7 @@ void identity_pages_list(struct txn *txn, const struct record_block *block, stru
             group,
             {{group.by_time ? row.revision : number, group.by_time ? number : row.revision,
               block->records.sequences[i]}}};
-        if (!is_kept || !buffer_append(list, &change, sizeof change)) {
+        if (!is_kept || !buffer_try_append(list, &change, sizeof change)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "list identities"));
         }
     }
@@ -513,7 +513,7 @@ static size_t change_page(struct txn *txn, const struct change *changes, size_t 
         taken++;
     }
     buffer_clear(&txn->scratch);
-    if (buffer_reserve(&txn->scratch, (page.count + taken) * sizeof(struct entry))) {
+    if (buffer_try_reserve(&txn->scratch, (page.count + taken) * sizeof(struct entry))) {
         merged = merge(&page, changes, taken, adds, (struct entry *)(void *)txn->scratch.data);
     } else {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "change a page of identities"));

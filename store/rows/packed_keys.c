@@ -93,8 +93,8 @@ bool packed_keys_spell(struct buffer *out, const struct index_key *key)
 {
     const uint8_t header[SPELLED_SIZE] = {(uint8_t)key->kind, (uint8_t)(key->value.size >> 8U),
                                           (uint8_t)key->value.size};
-    return buffer_append(out, header, sizeof header) &&
-           buffer_append(out, key->value.data, key->value.size);
+    return buffer_try_append(out, header, sizeof header) &&
+           buffer_try_append(out, key->value.data, key->value.size);
 }
 
 typedef uint8_t lanes __attribute__((vector_size(16)));
@@ -177,5 +177,5 @@ bool record_put_pack_key(const struct record_put *put, const struct index_key *k
     }
     const uint8_t reference[REFERENCE_SIZE] = {(uint8_t)key->kind, (uint8_t)(REFERENCE + size),
                                                (uint8_t)(offset >> 8U), (uint8_t)offset};
-    return buffer_append(out, reference, sizeof reference);
+    return buffer_try_append(out, reference, sizeof reference);
 }

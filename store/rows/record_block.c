@@ -43,11 +43,11 @@ static bool write_plain(const struct block_records *records, struct buffer *out)
         at = big_endian_put(at, records->sequences[i] - records->sequences[0], 2);
         at = big_endian_put(at, records->stored[i].size, 4);
     }
-    bool done =
-        buffer_reserve(out, BLOCK_SIZE_FULL) && buffer_append(out, header, (size_t)(at - header));
+    bool done = buffer_try_reserve(out, BLOCK_SIZE_FULL) &&
+                buffer_try_append(out, header, (size_t)(at - header));
     for (size_t i = 0; done && i < records->count; i++) {
         const size_t flags_at = out->size;
-        done = buffer_append(out, records->stored[i].data, records->stored[i].size);
+        done = buffer_try_append(out, records->stored[i].data, records->stored[i].size);
         if (done) {
             out->data[flags_at] = 0;
         }
@@ -64,12 +64,12 @@ struct status record_block_encode(const struct block_records *records, struct ar
     *out = (struct slice){0};
     ZSTD_CCtx *context = take_compressor();
     if (context != NULL && write_plain(records, &plain) &&
-        buffer_reserve(&frame, ZSTD_compressBound(plain.size))) {
+        buffer_try_reserve(&frame, ZSTD_compressBound(plain.size))) {
         /* With that much room, it fails only for want of memory. */
         frame.size = ZSTD_compressCCtx(context, frame.data, frame.capacity, plain.data, plain.size,
                                        COMPRESSION_LEVEL);
         if (!ZSTD_isError(frame.size)) {
-            *out = arena_copy(arena, buffer_slice(&frame));
+            *out = arena_try_copy(arena, buffer_slice(&frame));
         }
     }
     (void)ZSTD_freeCCtx(atomic_exchange(&spare_compressor, context));
@@ -119,7 +119,7 @@ struct status record_block_decode(struct slice frame, struct record_block **out)
         ZSTD_findFrameCompressedSize(frame.data, frame.size) != frame.size) {
         return fail(STATUS_INVALID, "a block of records is not one frame of a valid size");
     }
-    struct record_block *block = alloc_bytes(sizeof *block + (size_t)size);
+    struct record_block *block = alloc_try_bytes(sizeof *block + (size_t)size);
     if (block == NULL) {
         return fail(STATUS_NO_MEMORY, "decompress records");
     }

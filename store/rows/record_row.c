@@ -47,7 +47,7 @@ bool record_row_pack(struct buffer *out, const struct record_put *put, uint64_t 
     size_t size =
         HEADER_SIZE + put->serial.size + put->id.size + put->body.size + put->packed_keys.size;
     buffer_clear(out);
-    if (!buffer_reserve(out, size)) {
+    if (!buffer_try_reserve(out, size)) {
         return false;
     }
     uint8_t *at = (uint8_t *)out->data;
@@ -116,7 +116,7 @@ bool record_row_parse(struct slice stored, struct record_row *out)
 bool record_row_copy(const struct record_row *row, struct buffer *storage, struct record_row *out)
 {
     buffer_clear(storage);
-    if (!buffer_append(storage, row->stored.data, row->stored.size)) {
+    if (!buffer_try_append(storage, row->stored.data, row->stored.size)) {
         return false;
     }
     record_row_flag(storage, row->flags);

@@ -240,7 +240,8 @@ static uint64_t *find_thinned(struct txn *txn, uint64_t block)
 static void take_out_of_block(struct txn *txn, uint64_t sequence, uint64_t block)
 {
     block_table_set(txn, sequence, (struct block_place){0});
-    if (find_thinned(txn, block) == NULL && !buffer_append(&txn->thinned, &block, sizeof block)) {
+    if (find_thinned(txn, block) == NULL &&
+        !buffer_try_append(&txn->thinned, &block, sizeof block)) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "delete a record"));
     }
 }
@@ -687,7 +688,7 @@ static void add_serial(struct txn *txn, struct serials *serials, struct slice se
             return;
         }
     }
-    serials->items[serials->count] = arena_copy(serials->arena, serial);
+    serials->items[serials->count] = arena_try_copy(serials->arena, serial);
     if (serials->items[serials->count++].data == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "list appliances"));
     }

@@ -297,7 +297,7 @@ static size_t count_rows(struct txn *txn, enum table table)
 struct codec_list rows_all(struct txn *txn, enum table table, const struct codec *codec)
 {
     struct codec_list list = {.count = count_rows(txn, table)};
-    list.items = arena_alloc(txn->arena, list.count, codec->size);
+    list.items = arena_try_alloc(txn->arena, list.count, codec->size);
     if (list.items == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "read all of %s", codec->name));
         return (struct codec_list){0};

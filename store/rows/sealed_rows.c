@@ -108,7 +108,7 @@ struct codec_list sealed_rows_all(struct txn *txn)
         return (struct codec_list){0};
     }
     size_t count = list_fields(&rows, fields);
-    struct sealed_view *all = arena_alloc(txn->arena, count, sizeof *all);
+    struct sealed_view *all = arena_try_alloc(txn->arena, count, sizeof *all);
     if (all == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "list the sealed secrets"));
         return (struct codec_list){0};

@@ -203,7 +203,7 @@ static bool add_pieces(const struct numbers *times, size_t word, struct buffer *
                             : cut_piece(times_ms, left, 0, UINT64_MAX);
         pieces[count].word = word;
     }
-    return buffer_append(out, pieces, count * sizeof pieces[0]);
+    return buffer_try_append(out, pieces, count * sizeof pieces[0]);
 }
 
 static bool make_pieces(struct txn *txn, uint64_t first, struct buffer *out)
@@ -212,8 +212,9 @@ static bool make_pieces(struct txn *txn, uint64_t first, struct buffer *out)
     bool done = true;
     for (size_t word = 0; done && word < SEGMENT_WORDS; word++) {
         const struct time_piece any = {.word = word, .bits = UINT64_MAX, .highest_ms = UINT64_MAX};
-        done = search_time_block(&time, first + word * 64) ? add_pieces(&time.times, word, out)
-                                                           : buffer_append(out, &any, sizeof any);
+        done = search_time_block(&time, first + word * 64)
+                   ? add_pieces(&time.times, word, out)
+                   : buffer_try_append(out, &any, sizeof any);
     }
     return done;
 }

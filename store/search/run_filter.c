@@ -134,7 +134,7 @@ static bool take_hashes(const struct numbers *entries, uint64_t *from, uint64_t 
     for (size_t i = 0; taken && i < entries->count && *from < end; i++) {
         uint64_t hash = numbers_get(entries, i) >> RUN_ENTRY_BITS;
         if (hash >= *from) {
-            taken = hash >= end || buffer_append(out, &hash, sizeof hash);
+            taken = hash >= end || buffer_try_append(out, &hash, sizeof hash);
             *from = hash + 1;
         }
     }
@@ -168,7 +168,7 @@ static struct part make_part(struct txn *txn, uint64_t run, uint64_t from)
     const uint64_t *hashes = (const uint64_t *)(const void *)read.data;
     const size_t count = read.size / sizeof *hashes;
     struct part part = {.count = count / KEYS_OF_WORD + 1, .from = from};
-    part.words = failed(txn->status) ? NULL : alloc_zeroed(part.count, sizeof *part.words);
+    part.words = failed(txn->status) ? NULL : alloc_try_zeroed(part.count, sizeof *part.words);
     for (size_t i = 0; part.words != NULL && i < count; i++) {
         *word_of(&part, bits, hashes[i]) |= key_filter_bits(hashes[i]);
     }
@@ -192,7 +192,7 @@ static void add_part(struct run_filters *filters, struct txn *txn, uint64_t run,
 {
     struct run_filter *filter = filter_of(filters, run);
     if (filter == NULL) {
-        filter = alloc_zeroed(1, sizeof *filter + part_count(run) * sizeof filter->parts[0]);
+        filter = alloc_try_zeroed(1, sizeof *filter + part_count(run) * sizeof filter->parts[0]);
         if (filter == NULL) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "make a search filter"));
             return;

@@ -57,7 +57,7 @@ static bool add_record(struct building *building, const struct record_row *row, 
     struct index_key key;
     while (packed_keys_next(&keys, &key)) {
         uint64_t entry = key_hash(&key) | offset;
-        if (!buffer_append(&building->entries, &entry, sizeof entry)) {
+        if (!buffer_try_append(&building->entries, &entry, sizeof entry)) {
             return false;
         }
     }
@@ -99,7 +99,7 @@ void search_block_close(struct txn *txn, uint64_t sequence)
     static const uint8_t header[BLOCK_HEADER_SIZE] = {0};
     struct building building = {.observed_min_ms = UINT64_MAX};
     uint64_t block = search_block_of(sequence);
-    if (!buffer_append(&building.entries, header, sizeof header)) {
+    if (!buffer_try_append(&building.entries, header, sizeof header)) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "index the records"));
     }
     add_records(txn, block, &building);

@@ -177,7 +177,7 @@ uint64_t search_replaced(struct txn *txn, uint64_t sequence, const struct record
 static bool add_entry(uint64_t hash, uint64_t sequence, struct buffer *out)
 {
     uint64_t entry = run_entry(hash, sequence);
-    return buffer_append(out, &entry, sizeof entry);
+    return buffer_try_append(out, &entry, sizeof entry);
 }
 
 static bool add_cell(const struct search_state *state, uint64_t sequence, enum search_axis axis,
@@ -196,7 +196,7 @@ static bool add_keys(const struct search_state *state, uint64_t sequence,
     struct packed_keys keys = row->keys;
     struct slice values[HASHED_AT_ONCE];
     for (size_t count = HASHED_AT_ONCE; count == HASHED_AT_ONCE;) {
-        if (!buffer_reserve(out, HASHED_AT_ONCE * sizeof(uint64_t))) {
+        if (!buffer_try_reserve(out, HASHED_AT_ONCE * sizeof(uint64_t))) {
             return false;
         }
         /* Each word is a key's kind, then its seed, its hash and its entry. */

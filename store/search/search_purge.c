@@ -171,7 +171,7 @@ static bool find_kept(struct rewriting *rewriting)
     const uint64_t after = (rewriting->run & RUN_NUMBER) * size;
     const uint64_t trimmed = txn->head->export.trimmed;
     const size_t word_count = (size_t)(size / 64);
-    rewriting->kept = arena_alloc(txn->arena, word_count, sizeof(uint64_t));
+    rewriting->kept = arena_try_alloc(txn->arena, word_count, sizeof(uint64_t));
     if (rewriting->kept == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "purge the index"));
         return false;
@@ -190,7 +190,7 @@ static bool read_page(struct rewriting *rewriting, const struct numbers *entries
 {
     const uint64_t mask = (UINT64_C(1) << run_bits(run_level(rewriting->run))) - 1;
     struct buffer *out = &rewriting->txn->words;
-    if (!buffer_reserve(out, (entries->count + 1) * sizeof(uint64_t))) {
+    if (!buffer_try_reserve(out, (entries->count + 1) * sizeof(uint64_t))) {
         return false;
     }
     for (size_t i = 0; i < entries->count; i++) {
@@ -200,7 +200,7 @@ static bool read_page(struct rewriting *rewriting, const struct numbers *entries
         out->size += (rewriting->kept[bit / 64] >> bit % 64 & 1U) * sizeof(uint64_t);
     }
     rewriting->count += entries->count;
-    return buffer_append(&rewriting->pages, &rewriting->last, sizeof rewriting->last);
+    return buffer_try_append(&rewriting->pages, &rewriting->last, sizeof rewriting->last);
 }
 
 static void read_pages(struct rewriting *rewriting, uint64_t from, uint64_t entries_max)
@@ -238,7 +238,7 @@ static void keep_merge_position(struct rewriting *rewriting)
         memcpy(&last, words->data + words->size - sizeof last, sizeof last);
     }
     if ((words->size == 0 || last != rewriting->last) &&
-        !buffer_append(words, &rewriting->last, sizeof last)) {
+        !buffer_try_append(words, &rewriting->last, sizeof last)) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "purge the index"));
     }
 }

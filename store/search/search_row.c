@@ -80,7 +80,7 @@ bool numbers_append(struct buffer *out, const uint64_t *numbers, size_t count, u
                     size_t width)
 {
     size_t size = NUMBERS_HEADER_SIZE + count * width;
-    if (!buffer_reserve(out, size + sizeof(uint64_t))) {
+    if (!buffer_try_reserve(out, size + sizeof(uint64_t))) {
         return false;
     }
     uint64_t word = htobe64(lowest);

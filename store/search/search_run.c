@@ -237,7 +237,7 @@ static size_t insert_each(const uint64_t *entries, size_t count, uint64_t *out)
 
 bool run_sort(struct buffer *entries)
 {
-    if (!buffer_reserve(entries, entries->size)) {
+    if (!buffer_try_reserve(entries, entries->size)) {
         return false;
     }
     uint64_t *words = (uint64_t *)(void *)entries->data;
@@ -274,7 +274,7 @@ void run_append(struct txn *txn, uint64_t run, uint64_t before, const uint64_t *
         struct numbers packed;
         uint64_t key[2];
         buffer_clear(&txn->scratch);
-        if (!buffer_append(&txn->scratch, &header, sizeof header) ||
+        if (!buffer_try_append(&txn->scratch, &header, sizeof header) ||
             !numbers_append(&txn->scratch, entries, filled, entries[0], width) ||
             !parse_entries(buffer_slice(&txn->scratch), &packed)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "index the records"));
@@ -401,7 +401,7 @@ static void take(struct merge *merge, uint64_t share, struct buffer *out)
     buffer_clear(out);
     while (share > 0 && merge->count > 0) {
         const size_t chunk = share < TAKE_CHUNK ? (size_t)share : TAKE_CHUNK;
-        if (!buffer_reserve(out, chunk * sizeof(uint64_t))) {
+        if (!buffer_try_reserve(out, chunk * sizeof(uint64_t))) {
             txn_fail(merge->sources[0].scan.txn, fail(STATUS_NO_MEMORY, "index the records"));
             return;
         }
@@ -426,7 +426,7 @@ static void drop(struct txn *txn, uint64_t run, uint64_t through)
     for (bool found = scan_seek(&scan, search_row_pair(run, 0, key));
          found && search_row_words(scan.key, key) && key[0] == run && key[1] <= through;
          found = scan_next(&scan)) {
-        if (!buffer_append(&txn->words, scan.key.data, sizeof key)) {
+        if (!buffer_try_append(&txn->words, scan.key.data, sizeof key)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "index the records"));
         }
     }

@@ -113,7 +113,7 @@ struct stretches stretches_find(struct txn *txn, const struct search_state *stat
         return found;
     }
     found.items =
-        arena_alloc(txn->arena, count_runs(&upper) + count_runs(&lower), sizeof *found.items);
+        arena_try_alloc(txn->arena, count_runs(&upper) + count_runs(&lower), sizeof *found.items);
     if (found.items == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "search"));
         return found;

@@ -90,7 +90,7 @@ void search_time_thin(struct txn *txn, uint64_t first, const uint64_t expired[TI
         return;
     }
     buffer_clear(&txn->scratch);
-    if (!buffer_append(&txn->scratch, header, sizeof header) ||
+    if (!buffer_try_append(&txn->scratch, header, sizeof header) ||
         !numbers_append(&txn->scratch, times_ms, count, pair.lowest_ms,
                         numbers_width(pair.highest_ms - pair.lowest_ms))) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "thin the times of the index"));
@@ -148,8 +148,8 @@ static struct slice expand(struct search_time *time, struct slice stored)
         return (struct slice){0};
     }
     if (time->expanded == NULL) {
-        time->expanded =
-            arena_alloc(time->txn->arena, 1, NUMBERS_HEADER_SIZE + TIME_BLOCK * sizeof(uint64_t));
+        time->expanded = arena_try_alloc(time->txn->arena, 1,
+                                         NUMBERS_HEADER_SIZE + TIME_BLOCK * sizeof(uint64_t));
     }
     if (time->expanded == NULL) {
         txn_fail(time->txn, fail(STATUS_NO_MEMORY, "read the times of the index"));

@@ -81,7 +81,7 @@ static bool copy_entry(struct summary_cache *cache, struct cached_summary *entry
                        struct summary *out)
 {
     buffer_clear(&out->content);
-    if (entry == NULL || !buffer_append(&out->content, entry->content, entry->content_size)) {
+    if (entry == NULL || !buffer_try_append(&out->content, entry->content, entry->content_size)) {
         return false;
     }
     memcpy(out->cover, entry->cover, sizeof out->cover);
@@ -173,7 +173,7 @@ void summary_cache_put(struct summary_cache *cache, const struct summary *summar
                        size_t variants_max)
 {
     const struct summary_list *list = list_of(cache, summary->kind);
-    struct cached_summary *entry = alloc_bytes(sizeof *entry + summary->content.size);
+    struct cached_summary *entry = alloc_try_bytes(sizeof *entry + summary->content.size);
     if (entry == NULL) {
         return;
     }

@@ -103,7 +103,7 @@ static bool append_frame(struct summary_draft *draft, struct slice content, bool
     if (draft->compressor == NULL) {
         draft->compressor = ZSTD_createCCtx();
     }
-    if (draft->compressor == NULL || !buffer_reserve(&draft->contents, room)) {
+    if (draft->compressor == NULL || !buffer_try_reserve(&draft->contents, room)) {
         return false;
     }
     ZSTD_inBuffer in = {.src = content.data};
@@ -285,13 +285,13 @@ static bool serves(const struct summary_file_entry *entry, uint64_t kind)
 static bool read_summary(int file, const struct summary_file_head *head,
                          const struct summary_file_entry *entry, struct summary *out)
 {
-    char *frame = entry->size <= CONTENT_SIZE_MAX ? alloc_bytes(entry->size) : NULL;
+    char *frame = entry->size <= CONTENT_SIZE_MAX ? alloc_try_bytes(entry->size) : NULL;
     bool is_read = frame != NULL && entry->cover < head->cover_count &&
                    pread(file, frame, entry->size, (off_t)(size_of(head) + entry->offset)) ==
                        (ssize_t)entry->size &&
                    crc32c(0, (struct slice){frame, entry->size}) == entry->checksum;
     const unsigned long long size = is_read ? ZSTD_getFrameContentSize(frame, entry->size) : 0;
-    is_read = is_read && size <= CONTENT_SIZE_MAX && buffer_reserve(&out->content, size + 1) &&
+    is_read = is_read && size <= CONTENT_SIZE_MAX && buffer_try_reserve(&out->content, size + 1) &&
               !failed(decompress_frame((struct slice){frame, entry->size},
                                        out->content.data + out->content.size, size));
     if (is_read) {
@@ -405,7 +405,7 @@ static bool read_contents(int file, struct summary_draft *draft)
         size += head->entries[i].size;
     }
     const bool is_read =
-        buffer_reserve(&draft->contents, size) &&
+        buffer_try_reserve(&draft->contents, size) &&
         pread(file, draft->contents.data, size, (off_t)size_of(head)) == (ssize_t)size;
     draft->contents.size = is_read ? size : 0;
     return is_read;

@@ -44,7 +44,7 @@ struct drafted_value {
 static void add_occurrence(struct column_draft *draft, uint32_t number, unsigned tag)
 {
     const uint32_t occurrence = number << COLUMN_TAG_BITS | tag;
-    draft->has_failed |= !buffer_append(&draft->occurrences, &occurrence, sizeof occurrence);
+    draft->has_failed |= !buffer_try_append(&draft->occurrences, &occurrence, sizeof occurrence);
 }
 
 void column_draft_add(struct column_draft *draft, uint32_t place, struct slice value, unsigned tag)
@@ -73,8 +73,8 @@ static int compare_drafted(const void *left, const void *right)
 bool column_draft_sort(struct column_draft *draft, struct value_filter filter)
 {
     const struct value_table *values = &draft->values;
-    draft->sorted = alloc_zeroed(values->count + 1, sizeof *draft->sorted);
-    draft->postings = alloc_bytes(draft->occurrences.size + sizeof *draft->postings);
+    draft->sorted = alloc_try_zeroed(values->count + 1, sizeof *draft->sorted);
+    draft->postings = alloc_try_bytes(draft->occurrences.size + sizeof *draft->postings);
     if (draft->has_failed || values->is_full || draft->sorted == NULL || draft->postings == NULL) {
         return false;
     }
@@ -130,14 +130,14 @@ struct section_writer {
 static void put_bytes(struct section_writer *writer, enum column_part part, const void *bytes,
                       size_t size)
 {
-    writer->has_failed |= !buffer_append(&writer->parts[part], bytes, size);
+    writer->has_failed |= !buffer_try_append(&writer->parts[part], bytes, size);
 }
 
 /* The lowest byte of the number. */
 static inline void put_byte(struct section_writer *writer, enum column_part part, size_t number)
 {
     struct buffer *out = &writer->parts[part];
-    if (out->size < out->capacity || buffer_reserve(out, 1)) {
+    if (out->size < out->capacity || buffer_try_reserve(out, 1)) {
         out->data[out->size++] = (char)number;
     } else {
         writer->has_failed = true;
@@ -235,12 +235,12 @@ static bool join_parts(struct section_writer *writer, struct buffer *out)
         sizes[part] = (uint32_t)writer->parts[part].size;
     }
     buffer_clear(out);
-    bool is_done = !writer->has_failed && buffer_append(out, sizes, sizeof sizes);
+    bool is_done = !writer->has_failed && buffer_try_append(out, sizes, sizeof sizes);
     for (size_t part = 0; part < COLUMN_PART_COUNT; part++) {
-        is_done = is_done && buffer_append(out, writer->parts[part].data, sizes[part]);
+        is_done = is_done && buffer_try_append(out, writer->parts[part].data, sizes[part]);
         buffer_release(&writer->parts[part]);
     }
-    return is_done && buffer_append(out, padding, sizeof padding);
+    return is_done && buffer_try_append(out, padding, sizeof padding);
 }
 
 bool column_draft_write(const struct column_draft *draft, unsigned tag, bool is_abridged,
@@ -528,8 +528,8 @@ bool value_listing_add(struct buffer *listing, uint64_t seed, struct slice value
 {
     const struct listed_head head = {
         .hash = value_listing_hash(seed, value), .count = count, .size = (uint16_t)value.size};
-    return buffer_append(listing, &head, sizeof head) &&
-           buffer_append(listing, value.data, value.size);
+    return buffer_try_append(listing, &head, sizeof head) &&
+           buffer_try_append(listing, value.data, value.size);
 }
 
 static void list_singles(struct column_reader *reader, struct buffer *listing)
@@ -541,7 +541,7 @@ static void list_singles(struct column_reader *reader, struct buffer *listing)
                                                      ((UINT64_C(1) << LISTED_HASH_BITS) - 1),
                                              .count = 1,
                                              .record = (uint16_t)reader->stepped_place};
-            reader->has_failed |= !buffer_append(listing, &head, sizeof head);
+            reader->has_failed |= !buffer_try_append(listing, &head, sizeof head);
         }
     }
 }

@@ -117,13 +117,13 @@ bool value_summary_write(struct value_tally tally)
         floor = find_floor(table, dropped);
     }
     buffer_clear(out);
-    bool done = !table->is_full && buffer_append(out, &floor, sizeof floor);
+    bool done = !table->is_full && buffer_try_append(out, &floor, sizeof floor);
     for (size_t i = 0; done && i < table->count && table->entries[i].count > floor; i++) {
         const struct value_entry *entry = &table->entries[i];
         const struct value_header header = {.excess = (uint16_t)(entry->count - floor),
                                             .size = (uint16_t)entry->value.size};
-        done = buffer_append(out, &header, sizeof header) &&
-               buffer_append(out, entry->value.data, entry->value.size);
+        done = buffer_try_append(out, &header, sizeof header) &&
+               buffer_try_append(out, entry->value.data, entry->value.size);
     }
     value_table_release(table);
     return done;

@@ -40,13 +40,13 @@ static bool grow(struct value_table *table)
     const size_t slot_count = table->slot_count == 0 ? SLOTS_MIN : 2 * table->slot_count;
     struct value_entry *entries =
         is_within_limit(slot_count, table->values_size)
-            ? alloc_resize(table->entries, slot_count / 2 * sizeof *entries)
+            ? alloc_try_resize(table->entries, slot_count / 2 * sizeof *entries)
             : NULL;
     if (entries == NULL) {
         return false;
     }
     table->entries = entries;
-    uint32_t *slots = alloc_zeroed(slot_count, sizeof *slots);
+    uint32_t *slots = alloc_try_zeroed(slot_count, sizeof *slots);
     if (slots == NULL) {
         return false;
     }
@@ -66,7 +66,7 @@ static bool add_entry(struct value_table *table, struct value_entry entry)
         !is_within_limit(table->slot_count, values_size)) {
         return false;
     }
-    entry.value = arena_copy(&table->values, entry.value);
+    entry.value = arena_try_copy(&table->values, entry.value);
     if (entry.value.data == NULL) {
         return false;
     }

@@ -80,7 +80,7 @@ static uint64_t applied_index(void *context)
 static struct status snapshot(void *context, uint64_t index, struct buffer *manifest)
 {
     (void)context;
-    (void)buffer_append(manifest, &index, sizeof index);
+    buffer_append(manifest, &index, sizeof index);
     return OK;
 }
 
@@ -180,7 +180,7 @@ static void make_nodes(const char *folder)
         (void)snprintf(name, sizeof name, "node-%d", i);
         pki_issue_valid(&ca, name, &nodes[i].identity);
         const struct slice key = secret_slice(&nodes[i].identity.key);
-        if (!buffer_append(&nodes[i].key, key.data, key.size)) {
+        if (!buffer_try_append(&nodes[i].key, key.data, key.size)) {
             exit(1);
         }
         require(node_id_of_certificate(buffer_slice(&nodes[i].identity.certificate), &nodes[i].id));

@@ -116,7 +116,7 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
         .size_max = RPC_FRAME_SIZE_MAX, .depth_max = RPC_DEPTH_MAX, .values_max = RPC_VALUES_MAX};
     struct target *target = context;
     (void)stream;
-    if (!buffer_append(&target->input, bytes.data, bytes.size)) {
+    if (!buffer_try_append(&target->input, bytes.data, bytes.size)) {
         load_die("answer", "no memory");
     }
     size_t used = 0;

@@ -154,7 +154,7 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
         .size_max = RPC_FRAME_SIZE_MAX, .depth_max = RPC_DEPTH_MAX, .values_max = RPC_VALUES_MAX};
     struct writer *writer = context;
     size_t size = 0;
-    if (!buffer_append(&writer->input, bytes.data, bytes.size)) {
+    if (!buffer_try_append(&writer->input, bytes.data, bytes.size)) {
         load_die("answer", "no memory");
     }
     enum skim_result skimmed = skim_value(buffer_slice(&writer->input), &limits, &size);
@@ -240,7 +240,7 @@ static void close_writer(struct writer *writer)
 static struct slice read_file(const char *path, struct buffer *out)
 {
     FILE *file = path == NULL ? NULL : fopen(path, "re");
-    if (file == NULL || !buffer_reserve(out, FILE_SIZE_MAX)) {
+    if (file == NULL || !buffer_try_reserve(out, FILE_SIZE_MAX)) {
         load_die("--tls needs readable files for --ca, --certificate and --key",
                  path == NULL ? "one is missing" : path);
     }

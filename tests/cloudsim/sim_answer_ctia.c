@@ -56,7 +56,7 @@ static void import_one(struct sim *sim, const struct sim_request *request,
 
 static void append(struct buffer *out, const char *text)
 {
-    sim_need(buffer_append(out, text, strlen(text)));
+    sim_need(buffer_try_append(out, text, strlen(text)));
 }
 
 /* "https://private.intel.amp.cisco.com:443/ctia/sighting/sighting-<uuid>": the port is explicit
@@ -98,12 +98,12 @@ static void write_row(struct buffer *out, enum sim_region region, const struct s
     if (entity->id.size > sizeof transient - 1 &&
         memcmp(entity->id.data, transient, sizeof transient - 1) == 0) {
         append(out, "\"original_id\":\"");
-        sim_need(buffer_append(out, entity->id.data, entity->id.size));
+        sim_need(buffer_try_append(out, entity->id.data, entity->id.size));
         append(out, "\",");
     }
     if (entity->external_raw.size > 0) {
         append(out, "\"external_ids\":");
-        sim_need(buffer_append(out, entity->external_raw.data, entity->external_raw.size));
+        sim_need(buffer_try_append(out, entity->external_raw.data, entity->external_raw.size));
         append(out, ",");
     }
     append(out, "\"result\":\"");
@@ -178,7 +178,7 @@ void sim_answer_import(struct sim *sim, struct sim_request *request, struct sim_
                        "{\"type\":\"json-parse-exception\",\"message\":\"Malformed JSON\"}");
         break;
     case SIM_BUNDLE_SCHEMA:
-        sim_need(buffer_append(sim_reply_begin(reply, 400), errors.data, errors.size));
+        sim_need(buffer_try_append(sim_reply_begin(reply, 400), errors.data, errors.size));
         break;
     case SIM_BUNDLE_TOO_MANY:
         sim_reply_text(reply, 400, "text/plain; charset=utf-8", "Bundle max nb of entities: 2000");

@@ -16,7 +16,7 @@
 void sim_casebook_reply(struct sim_reply *reply, int status, const json_t *value)
 {
     char *text = json_dumps(value, JSON_COMPACT);
-    sim_need(text != NULL && buffer_append(sim_reply_begin(reply, status), text, strlen(text)));
+    sim_need(text != NULL && buffer_try_append(sim_reply_begin(reply, status), text, strlen(text)));
     free(text);
 }
 

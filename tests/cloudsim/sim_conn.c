@@ -69,7 +69,7 @@ static enum step shake_hands(struct sim_conn *conn)
 static enum step fill(struct sim_conn *conn)
 {
     enum step step = STEP_ON;
-    sim_need(buffer_reserve(&conn->in, READ_SIZE));
+    sim_need(buffer_try_reserve(&conn->in, READ_SIZE));
     char *at = conn->in.data + conn->in.size;
     conn->wanted = EPOLLIN;
     int got = conn->ssl != NULL ? SSL_read(conn->ssl, at, READ_SIZE)
@@ -137,7 +137,8 @@ static void append_chunk(struct buffer *out, struct slice bytes)
 {
     if (bytes.size > 0) {
         sim_print(out, "%zx\r\n", bytes.size);
-        sim_need(buffer_append(out, bytes.data, bytes.size) && buffer_append(out, "\r\n", 2));
+        sim_need(buffer_try_append(out, bytes.data, bytes.size) &&
+                 buffer_try_append(out, "\r\n", 2));
     }
 }
 
@@ -157,9 +158,9 @@ static void make_output(struct sim_conn *conn)
                              .size = reply->body.size - first.size};
         append_chunk(&conn->out, first);
         append_chunk(&conn->out, rest);
-        sim_need(buffer_append(&conn->out, "0\r\n\r\n", 5));
+        sim_need(buffer_try_append(&conn->out, "0\r\n\r\n", 5));
     } else if (reply->stream == NULL && reply->status != 204) {
-        sim_need(buffer_append(&conn->out, reply->body.data, reply->body.size));
+        sim_need(buffer_try_append(&conn->out, reply->body.data, reply->body.size));
     }
     bool half = reply->delivery == SIM_DELIVER_STALLED || reply->delivery == SIM_DELIVER_CUT;
     conn->out_limit = half ? head_size + (conn->out.size - head_size) / 2 : conn->out.size;
@@ -197,7 +198,7 @@ static bool stream_on(struct sim_conn *conn)
     append_chunk(&conn->out, buffer_slice(&piece));
     buffer_release(&piece);
     if (!more) {
-        sim_need(buffer_append(&conn->out, "0\r\n\r\n", 5));
+        sim_need(buffer_try_append(&conn->out, "0\r\n\r\n", 5));
         reply->stream = NULL;
     }
     conn->out_sent = 0;

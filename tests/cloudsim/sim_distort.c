@@ -78,7 +78,7 @@ static void append_u32(struct buffer *out, uint32_t value)
 {
     for (int i = 0; i < 4; i++) {
         char byte = (char)(value >> (8 * i) & 0xFF);
-        sim_need(buffer_append(out, &byte, 1));
+        sim_need(buffer_try_append(out, &byte, 1));
     }
 }
 
@@ -88,15 +88,15 @@ static void gzip(struct sim_reply *reply)
     static const unsigned char head[] = {0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 0, 255};
     struct buffer out = {0};
     size_t at = 0;
-    sim_need(buffer_append(&out, head, sizeof head));
+    sim_need(buffer_try_append(&out, head, sizeof head));
     do {
         size_t left = reply->body.size - at;
         size_t size = left < STORED_BLOCK_SIZE_MAX ? left : STORED_BLOCK_SIZE_MAX;
         unsigned char block[] = {size == left, (unsigned char)(size & 0xFF),
                                  (unsigned char)(size >> 8), (unsigned char)(~size & 0xFF),
                                  (unsigned char)(~size >> 8 & 0xFF)};
-        sim_need(buffer_append(&out, block, sizeof block) &&
-                 buffer_append(&out, reply->body.data + at, size));
+        sim_need(buffer_try_append(&out, block, sizeof block) &&
+                 buffer_try_append(&out, reply->body.data + at, size));
         at += size;
     } while (at < reply->body.size);
     append_u32(&out, crc32_of(buffer_slice(&reply->body)));
@@ -114,7 +114,7 @@ static void enlarge(struct sim_reply *reply, uint64_t size)
     }
     body->size--;
     sim_print(body, "%s\"padding\":\"", body->size > 1 ? "," : "");
-    sim_need(buffer_reserve(body, size));
+    sim_need(buffer_try_reserve(body, size));
     memset(body->data + body->size, 'x', size);
     body->size += size;
     sim_print(body, "\"}");

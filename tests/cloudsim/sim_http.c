@@ -256,7 +256,7 @@ static enum sim_http_result read_chunks(struct sim_http *http, struct slice inpu
         if (memcmp(data + size, "\r\n", 2) != 0) {
             return SIM_HTTP_INVALID;
         }
-        sim_need(buffer_append(&http->chunks, data, size));
+        sim_need(buffer_try_append(&http->chunks, data, size));
         http->at += line.size + 2 + size + 2;
     }
     return input.size - http->at > SIM_HTTP_HEAD_SIZE_MAX ? SIM_HTTP_INVALID : SIM_HTTP_PARTIAL;

@@ -109,26 +109,26 @@ void sim_json_slice(struct buffer *out, struct slice text)
 {
     bool sound = slice_is_text(text);
     const char *at = text.data;
-    sim_need(buffer_append(out, "\"", 1));
+    sim_need(buffer_try_append(out, "\"", 1));
     for (size_t i = 0; i < text.size; i++) {
         unsigned char byte = (unsigned char)at[i];
         if (byte < 0x20) {
             sim_print(out, "\\u%04x", byte);
         } else if (byte >= 0x80 && !sound) {
-            sim_need(buffer_append(out, "?", 1));
+            sim_need(buffer_try_append(out, "?", 1));
         } else {
             bool escaped = byte == '"' || byte == '\\';
-            sim_need(!escaped || buffer_append(out, "\\", 1));
-            sim_need(buffer_append(out, at + i, 1));
+            sim_need(!escaped || buffer_try_append(out, "\\", 1));
+            sim_need(buffer_try_append(out, at + i, 1));
         }
     }
-    sim_need(buffer_append(out, "\"", 1));
+    sim_need(buffer_try_append(out, "\"", 1));
 }
 
 void sim_json_text(struct buffer *out, const char *text)
 {
     if (text == NULL) {
-        sim_need(buffer_append(out, "null", 4));
+        sim_need(buffer_try_append(out, "null", 4));
         return;
     }
     sim_json_slice(out, slice_of(text));
@@ -142,10 +142,10 @@ void sim_print(struct buffer *out, const char *format, ...)
     int size = vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     if (size >= 0 && (size_t)size < sizeof text) {
-        sim_need(buffer_append(out, text, (size_t)size));
+        sim_need(buffer_try_append(out, text, (size_t)size));
         return;
     }
-    sim_need(size >= 0 && buffer_reserve(out, (size_t)size + 1));
+    sim_need(size >= 0 && buffer_try_reserve(out, (size_t)size + 1));
     va_start(arguments, format);
     (void)vsnprintf(out->data + out->size, (size_t)size + 1, format, arguments);
     va_end(arguments);

@@ -35,6 +35,6 @@ void sim_map_release(struct sim_map *map); /* The values are the caller's. */
 /* Memory or the end: a simulator that has none left is of no use to a test. */
 void *sim_alloc(size_t size);
 void *sim_realloc(void *memory, size_t size);
-void sim_need(bool done); /* For buffer_append() and its like. */
+void sim_need(bool done); /* For buffer_try_append() and its like. */
 
 #endif

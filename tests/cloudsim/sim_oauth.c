@@ -130,7 +130,7 @@ static struct status sign(EVP_PKEY *key, struct buffer *text)
     if (!done) {
         return fail(STATUS_IO, "sign a token: OpenSSL refused");
     }
-    sim_need(buffer_append(text, ".", 1));
+    sim_need(buffer_try_append(text, ".", 1));
     sim_need(base64url_encode((struct slice){.data = signature, .size = size}, text));
     return OK;
 }
@@ -185,7 +185,7 @@ struct status sim_oauth_issue(struct sim_oauth *oauth, const struct sim_client *
     write_claims(oauth, client, sim_uuid(token->jti), now_ms, &claims);
     struct buffer text = {0};
     struct slice head = slice_of("{\"alg\":\"RS256\",\"kid\":\"" KEY_ID "\",\"typ\":\"JWT\"}");
-    sim_need(base64url_encode(head, &text) && buffer_append(&text, ".", 1) &&
+    sim_need(base64url_encode(head, &text) && buffer_try_append(&text, ".", 1) &&
              base64url_encode(buffer_slice(&claims), &text));
     buffer_release(&claims);
     struct status status = sign(oauth->key, &text);
@@ -196,7 +196,7 @@ struct status sim_oauth_issue(struct sim_oauth *oauth, const struct sim_client *
     }
     sim_digest(buffer_slice(&text), token->digest);
     sim_map_add(&oauth->tokens, slice_of(token->digest), token);
-    sim_need(buffer_append(out, text.data, text.size));
+    sim_need(buffer_try_append(out, text.data, text.size));
     buffer_release(&text);
     return OK;
 }

@@ -249,7 +249,7 @@ struct status sim_certificate_pem(X509 *certificate, struct buffer *out)
         return fail_crypto("write a certificate");
     }
     long size = BIO_get_mem_data(bio, &data);
-    sim_need(buffer_append(out, data, (size_t)size));
+    sim_need(buffer_try_append(out, data, (size_t)size));
     BIO_free(bio);
     return OK;
 }

@@ -14,7 +14,7 @@
 /* NOLINTNEXTLINE(readability-non-const-parameter): libcurl's type. */
 static size_t on_bytes(char *bytes, size_t size, size_t count, void *out)
 {
-    return buffer_append(out, bytes, size * count) ? size * count : 0;
+    return buffer_try_append(out, bytes, size * count) ? size * count : 0;
 }
 
 static CURLcode post(const char *url, const char *authorization, struct slice body,

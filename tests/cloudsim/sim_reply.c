@@ -42,7 +42,7 @@ void sim_reply_text(struct sim_reply *reply, int status, const char *content_typ
 {
     struct buffer *body = sim_reply_begin(reply, status);
     reply->content_type = content_type;
-    sim_need(buffer_append(body, text, strlen(text)));
+    sim_need(buffer_try_append(body, text, strlen(text)));
 }
 
 void sim_reply_header(struct sim_reply *reply, const char *name, const char *format, ...)
@@ -204,7 +204,7 @@ void sim_reply_head(const struct sim_reply *reply, bool keep_alive, struct buffe
             sim_print(out, "Content-Length: %zu\r\n", reply->body.size);
         }
     }
-    sim_need(buffer_append(out, reply->headers.data, reply->headers.size));
+    sim_need(buffer_try_append(out, reply->headers.data, reply->headers.size));
     sim_print(out, "Connection: %s\r\n\r\n", keep_alive ? "keep-alive" : "close");
 }
 

@@ -95,9 +95,9 @@ static bool stream_external_ids(void *context, uint64_t *cursor, struct buffer *
     size_t count = sim->sightings.by_external_id.count;
     for (size_t i = 0; i < STREAM_STEP && *cursor < count; i++, ++*cursor) {
         const struct sim_sighting *sighting = sim->sightings.list[*cursor];
-        sim_need(buffer_append(out, sighting->key + sighting->place_size,
-                               sighting->key_size - sighting->place_size) &&
-                 buffer_append(out, "\n", 1));
+        sim_need(buffer_try_append(out, sighting->key + sighting->place_size,
+                                   sighting->key_size - sighting->place_size) &&
+                 buffer_try_append(out, "\n", 1));
     }
     return *cursor < count;
 }
@@ -121,8 +121,8 @@ void sim_report_last(struct sim *sim, struct sim_request *request, struct sim_re
     for (size_t i = 0; i < count; i++) { /* The newest comes first. */
         size_t at = (sightings->recent_next + SIM_RECENT_MAX - 1 - i) % SIM_RECENT_MAX;
         struct slice raw = sightings->recent[at];
-        sim_need((i == 0 || buffer_append(body, ",\n", 2)) &&
-                 buffer_append(body, raw.data, raw.size));
+        sim_need((i == 0 || buffer_try_append(body, ",\n", 2)) &&
+                 buffer_try_append(body, raw.data, raw.size));
     }
     sim_print(body, "]");
 }

@@ -192,9 +192,9 @@ void sim_route(struct sim *sim, struct sim_request *request, struct sim_reply *r
     if (sim->transcribes && request->family != SIM_ADMIN &&
         (row == NULL || row->answer != sim_answer_token)) {
         const struct sim_http *http = request->http;
-        sim_need(buffer_print(&sim->transcript, "%.*s %.*s?%.*s %.*s\n", SLICE_ARG(http->method),
-                              SLICE_ARG(http->path), SLICE_ARG(http->query),
-                              SLICE_ARG(http->body)));
+        sim_need(buffer_try_print(&sim->transcript, "%.*s %.*s?%.*s %.*s\n",
+                                  SLICE_ARG(http->method), SLICE_ARG(http->path),
+                                  SLICE_ARG(http->query), SLICE_ARG(http->body)));
     }
     if (row == NULL) {
         sim_reply_html(reply, 404);

@@ -281,7 +281,7 @@ static void append_utf8(struct buffer *out, unsigned point)
         bytes[size++] = (char)(0x80 | (point >> 6 & 0x3F));
         bytes[size++] = (char)(0x80 | (point & 0x3F));
     }
-    sim_need(buffer_append(out, bytes, size));
+    sim_need(buffer_try_append(out, bytes, size));
 }
 
 /* A \u escape, and its second half if it is the first of a pair. Returns the bytes used after the
@@ -313,7 +313,7 @@ bool sim_scan_decode(struct slice raw, struct buffer *out)
     while (left > 0) {
         const char *stop = memchr(at, '\\', left);
         size_t plain = stop == NULL ? left : (size_t)(stop - at);
-        sim_need(buffer_append(out, at, plain));
+        sim_need(buffer_try_append(out, at, plain));
         at += plain;
         left -= plain;
         if (left == 0) {
@@ -323,7 +323,7 @@ bool sim_scan_decode(struct slice raw, struct buffer *out)
         at += 2;
         left -= 2;
         if (letter != 'u') {
-            sim_need(buffer_append(out, &meanings[strchr(letters, letter) - letters], 1));
+            sim_need(buffer_try_append(out, &meanings[strchr(letters, letter) - letters], 1));
             continue;
         }
         size_t used = decode_unicode(at, left, out);

@@ -48,7 +48,7 @@ static bool make_key(const struct sim_import *import, struct slice external_id, 
 {
     size_t place_size = strlen(import->place);
     buffer_clear(key);
-    sim_need(buffer_append(key, import->place, place_size));
+    sim_need(buffer_try_append(key, import->place, place_size));
     if (!sim_scan_decode(external_id, key)) {
         return false;
     }

@@ -74,7 +74,7 @@ static void fuzz_stored(struct fuzz_input *input, struct slice stored, struct ar
     struct message_story story;
     fuzz_ok(base64url_decode(stored, &bytes));
     fuzz_patches(input, (uint8_t *)bytes.data, &bytes.size, bytes.capacity);
-    fuzz_must(base64url_encode(buffer_slice(&bytes), &text) && buffer_append(&text, "", 1),
+    fuzz_must(base64url_encode(buffer_slice(&bytes), &text) && buffer_try_append(&text, "", 1),
               "memory");
     (void)read_back(json_pack("{s:{s:s}}", "muster", "stored", text.data), arena, &story);
     buffer_release(&bytes);

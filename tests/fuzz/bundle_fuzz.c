@@ -31,8 +31,8 @@ static struct slice some_body(struct fuzz_input *input, struct arena *arena)
     if (failed(codec_encode(&message_record_codec, CODEC_TAGS, &record, &body)) || how == 255) {
         buffer_clear(&body);
         struct slice raw = fuzz_bytes(input, 512);
-        fuzz_must(buffer_append(&body, raw.data, raw.size), "there is memory");
-    } else if (how > 224 && buffer_reserve(&body, 128)) {
+        fuzz_must(buffer_try_append(&body, raw.data, raw.size), "there is memory");
+    } else if (how > 224 && buffer_try_reserve(&body, 128)) {
         fuzz_patch(input, (uint8_t *)body.data, &body.size, body.capacity);
     }
     struct slice copy = arena_copy(arena, buffer_slice(&body));

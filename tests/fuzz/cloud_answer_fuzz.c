@@ -153,8 +153,8 @@ static void try_connector(struct fuzz_input *input, const struct http_response *
     struct http_response repeating = *response;
     struct connector_answer answer;
     struct buffer body = {0};
-    fuzz_must(buffer_append(&body, response->body.data, response->body.size) &&
-                  buffer_append(&body, token, sizeof token - 1),
+    fuzz_must(buffer_try_append(&body, response->body.data, response->body.size) &&
+                  buffer_try_append(&body, token, sizeof token - 1),
               "there is memory");
     repeating.body = buffer_slice(&body);
     connector_answer_read(step, &repeating, slice_of(token), &answer);

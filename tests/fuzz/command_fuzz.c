@@ -20,7 +20,7 @@ static bool encode(struct fuzz_input *input, struct arena *arena, struct buffer 
     struct command command;
     if (fuzz_u8(input) < RAW_SHARE) {
         struct slice raw = fuzz_rest(input);
-        return buffer_append(out, raw.data, raw.size);
+        return buffer_try_append(out, raw.data, raw.size);
     }
     fuzz_command(input, arena, &command);
     return !failed(command_encode(&command, out));

@@ -46,17 +46,17 @@ static void check_row(const struct config *config, const struct config_row *row)
 static void write_row(const struct config *config, const struct config_row *row, struct buffer *out)
 {
     if (row->kind == CONFIG_NUMBER) {
-        fuzz_must(
-            buffer_print(out, "%s = %llu\n", row->name, (unsigned long long)number_of(config, row)),
-            "there is memory");
+        fuzz_must(buffer_try_print(out, "%s = %llu\n", row->name,
+                                   (unsigned long long)number_of(config, row)),
+                  "there is memory");
         return;
     }
-    fuzz_must(buffer_print(out, "%s = '", row->name), "there is memory");
+    fuzz_must(buffer_try_print(out, "%s = '", row->name), "there is memory");
     for (const char *at = text_of(config, row); *at != '\0'; at++) {
-        fuzz_must(buffer_print(out, *at == '\'' || *at == '\\' ? "\\%c" : "%c", *at),
+        fuzz_must(buffer_try_print(out, *at == '\'' || *at == '\\' ? "\\%c" : "%c", *at),
                   "there is memory");
     }
-    fuzz_must(buffer_print(out, "'\n"), "there is memory");
+    fuzz_must(buffer_try_print(out, "'\n"), "there is memory");
 }
 
 static void check_again(const struct config *config)

@@ -96,9 +96,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct fuzz_input input = {.at = data, .left = size};
     const size_t choice = fuzz_u8(&input) % (sizeof frames / sizeof frames[0]);
     struct buffer body = {0};
-    if (buffer_print(&body, "%s", frames[choice].before) &&
-        buffer_append(&body, input.at, input.left) &&
-        buffer_print(&body, "%s", frames[choice].after)) {
+    if (buffer_try_print(&body, "%s", frames[choice].before) &&
+        buffer_try_append(&body, input.at, input.left) &&
+        buffer_try_print(&body, "%s", frames[choice].after)) {
         read_all(buffer_slice(&body));
     }
     buffer_release(&body);

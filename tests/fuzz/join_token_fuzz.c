@@ -38,19 +38,20 @@ static void try_bytes(struct fuzz_input *input)
     struct buffer bytes = {0};
     struct buffer text = {0};
     size_t size = fuzz_u8(input) == 0 ? fuzz_u8(input) % FIXED_SIZE : FIXED_SIZE;
-    bool good = buffer_append(&bytes, fixed, size);
+    bool good = buffer_try_append(&bytes, fixed, size);
     for (unsigned i = fuzz_u8(input) % 8U; i > 0; i--) {
         static const char *const addresses[] = {"192.0.2.1:7670", "[2001:db8::1]:1", "a.example:0"};
         struct slice address = slice_of(addresses[fuzz_u8(input) % 3U]);
         uint8_t address_size = (uint8_t)(address.size + (fuzz_u8(input) == 255));
-        good = good && buffer_append(&bytes, &address_size, 1) &&
-               buffer_append(&bytes, address.data, address.size);
+        good = good && buffer_try_append(&bytes, &address_size, 1) &&
+               buffer_try_append(&bytes, address.data, address.size);
     }
     const char *family = fuzz_u8(input) % 2U == 0 ? "muster1." : "muster2.";
     struct slice rest = fuzz_rest(input);
-    good = good && buffer_append(&bytes, rest.data, rest.size);
+    good = good && buffer_try_append(&bytes, rest.data, rest.size);
     uint32_t sum = htobe32(crc32c(0, buffer_slice(&bytes)));
-    fuzz_must(good && buffer_append(&bytes, &sum, sizeof sum) && buffer_append(&text, family, 8) &&
+    fuzz_must(good && buffer_try_append(&bytes, &sum, sizeof sum) &&
+                  buffer_try_append(&text, family, 8) &&
                   base64url_encode(buffer_slice(&bytes), &text),
               "there is memory");
     try_text(buffer_slice(&text));

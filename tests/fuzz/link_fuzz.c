@@ -28,8 +28,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         return 0;
     }
     const char *beginning = beginnings[data[0] % (sizeof beginnings / sizeof beginnings[0])];
-    if (buffer_append(&link, beginning, strlen(beginning)) &&
-        buffer_append(&link, data + 1, size - 1) &&
+    if (buffer_try_append(&link, beginning, strlen(beginning)) &&
+        buffer_try_append(&link, data + 1, size - 1) &&
         link_unwrap(buffer_slice(&link), buffers[0], &target)) {
         fuzz_must(record_key_normalise(RECORD_KEY_URL, target, buffers[1], &normal),
                   "a target is a URL");

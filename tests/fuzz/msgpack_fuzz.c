@@ -137,7 +137,7 @@ static void try_made(struct fuzz_input *input)
     enum codec_dialect dialect = (enum codec_dialect)(fuzz_u8(input) % (CODEC_SHORT + 1U));
     fuzz_value(input, &outer_codec, &arena, &outer);
     if (!failed(codec_encode(&outer_codec, dialect, &outer, &bytes)) &&
-        buffer_reserve(&bytes, 256)) {
+        buffer_try_reserve(&bytes, 256)) {
         fuzz_patches(input, (uint8_t *)bytes.data, &bytes.size, bytes.capacity);
         try_skim(buffer_slice(&bytes));
         try_codec(buffer_slice(&bytes), dialect);

@@ -191,8 +191,8 @@ static void try_connection(struct fuzz_input *input)
     good = good && ((which & 4U) == 0 || frame_put_begin(&frames, FRAME_IMAGE_BEGIN, 1, 4711));
     good = good && ((which & 8U) == 0 || frame_put_refused(&frames, REFUSAL_BUSY, "too many"));
     frame_header((enum frame_kind)(which / 16U % FRAME_KIND_COUNT), 16, header);
-    good =
-        good && buffer_append(&frames, header, sizeof header) && buffer_append(&frames, digest, 16);
+    good = good && buffer_try_append(&frames, header, sizeof header) &&
+           buffer_try_append(&frames, digest, 16);
     fuzz_must(good && frames.size <= sizeof bytes, "frames are made");
     size_t size = frames.size;
     memcpy(bytes, frames.data, size);
@@ -208,7 +208,8 @@ static void try_backlog(struct fuzz_input *input)
     uint8_t bytes[BYTES_MAX];
     int fd = memfd_create("backlog", MFD_CLOEXEC);
     struct backlog backlog = {.is_open = true, .fd = fd};
-    fuzz_must(buffer_append(&backlog.marks, (uint64_t[2]){0}, 16), "a backlog has its first mark");
+    fuzz_must(buffer_try_append(&backlog.marks, (uint64_t[2]){0}, 16),
+              "a backlog has its first mark");
     for (size_t i = 0; i < 3; i++) {
         fuzz_must(!failed(backlog_append(&backlog, slice_of(entries[i]))), "a backlog is written");
     }

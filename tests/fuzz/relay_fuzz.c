@@ -56,9 +56,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const char *head = path == paths[2] ? "{\"tile_id\":\"" : list;
     struct slice rest = fuzz_rest(&input);
     struct buffer body = {0};
-    fuzz_must(buffer_append(&body, head, strlen(head)) &&
-                  buffer_append(&body, rest.data, rest.size) &&
-                  buffer_print(&body, "\"}%s", head == list ? "]" : ""),
+    fuzz_must(buffer_try_append(&body, head, strlen(head)) &&
+                  buffer_try_append(&body, rest.data, rest.size) &&
+                  buffer_try_print(&body, "\"}%s", head == list ? "]" : ""),
               "there is memory");
     const struct web_request request = {
         .verb = "POST",

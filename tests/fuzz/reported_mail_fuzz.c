@@ -33,7 +33,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         return 0;
     }
     const char *beginning = beginnings[data[0] % (sizeof beginnings / sizeof beginnings[0])];
-    fuzz_must(buffer_print(&file, "%s", beginning) && buffer_append(&file, data + 1, size - 1),
+    fuzz_must(buffer_try_print(&file, "%s", beginning) &&
+                  buffer_try_append(&file, data + 1, size - 1),
               "there is memory");
     const struct status status = mime_mail_read(buffer_slice(&file), &arena, &query.mails);
     if (failed(status)) {

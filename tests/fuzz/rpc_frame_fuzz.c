@@ -116,7 +116,8 @@ static void try_method(struct fuzz_input *input)
     fuzz_must(result ? rpc_frame_begin_result(&frame, how)
                      : rpc_frame_begin_request(&frame, how, row->name),
               "a frame is begun");
-    if (!failed(codec_encode(codec, CODEC_NAMES, value, &frame)) && buffer_reserve(&frame, 256)) {
+    if (!failed(codec_encode(codec, CODEC_NAMES, value, &frame)) &&
+        buffer_try_reserve(&frame, 256)) {
         if (how >= 192) {
             fuzz_patches(input, (uint8_t *)frame.data, &frame.size, frame.capacity);
         }

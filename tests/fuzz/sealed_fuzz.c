@@ -157,7 +157,7 @@ static const struct buffer *snapshot_whole(void)
     const struct snapshot_sealing sealing = {.cluster_key = key_of(4)};
     fuzz_ok(snapshot_pack(in, &sealing, &arena, &header, out));
     size_t size = size_of(out);
-    fuzz_must(buffer_reserve(&whole, size) && pread(out, whole.data, size, 0) == (ssize_t)size,
+    fuzz_must(buffer_try_reserve(&whole, size) && pread(out, whole.data, size, 0) == (ssize_t)size,
               "the snapshot can be read");
     whole.size = size;
     arena_release(&arena);

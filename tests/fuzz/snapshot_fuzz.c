@@ -41,7 +41,7 @@ static void try_made(struct fuzz_input *input)
     uint64_t format = snapshot_format_of(&header);
     header.format = fuzz_u8(input) < 224 ? format : header.format;
     header.image_size += header.image_size == 0;
-    if (!failed(snapshot_header_encode(&header, &bytes)) && buffer_reserve(&bytes, 256)) {
+    if (!failed(snapshot_header_encode(&header, &bytes)) && buffer_try_reserve(&bytes, 256)) {
         fuzz_patches(input, (uint8_t *)bytes.data, &bytes.size, bytes.capacity);
         try_header(buffer_slice(&bytes));
     }

@@ -25,9 +25,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     (void)term_read((struct slice){data, size}, &arena, &read);
     for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
         buffer_clear(&value);
-        if (buffer_append(&value, forms[i][1], strlen(forms[i][1])) &&
-            buffer_append(&value, data, size) &&
-            buffer_append(&value, forms[i][2], strlen(forms[i][2])) &&
+        if (buffer_try_append(&value, forms[i][1], strlen(forms[i][1])) &&
+            buffer_try_append(&value, data, size) &&
+            buffer_try_append(&value, forms[i][2], strlen(forms[i][2])) &&
             !failed(term_make(slice_of(forms[i][0]), buffer_slice(&value), &arena, &made))) {
             fuzz_must(strpbrk(made.text, "*{}") == NULL, "a term repeats nothing");
             fuzz_must(term_read(slice_of(made.text), &arena, &read) &&

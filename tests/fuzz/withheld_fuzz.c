@@ -23,7 +23,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct buffer line = {0};
     struct buffer masked = {0};
     struct buffer cell = {0};
-    fuzz_must(buffer_print(&line, "%.*s <bob@corp.test>", SLICE_ARG(text)), "memory");
+    fuzz_must(buffer_try_print(&line, "%.*s <bob@corp.test>", SLICE_ARG(text)), "memory");
     for (size_t i = 0; i < sizeof filters / sizeof filters[0]; i++) {
         for (size_t j = 0; j < sizeof types / sizeof types[0]; j++) {
             (void)withheld_by(&filters[i], slice_of(types[j]), text);

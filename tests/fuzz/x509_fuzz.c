@@ -78,7 +78,8 @@ static void make(void)
                        buffer_slice(&made.pem[WHOLE_REQUEST]), &subject,
                        &made.pem[WHOLE_CERTIFICATE]));
     fuzz_ok(x509_public_key(key, &made.pem[WHOLE_PUBLIC_KEY]));
-    fuzz_must(buffer_append(&made.pem[WHOLE_PRIVATE_KEY], key.data, key.size), "there is memory");
+    fuzz_must(buffer_try_append(&made.pem[WHOLE_PRIVATE_KEY], key.data, key.size),
+              "there is memory");
     for (int i = 0; i < WHOLE_COUNT; i++) {
         make_der((enum whole)i);
     }

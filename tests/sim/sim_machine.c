@@ -220,7 +220,7 @@ static void encode(struct sim_node *node, struct sim_proposal *proposal, struct 
 {
     struct entry_head head = {.value = proposal->value, .count = 1 + draw(node->world, 3)};
     _Static_assert(SIM_COMMANDS_MAX >= 3, "as many as are drawn");
-    if (!buffer_append(out, &head, sizeof head)) {
+    if (!buffer_try_append(out, &head, sizeof head)) {
         abort();
     }
     for (unsigned i = 0; i < head.count; i++) {
@@ -258,7 +258,7 @@ struct status machine_entry(struct sim_proposal *proposal, const struct command 
 {
     struct buffer bytes = {0};
     struct entry_head head = {.value = proposal->value, .count = 1};
-    if (!buffer_append(&bytes, &head, sizeof head)) {
+    if (!buffer_try_append(&bytes, &head, sizeof head)) {
         abort();
     }
     struct status status = command_encode(command, &bytes);

@@ -149,7 +149,7 @@ static void start_simulator(struct world *world)
 
 static size_t on_admin_bytes(char *bytes, size_t size, size_t count, void *context)
 {
-    return buffer_append(context, bytes, size * count) ? size * count : 0;
+    return buffer_try_append(context, bytes, size * count) ? size * count : 0;
 }
 
 json_t *world_http(const char *method, const char *url, const char *body)
@@ -220,7 +220,7 @@ static void read_file(const char *path, struct buffer *out)
     assert_non_null(file);
     size_t size = fread(bytes, 1, sizeof bytes, file);
     while (size > 0) {
-        CHECK(buffer_append(out, bytes, size));
+        CHECK(buffer_try_append(out, bytes, size));
         size = fread(bytes, 1, sizeof bytes, file);
     }
     (void)fclose(file);

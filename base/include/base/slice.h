@@ -74,17 +74,34 @@ struct buffer {
     size_t capacity;
 };
 
-/* Make room for `size` more bytes, which the caller writes at data + size. Returns false, with the buffer
- * unchanged, when memory runs out. */
-bool buffer_reserve(struct buffer *buffer, size_t size);
+/* Make room for `size` more bytes, which the caller writes at data + size. Ends the process when memory runs out. */
+void buffer_reserve(struct buffer *buffer, size_t size);
 
-/* Append bytes. False as above. */
-static inline bool buffer_append(struct buffer *buffer, const void *data, size_t size)
+/* Append bytes. Ends the process as above. */
+static inline void buffer_append(struct buffer *buffer, const void *data, size_t size)
+{
+    if (size == 0) {
+        return;
+    }
+    if (size > buffer->capacity - buffer->size) {
+        buffer_reserve(buffer, size);
+    }
+    memcpy(buffer->data + buffer->size, data, size);
+    buffer->size += size;
+}
+
+/* Append formatted text, without the terminating zero. Ends the process as above. */
+void buffer_print(struct buffer *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
+
+/* The same three, but false, with the buffer unchanged, when memory runs out. base/alloc.h says which to use. */
+bool buffer_try_reserve(struct buffer *buffer, size_t size);
+
+static inline bool buffer_try_append(struct buffer *buffer, const void *data, size_t size)
 {
     if (size == 0) {
         return true;
     }
-    if (size > buffer->capacity - buffer->size && !buffer_reserve(buffer, size)) {
+    if (size > buffer->capacity - buffer->size && !buffer_try_reserve(buffer, size)) {
         return false;
     }
     memcpy(buffer->data + buffer->size, data, size);
@@ -92,8 +109,7 @@ static inline bool buffer_append(struct buffer *buffer, const void *data, size_t
     return true;
 }
 
-/* Append formatted text, without the terminating zero. False as above. */
-bool buffer_print(struct buffer *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
+bool buffer_try_print(struct buffer *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* Remove `size` bytes from the front; `size` is at most buffer->size. */
 void buffer_consume(struct buffer *buffer, size_t size);

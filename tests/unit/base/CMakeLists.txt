@@ -1,4 +1,5 @@
 add_unit_test(base skim_test)
+add_unit_test(base alloc_test)
 add_unit_test(base arena_test)
 add_unit_test(base codec_test)
 add_unit_test(base base_test)

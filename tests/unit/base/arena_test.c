@@ -16,7 +16,7 @@ static const char *use(struct arena *arena)
 {
     char *pieces[3];
     for (size_t i = 0; i < 3; i++) {
-        pieces[i] = arena_alloc(arena, PIECE_SIZE, 1);
+        pieces[i] = arena_try_alloc(arena, PIECE_SIZE, 1);
         CHECK(pieces[i] != NULL && pieces[i][0] == 0 && pieces[i][PIECE_SIZE - 1] == 0);
         memset(pieces[i], 'x', PIECE_SIZE);
     }

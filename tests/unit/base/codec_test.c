@@ -78,7 +78,7 @@ static void check_round_trip(enum codec_dialect dialect)
         struct slice prefix = {.data = bytes.data, .size = size};
         CHECK_CODE(codec_decode(&shape_codec, dialect, prefix, &arena, &out), STATUS_INVALID);
     }
-    CHECK(buffer_append(&bytes, "\xc0", 1));
+    CHECK(buffer_try_append(&bytes, "\xc0", 1));
     CHECK_CODE(codec_decode(&shape_codec, dialect, buffer_slice(&bytes), &arena, &out),
                STATUS_INVALID);
     arena_release(&arena);
@@ -100,7 +100,7 @@ static void test_encode_limits(void **state)
 {
     (void)state;
     struct buffer bytes = {0};
-    CHECK(buffer_append(&bytes, "keep", 4));
+    CHECK(buffer_try_append(&bytes, "keep", 4));
     struct shape shape = sample();
     shape.name = slice_of("ninechars");
     struct status status = codec_encode(&shape_codec, CODEC_TAGS, &shape, &bytes);

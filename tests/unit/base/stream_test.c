@@ -69,7 +69,7 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
     CHECK(end->opened == 1 && end->closed == 0 && bytes.size > 0);
     end->received_size += bytes.size;
     if (!end->counts_only) {
-        CHECK(buffer_append(&end->received, bytes.data, bytes.size));
+        CHECK(buffer_try_append(&end->received, bytes.data, bytes.size));
     }
     if (end->echoes) {
         CHECK_OK(stream_write(stream, &bytes, 1));

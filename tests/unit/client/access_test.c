@@ -104,17 +104,17 @@ static struct status on_record(void *context, const struct message_record *store
     CHECK(record->request.threat.size == 0 || strcmp(record_class(record), "threat") == 0);
     CHECK(record_add_caption(&shown, &arena));
     const struct message_attachment *file = record->attachments.items;
-    CHECK(buffer_print(
+    CHECK(buffer_try_print(
         out, "%.*s %.*s %.*s|%.*s||%.*s %llu %.*s %.*s/%.*s|", SLICE_ARG(record->disposition),
         SLICE_ARG(record->sender_ip), SLICE_ARG(record->from), SLICE_ARG(record->subject),
         SLICE_ARG(record->response), (unsigned long long)record->size, SLICE_ARG(record->sbrs),
         SLICE_ARG(record->policy), SLICE_ARG(record->sender_group)));
     for (size_t i = 0; i < record->verdicts.count; i++) {
-        CHECK(buffer_print(out, "%.*s;", SLICE_ARG(text_at(&record->verdicts, i))));
+        CHECK(buffer_try_print(out, "%.*s;", SLICE_ARG(text_at(&record->verdicts, i))));
     }
     struct slice name = file == NULL ? (struct slice){0} : file->name;
     struct slice digest = file == NULL ? (struct slice){0} : file->sha256;
-    CHECK(buffer_print(out, "|%.*s|%.*s", SLICE_ARG(name), SLICE_ARG(digest)));
+    CHECK(buffer_try_print(out, "|%.*s|%.*s", SLICE_ARG(name), SLICE_ARG(digest)));
     arena_release(&arena);
     return OK;
 }
@@ -133,8 +133,8 @@ static struct status on_serial(void *context, const struct message_record *recor
                                uint64_t position)
 {
     (void)position;
-    CHECK(buffer_print(context, "%.*s %.*s;", SLICE_ARG(record->serial),
-                       SLICE_ARG(record->request.url)));
+    CHECK(buffer_try_print(context, "%.*s %.*s;", SLICE_ARG(record->serial),
+                           SLICE_ARG(record->request.url)));
     return OK;
 }
 

@@ -118,11 +118,12 @@ static void test_outcomes(void **state)
         struct buffer text = {0};
         struct harness *harness = harness_create();
         check_row(rows[i][0]);
-        CHECK(buffer_print(&text,
-                           HEAD("14.0.0-657") "endTime=Mon Mar  2 10:00:05 2020 duser=b@corp.test "
-                                              "%s\n",
-                           rows[i][0]) &&
-              buffer_append(&text, "", 1));
+        CHECK(buffer_try_print(
+                  &text,
+                  HEAD("14.0.0-657") "endTime=Mon Mar  2 10:00:05 2020 duser=b@corp.test "
+                                     "%s\n",
+                  rows[i][0]) &&
+              buffer_try_append(&text, "", 1));
         read_cef(harness, text.data, 64);
         CHECK_SLICE(harness_get(harness, 5)->disposition, slice_of(rows[i][1]));
         buffer_release(&text);

@@ -89,7 +89,7 @@ static void read_request(struct peer *peer)
         }
         char piece[4096];
         ssize_t count = recv(peer->fd, piece, sizeof(piece), 0);
-        if (count <= 0 || !buffer_append(&peer->in, piece, (size_t)count)) {
+        if (count <= 0 || !buffer_try_append(&peer->in, piece, (size_t)count)) {
             return;
         }
     }

@@ -117,7 +117,7 @@ static void test_bad_text(void **state)
     (void)state;
     struct buffer out = {0};
     struct rpc_done done = {.message = {.data = "\xff", .size = 1}};
-    CHECK(buffer_append(&out, "keep", 4));
+    CHECK(buffer_try_append(&out, "keep", 4));
     CHECK_CODE(json_view(&rpc_done_codec, &done, false, &out), STATUS_INVALID);
     CHECK_SLICE(buffer_slice(&out), slice_of("keep"));
     buffer_release(&out);

@@ -465,12 +465,12 @@ static void test_one_class_by_either_log(void **state)
 static void add_line(struct buffer *log, const char *host, unsigned second, const char *text,
                      unsigned id)
 {
-    CHECK(buffer_print(log, "2020-03-02T%02u:%02u:%02uZ %s log: Info: ", second / 3600,
-                       second / 60 % 60, second % 60, host));
+    CHECK(buffer_try_print(log, "2020-03-02T%02u:%02u:%02uZ %s log: Info: ", second / 3600,
+                           second / 60 % 60, second % 60, host));
     for (; *text != '\0'; text++) {
-        CHECK(*text == '#' ? buffer_print(log, "%u", id) : buffer_append(log, text, 1));
+        CHECK(*text == '#' ? buffer_try_print(log, "%u", id) : buffer_try_append(log, text, 1));
     }
-    CHECK(buffer_append(log, "\n", 1));
+    CHECK(buffer_try_append(log, "\n", 1));
 }
 
 static const char *const message_lines[] = {"New SMTP ICID # interface D address 203.0.113.7",
@@ -575,8 +575,8 @@ static struct mail_logs *read_turns(struct harness *harness, unsigned days, uint
     add_line(&log, "a", 0, message_lines[0], 1);
     for (unsigned i = 0; i < days * 24 * 12; i++) {
         unsigned day = 1 + i / (24 * 12);
-        CHECK(buffer_print(&log, "2020-%02u-%02uT%02u:%02u:00Z b log: Info: Status: 0\n",
-                           3 + day / 31, 1 + day % 31, i / 12 % 24, i % 12 * 5));
+        CHECK(buffer_try_print(&log, "2020-%02u-%02uT%02u:%02u:00Z b log: Info: Status: 0\n",
+                               3 + day / 31, 1 + day % 31, i / 12 % 24, i % 12 * 5));
     }
     CHECK_OK(mail_logs_create(&options, 0, harness, harness_on_record, &logs));
     CHECK_OK(mail_logs_read(logs, buffer_slice(&log)));

@@ -88,7 +88,7 @@ static void check_reads(struct log_follow *follow, const char *expected)
     struct slice chunk;
     do {
         CHECK_OK(log_follow_read(follow, &chunk));
-        CHECK(chunk.size == 0 || buffer_append(&all, chunk.data, chunk.size));
+        CHECK(chunk.size == 0 || buffer_try_append(&all, chunk.data, chunk.size));
     } while (chunk.size > 0);
     CHECK_SLICE(buffer_slice(&all), slice_of(expected));
     buffer_release(&all);
@@ -216,7 +216,7 @@ static void test_bomb(void **state)
     struct slice chunk;
     uint64_t total = 0;
     place_make(&place);
-    CHECK(buffer_reserve(&zeros, 4 * LOG_LAYERS_FREE_SIZE));
+    CHECK(buffer_try_reserve(&zeros, 4 * LOG_LAYERS_FREE_SIZE));
     memset(zeros.data, ' ', 4 * LOG_LAYERS_FREE_SIZE);
     write_packed(&place, FIRST, (struct slice){zeros.data, 4 * LOG_LAYERS_FREE_SIZE});
     write_file(&place, SECOND, slice_of("two\n"), 100);
@@ -242,7 +242,7 @@ static void test_restart_in_large_packed_file(void **state)
     struct slice chunk;
     place_make(&place);
     for (unsigned i = 0; text.size < LOG_LAYERS_FREE_SIZE + 4 * LOG_FOLLOW_CHUNK_SIZE; i++) {
-        CHECK(buffer_print(&text, "%0100u\n", i));
+        CHECK(buffer_try_print(&text, "%0100u\n", i));
     }
     write_packed(&place, FIRST, buffer_slice(&text));
     struct log_follow *follow = open_folder(&place, false);
@@ -254,7 +254,7 @@ static void test_restart_in_large_packed_file(void **state)
     save_all(follow);
     log_follow_close(follow);
 
-    CHECK(buffer_append(&text, "", 1));
+    CHECK(buffer_try_append(&text, "", 1));
     follow = open_folder(&place, false);
     check_reads(follow, text.data + position);
     CHECK_U64(log_follow_counts(follow)->cuts, 0);
@@ -362,7 +362,7 @@ static void test_upload_of_another_user(void **state)
 
 static void on_kept(void *context, const char *name, enum log_keep reason)
 {
-    CHECK(buffer_print(context, "%s:%d ", name, (int)reason));
+    CHECK(buffer_try_print(context, "%s:%d ", name, (int)reason));
 }
 
 /* The lost line lies before the checkpoint, in a file that was not read to its end. */

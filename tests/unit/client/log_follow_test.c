@@ -63,7 +63,7 @@ static void check_reads(struct log_follow *follow, const char *expected)
         uint64_t before = log_follow_position(follow);
         CHECK_OK(log_follow_read(follow, &chunk));
         CHECK_U64(log_follow_position(follow), before + chunk.size);
-        CHECK(chunk.size == 0 || buffer_append(&all, chunk.data, chunk.size));
+        CHECK(chunk.size == 0 || buffer_try_append(&all, chunk.data, chunk.size));
     } while (chunk.size > 0);
     CHECK_SLICE(buffer_slice(&all), slice_of(expected));
     buffer_release(&all);

@@ -172,10 +172,10 @@ static void test_links_crowd_out_no_threat(void **state)
     struct arena arena = {0};
     struct message_record whole;
     for (unsigned i = 0; i < 2000; i++) {
-        CHECK(buffer_print(&log, MID "URL http://a.example/%u has reputation 0.0\n", i));
+        CHECK(buffer_try_print(&log, MID "URL http://a.example/%u has reputation 0.0\n", i));
     }
-    CHECK(buffer_print(&log, MID "antivirus positive '" SHA SHA "'\n" MID
-                                 "rewritten to MID 6 by antivirus"));
+    CHECK(buffer_try_print(&log, MID "antivirus positive '" SHA SHA "'\n" MID
+                                     "rewritten to MID 6 by antivirus"));
     read_log(harness, &(struct row){.format = INPUT_MAIL_LOGS}, buffer_slice(&log));
     struct message_record later = *harness_get(harness, 5);
     CHECK_SLICE(slice_of(record_class(&later)), slice_of("threat"));

@@ -90,7 +90,7 @@ static void test_row(void **state)
         receive(input, slice_of(row->stray));
     }
     for (unsigned i = 0; row->crowd != NULL && i <= MAIL_APPLIANCES_MAX; i++) {
-        CHECK(buffer_print(&bytes, TIME "%s%u log: Info: %s", row->crowd, i, row->stray));
+        CHECK(buffer_try_print(&bytes, TIME "%s%u log: Info: %s", row->crowd, i, row->stray));
         receive(input, buffer_slice(&bytes));
         buffer_clear(&bytes);
     }

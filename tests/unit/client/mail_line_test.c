@@ -528,8 +528,8 @@ static struct status on_line(void *context, struct slice text, uint64_t start, u
     CHECK(text_is_clean(text));
     CHECK(text.size <= LINE_SIZE_MAX);
     lines->end = end;
-    CHECK(text.size == 0 || buffer_append(&lines->text, text.data, text.size));
-    CHECK(buffer_append(&lines->text, "|", 1));
+    CHECK(text.size == 0 || buffer_try_append(&lines->text, text.data, text.size));
+    CHECK(buffer_try_append(&lines->text, "|", 1));
     return OK;
 }
 

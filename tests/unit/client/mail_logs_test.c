@@ -180,8 +180,8 @@ static void test_outcomes(void **state)
         struct harness *harness = harness_create();
         struct buffer text = {0};
         check_row(row->name);
-        CHECK(buffer_print(&text, "%s%s%s", HEADER AT "Start MID 5 ICID 0\n", row->lines,
-                           AT "ICID 4 close\n"));
+        CHECK(buffer_try_print(&text, "%s%s%s", HEADER AT "Start MID 5 ICID 0\n", row->lines,
+                               AT "ICID 4 close\n"));
         harness_read(harness, &defaults, buffer_slice(&text), 7);
         const struct message_record *record = harness_get(harness, 5);
         CHECK_SLICE(record->disposition, slice_of(row->disposition));
@@ -322,17 +322,18 @@ static void test_limits(void **state)
     (void)state;
     struct harness *harness = harness_create();
     struct buffer text = {0};
-    CHECK(buffer_print(&text, "%s", HEADER AT "Start MID 5 ICID 0\n"));
+    CHECK(buffer_try_print(&text, "%s", HEADER AT "Start MID 5 ICID 0\n"));
     for (unsigned i = 0; i < 300; i++) {
-        CHECK(buffer_print(&text, AT "MID 5 ICID 0 RID %u To: <%0250u@corp.test>\n", i, i));
-        CHECK(buffer_print(&text, AT "MID 5 URL http://u%u.example/%01000u has reputation 0\n", i,
-                           i));
-        CHECK(buffer_print(&text, AT "MID 5 attachment '%0240u'\n", i));
-        CHECK(buffer_print(&text, AT "MID 5 was split creating MID %u due to %0240u\n", i + 10, i));
-        CHECK(buffer_print(&text, AT "Message done DCID 1 MID 5 to RID [%u]\n", i));
-        CHECK(buffer_print(&text, AT "Message aborted MID 5 Dropped by %0900u\n", i));
+        CHECK(buffer_try_print(&text, AT "MID 5 ICID 0 RID %u To: <%0250u@corp.test>\n", i, i));
+        CHECK(buffer_try_print(&text, AT "MID 5 URL http://u%u.example/%01000u has reputation 0\n",
+                               i, i));
+        CHECK(buffer_try_print(&text, AT "MID 5 attachment '%0240u'\n", i));
+        CHECK(buffer_try_print(&text, AT "MID 5 was split creating MID %u due to %0240u\n", i + 10,
+                               i));
+        CHECK(buffer_try_print(&text, AT "Message done DCID 1 MID 5 to RID [%u]\n", i));
+        CHECK(buffer_try_print(&text, AT "Message aborted MID 5 Dropped by %0900u\n", i));
     }
-    CHECK(buffer_print(&text, "%s", AT "Message finished MID 5 done\n"));
+    CHECK(buffer_try_print(&text, "%s", AT "Message finished MID 5 done\n"));
     harness_read(harness, &defaults, buffer_slice(&text), text.size);
     const struct message_record *record = harness_get(harness, 5);
     CHECK(record->cut);
@@ -364,7 +365,7 @@ static void random_log(struct buffer *out, uint64_t seed)
     unsigned second = 0;
     unsigned minute = 1;
     bool started[200] = {false}; /* "Start" is the first line of a message, or not seen. */
-    CHECK(buffer_print(out, "%s", HEADER));
+    CHECK(buffer_try_print(out, "%s", HEADER));
     for (unsigned i = 0; i < 400; i++) {
         unsigned mid = 100 + (unsigned)(next_number(&rng) % 12) + i / 40 * 4;
         static const char *const texts[] = {
@@ -396,8 +397,8 @@ static void random_log(struct buffer *out, uint64_t seed)
 #pragma GCC diagnostic ignored "-Wformat-nonliteral"
         (void)snprintf(line, sizeof(line), text, mid, mid);
 #pragma GCC diagnostic pop
-        CHECK(buffer_print(out, "Mon Mar  2 %02u:%02u:%02u 2020 Info: %s\n", 10 + minute / 60,
-                           minute % 60, second, line));
+        CHECK(buffer_try_print(out, "Mon Mar  2 %02u:%02u:%02u 2020 Info: %s\n", 10 + minute / 60,
+                               minute % 60, second, line));
     }
 }
 

@@ -36,13 +36,13 @@ struct lines {
 
 static void write_line(struct buffer *log, const struct lines *lines, unsigned number)
 {
-    CHECK(buffer_print(log, "Mon Mar  2 10:00:01 2020 Info: "));
+    CHECK(buffer_try_print(log, "Mon Mar  2 10:00:01 2020 Info: "));
     for (const char *at = lines->text; *at != '\0'; at++) {
-        CHECK(*at == '#'   ? buffer_print(log, "%u", number)
-              : *at == '~' ? buffer_print(log, "%0*d", lines->width, 0)
-                           : buffer_append(log, at, 1));
+        CHECK(*at == '#'   ? buffer_try_print(log, "%u", number)
+              : *at == '~' ? buffer_try_print(log, "%0*d", lines->width, 0)
+                           : buffer_try_append(log, at, 1));
     }
-    CHECK(buffer_print(log, "\n"));
+    CHECK(buffer_try_print(log, "\n"));
 }
 
 static struct harness *read_lines(const struct lines *lines, size_t count)

@@ -133,13 +133,14 @@ static void test_stories(void **state)
         struct buffer text = {0};
         struct buffer outcomes = {0};
         check_row(row->name);
-        CHECK(buffer_print(&text, "%s%s", BEGINS, row->lines) && buffer_append(&text, "", 1));
+        CHECK(buffer_try_print(&text, "%s%s", BEGINS, row->lines) &&
+              buffer_try_append(&text, "", 1));
         struct harness *harness = read_log(&defaults, text.data);
         const struct message_record *record = last_of(harness, row->mid);
         const struct message_outcome *items = record->outcomes.items;
         for (size_t j = 0; j < record->outcomes.count; j++) {
-            CHECK(buffer_print(&outcomes, "%s%.*s", j > 0 ? " " : "",
-                               SLICE_ARG(items[j].disposition)));
+            CHECK(buffer_try_print(&outcomes, "%s%.*s", j > 0 ? " " : "",
+                                   SLICE_ARG(items[j].disposition)));
         }
         CHECK_SLICE(record->disposition, slice_of(row->disposition));
         CHECK_SLICE(buffer_slice(&outcomes), slice_of(row->outcomes));
@@ -350,14 +351,14 @@ static void test_quarantine_events(void **state)
 {
     (void)state;
     struct buffer text = {0};
-    CHECK(buffer_print(&text, "%s", BEGINS BEGINS));
+    CHECK(buffer_try_print(&text, "%s", BEGINS BEGINS));
     for (unsigned i = 0; i < MESSAGE_QUARANTINE_EVENTS_MAX; i++) {
-        CHECK(buffer_print(&text, DAY(2) "MID 5 quarantined to \"Q%u\" (x)\n", i));
+        CHECK(buffer_try_print(&text, DAY(2) "MID 5 quarantined to \"Q%u\" (x)\n", i));
     }
-    CHECK(buffer_print(&text,
-                       DAY(8) "ICID 1 close\n" DAY(8) "ICID 2 close\n" DAY(8) "ICID 3 close\n"));
-    CHECK(buffer_print(&text, DAY(9) "MID 5 released from all quarantines\n"));
-    CHECK(buffer_append(&text, "", 1));
+    CHECK(buffer_try_print(
+        &text, DAY(8) "ICID 1 close\n" DAY(8) "ICID 2 close\n" DAY(8) "ICID 3 close\n"));
+    CHECK(buffer_try_print(&text, DAY(9) "MID 5 released from all quarantines\n"));
+    CHECK(buffer_try_append(&text, "", 1));
     struct harness *harness = read_log(&defaults, text.data);
     const struct message_record *record = last_of(harness, 5);
     const struct quarantine_event *events = record->quarantine_events.items;
@@ -411,11 +412,12 @@ static void test_samples(void **state)
 {
     (void)state;
     struct buffer text = {0};
-    CHECK(buffer_print(&text, "%s", HEADER));
+    CHECK(buffer_try_print(&text, "%s", HEADER));
     for (unsigned i = 0; i < 500; i++) {
-        CHECK(buffer_print(&text, DAY(2) "Engine %u hums at 192.0.2.%u\n", i, i % 200));
+        CHECK(buffer_try_print(&text, DAY(2) "Engine %u hums at 192.0.2.%u\n", i, i % 200));
     }
-    CHECK(buffer_print(&text, "%s", DAY(2) "A wheel came off\n") && buffer_append(&text, "", 1));
+    CHECK(buffer_try_print(&text, "%s", DAY(2) "A wheel came off\n") &&
+          buffer_try_append(&text, "", 1));
     struct harness *harness = read_log(&defaults, text.data);
     CHECK_U64(harness->counts.samples.count, 2);
     CHECK_U64(harness->counts.samples.items[0].count, 500);
@@ -565,7 +567,7 @@ static void test_utf16(void **state)
         }
         for (size_t i = 0; i < sizeof(bytes); i++) {
             char text[UTF16_UNIT_TEXT_SIZE_MAX];
-            CHECK(buffer_append(&out, text, utf16_take_byte(&reader, bytes[i], text)));
+            CHECK(buffer_try_append(&out, text, utf16_take_byte(&reader, bytes[i], text)));
         }
         CHECK_SLICE(buffer_slice(&out), slice_of(expected));
         buffer_release(&out);

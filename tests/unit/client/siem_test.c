@@ -14,10 +14,12 @@
 
 static struct status print_row(void *context, const struct siem_row *row)
 {
-    CHECK(
-        buffer_append(context, row->line.data, row->line.size) && buffer_append(context, "|", 1) &&
-        buffer_append(context, row->time.data, row->time.size) && buffer_append(context, "|", 1) &&
-        buffer_append(context, row->host.data, row->host.size) && buffer_append(context, ";", 1));
+    CHECK(buffer_try_append(context, row->line.data, row->line.size) &&
+          buffer_try_append(context, "|", 1) &&
+          buffer_try_append(context, row->time.data, row->time.size) &&
+          buffer_try_append(context, "|", 1) &&
+          buffer_try_append(context, row->host.data, row->host.size) &&
+          buffer_try_append(context, ";", 1));
     return OK;
 }
 
@@ -90,12 +92,12 @@ static void test_limits(void **state)
     (void)state;
     struct buffer text = {0};
     struct buffer rows = {0};
-    CHECK(buffer_print(&text, "{\"log\":\"%*s\"}\n{\"a\":", (int)SIEM_VALUE_SIZE_MAX + 1, "x"));
+    CHECK(buffer_try_print(&text, "{\"log\":\"%*s\"}\n{\"a\":", (int)SIEM_VALUE_SIZE_MAX + 1, "x"));
     for (size_t i = 0; i < SIEM_JSON_DEPTH_MAX; i++) {
-        CHECK(buffer_append(&text, "[", 1));
+        CHECK(buffer_try_append(&text, "[", 1));
     }
-    CHECK(buffer_print(&text, "\n{\"%*s\":\"%*s\",\"log\":\"a\"}", SIEM_JSON_PATH_SIZE_MAX + 1,
-                       "log", (int)SIEM_VALUE_SIZE_MAX + 1, "x"));
+    CHECK(buffer_try_print(&text, "\n{\"%*s\":\"%*s\",\"log\":\"a\"}", SIEM_JSON_PATH_SIZE_MAX + 1,
+                           "log", (int)SIEM_VALUE_SIZE_MAX + 1, "x"));
     CHECK_U64(decode(buffer_slice(&text), 4096, &rows), 2);
     CHECK_SLICE(buffer_slice(&rows), slice_of("a||;"));
     buffer_release(&text);
@@ -104,7 +106,7 @@ static void test_limits(void **state)
 
 static struct status print_line(void *context, const struct siem_line *line)
 {
-    CHECK(buffer_append(context, line->text.data, line->text.size));
+    CHECK(buffer_try_append(context, line->text.data, line->text.size));
     return OK;
 }
 
@@ -191,7 +193,7 @@ static void test_sorting(void **state)
     static const unsigned steps[] = {1, LINES - 1, 1001};
     struct buffer expected = {0};
     for (unsigned number = 0; number < LINES; number++) {
-        CHECK(buffer_print(&expected, "%u\n", number));
+        CHECK(buffer_try_print(&expected, "%u\n", number));
     }
     for (size_t i = 0; i < COUNT(run_sizes) * COUNT(steps); i++) {
         struct siem_sort *sort = siem_sort_create(run_sizes[i % COUNT(run_sizes)]);

@@ -67,7 +67,7 @@ static void test_forms(void **state)
 static bool on_message(void *context, struct slice message)
 {
     struct buffer *all = context;
-    return buffer_append(all, message.data, message.size) && buffer_append(all, "|", 1);
+    return buffer_try_append(all, message.data, message.size) && buffer_try_append(all, "|", 1);
 }
 
 #define BYTES(text) ((struct slice){text, sizeof(text) - 1})

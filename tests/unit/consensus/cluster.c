@@ -54,7 +54,7 @@ static struct status machine_snapshot(void *context, uint64_t index, struct buff
 {
     struct cluster_node *node = context;
     CHECK(node->state.applied >= index);
-    return buffer_append(manifest, &node->state, sizeof node->state)
+    return buffer_try_append(manifest, &node->state, sizeof node->state)
                ? OK
                : fail(STATUS_NO_MEMORY, "manifest");
 }

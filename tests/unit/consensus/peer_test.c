@@ -282,7 +282,7 @@ static void rogue_on_read(struct stream *stream, void *context, struct slice rec
 {
     struct rogue *rogue = context;
     (void)stream;
-    CHECK(buffer_append(&rogue->received, received.data, received.size));
+    CHECK(buffer_try_append(&rogue->received, received.data, received.size));
 }
 
 static void rogue_on_close(struct stream *stream, void *context, struct status reason)

@@ -90,10 +90,10 @@ static void encode(const struct raft_wire_message *message, struct buffer *out)
 {
     struct raft_wire_encoded encoded = {0};
     CHECK_OK(raft_wire_encode(message, &encoded));
-    CHECK(buffer_append(out, encoded.head.data, encoded.head.size));
+    CHECK(buffer_try_append(out, encoded.head.data, encoded.head.size));
     for (unsigned i = 0; i < encoded.entry_count; i++) {
         const struct raft_entry *entry = &message->raft.append_entries.entries[i];
-        CHECK(buffer_append(out, entry->buf.base, entry->buf.len));
+        CHECK(buffer_try_append(out, entry->buf.base, entry->buf.len));
     }
     CHECK_U64(out->size, encoded.size);
     buffer_release(&encoded.head);
@@ -183,7 +183,7 @@ static void test_truncations(void **state)
             CHECK_CODE(decode((struct slice){.data = whole.data, .size = size}, &message),
                        STATUS_INVALID);
         }
-        CHECK(buffer_append(&whole, "\0\0\0\0\0\0\0\0", 8));
+        CHECK(buffer_try_append(&whole, "\0\0\0\0\0\0\0\0", 8));
         CHECK_CODE(decode(buffer_slice(&whole), &message), STATUS_INVALID);
         buffer_release(&whole);
     }

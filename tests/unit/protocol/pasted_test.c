@@ -115,8 +115,8 @@ static void test_rows(void **state)
         CHECK_OK(pivot_find(slice_of(rows[i].text), &arena, &found));
         const struct rpc_found *one = found.found.items;
         for (size_t j = 0; j < found.found.count; j++) {
-            CHECK(buffer_print(&said, "%.*s %.*s%s;", SLICE_ARG(one[j].type),
-                               SLICE_ARG(one[j].value), one[j].internal ? "!" : ""));
+            CHECK(buffer_try_print(&said, "%.*s %.*s%s;", SLICE_ARG(one[j].type),
+                                   SLICE_ARG(one[j].value), one[j].internal ? "!" : ""));
         }
         CHECK_SLICE(buffer_slice(&said), slice_of(rows[i].found));
         CHECK(!found.more);
@@ -151,8 +151,8 @@ static void test_limits(void **state)
         struct rpc_pivot_found found;
         check_row(parts[i]);
         for (unsigned number = 0; text.size < PIVOT_TEXT_SIZE_MAX; number++) {
-            CHECK(i == 0 ? buffer_print(&text, "host%05u.example ", number)
-                         : buffer_print(&text, "%s", parts[i]));
+            CHECK(i == 0 ? buffer_try_print(&text, "host%05u.example ", number)
+                         : buffer_try_print(&text, "%s", parts[i]));
         }
         CHECK_OK(pivot_find(buffer_slice(&text), &arena, &found));
         CHECK(found.found.count <= PIVOT_FOUND_MAX);

@@ -51,7 +51,7 @@ static void check_names(const struct message_record *record, enum record_name_ki
     struct buffer joined = {0};
     size_t count = record_names(record, kind, names);
     for (size_t i = 0; i < count; i++) {
-        CHECK(buffer_print(&joined, "%.*s|", SLICE_ARG(names[i])));
+        CHECK(buffer_try_print(&joined, "%.*s|", SLICE_ARG(names[i])));
     }
     CHECK_SLICE(buffer_slice(&joined), slice_of(expected));
     buffer_release(&joined);

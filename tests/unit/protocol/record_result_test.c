@@ -17,9 +17,10 @@ static void check_results(const struct message_record *record, const char *expec
     CHECK(record_results(record, &arena, &list));
     for (size_t i = 0; i < list.count; i++) {
         const struct record_result *one = (const struct record_result *)list.items + i;
-        CHECK(buffer_print(&text, "%.*s|%zu|%.*s|%.*s|%.*s|%.*s;", SLICE_ARG(one->disposition),
-                           one->recipients.count, SLICE_ARG(one->quarantine), SLICE_ARG(one->cause),
-                           SLICE_ARG(one->name), SLICE_ARG(one->response)));
+        CHECK(buffer_try_print(&text, "%.*s|%zu|%.*s|%.*s|%.*s|%.*s;", SLICE_ARG(one->disposition),
+                               one->recipients.count, SLICE_ARG(one->quarantine),
+                               SLICE_ARG(one->cause), SLICE_ARG(one->name),
+                               SLICE_ARG(one->response)));
     }
     CHECK_SLICE(buffer_slice(&text), slice_of(expected));
     buffer_release(&text);

@@ -133,9 +133,10 @@ static void describe(const struct search_terms *terms, struct buffer *out)
     for (size_t i = 0; i < terms->count; i++) {
         const struct search_term *term = &terms->items[i];
         for (size_t k = 0; k < term->count; k++) {
-            CHECK(buffer_print(out, "%s%s %.*s%s", k == 0 && term->excludes ? "-" : "",
-                               record_key_kind_name(term->choices[k].kind),
-                               SLICE_ARG(term->choices[k].text), k + 1 < term->count ? "|" : ";"));
+            CHECK(buffer_try_print(out, "%s%s %.*s%s", k == 0 && term->excludes ? "-" : "",
+                                   record_key_kind_name(term->choices[k].kind),
+                                   SLICE_ARG(term->choices[k].text),
+                                   k + 1 < term->count ? "|" : ";"));
         }
     }
 }

@@ -235,14 +235,14 @@ static void answer_first(struct slice request, const char *result, struct buffer
     json_t *value = json_loadb(request.data, request.size, 0, NULL);
     const json_t *sightings = json_object_get(value, "sightings");
     buffer_clear(out);
-    CHECK(buffer_print(out, "{\"results\":["));
+    CHECK(buffer_try_print(out, "{\"results\":["));
     for (size_t i = 0; i < json_array_size(sightings) && (i == 0 || result[0] != '\0'); i++) {
         char *ids = json_dumps(json_object_get(json_array_get(sightings, i), "external_ids"), 0);
-        CHECK(buffer_print(out, "%s{%s,\"external_ids\":%s}", i == 0 ? "" : ",",
-                           i == 0 ? "\"result\":\"exists\"" : result, ids));
+        CHECK(buffer_try_print(out, "%s{%s,\"external_ids\":%s}", i == 0 ? "" : ",",
+                               i == 0 ? "\"result\":\"exists\"" : result, ids));
         free(ids);
     }
-    CHECK(buffer_print(out, "]}"));
+    CHECK(buffer_try_print(out, "]}"));
     json_decref(value);
 }
 

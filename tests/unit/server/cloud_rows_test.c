@@ -343,8 +343,9 @@ static void test_organisation_of_a_token(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct buffer token = {0};
         struct oauth_answer answer;
-        CHECK(buffer_append(&token, "head.", 5) && base64url_encode(slice_of(rows[i][0]), &token) &&
-              buffer_append(&token, ".signature", 10));
+        CHECK(buffer_try_append(&token, "head.", 5) &&
+              base64url_encode(slice_of(rows[i][0]), &token) &&
+              buffer_try_append(&token, ".signature", 10));
         json_t *value = json_pack("{s:s%}", "access_token", token.data, token.size);
         oauth_answer_read(&response, value, REGION_EUROPE, &answer);
         CHECK_U64(answer.result, OAUTH_GRANTED);

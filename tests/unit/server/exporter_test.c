@@ -31,7 +31,7 @@ struct world {
 
 static void note(struct world *world, const char *letter)
 {
-    CHECK(buffer_print(&world->log, "%s", letter));
+    CHECK(buffer_try_print(&world->log, "%s", letter));
 }
 
 static uint64_t now_ms(void *context)
@@ -70,16 +70,16 @@ static struct status send_bundle(void *context, unsigned slot, struct slice body
 {
     struct world *world = context;
 
-    CHECK(buffer_print(&world->log, "S%u", slot));
+    CHECK(buffer_try_print(&world->log, "S%u", slot));
     buffer_clear(&world->requests[slot]);
-    CHECK(buffer_append(&world->requests[slot], body.data, body.size));
+    CHECK(buffer_try_append(&world->requests[slot], body.data, body.size));
     return OK;
 }
 
 static void cancel(void *context, unsigned slot)
 {
     struct world *world = context;
-    CHECK(buffer_print(&world->log, "C%u", slot));
+    CHECK(buffer_try_print(&world->log, "C%u", slot));
 }
 
 static struct status advance(void *context, const struct bundle *bundle)

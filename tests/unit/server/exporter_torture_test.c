@@ -114,7 +114,7 @@ static struct status send_bundle(void *context, unsigned slot, struct slice body
     }
     CHECK(!world->sent[slot]);
     buffer_clear(&world->requests[slot]);
-    CHECK(buffer_append(&world->requests[slot], body.data, body.size)); /* Has room. */
+    CHECK(buffer_try_append(&world->requests[slot], body.data, body.size)); /* Has room. */
     world->sent[slot] = true;
     return OK;
 }
@@ -305,9 +305,9 @@ static void open_world(struct world *world)
     ours = true;
     world->cloud = json_object();
     ours = false;
-    CHECK(buffer_reserve(&world->answer, 65536));
+    CHECK(buffer_try_reserve(&world->answer, 65536));
     for (unsigned i = 0; i < EXPORTER_WINDOW; i++) {
-        CHECK(buffer_reserve(&world->requests[i], 65536));
+        CHECK(buffer_try_reserve(&world->requests[i], 65536));
     }
     exporter_init(&world->exporter, &ops, world);
 }

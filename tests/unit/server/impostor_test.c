@@ -118,7 +118,7 @@ static void test_tool_wants_the_key(void **state)
     daemon_harness_write(&nodes[0], "anna.key", added.key);
 
     struct buffer file = {0};
-    CHECK(buffer_append(&file, added.certificate.data, added.certificate.size));
+    CHECK(buffer_try_append(&file, added.certificate.data, added.certificate.size));
     static const struct {
         const char *name;
         size_t from_end; /* Of the byte that is changed; 0: none. */

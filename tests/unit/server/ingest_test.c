@@ -185,11 +185,12 @@ static void check_revisions(const char *expected)
         const struct record_view *view = (struct record_view *)revisions.items + i;
         struct message_record record;
         CHECK_OK(codec_decode(&message_record_codec, CODEC_SHORT, view->body, &arena, &record));
-        CHECK(buffer_print(&text, "%s%llu%s", i > 0 ? ", " : "", (unsigned long long)view->revision,
-                           record.sender.size > 0 ? " ann" : ""));
+        CHECK(buffer_try_print(&text, "%s%llu%s", i > 0 ? ", " : "",
+                               (unsigned long long)view->revision,
+                               record.sender.size > 0 ? " ann" : ""));
         const struct message_outcome *outcomes = record.outcomes.items;
         for (size_t j = 0; j < record.outcomes.count; j++) {
-            CHECK(buffer_print(&text, " %.*s", SLICE_ARG(outcomes[j].disposition)));
+            CHECK(buffer_try_print(&text, " %.*s", SLICE_ARG(outcomes[j].disposition)));
         }
     }
     CHECK_SLICE(buffer_slice(&text), slice_of(expected));

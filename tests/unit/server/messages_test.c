@@ -330,7 +330,7 @@ static void test_show(void **state)
         check_row(rows[i].name);
         CHECK_U64(daemon_harness_ask(&node, &request, &arena, &found, NULL), rows[i].error);
         for (size_t j = 0; j < found.records.count; j++) {
-            CHECK(buffer_print(&mids, "%llu ", (unsigned long long)row(&found, j)->record.mid));
+            CHECK(buffer_try_print(&mids, "%llu ", (unsigned long long)row(&found, j)->record.mid));
         }
         CHECK_SLICE(buffer_slice(&mids), slice_of(rows[i].mids));
         buffer_release(&mids);

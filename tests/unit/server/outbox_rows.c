@@ -87,7 +87,7 @@ void outbox_answer(struct slice request, const char *outcome, struct buffer *out
     json_t *answer = json_pack("{s:o}", "results", results);
     char *text = json_dumps(answer, 0);
     buffer_clear(out);
-    CHECK(buffer_print(out, "%s", text));
+    CHECK(buffer_try_print(out, "%s", text));
     free(text);
     json_decref(answer);
     json_decref(sightings);

@@ -95,15 +95,15 @@ static void test_titles(void **state)
     struct rpc_pivot_menu menu;
     struct buffer text = {0};
     (void)state;
-    CHECK(buffer_print(&text,
-                       "{\"data\":[{\"module\":\"m\\u001b[2J\",\"url\":\"https://a.example/\","
-                       "\"title\":\"\\u202eabc\\n\",\"description\":\""));
+    CHECK(buffer_try_print(&text,
+                           "{\"data\":[{\"module\":\"m\\u001b[2J\",\"url\":\"https://a.example/\","
+                           "\"title\":\"\\u202eabc\\n\",\"description\":\""));
     for (unsigned i = 0; i < 10000; i++) {
-        CHECK(buffer_print(&text, "é"));
+        CHECK(buffer_try_print(&text, "é"));
     }
-    CHECK(buffer_print(&text,
-                       "\"}],\"errors\":[{\"module\":\"Umbrella\",\"message\":\"a\\ttime-out\"},"
-                       "{\"code\":\"client-error\"},{}]}"));
+    CHECK(buffer_try_print(
+        &text, "\"}],\"errors\":[{\"module\":\"Umbrella\",\"message\":\"a\\ttime-out\"},"
+               "{\"code\":\"client-error\"},{}]}"));
     json_t *answer = json_read(buffer_slice(&text));
     CHECK_OK(pivot_read_links(answer, &arena, &menu));
     const struct rpc_pivot_link *link = menu.links.items;

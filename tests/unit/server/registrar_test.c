@@ -40,7 +40,7 @@ struct world {
 
 static void note(struct world *world, char letter)
 {
-    CHECK(buffer_append(&world->log, &letter, 1));
+    CHECK(buffer_try_append(&world->log, &letter, 1));
 }
 
 static uint64_t now_ms(void *context)

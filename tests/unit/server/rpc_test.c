@@ -64,7 +64,7 @@ static bool raw_read(int fd, struct buffer *in)
 {
     struct pollfd ready = {.fd = fd, .events = POLLIN};
     CHECK(poll(&ready, 1, PATIENCE_MS) == 1);
-    CHECK(buffer_reserve(in, 65536));
+    CHECK(buffer_try_reserve(in, 65536));
     ssize_t size = read(fd, in->data + in->size, 65536);
     if (size > 0) {
         in->size += (size_t)size;
@@ -124,7 +124,7 @@ static void put_request(struct buffer *out, uint32_t id, const char *method)
                                   "deadline_ms"
                                   "\xCE\x00\x01\xD4\xC0";
     CHECK(rpc_frame_begin_request(out, id, method) &&
-          buffer_append(out, options, sizeof options - 1));
+          buffer_try_append(out, options, sizeof options - 1));
 }
 
 /* ---- What is not a message ---- */

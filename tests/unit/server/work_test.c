@@ -170,7 +170,7 @@ static uint64_t ask_as_stranger(struct stranger *stranger, struct slice message)
     bool id_known;
     CHECK(SSL_write(stranger->tls, message.data, (int)message.size) == (int)message.size);
     while (skim_value(buffer_slice(&in), &limits, &size) != SKIM_COMPLETE) {
-        CHECK(buffer_reserve(&in, 4096));
+        CHECK(buffer_try_reserve(&in, 4096));
         int got = SSL_read(stranger->tls, in.data + in.size, 4096);
         CHECK(got > 0);
         in.size += (size_t)got;
@@ -192,9 +192,9 @@ static void test_dripping(void **state)
     struct stranger stranger;
     struct buffer message = {0};
     (void)state;
-    CHECK(buffer_append(&message, prefix, sizeof prefix - 1));
+    CHECK(buffer_try_append(&message, prefix, sizeof prefix - 1));
     for (size_t i = 0; i < VALUES; i++) {
-        CHECK(buffer_append(&message, "\x01", 1));
+        CHECK(buffer_try_append(&message, "\x01", 1));
     }
     open_stranger(&stranger);
     uint64_t before = atomic_load(&work->headers);
@@ -283,7 +283,7 @@ static void test_strangers_wait(void **state)
     uint64_t error = 0;
     (void)state;
     CHECK(rpc_frame_begin_request(&message, 1, "no.such"));
-    CHECK(buffer_append(&message, "\x80", 1));
+    CHECK(buffer_try_append(&message, "\x80", 1));
     open_stranger(&stranger);
     uint64_t start_ms = daemon_harness_now_ms();
     size_t asked = 0;

@@ -216,7 +216,7 @@ static void test_encode_fails_whole(void **state)
 {
     (void)state;
     struct buffer out = {0};
-    CHECK(buffer_append(&out, "keep", 4));
+    CHECK(buffer_try_append(&out, "keep", 4));
     struct command command = {.type = COMMAND_CLUSTER_FORM};
     char name[STORE_NAME_SIZE_MAX + 1];
     memset(name, 'n', sizeof name);

@@ -24,7 +24,7 @@ static void test_round_trip(void **state)
     (void)state;
     struct seal_purpose purpose = seal_purpose_of(slice_of("credential/prod"), 3);
     CHECK_SLICE(slice_of(purpose.text), slice_of("credential/prod/3"));
-    CHECK(buffer_append(&sealed, "keep", 4));
+    CHECK(buffer_try_append(&sealed, "keep", 4));
     CHECK_OK(seal_close(key, 7, &purpose, nonce, slice_of("password"), &sealed));
     CHECK_U64(sealed.size, 4 + 8 + SEAL_OVERHEAD);
     buffer_consume(&sealed, 4);

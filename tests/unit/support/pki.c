@@ -44,7 +44,7 @@ static void issue(const struct pki_identity *ca, struct x509_subject *subject,
     CHECK_OK(x509_make_request(secret_slice(&out->key), subject->common_name, &request));
     CHECK_OK(x509_issue(buffer_slice(&ca->certificate), secret_slice(&ca->key),
                         buffer_slice(&request), subject, &out->certificate));
-    CHECK(buffer_append(&out->certificate, ca->certificate.data, ca->certificate.size));
+    CHECK(buffer_try_append(&out->certificate, ca->certificate.data, ca->certificate.size));
     buffer_release(&request);
 }
 
