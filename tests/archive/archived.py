@@ -8,8 +8,8 @@ from typing import Any
 
 from front import USER, Front, make_certificate
 from opensearch import ask
-from muster_cluster import Cluster, Node
-from muster_wait import wait_for
+from testenv.cluster import Cluster, Node
+from testenv.wait import wait_for
 
 
 def count_stored(cluster: Cluster, **params: int) -> int:

@@ -19,9 +19,9 @@ from front import PASSWORD, USER
 from opensearch import ask
 from reading import DAY, ask_whole, mids, search
 from writing import DIGEST, head, message, submit, tail
-from muster_cluster import STEADY, Cluster, Node, World
-from muster_rpc import RpcError
-from muster_wait import Failure, check, wait_for
+from testenv.cluster import STEADY, Cluster, Node, World
+from testenv.rpc import RpcError
+from testenv.wait import Failure, check, wait_for
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
 from installation import Clock  # noqa: E402

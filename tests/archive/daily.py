@@ -11,8 +11,8 @@ from typing import Any
 from archived import Archive, count_stored
 from reading import ask_whole
 from writing import message, submit
-from muster_cluster import Cluster, World
-from muster_wait import check, wait_for
+from testenv.cluster import Cluster, World
+from testenv.wait import check, wait_for
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
 from compare import Comparison  # noqa: E402

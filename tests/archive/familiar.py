@@ -15,10 +15,10 @@ from front import Answer, Request
 from opensearch import ask
 from writing import message, submit
 from alert_test import alerts, close_all
-from contain_test import DELIVERED, HELD, feed, lines, scan_lines, verdict_line
-from muster_cluster import Cluster, Node, World
-from muster_wait import check, check_equal, wait_for
-from simulated_appliance import Appliance
+from testenv.feed import DELIVERED, HELD, feed, lines, scan_lines, verdict_line
+from testenv.cluster import Cluster, Node, World
+from testenv.wait import check, check_equal, wait_for
+from testenv.appliance import Appliance
 
 DAY_MS = 86_400_000
 NOW_MS = int(time.time() - 600) * 1000

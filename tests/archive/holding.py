@@ -16,8 +16,8 @@ from front import Answer, Request
 from overlapping import refuse_writes
 from reading import DAY, ask_whole, mids, search
 from writing import head, message, submit, tail
-from muster_cluster import STEADY, Cluster, World
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import STEADY, Cluster, World
+from testenv.wait import check, check_equal, wait_for
 
 # The archive alone has the first. The others are a late import, and lie between them.
 DELETED, SENT, UNSENT = range(1000, 4000, 100), range(11000, 14000), range(21000, 21600)

@@ -9,8 +9,8 @@ import time
 import urllib.parse
 
 from archived import Archive, count_stored
-from muster_cluster import World
-from muster_wait import check, wait_for
+from testenv.cluster import World
+from testenv.wait import check, wait_for
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
 from agreement_test import check_cases, check_overflow, check_rounds  # noqa: E402

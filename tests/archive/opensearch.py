@@ -12,9 +12,9 @@ import sys
 import tempfile
 from typing import Any
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "system"))
-from muster_cluster import Share  # noqa: E402
-from muster_wait import check, wait_for  # noqa: E402
+sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent))
+from testenv.cluster import Share  # noqa: E402
+from testenv.wait import check, wait_for  # noqa: E402
 
 # The first compiler and the simplest collector halve the processor time of so short a life.
 JVM_OPTIONS = "-Xms512m\n-Xmx512m\n-XX:+UseSerialGC\n-XX:TieredStopAtLevel=1\n"

@@ -12,8 +12,8 @@ from checking import (FEBRUARY, FILE, JANUARY, MARCH, NOW, Clock, keep, late_ver
 from opensearch import ask
 from reading import DAY, ask_whole, mids, search
 from writing import DIGEST, head, message, submit, tail
-from muster_cluster import Cluster, World
-from muster_wait import check, wait_for
+from testenv.cluster import Cluster, World
+from testenv.wait import check, wait_for
 
 HELD = {"key": "disposition", "value": "quarantined"}
 

@@ -11,8 +11,8 @@ from typing import Any
 from archived import Archive, count_stored
 from opensearch import ask
 from writing import head, message, submit, tail
-from muster_cluster import STEADY, Cluster, World
-from muster_wait import check, wait_for
+from testenv.cluster import STEADY, Cluster, World
+from testenv.wait import check, wait_for
 
 DAY = 86400000
 NOW = int(time.time()) * 1000

@@ -11,8 +11,8 @@ from typing import Any
 from archived import Archive
 from front import PASSWORD, Answer, Front, Request, make_certificate
 from opensearch import ask
-from muster_cluster import STEADY, Cluster, World
-from muster_wait import check, wait_for
+from testenv.cluster import STEADY, Cluster, World
+from testenv.wait import check, wait_for
 
 MARCH = 1740787200000  # 2025-03-01T00:00:00Z
 DIGEST = "ab" * 32

@@ -23,10 +23,10 @@ import tempfile
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests/system"))  # The imports below need it, so they cannot come first.
+sys.path.insert(0, str(ROOT / "tests"))  # The imports below need it, so they cannot come first.
 from clusters import BenchError, Muster, wait_for  # noqa: E402
-from muster_rpc import Lost, RpcClient, RpcError  # noqa: E402
-from steady_load import MemoryWatch, SteadyWriter, own_memory  # noqa: E402
+from testenv.rpc import Lost, RpcClient, RpcError  # noqa: E402
+from testenv.steady_load import MemoryWatch, SteadyWriter, own_memory  # noqa: E402
 
 BUILD = pathlib.Path(os.environ.get("MUSTER_BUILD", ROOT / "build/release"))
 TARGETS = ["musterd", "muster", "rpc_load"]

@@ -21,11 +21,11 @@ import sys
 from collections.abc import Callable
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
-sys.path[:0] = [str(TESTS / "system"), str(TESTS / "archive")]
+sys.path[:0] = [str(TESTS), str(TESTS / "archive")]
 from archived import Archive  # noqa: E402
 from bench_common import say, table  # noqa: E402
-from muster_cluster import Cluster, Node, World  # noqa: E402
-from muster_wait import check, wait_for  # noqa: E402
+from testenv.cluster import Cluster, Node, World  # noqa: E402
+from testenv.wait import check, wait_for  # noqa: E402
 from opensearch import OpenSearch, ask  # noqa: E402
 from processor_time import HOURS_S, processor_s, wait_idle  # noqa: E402
 

@@ -16,12 +16,12 @@ import sys
 import time
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
-sys.path.insert(0, str(TESTS / "system"))
-from muster_cluster import Cluster, Node, World  # noqa: E402
-from muster_rpc import RpcClient, RpcError, Unpacker, pack  # noqa: E402
-from muster_wait import Failure, check_equal, wait_for  # noqa: E402
+sys.path.insert(0, str(TESTS))
+from testenv.cluster import Cluster, Node, World  # noqa: E402
+from testenv.rpc import RpcClient, RpcError, Unpacker, pack  # noqa: E402
+from testenv.wait import Failure, check_equal, wait_for  # noqa: E402
 from processor_time import wait_idle  # noqa: E402
-from web_test import begin  # noqa: E402
+from testenv.page import begin  # noqa: E402
 
 MONTH_MS = 30 * 86_400_000
 BATCH = 500

@@ -4,7 +4,7 @@ SPDX-License-Identifier: Apache-2.0
 """
 import time
 
-from muster_wait import wait_for
+from testenv.wait import wait_for
 
 HOURS_S = 4 * 3600
 IDLE_SHARE = 0.02  # Of a processor.

@@ -27,12 +27,12 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 from bench_common import BUILD, say, table  # noqa: E402
 from clusters import BenchError, Muster, wait_for  # noqa: E402
-from muster_ledger import record  # noqa: E402
-from muster_rpc import RpcClient, pack  # noqa: E402
-from steady_load import SteadyWriter  # noqa: E402
+from testenv.ledger import record  # noqa: E402
+from testenv.rpc import RpcClient, pack  # noqa: E402
+from testenv.steady_load import SteadyWriter  # noqa: E402
 
 BYTES_PER_S = 100e6 / 8
 SOURCES = [f"127.0.3.{number}" for number in range(1, 65)]  # Enough that the limits of one address do not bind.

@@ -17,11 +17,11 @@ import sys
 from typing import NamedTuple
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
-sys.path.insert(0, str(TESTS / "system"))
+sys.path.insert(0, str(TESTS))
 from bench_common import table  # noqa: E402
 from engines import DAY_MS, DuckDB, load_muster  # noqa: E402
-from muster_cluster import Cluster, Node, World  # noqa: E402
-from muster_wait import check  # noqa: E402
+from testenv.cluster import Cluster, Node, World  # noqa: E402
+from testenv.wait import check  # noqa: E402
 from processor_time import processor_s, wait_idle  # noqa: E402
 
 KEY_TABLE = TESTS.parent / "protocol/include/protocol/key_table.h"

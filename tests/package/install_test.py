@@ -8,11 +8,11 @@ import re
 import subprocess
 import sys
 
-from muster_cluster import World
-from muster_hosts import find_on_page, send_message
-from muster_wait import Failure, check, check_equal, wait_for
+from testenv.cluster import World
+from testenv.hosts import find_on_page, send_message
+from testenv.wait import Failure, check, check_equal, wait_for
 from package_test import Machine
-from partition_test import Network
+from testenv.network import Network
 
 PAGE = (pathlib.Path(__file__).parents[2] / "docs/install.md").read_text().replace("\\\n", "")
 PASSWORD = "twelve and more characters"

@@ -11,10 +11,10 @@ import sys
 import threading
 from typing import Any
 
-from muster_cloud import Cloud
-from muster_cluster import World
-from muster_wait import Failure, check, check_equal, wait_for
-from partition_test import Network
+from testenv.cloud import Cloud
+from testenv.cluster import World
+from testenv.wait import Failure, check, check_equal, wait_for
+from testenv.network import Network
 
 MAKE_LOG = pathlib.Path(__file__).parent.parent / "system/make_mail_log.py"
 MESSAGES = 1500  # For each machine.

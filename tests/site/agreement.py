@@ -15,7 +15,7 @@ from daily_test import (TEXT_KEYS, UNKNOWN, check_people, check_search, people_i
 from expected import CLASSES, REACHED, values_of
 from fates import DAY
 from installation import Browser, check, wait_for
-from muster_cluster import Node
+from testenv.cluster import Node
 from questions import MAIL_TOPS, WEB_TOPS, Questioner
 
 DAY_MS = 1000 * DAY

@@ -15,12 +15,12 @@ import syslog_relay
 from company import GATEWAYS, PROXIES
 from questions import export_of
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "system"))
-from muster_cloud import SCOPES, Cloud  # noqa: E402
-from muster_cluster import PASSING, STEADY, Cluster, World  # noqa: E402
-from muster_rpc import RpcError  # noqa: E402
-from muster_wait import Failure, check, wait_for  # noqa: E402
-from web_test import Browser, begin, password_of  # noqa: E402
+sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent))
+from testenv.cloud import SCOPES, Cloud  # noqa: E402
+from testenv.cluster import PASSING, STEADY, Cluster, World  # noqa: E402
+from testenv.rpc import RpcError  # noqa: E402
+from testenv.wait import Failure, check, wait_for  # noqa: E402
+from testenv.page import Browser, begin, password_of  # noqa: E402
 
 __all__ = ["Failure", "Installation", "RpcError", "World", "check", "wait_for"]
 OPERATOR = "anna"

@@ -14,7 +14,7 @@ from life_model import Alert
 from life_site import Site
 from life_traffic import message_of
 from life_triage import Json, make_wave, people_of
-from muster_cluster import Node
+from testenv.cluster import Node
 
 DONE_KEPT_S = 30 * DAY
 

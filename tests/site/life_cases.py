@@ -13,7 +13,7 @@ from installation import check
 from life_site import Site
 from life_traffic import Wave
 from life_triage import Json, clicker_of, mismatches, people_of
-from muster_cluster import Node
+from testenv.cluster import Node
 
 HEADINGS = {"received": "Received it", "held": "Held for", "stopped": "Not delivered to"}
 

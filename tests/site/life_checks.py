@@ -37,7 +37,7 @@ from life_searches import AskedNode, check_random_search
 from life_site import Site
 from life_traffic import BULK, GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Key
 from life_triage import check_triage
-from muster_cluster import ELECTING, Node
+from testenv.cluster import ELECTING, Node
 from questions import Criterion, Flow, Search, Top
 from truth import FINISH, Facts, Truth, fold
 

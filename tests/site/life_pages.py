@@ -7,9 +7,9 @@ from typing import Any
 
 from answers import PAGE_ROWS, record_row, without_empty
 from expected import Row
-from muster_cluster import Node
-from muster_rpc import RpcClient
-from muster_wait import PATIENCE
+from testenv.cluster import Node
+from testenv.rpc import RpcClient
+from testenv.wait import PATIENCE
 
 ANSWER_S = 15 * PATIENCE
 

@@ -11,7 +11,7 @@ from life_dead_letters import drain
 from life_site import Site
 from life_traffic import GATEWAYS, message_of
 from life_triage import make_wave
-from muster_wait import check_equal
+from testenv.wait import check_equal
 from registration_site import Equipment
 
 

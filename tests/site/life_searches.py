@@ -11,7 +11,7 @@ from agreement import DAY_MS, Round
 from company import PROXY1
 from installation import Failure
 from life_traffic import BULK, GATEWAYS
-from muster_cluster import Node
+from testenv.cluster import Node
 from questions import Questioner
 from traffic import Plan
 

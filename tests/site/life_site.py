@@ -19,8 +19,8 @@ from installation import PASSING, STEADY, Clock, Cloud, Cluster, Failure, World,
 from life_model import Model, Replicated
 from life_traffic import SUPPLIER, SUPPLIER_LINK, Appliances, Log, Wave
 from life_withheld import Transcript
-from muster_cluster import Node
-from muster_wait import PATIENCE
+from testenv.cluster import Node
+from testenv.wait import PATIENCE
 from registration_site import Equipment, Estate, Machine
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "archive"))

@@ -17,7 +17,7 @@ from life_model import Outlet
 from life_site import Site
 from life_traffic import GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Log, Wave, message_of
 from mail_log import message_lines
-from muster_cluster import Node
+from testenv.cluster import Node
 from truth import results_of
 
 # With these, a gateway logs all links. What fails DMARC is held.

@@ -26,11 +26,11 @@ from questions import Export
 from receivers import Log, Machine, stop_feeds
 from traffic import Plan
 
-from disk_test import own_mounts
-from muster_cloud import Cloud
-from muster_cluster import Cluster, Node
-from muster_wait import check_equal
-from web_test import Browser, begin, password_of
+from testenv.disk import enter_own_mounts
+from testenv.cloud import Cloud
+from testenv.cluster import Cluster, Node
+from testenv.wait import check_equal
+from testenv.page import Browser, begin, password_of
 
 # Steps that an appliance is silent for; muster reports it after four usual pauses.
 SILENT_STEPS = 6
@@ -269,7 +269,7 @@ class Run(Comparison):
 
 
 def main() -> None:
-    own_mounts()
+    enter_own_mounts()
     parser = argparse.ArgumentParser(description=__doc__.partition("SPDX")[0], allow_abbrev=False)
     add_plan_options(parser)
     parser.set_defaults(mails=500, requests=500, days=3)

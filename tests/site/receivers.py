@@ -18,7 +18,7 @@ import syslog_relay
 from events import Appliance
 from installation import check, wait_for
 from make_site import source_of
-from muster_cluster import Node
+from testenv.cluster import Node
 
 DISK_MIB = 160
 NODE_RESERVE_MIB = 8

@@ -13,9 +13,9 @@ import registration_operations as do
 from installation import World, check, wait_for
 from life import LARGE_STORE_MIB
 from life_site import Site
-from muster_cluster import PASSING
-from muster_ledger import record
-from muster_wait import check_equal
+from testenv.cluster import PASSING
+from testenv.ledger import record
+from testenv.wait import check_equal
 from registration_operations import REFUSED, has_words
 from registration_site import Equipment
 

@@ -9,7 +9,7 @@ import random
 
 from installation import PASSING, check, wait_for
 from life_site import Site
-from muster_wait import check_equal
+from testenv.wait import check_equal
 from registration_site import CLIENTS, EXCHANGES, Estate, Machine
 
 REFUSED = 3

@@ -13,9 +13,9 @@ import urllib.request
 
 from installation import SCOPES, Cloud, Cluster, Failure, World, check, wait_for
 from appliance_test import Appliance
-from connector_test import Connector
-from muster_cluster import Node
-from muster_wait import check_equal
+from testenv.connector import Connector
+from testenv.cluster import Node
+from testenv.wait import check_equal
 
 Place = tuple[str, str]
 CLIENTS = {"main": "org-1", "second": "org-1", "foreign": "org-2"}

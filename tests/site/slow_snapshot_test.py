@@ -10,7 +10,7 @@ import subprocess
 import time
 
 from installation import STEADY, Clock, Cluster, World, check
-from muster_rpc import RpcClient, Unpacker, pack
+from testenv.rpc import RpcClient, Unpacker, pack
 
 STEP_S, STEPS = 200, 9  # Half an hour.
 

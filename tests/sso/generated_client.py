@@ -9,11 +9,11 @@ import shutil
 import subprocess
 import sys
 
-from api_test import new_script
-from muster_cluster import Cluster, Node, World
-from muster_slapd import make_certificate
-from muster_wait import Failure, check, check_equal, wait_for
-from web_test import begin
+from testenv.page import new_script
+from testenv.cluster import Cluster, Node, World
+from testenv.slapd import make_certificate
+from testenv.wait import Failure, check, check_equal, wait_for
+from testenv.page import begin
 
 MANUAL = pathlib.Path(__file__).parents[2] / "docs/api.md"
 BAIT = "https://wage-desk.test/in"

@@ -9,11 +9,11 @@ import subprocess
 import sys
 
 from helpdesk_test import MARK, records
-from muster_cluster import Cluster, World
-from muster_slapd import make_certificate
-from muster_wait import Failure, check_equal, wait_for
+from testenv.cluster import Cluster, World
+from testenv.slapd import make_certificate
+from testenv.wait import Failure, check_equal, wait_for
 from proxy_test import Proxied
-from web_test import begin
+from testenv.page import begin
 
 MANUAL = pathlib.Path(__file__).parents[2] / "docs/single-sign-on.md"
 MODULES = ("mpm_event", "authn_core", "authz_core", "authz_user", "auth_openidc", "headers", "proxy", "proxy_http",

@@ -81,7 +81,7 @@ if(FAULTS)
 endif()
 
 # Real nodes and the simulated cloud: name, time-out in seconds of a quiet machine. They mostly wait, so several run
-# at once, each with ports and networks of its own (muster_cluster.py).
+# at once, each with ports and networks of its own (testenv/cluster.py).
 #   QUICK      tests/run --quick runs it, too
 #   RELEASED   it runs on what is built as it is released: it feeds much, or needs many processes, which sanitizers slow
 #              down, and asks for right answers; the same code runs sanitized in others
@@ -89,8 +89,7 @@ endif()
 #   ARGUMENTS  of the script
 function(add_system_test name timeout_s)
     cmake_parse_arguments(PARSE_ARGV 2 test "QUICK;RELEASED" "COST" "ARGUMENTS")
-    add_test(NAME system.${name}
-        COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${test_ARGUMENTS})
+    add_python_test(system.${name} ${name}_test.py ${test_ARGUMENTS})
     math(EXPR timeout_s "${timeout_s} * 4")
     math(EXPR own_timeout_s "${timeout_s} - 40") # To end by itself, and say where it stood.
     set(labels)
@@ -102,9 +101,11 @@ function(add_system_test name timeout_s)
     endif()
     set_tests_properties(system.${name} PROPERTIES
         TIMEOUT ${timeout_s} COST "${test_COST}" LABELS "${labels}"
-        ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=${own_timeout_s}")
+        ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=${own_timeout_s};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests")
 endfunction()
 
+set_tests_properties(system.feed system.cloudsim system.muster system.status_text system.notify system.follow PROPERTIES
+    ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests")
 add_system_test(harness 120 QUICK COST 2)
 add_system_test(damage 480 COST 90)
 add_system_test(kill 600 RELEASED COST 100)

@@ -9,10 +9,10 @@ import os
 import signal
 import urllib.parse
 
-from muster_cluster import Cluster, Node, World
-from muster_rpc import RpcError
-from muster_wait import check, check_equal, wait_for
-from web_test import begin, make_people
+from testenv.cluster import Cluster, Node, World
+from testenv.page import begin, make_people
+from testenv.rpc import RpcError
+from testenv.wait import check, check_equal, wait_for
 
 SEARCH = {"key": "recipient", "value": "board@example.com"}
 RECORD = {"serial": "ESA1", "mid": 7, "revision": 1, "start_ms": 1767323045000, "last_ms": 1767323045000,

@@ -16,12 +16,12 @@ import sys
 import threading
 import time
 
-from forged_join_test import openssl
-from muster_cluster import ASK_AGAIN, PASSING, Cluster, Node, World
-from muster_fault import Mortal
-from muster_ledger import check_replicas, external_id, record
-from muster_rpc import BUSY, RpcClient, RpcError, Unpacker, pack
-from muster_wait import Failure, check, check_equal, wait_for
+from testenv.cluster import ASK_AGAIN, PASSING, Cluster, Node, World
+from testenv.fault import Mortal
+from testenv.ledger import check_replicas, external_id, record
+from testenv.rpc import BUSY, RpcClient, RpcError, Unpacker, pack
+from testenv.tls import openssl
+from testenv.wait import Failure, check, check_equal, wait_for
 
 OWN_RECORDS = 1200
 

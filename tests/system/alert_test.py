@@ -10,11 +10,11 @@ import shlex
 import time
 from typing import Any
 
-from contain_test import DELIVERED, HELD, feed, lines, request
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import check_replicas
-from muster_wait import check, check_equal, wait_for
-from web_test import begin, password_of
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.feed import DELIVERED, HELD, feed, lines, request
+from testenv.ledger import check_replicas
+from testenv.page import begin, password_of
+from testenv.wait import check, check_equal, wait_for
 
 Record = dict[str, Any]
 MINUTE_MS, DAY_MS = 60_000, 86_400_000

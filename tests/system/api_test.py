@@ -7,14 +7,14 @@ import json
 import os
 import signal
 import subprocess
-import urllib.parse
 
 import jsonschema
-from muster_cluster import Cluster, Node, World
-from muster_rpc import RpcError
-from muster_raft_log import read_expanded
-from muster_wait import Failure, check, check_equal, wait_for
-from web_test import Browser, Clock, begin, make_people, password_of
+from testenv.clock import Clock
+from testenv.cluster import Cluster, Node, World
+from testenv.page import Browser, Script, begin, download, make_people, new_script, password_of
+from testenv.raft_log import read_expanded
+from testenv.rpc import RpcError
+from testenv.wait import Failure, check, check_equal, wait_for
 
 DAY_MS = 86400000
 FIRST_MS = 1767225600000  # 2026-01-01T00:00:00Z
@@ -22,29 +22,6 @@ RECORDS = [{"serial": "ESA1", "mid": day + 1, "revision": 1, "start_ms": FIRST_M
             "last_ms": FIRST_MS + day * DAY_MS, "disposition": "delivered", "sender": "greta@example.org",
             "subject": "請求書", "recipients": ["board@example.com"], "recipient_count": 1} for day in range(5)]
 GRETA = {"key": "sender", "value": "greta"}
-
-
-class Script(Browser):
-    """Requests as `curl -d` makes them: no cookie, no Origin, and the type of a form."""
-
-    def __init__(self, address: str, token: str) -> None:
-        super().__init__(address)
-        self.token = token
-
-    def ask(self, verb, path, body=None, headers=None):
-        return super().ask(verb, path, body, {
-            "Origin": None, "Sec-Fetch-Site": None, "Authorization": f"Bearer {self.token}",
-            "Content-Type": "application/x-www-form-urlencoded", **(headers or {})})
-
-
-def new_script(node: Node, address: str, name: str, role: str, *options: str) -> Script:
-    script = Script(address, node.muster("api", "token", "create", name, role, *options).strip())
-    wait_for(f"the token {name} is known", lambda: script.ask("GET", "/api/v1/session")[0] == 200)
-    return script
-
-
-def download(path: str, params: dict) -> str:
-    return f"/api/v1/file/{path}?" + urllib.parse.urlencode({"params": json.dumps(params)})
 
 
 def tokens(leader: Node, other: Node, viewer: Script, admin: Script) -> None:

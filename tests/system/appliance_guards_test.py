@@ -14,11 +14,11 @@ import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from disk_test import RESERVE_MIB, Disk, own_mounts, run
-from muster_cluster import PASSING, PATIENTLY, Cluster, Node, World
-from muster_rpc import RpcError
-from muster_wait import check, check_equal, wait_for
-from simulated_appliance import PASSWORD, Appliance
+from testenv.appliance import PASSWORD, Appliance
+from testenv.cluster import PASSING, PATIENTLY, Cluster, Node, World
+from testenv.disk import RESERVE_MIB, Disk, enter_own_mounts, run
+from testenv.rpc import RpcError
+from testenv.wait import check, check_equal, wait_for
 
 MID = 7
 SEARCH = {"quarantine": "spam", "appliance": "esa"}
@@ -228,7 +228,7 @@ def second_address(world: World, node: Node, appliance: Appliance) -> None:
 
 
 def main() -> None:
-    own_mounts()
+    enter_own_mounts()
     with World("appliance_guards") as world:
         first, second = Appliance(world, "first", "S1"), Appliance(world, "second", "S2")
         cluster = Cluster(world, 1, disk_reserve_mib=RESERVE_MIB)

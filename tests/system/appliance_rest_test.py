@@ -10,10 +10,10 @@ import os
 import subprocess
 from typing import Any
 
-from canary_test import Search
-from muster_cluster import Cluster, World
-from muster_wait import check, check_equal, wait_for
-from simulated_appliance import PASSWORD, Appliance
+from testenv.appliance import PASSWORD, Appliance
+from testenv.canary import Search
+from testenv.cluster import Cluster, World
+from testenv.wait import check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 2, 3, 4
 NOON = 1714737600  # 2024-05-03T12:00:00Z

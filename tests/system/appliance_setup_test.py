@@ -13,10 +13,10 @@ import sys
 import time
 from typing import Any
 
-from muster_cluster import Cluster, World
-from muster_ledger import record
-from muster_wait import check, check_equal, wait_for
-from simulated_appliance import Appliance
+from testenv.appliance import Appliance
+from testenv.cluster import Cluster, World
+from testenv.ledger import record
+from testenv.wait import check, check_equal, wait_for
 
 EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE, EXIT_UNSURE = 1, 2, 3, 4, 7
 SENDERS, URLS, FROM = "muster_senders", "muster_urls", "muster_from"

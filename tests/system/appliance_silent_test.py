@@ -7,9 +7,9 @@ SPDX-License-Identifier: Apache-2.0
 import socket
 from concurrent.futures import ThreadPoolExecutor
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_wait import Failure, check, check_equal, wait_for
-from simulated_appliance import Appliance
+from testenv.appliance import Appliance
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.wait import Failure, check, check_equal, wait_for
 
 SILENT = [f"a{i:02}" for i in range(63)]  # Their names come before that of the healthy one.
 

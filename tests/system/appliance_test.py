@@ -11,12 +11,12 @@ import os
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import simulated_appliance
-from canary_test import Search
-from muster_cluster import Cluster, Node, World
-from muster_fault import Mortal
-from muster_wait import Failure, check, check_equal, wait_for
-from security_test import operator_files
+from testenv import appliance as simulated_appliance
+from testenv.canary import Search
+from testenv.cluster import Cluster, Node, World
+from testenv.fault import Mortal
+from testenv.tls import operator_files
+from testenv.wait import Failure, check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE, EXIT_NOT_AUTHORISED = 2, 3, 4, 5
 LOOK = ["version", "cloudserviceconfig", "", "exit"]

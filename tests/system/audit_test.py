@@ -5,8 +5,8 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import os
 
-from muster_cluster import PASSING, Cluster, World
-from muster_wait import check, wait_for
+from testenv.cluster import PASSING, Cluster, World
+from testenv.wait import check, wait_for
 
 AUDIT_MAX = 100
 USAGE, DENIED = 2, 5

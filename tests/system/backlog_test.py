@@ -10,9 +10,9 @@ SPDX-License-Identifier: Apache-2.0
 import pathlib
 
 from catchup_test import MIB, Filler, caught_up, images_in_log, wait_image
-from muster_cluster import PASSING, STEADY, Cluster, World
-from muster_ledger import check_replicas
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import PASSING, STEADY, Cluster, World
+from testenv.ledger import check_replicas
+from testenv.wait import check, check_equal, wait_for
 
 LOG_MAX_MIB = 16
 IMAGE_MIB = 12  # And about as many seconds in which the test can interrupt it.

@@ -16,10 +16,10 @@ import signal
 import subprocess
 import time
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import Ledger
-from muster_rpc import RpcError
-from muster_wait import Failure, check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import Ledger
+from testenv.rpc import RpcError
+from testenv.wait import Failure, check, check_equal, wait_for
 
 ERROR, REFUSED = 1, 3  # Exit codes.
 KEYS_MAX = 16

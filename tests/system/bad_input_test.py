@@ -15,10 +15,11 @@ import ssl
 import struct
 import subprocess
 
-from muster_cluster import STEADY, Cluster, World
-from muster_ledger import Ledger, check_replicas, wait_delivered, wait_quiet
-from muster_rpc import INVALID, UNAUTHORIZED, Lost, RpcClient, RpcError, Unpacker, pack
-from muster_wait import check, check_equal
+from testenv.cluster import STEADY, Cluster, World
+from testenv.ledger import Ledger, check_replicas, wait_delivered, wait_quiet
+from testenv.rpc import INVALID, UNAUTHORIZED, Lost, RpcClient, RpcError, Unpacker, pack
+from testenv.tls import make_certificate, stream_to, tls_to
+from testenv.wait import check, check_equal
 
 FRAME_SIZE_MAX = 1 << 20
 EXIT_CONFIG = 78
@@ -128,7 +129,7 @@ def expect_refusal(node, method, params):
 
 
 def bad_records(cluster, rng):
-    from muster_ledger import record
+    from testenv.ledger import record
     node = rng.choice(cluster.nodes)
     good = record("BAD-1", 1)
     rows = [{**good, "serial": ""}, {**good, "last_ms": 0}, {**good, "disposition": "eaten"},
@@ -151,20 +152,6 @@ def unknown_methods(cluster, rng):
                  "peer.forward", "x" * 48):
         expect_refusal(rng.choice(cluster.nodes), name, [{}])
     return "unknown methods"
-
-
-def stream_to(address):
-    host, port = address.rsplit(":", 1)
-    return socket.create_connection((host, int(port)), 5)
-
-
-def tls_to(address, certificate=None):
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname = False
-    context.verify_mode = ssl.CERT_NONE
-    if certificate:
-        context.load_cert_chain(*certificate)
-    return context.wrap_socket(stream_to(address))
 
 
 def network_garbage(cluster, rng):
@@ -211,16 +198,6 @@ def strangers(cluster, rng):
         with contextlib.suppress(ConnectionError, ssl.SSLError):
             exchange(tls_to(node.settings["rpc_listen"]), data, 0.1)
     return f"{len(methods)} methods refused to strangers"
-
-
-def make_certificate(world, name):
-    """Of a CA that nobody here knows."""
-    key, certificate = (os.path.join(world.directory, f"{name}.{end}") for end in ("key", "crt"))
-    done = subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                           "-days", "2", "-subj", f"/CN={name}", "-keyout", key, "-out", certificate],
-                          capture_output=True, check=False)
-    check(done.returncode == 0, f"openssl: {done.stderr.decode()}")
-    return certificate, key
 
 
 def peers(cluster, rng):

@@ -8,9 +8,9 @@ import io
 import json
 import os
 
-from muster_cluster import PASSING, Cluster, World
-from muster_rpc import RpcError
-from muster_wait import Failure, check, wait_for
+from testenv.cluster import PASSING, Cluster, World
+from testenv.rpc import RpcError
+from testenv.wait import Failure, check, wait_for
 
 USAGE, REFUSED, DENIED = 2, 3, 5
 

@@ -21,13 +21,13 @@ import re
 import signal
 import time
 
-from muster_cloud import Cloud
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import check_replicas, record
-from muster_rpc import RpcClient
-from muster_wait import Failure, check, check_equal, wait_for
-from partition_test import Network
-from steady_load import MemoryWatch, SteadyWriter
+from testenv.cloud import Cloud
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import check_replicas, record
+from testenv.network import Network
+from testenv.rpc import RpcClient
+from testenv.steady_load import MemoryWatch, SteadyWriter
+from testenv.wait import Failure, check, check_equal, wait_for
 
 MIB = 1 << 20
 ELECTION_S = 1.0

@@ -16,9 +16,9 @@ import random
 import signal
 import time
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import Ledger, check_replicas, wait_delivered
-from muster_wait import check, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import Ledger, check_replicas, wait_delivered
+from testenv.wait import check, wait_for
 
 NODES, VOTERS = 5, 3
 FED = 300  # Records of a round.

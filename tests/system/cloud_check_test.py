@@ -9,10 +9,10 @@ import os
 import time
 from typing import Any
 
-from muster_cloud import SCOPES
-from muster_cluster import PASSING, Cluster, World
-from muster_ledger import record
-from muster_wait import check, check_equal, wait_for
+from testenv.cloud import SCOPES
+from testenv.cluster import PASSING, Cluster, World
+from testenv.ledger import record
+from testenv.wait import check, check_equal, wait_for
 
 EXIT_ERROR, EXIT_USAGE, EXIT_REFUSED, EXIT_WARNING = 1, 2, 3, 7
 PAGE, PORTAL = "https://muster.example.org", "https://portal.example"

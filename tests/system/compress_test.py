@@ -7,9 +7,9 @@ import os
 import subprocess
 
 from make_line_logs import access_line
-from muster_cluster import PASSING, Cluster, World
-from muster_ledger import Ledger, check_replicas
-from muster_wait import check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, World
+from testenv.ledger import Ledger, check_replicas
+from testenv.wait import check_equal, wait_for
 
 MESSAGES = 2500
 REQUESTS = 2500

@@ -5,37 +5,15 @@ dies, an appliance with a registration of its own does not join; and the token i
 
 SPDX-License-Identifier: Apache-2.0
 """
-import json
 import os
-import sys
-import urllib.request
 
-from canary_test import Search, search_memory
-from muster_cluster import Cluster, Node, World
-from muster_wait import check, check_equal, wait_for
+from testenv.canary import Search, search_memory
+from testenv.cluster import Cluster, Node, World
+from testenv.connector import Connector
+from testenv.wait import check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
 REGISTER = ("registration", "register", "--token-file", "-")
-PROGRAM = os.path.join(os.path.dirname(__file__), "..", "connectorsim", "connectorsim.py")
-
-
-class Connector:
-    """A simulated connector program."""
-
-    def __init__(self, world, name):
-        self.directory = os.path.join(world.directory, f"connector-{name}")
-        os.mkdir(self.directory)
-        self.log = os.path.join(world.directory, f"connector-{name}.log")
-        path = os.path.join(self.directory, "url")
-        world.spawn([sys.executable, PROGRAM, "--directory", self.directory], self.log)
-        wait_for("the simulated connector listens", lambda: os.path.exists(path), 20)
-        with open(path, encoding="utf-8") as file:
-            self.url = file.read()
-
-    def ask(self, method="GET", path="/sim/state", **body):
-        request = urllib.request.Request(self.url + path, json.dumps(body).encode() if body else None, method=method)
-        with urllib.request.urlopen(request, timeout=30) as reply:
-            return json.loads(reply.read())
 
 
 class Neighbour(Node):

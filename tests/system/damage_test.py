@@ -18,9 +18,9 @@ import shutil
 import signal
 import sys
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import Ledger, check_deep, check_replicas
-from muster_wait import Failure, check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import Ledger, check_deep, check_replicas
+from testenv.wait import Failure, check, check_equal, wait_for
 
 RECORDS = 1000
 PAGE = 4096

@@ -13,11 +13,11 @@ import socket
 import ssl
 import warnings
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_rpc import RpcError
-from muster_slapd import BASE, READER, READER_PASSWORD, Slapd
-from muster_wait import Failure, check, check_equal, wait_for
-from web_test import begin, make_people, password_of
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.page import begin, make_people, password_of
+from testenv.rpc import RpcError
+from testenv.slapd import BASE, READER, READER_PASSWORD, Slapd
+from testenv.wait import Failure, check, check_equal, wait_for
 
 ODD = "o(d)d*\\"
 USERS = {"ada": "ada", "otto": "otto", "vic": "vic", "nobody": "nobody", "vera": "vera", "certified": "certified",

@@ -5,9 +5,9 @@ SPDX-License-Identifier: Apache-2.0
 """
 import pathlib
 
-from muster_cluster import Cluster, World
-from muster_rpc import RpcError
-from muster_wait import Failure, check, check_equal, wait_for
+from testenv.cluster import Cluster, World
+from testenv.rpc import RpcError
+from testenv.wait import Failure, check, check_equal, wait_for
 
 OUTBOX_MAX = 4500  # More than one step discards.
 BATCH = 500

@@ -8,10 +8,10 @@ import socket
 import threading
 import time
 
-from muster_cloud import Cloud
-from muster_cluster import PASSING, STEADY, Cluster, Node, World
-from muster_wait import check, check_equal, wait_for
-from web_test import Clock
+from testenv.clock import Clock
+from testenv.cloud import Cloud
+from testenv.cluster import PASSING, STEADY, Cluster, Node, World
+from testenv.wait import check, check_equal, wait_for
 
 OK, FAILURE, WARNING, NO_ANSWER, NO_SUCH = 0, 1, 7, 4, 3
 

@@ -26,7 +26,7 @@ import threading
 import time
 
 from make_line_logs import access_line, cef_line
-from muster_cluster import Share
+from testenv.cluster import Share
 
 DEADLINE_S = 90
 INVALID_MID = 666666666  # The node refuses a record with it.

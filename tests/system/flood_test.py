@@ -17,12 +17,12 @@ import ssl
 import threading
 import time
 
-from bad_input_test import tls_to
-from muster_cluster import Cluster, World
-from muster_ledger import check_replicas
-from muster_rpc import RpcClient, pack
-from muster_wait import Failure, check, check_equal, wait_for
-from steady_load import MemoryWatch, SteadyWriter
+from testenv.cluster import Cluster, World
+from testenv.ledger import check_replicas
+from testenv.rpc import RpcClient, pack
+from testenv.steady_load import MemoryWatch, SteadyWriter
+from testenv.tls import tls_to
+from testenv.wait import Failure, check, check_equal, wait_for
 
 IDLE = 1000
 GARBAGE = 10000

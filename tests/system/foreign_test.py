@@ -11,10 +11,10 @@ import json
 import os
 import subprocess
 
-from muster_cluster import PASSING, Cluster, World
-from muster_ledger import record
-from muster_rpc import INVALID, REFUSED, UNKNOWN_METHOD
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, World
+from testenv.ledger import record
+from testenv.rpc import INVALID, REFUSED, UNKNOWN_METHOD
+from testenv.wait import check, check_equal, wait_for
 
 FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "foreign")
 CLIENTS = {"ruby": ["ruby", os.path.join(FOLDER, "client.rb")],

@@ -15,15 +15,14 @@ import os
 import socket
 import ssl
 import struct
-import subprocess
 import threading
 import time
 
-from bad_input_test import tls_to
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import check_replicas
-from muster_rpc import INVALID, REFUSED, UNAUTHORIZED, RpcClient, RpcError, pack
-from muster_wait import Failure, check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import check_replicas
+from testenv.rpc import INVALID, REFUSED, UNAUTHORIZED, RpcClient, RpcError, pack
+from testenv.tls import openssl, tls_to
+from testenv.wait import Failure, check, check_equal, wait_for
 
 CONTEXT = b"muster admit statement 1\0"
 LEVEL = 4  # Of commands, as the present program knows them.
@@ -32,12 +31,6 @@ NO_TOKEN = "no such join token"
 USED = "was already used"
 STATED = {"token_id": 1, "name": 4, "serial": 5, "model": 6, "version": 7, "peer_address": 8, "rpc_address": 9,
           "request": 10, "registration": 11, "stated_at_ms": 12}
-
-
-def openssl(*arguments, data=b""):
-    done = subprocess.run(["openssl", *arguments], input=data, capture_output=True, check=False)
-    check(done.returncode == 0, f"openssl {arguments[0]}: {done.stderr.decode()}")
-    return done.stdout
 
 
 def knock(node, certificate):

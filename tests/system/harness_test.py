@@ -13,11 +13,11 @@ import sys
 
 import chaos_test
 import flood_test
-from muster_cluster import World, fail_in_time
-from muster_ledger import Ledger, balance_of, external_id
-from muster_rpc import pack, unpack
-from muster_wait import Failure, check, wait_for
-from steady_load import MemoryWatch
+from testenv.cluster import World, fail_in_time
+from testenv.ledger import Ledger, balance_of, external_id
+from testenv.rpc import pack, unpack
+from testenv.steady_load import MemoryWatch
+from testenv.wait import Failure, check, wait_for
 
 CLUSTER_ID = "0123456789abcdef0123456789abcdef"
 

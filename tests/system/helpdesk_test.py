@@ -6,11 +6,10 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import pathlib
 
-from api_test import Script, download, new_script
-from muster_cluster import Cluster, Node, World
-from muster_rpc import RpcError
-from muster_wait import Failure, check, check_equal, wait_for
-from web_test import Browser, begin, password_of
+from testenv.cluster import Cluster, Node, World
+from testenv.page import Browser, Script, begin, download, new_script, password_of
+from testenv.rpc import RpcError
+from testenv.wait import Failure, check, check_equal, wait_for
 
 MARK = "zebra"
 AT_MS = 1767323045000

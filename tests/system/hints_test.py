@@ -14,8 +14,8 @@ import select
 import shlex
 import time
 
-from muster_cluster import PASSING, SLOWNESS, Cluster, Node, World
-from muster_wait import PATIENCE, check, check_equal, wait_for
+from testenv.cluster import PASSING, SLOWNESS, Cluster, Node, World
+from testenv.wait import PATIENCE, check, check_equal, wait_for
 
 DONE, REFUSED, UNREACHABLE = 0, 3, 4  # Exit codes.
 JOIN = ["muster cluster token create", "muster cluster join"]

@@ -6,8 +6,8 @@ import json
 import pathlib
 import time
 
-from muster_cluster import Cluster, World
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import Cluster, World
+from testenv.wait import check, check_equal, wait_for
 
 HOUR_MS = 3_600_000
 RECORDS_MAX = 1000

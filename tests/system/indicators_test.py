@@ -6,9 +6,9 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import pathlib
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import START_MS, record
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import START_MS, record
+from testenv.wait import check, check_equal, wait_for
 
 EXIT_USAGE = 2
 HASH, MD5 = "ab" * 32, "cd" * 16

@@ -9,10 +9,10 @@ SPDX-License-Identifier: Apache-2.0
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
-from muster_cloud import Cloud
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_wait import check, check_equal, wait_for
-from partition_test import Network
+from testenv.cloud import Cloud
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.network import Network
+from testenv.wait import check, check_equal, wait_for
 
 REFUSED, UNREACHABLE = 3, 4
 JOIN = ("cluster", "join", "--token-file", "-", "--yes")

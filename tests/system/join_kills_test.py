@@ -27,11 +27,11 @@ import time
 
 from admission_test import token_bytes
 from kill_points_test import check_lineages
-from muster_cloud import Cloud
-from muster_cluster import PASSING, Node, World
-from muster_fault import Mortal
-from muster_rpc import RpcError
-from muster_wait import check, check_equal, wait_for
+from testenv.cloud import Cloud
+from testenv.cluster import PASSING, Node, World
+from testenv.fault import Mortal
+from testenv.rpc import RpcError
+from testenv.wait import check, check_equal, wait_for
 
 ROLLED_BACK_S = 5  # join_timeout_s, where the joiner does not come. Where it does, the cluster waits for it:
 COMES_S = 120

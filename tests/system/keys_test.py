@@ -5,8 +5,8 @@ SPDX-License-Identifier: Apache-2.0
 import json
 from typing import Any
 
-from muster_cluster import Cluster, Node, World
-from muster_wait import check_equal, wait_for
+from testenv.cluster import Cluster, Node, World
+from testenv.wait import check_equal, wait_for
 
 START_MS = 1_767_225_600_000
 LINK = "https://xn--bcher-kva.example/sso"

@@ -24,10 +24,10 @@ import sys
 import threading
 import time
 
-from muster_cluster import PASSING, Cluster, World
-from muster_fault import Mortal
-from muster_ledger import Ledger, check_replicas, wait_delivered
-from muster_wait import PATIENCE, Failure, check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, World
+from testenv.fault import Mortal
+from testenv.ledger import Ledger, check_replicas, wait_delivered
+from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
 
 # Which deed meets a point, and in which order they are armed in it: one dies, the next is armed.
 DEEDS = {

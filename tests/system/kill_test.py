@@ -20,9 +20,9 @@ import signal
 import sys
 import time
 
-from muster_cluster import PASSING, Cluster, World
-from muster_ledger import Ledger, check_replicas, wait_delivered
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, World
+from testenv.ledger import Ledger, check_replicas, wait_delivered
+from testenv.wait import check, check_equal, wait_for
 
 SMALL, LARGE = 2000, 20000
 GIVE_UP = 0.3  # Of batches whose first try was refused: how many are not tried again, to test the promise.

@@ -15,12 +15,12 @@ import pathlib
 import socket
 import subprocess
 import sys
+import time
 
 import make_mail_log
-import time
 from make_line_logs import START, access_line, amp_line, cef_line, digest
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.wait import check, check_equal, wait_for
 
 MESSAGES = int(os.environ.get("MUSTER_LOGS_MESSAGES", "20"))
 APPLIANCES = 20

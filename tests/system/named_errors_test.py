@@ -10,10 +10,10 @@ import socket
 import socketserver
 import threading
 
-from muster_cluster import Cluster, Node, World
-from muster_rpc import UNAUTHORIZED, RpcError, Unpacker, pack
-from muster_wait import check_equal, wait_for
-from web_test import Browser, begin, make_people, password_of
+from testenv.cluster import Cluster, Node, World
+from testenv.page import Browser, begin, make_people, password_of
+from testenv.rpc import UNAUTHORIZED, RpcError, Unpacker, pack
+from testenv.wait import check_equal, wait_for
 
 APJC = {"region": "APJC", "through": "connector"}
 ROWS = [

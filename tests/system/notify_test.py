@@ -20,7 +20,7 @@ import tempfile
 import threading
 from typing import Any
 
-from muster_test import STATUS, Checker, Node, member
+from testenv.fake_node import STATUS, Checker, Node, member
 
 Problem = dict[str, Any]
 GONE = {"what": "d does not answer", "remedy": "Look at d.", "severe": True, "topic": "member:d"}

@@ -11,8 +11,8 @@ import socket
 import time
 import zoneinfo
 
-from muster_cluster import Cluster, World
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import Cluster, World
+from testenv.wait import check, check_equal, wait_for
 from wrapped_test import run, write, zipped
 
 DAY_S = 86400

@@ -9,11 +9,11 @@ import os
 import subprocess
 import time
 
-from muster_cluster import Cluster, Node, World
-from muster_rpc import RpcError
-from muster_wait import PATIENCE, Failure, check, check_equal, wait_for
-from simulated_appliance import Appliance
-from web_test import begin
+from testenv.appliance import Appliance
+from testenv.cluster import Cluster, Node, World
+from testenv.page import begin
+from testenv.rpc import RpcError
+from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
 
 RUN = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "web", "run")
 PASSWORD = "a long one for the page, 77ae"

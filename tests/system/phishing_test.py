@@ -7,9 +7,9 @@ import os
 import subprocess
 from pathlib import Path
 
-from muster_cluster import PASSING, Cluster, World
-from muster_wait import check, check_equal, wait_for
-from simulated_appliance import Appliance
+from testenv.appliance import Appliance
+from testenv.cluster import PASSING, Cluster, World
+from testenv.wait import check, check_equal, wait_for
 
 DEMO = Path(__file__).resolve().parents[2] / "deploy" / "demo-phishing"
 

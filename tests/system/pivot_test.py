@@ -6,9 +6,9 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import threading
 
-from muster_cluster import PASSING, Cluster, World
-from muster_rpc import RpcError
-from muster_wait import Failure, check, wait_for
+from testenv.cluster import PASSING, Cluster, World
+from testenv.rpc import RpcError
+from testenv.wait import Failure, check, wait_for
 
 TRIGGER = "/iroh/iroh-response/respond/trigger/"
 DOMAIN = {"type": "domain", "value": "sender.example"}

@@ -8,10 +8,9 @@ import contextlib
 import http.client
 import ssl
 
-from api_test import new_script
-from muster_cluster import Cluster, Node, World
-from muster_wait import Failure, check, check_equal, wait_for
-from web_test import Browser, begin, make_people, password_of
+from testenv.cluster import Cluster, Node, World
+from testenv.page import Browser, begin, make_people, new_script, password_of
+from testenv.wait import Failure, check, check_equal, wait_for
 
 
 class Proxied(Browser):

@@ -12,9 +12,9 @@ import random
 import subprocess
 import time
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import Ledger, check_replicas, record, wait_delivered
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import Ledger, check_replicas, record, wait_delivered
+from testenv.wait import check, check_equal, wait_for
 
 ANY_ERROR, USAGE, REFUSED, UNREACHABLE = 1, 2, 3, 4  # Exit codes.
 RECORDS = 300

@@ -12,9 +12,9 @@ import subprocess
 
 from make_line_logs import START, access_line, cef_line
 from make_mail_log import stamp
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import record
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import record
+from testenv.wait import check, check_equal, wait_for
 
 COUNT = 12  # Messages or requests in each log.
 NOT_AUTHORISED = 5

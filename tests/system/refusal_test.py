@@ -12,9 +12,9 @@ import random
 import shutil
 import time
 
-from muster_cluster import PASSING, SLOWNESS, Cluster, Node, World
-from muster_ledger import Ledger, check_replicas
-from muster_wait import Failure, check, check_equal, wait_for
+from testenv.cluster import PASSING, SLOWNESS, Cluster, Node, World
+from testenv.ledger import Ledger, check_replicas
+from testenv.wait import Failure, check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
 FOUNDING_S = 3  # Calls wait at most this long for a new node's first entry.

@@ -9,9 +9,9 @@ import json
 import random
 import subprocess
 
-from muster_cluster import Cluster, World
-from muster_ledger import Ledger, wait_delivered
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import Cluster, World
+from testenv.ledger import Ledger, wait_delivered
+from testenv.wait import check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 2, 3, 4
 REGISTER = ("registration", "register", "--token-file", "-")

@@ -10,12 +10,12 @@ import os
 import re
 from typing import Any
 
-from canary_test import Search, search_memory
-from muster_cloud import SCOPES
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import record
-from muster_wait import check, check_equal, wait_for
-from web_test import Browser
+from testenv.canary import Search, search_memory
+from testenv.cloud import SCOPES
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import record
+from testenv.page import Browser
+from testenv.wait import check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
 INSTANCES = "/iroh/iroh-int/module-instance"

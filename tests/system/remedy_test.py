@@ -12,12 +12,12 @@ import string
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_fault import Mortal
-from muster_ledger import record
-from muster_rpc import RpcError
-from muster_wait import Failure, check, check_equal, wait_for
-from simulated_appliance import Appliance
+from testenv.appliance import Appliance
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.fault import Mortal
+from testenv.ledger import record
+from testenv.rpc import RpcError
+from testenv.wait import Failure, check, check_equal, wait_for
 
 EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE, EXIT_UNKNOWN = 1, 2, 3, 4, 6
 SENDERS, URLS = "muster_senders", "muster_urls"

@@ -12,9 +12,9 @@ import subprocess
 import sys
 import time
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_rpc import UNAUTHORIZED, RpcError
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.rpc import UNAUTHORIZED, RpcError
+from testenv.wait import check, check_equal, wait_for
 
 MESSAGES = 20
 

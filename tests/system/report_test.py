@@ -9,9 +9,9 @@ import pathlib
 import random
 import subprocess
 
-from muster_cluster import Cluster, Node, World
-from muster_rpc import INVALID, RpcError
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import Cluster, Node, World
+from testenv.rpc import INVALID, RpcError
+from testenv.wait import check, check_equal, wait_for
 
 HOUR_MS = 3_600_000
 FROM_MS = 1_767_225_600_000  # A whole hour.

@@ -7,13 +7,13 @@ SPDX-License-Identifier: Apache-2.0
 import os
 import time
 
-from muster_cloud import SCOPES
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import record
-from muster_rpc import RpcError
-from muster_wait import check, check_equal, wait_for
 from retention_test import kept, submit_mail
-from simulated_appliance import Appliance
+from testenv.appliance import Appliance
+from testenv.cloud import SCOPES
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import record
+from testenv.rpc import RpcError
+from testenv.wait import check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
 SUBJECT = "Merger with Acme"

@@ -9,10 +9,10 @@ import subprocess
 import time
 
 from hourly_test import reports
-from muster_cluster import Cluster, Node, World
-from muster_rpc import RpcError
-from muster_wait import check, check_equal, wait_for
-from web_test import Clock
+from testenv.clock import Clock
+from testenv.cluster import Cluster, Node, World
+from testenv.rpc import RpcError
+from testenv.wait import check, check_equal, wait_for
 
 DAY_S = 86400
 

@@ -11,10 +11,10 @@ import json
 import os
 import time
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_fault import Mortal
-from muster_ledger import check_replicas
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.fault import Mortal
+from testenv.ledger import check_replicas
+from testenv.wait import check, check_equal, wait_for
 
 REFUSED = 3
 

@@ -6,9 +6,9 @@ import dataclasses
 import random
 from typing import Any
 
-from muster_cluster import Cluster, Node, World
-from muster_rpc import RpcClient, Unpacker, pack
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import Cluster, Node, World
+from testenv.rpc import RpcClient, Unpacker, pack
+from testenv.wait import check, check_equal, wait_for
 
 DAY_MS = 86_400_000
 FROM_MS = 1_767_225_600_000

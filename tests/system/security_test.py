@@ -21,12 +21,12 @@ import shutil
 import ssl
 import subprocess
 
-from bad_input_test import make_certificate, tls_to
-from canary_test import Search
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import check_replicas
-from muster_rpc import UNAUTHORIZED, Lost, RpcClient, RpcError
-from muster_wait import check, check_equal, wait_for
+from testenv.canary import Search
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import check_replicas
+from testenv.rpc import UNAUTHORIZED, Lost, RpcClient, RpcError
+from testenv.tls import ask_from_afar, make_certificate, operator_files, tls_to
+from testenv.wait import check, check_equal, wait_for
 
 REFUSED, UNREACHABLE, NOT_AUTHORISED = 3, 4, 5
 
@@ -138,21 +138,6 @@ def disk_after_removal(cluster, victim, made):
     cluster.leader().muster("export", "resume")
     check_equal("the term", cluster.call("cluster.status")["term"], before)
     thief.stop()
-
-
-def operator_files(cluster, name, role):
-    directory = os.path.join(cluster.world.directory, f"of-{name}")
-    os.makedirs(directory, exist_ok=True)
-    cluster.leader().muster("operator", "add", name, role, "--directory", directory)
-    files = os.path.join(directory, f"{name}.crt"), os.path.join(directory, f"{name}.key")
-    for node in cluster.running():
-        wait_for(f"{node.name} knows {name}", lambda node=node: ask_from_afar(node, *files)[0] == 0, 60)
-    return files
-
-
-def ask_from_afar(node: Node, certificate: str, key: str) -> tuple[int, str, str]:
-    return node.world.muster(node, "--address", node.settings["rpc_listen"], "--certificate", certificate,
-                             "--key", key, "operator", "list")
 
 
 def answer_to(stream, method, params=None):

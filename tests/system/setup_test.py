@@ -13,10 +13,10 @@ import subprocess
 import time
 
 from hints_test import answer_questions
-from muster_cluster import World
-from muster_hosts import ENVIRONMENT, Host, find_on_page, send_message
-from muster_wait import PATIENCE, Failure, check, check_equal, wait_for
-from partition_test import Network
+from testenv.cluster import World
+from testenv.hosts import ENVIRONMENT, Host, find_on_page, send_message
+from testenv.network import Network
+from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
 
 USAGE, REFUSED, UNREACHABLE, WARNED, KILLED = 2, 3, 4, 7, (-9, 137)
 PASSWORD = "twelve and more characters"

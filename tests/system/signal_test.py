@@ -7,8 +7,8 @@ SPDX-License-Identifier: Apache-2.0
 import pathlib
 import signal
 
-from muster_cluster import Cluster, Node, World
-from muster_wait import wait_for
+from testenv.cluster import Cluster, Node, World
+from testenv.wait import wait_for
 
 ROUNDS = 3
 RETRY = '"event":"restarting"'

@@ -15,10 +15,10 @@ import subprocess
 import threading
 import types
 
-from disk_test import Strace, own_mounts
 from feed_test import Node
-from muster_cluster import World
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import World
+from testenv.disk import Strace, enter_own_mounts
+from testenv.wait import check, check_equal, wait_for
 
 MIB = 1 << 20
 DISK_MIB = 20
@@ -254,7 +254,7 @@ def configured(feed: Receiver) -> None:
 
 
 def main() -> None:
-    own_mounts()
+    enter_own_mounts()
     with World("spool") as world:
         for scenario in (reserve, full, checkpoint, drained, spare, delayed, cut, power_cut, failed_sync, configured):
             print(scenario.__name__, flush=True)

@@ -10,7 +10,7 @@ import sys
 import tempfile
 import unicodedata
 
-from muster_cluster import build_directory
+from testenv.cluster import build_directory
 
 sys.argv[1:] = [os.path.join(build_directory(), "client/muster")]
 scripted = importlib.import_module("muster_test")  # It takes the tool from the arguments.

@@ -21,10 +21,10 @@ import subprocess
 import time
 
 from damage_test import is_damaged, lineage, node_status
-from disk_test import Strace, own_mounts
-from muster_cluster import PASSING, Cluster, World
-from muster_ledger import Ledger, check_replicas
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, World
+from testenv.disk import Strace, enter_own_mounts
+from testenv.ledger import Ledger, check_replicas
+from testenv.wait import check, check_equal, wait_for
 
 RECORDS = 200
 IMAGE_MIB = 320
@@ -217,7 +217,7 @@ class Storage:
 
 
 def main():
-    own_mounts()
+    enter_own_mounts()
     parser = argparse.ArgumentParser()
     parser.add_argument("--only")
     parser.add_argument("--all", action="store_true")

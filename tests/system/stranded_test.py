@@ -4,9 +4,9 @@ So does one that was also removed meanwhile, although nobody calls it.
 
 SPDX-License-Identifier: Apache-2.0
 """
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import check_replicas
-from muster_wait import Failure, check, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import check_replicas
+from testenv.wait import Failure, check, wait_for
 
 WARNING = "may know none of the members"
 

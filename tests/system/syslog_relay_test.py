@@ -14,8 +14,8 @@ import shutil
 import socket
 import zoneinfo
 
-from muster_cluster import Cluster, World
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import Cluster, World
+from testenv.wait import check, check_equal, wait_for
 
 MANUAL = pathlib.Path(__file__).parents[2] / "docs" / "logs.md"
 NOW = datetime.datetime.now(zoneinfo.ZoneInfo("Europe/Berlin"))

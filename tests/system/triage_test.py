@@ -13,10 +13,9 @@ import time
 import urllib.parse
 import zipfile
 
-from api_test import Script, new_script
-from muster_cluster import Cluster, Node, World
-from muster_wait import Failure, check, check_equal, wait_for
-from web_test import Browser, begin
+from testenv.cluster import Cluster, Node, World
+from testenv.page import Browser, Script, begin, new_script
+from testenv.wait import Failure, check, check_equal, wait_for
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
 NOON = (int(time.time()) // DAY - 1) * DAY + 12 * HOUR  # Yesterday, in UTC.

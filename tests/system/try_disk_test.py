@@ -15,8 +15,8 @@ import shutil
 import subprocess
 import sys
 
-from muster_cluster import World
-from muster_wait import check, check_equal
+from testenv.cluster import World
+from testenv.wait import check, check_equal
 from try_test import MAIL
 
 SKIPPED = 77

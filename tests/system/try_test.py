@@ -12,9 +12,9 @@ import subprocess
 import urllib.parse
 import zipfile
 
-from muster_cluster import World
-from muster_wait import PATIENCE, check, check_equal, wait_for
-from web_test import Browser
+from testenv.cluster import World
+from testenv.page import Browser
+from testenv.wait import PATIENCE, check, check_equal, wait_for
 
 MAIL = """\
 Mon Aug 31 09:00:00 2026 Info: Version: 14.2.0-620 SN: 564D0A1B2C3D-MX1

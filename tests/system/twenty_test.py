@@ -20,10 +20,10 @@ import random
 import threading
 import time
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import Ledger, check_replicas, wait_delivered
-from muster_rpc import RpcError
-from muster_wait import Failure, check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import Ledger, check_replicas, wait_delivered
+from testenv.rpc import RpcError
+from testenv.wait import Failure, check, check_equal, wait_for
 
 NODES = 20
 VOTERS = 3

@@ -11,10 +11,10 @@ SPDX-License-Identifier: Apache-2.0
 import os
 import subprocess
 
-from muster_cluster import PASSING, Cluster, Node, World
-from muster_ledger import Ledger, check_replicas, wait_delivered
-from muster_rpc import RpcError
-from muster_wait import Failure, check, check_equal, wait_for
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import Ledger, check_replicas, wait_delivered
+from testenv.rpc import RpcError
+from testenv.wait import Failure, check, check_equal, wait_for
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 LEVEL = 4  # Of this version: STORE_LEVEL in store/command.h. The next one's is one higher.

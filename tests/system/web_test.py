@@ -4,123 +4,30 @@ SPDX-License-Identifier: Apache-2.0
 """
 import contextlib
 import csv
-import gzip
 import http.client
 import json
 import os
-import pathlib
 import signal
 import socket
 import ssl
-import struct
 import subprocess
 import urllib.parse
 import warnings
 
-from muster_cluster import Cluster, Node, World
-from muster_rpc import RpcError
-from muster_wait import PATIENCE, Failure, check, wait_for
+from testenv.clock import Clock
+from testenv.cluster import Cluster, Node, World
+from testenv.page import PEOPLE, Browser, begin, make_people, password_of
+from testenv.rpc import RpcError
+from testenv.wait import PATIENCE, Failure, check, wait_for
 
-PEOPLE = {"vera": "viewer", "oscar": "operator", "adam": "admin"}
 NEVER = ("cluster.admit", "cluster.recovery_key", "snapshot.begin", "snapshot.read", "peer.forward", "peer.announce",
          "cluster.join", "session.open", "relay.ask", "relay.tile", "cloud.check", "no.such")
 POLICY = ("default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
           "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'")
 
 
-def password_of(name):
-    return f"{name} has a long one, 5f2e"
-
-
-class Browser:
-    """Requests as the page makes them, unless told otherwise."""
-
-    def __init__(self, address):
-        self.address = address
-        self.cookie = None
-        self.cookies_seen = []
-
-    def ask(self, verb, path, body=None, headers=None):
-        """(status, headers, body as JSON or text)"""
-        context = ssl._create_unverified_context()  # Made at the start, for this machine alone.
-        link = http.client.HTTPSConnection(self.address, context=context, timeout=60 * PATIENCE)
-        sent = {"Origin": f"https://{self.address}", "Sec-Fetch-Site": "same-origin"}
-        if body is not None:
-            sent["Content-Type"] = "application/json"
-        if self.cookie:
-            sent["Cookie"] = f"__Host-muster={self.cookie}"
-        sent.update(headers or {})
-        content = body if body is None or isinstance(body, (str, bytes)) else json.dumps(body)
-        link.request(verb, path, content, {name: value for name, value in sent.items() if value is not None})
-        answer = link.getresponse()
-        data = answer.read()
-        text = (gzip.decompress(data) if answer.headers.get("Content-Encoding") == "gzip" else data).decode()
-        link.close()
-        is_json = answer.headers.get("Content-Type") == "application/json"
-        return answer.status, answer.headers, json.loads(text) if is_json and text else text
-
-    def call(self, method, params=None, **headers):
-        status, _, answer = self.ask("POST", f"/api/v1/call/{method}", params or {}, headers)
-        return status, answer
-
-    def sign_in(self, name, password=None):
-        status, headers, answer = self.ask("POST", "/api/v1/session",
-                                           {"name": name, "password": password or password_of(name)})
-        cookie = headers.get("Set-Cookie", "")
-        if status == 200:
-            for flag in ("Secure", "HttpOnly", "SameSite=Strict", "Path=/"):
-                check(flag in cookie, f"{flag} in the cookie's flags")
-            self.cookie = cookie.split(";")[0].split("=", 1)[1]
-            self.cookies_seen.append(self.cookie)
-        return status, answer
-
-
 def expect(what, actual, wanted):
     check(actual == wanted, f"{what}: {actual!r}, not {wanted!r}")
-
-
-class Clock:
-    """The clocks of one node, from its next start on; see tests/site/shifted_clock.c."""
-
-    def __init__(self, node):
-        self.path = pathlib.Path(node.directory, "clock")
-        self.path.write_bytes(bytes(16))
-        library = pathlib.Path(node.world.build, "tests/site/libshifted_clock.so")
-        inherited = node.world.environment()
-        node.environment.update(SHIFTED_CLOCK=str(self.path), LD_PRELOAD=f"{library} {inherited.get('LD_PRELOAD', '')}",
-                                ASAN_OPTIONS=f"{inherited.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0")
-
-    def shift(self, wall_s, monotonic_s=0):
-        with self.path.open("r+b") as file:
-            file.write(struct.pack("qq", wall_s, monotonic_s))
-
-
-def begin(world, node, *arguments):
-    """The gateway, as a user of its own if this is root."""
-    port = world.free_port()
-    options = {}
-    if os.geteuid() == 0:
-        os.chmod(world.directory, 0o711)
-        os.chmod(node.directory, 0o711)
-        options = {"user": "nobody", "group": "nogroup", "extra_groups": [0]}
-    world.spawn([world.program("muster-web"), "--listen", f"127.0.0.1:{port}", "--socket", node.socket, *arguments],
-                os.path.join(world.directory, "web.log"), **options)
-    browser = Browser(f"127.0.0.1:{port}")
-    wait_for("muster-web is ready", lambda: browser.ask("GET", "/readyz")[0] == 200, 30, (OSError,))
-    return browser
-
-
-def make_people(node):
-    for name, role in PEOPLE.items():
-        node.muster("operator", "add", name, role, "--directory", node.directory)
-
-        def set_password(name=name):
-            node.muster("operator", "password", name, "--password-file", "-", secret=password_of(name))
-            return True
-        # The cluster's level is raised soon after its start.
-        wait_for(f"{name} has a password", set_password, 30, (Failure,))
-    text = node.muster("operator", "password", "vera", "--password-file", "-", secret="short", expect=2)
-    check("12 characters" in text, text)
 
 
 def signing_in(browser):

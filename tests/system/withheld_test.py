@@ -14,10 +14,10 @@ import time
 import urllib.parse
 from typing import Any
 
-from muster_cloud import SCOPES
-from muster_cluster import PASSING, Cluster, World
-from muster_ledger import balance_of, record, wait_delivered
-from muster_wait import check, check_equal, wait_for
+from testenv.cloud import SCOPES
+from testenv.cluster import PASSING, Cluster, World
+from testenv.ledger import balance_of, record, wait_delivered
+from testenv.wait import check, check_equal, wait_for
 
 PAGE = "https://muster.example:8443"
 RECIPIENT, SUBJECT = "marked.recipient@corp.example", "Marked subject of May"

@@ -16,8 +16,8 @@ import sys
 import zipfile
 from collections.abc import Iterator
 
-from muster_cluster import World
-from muster_wait import check, check_equal
+from testenv.cluster import World
+from testenv.wait import check, check_equal
 
 MAKE_SITE = pathlib.Path(__file__).parent.parent / "site" / "make_site.py"
 Row = tuple[float, str, str]  # When, which host, and the line.

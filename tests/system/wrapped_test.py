@@ -20,8 +20,8 @@ import unittest.mock
 import zipfile
 from collections.abc import Callable, Iterable
 
-from muster_cluster import Cluster, World
-from muster_wait import check, check_equal, wait_for
+from testenv.cluster import Cluster, World
+from testenv.wait import check, check_equal, wait_for
 
 SECOND = 1748944800  # 2025-06-03 10:00:00 UTC
 SUBJECT = 'Prüfung, "4471" \\ <b>; 請求'

@@ -6,8 +6,8 @@ SPDX-License-Identifier: Apache-2.0
 import threading
 import time
 
-from muster_ledger import record
-from muster_rpc import Lost, RpcClient, RpcError
+from testenv.ledger import record
+from testenv.rpc import Lost, RpcClient, RpcError
 
 
 class SteadyWriter:

@@ -1,9 +1,8 @@
 """A cluster of real musterd processes and a simulated cloud, for tests that break things.
 
-    with World("kill") as world:
-        cluster = Cluster(world, 3)
-        cluster.form()
-        cluster.register()
+    cluster = Cluster(world, 3)
+    cluster.form()
+    cluster.register()
 
 A World owns a scratch folder and every process; when it ends, all of them must be gone, must have
 ended as they were told to, and must not have left a report of a sanitizer. On failure the end of every
@@ -23,9 +22,9 @@ import tempfile
 import time
 import traceback
 
-from muster_cloud import Cloud
-from muster_rpc import Lost, RpcClient, RpcError
-from muster_wait import PATIENCE, POLL_S, Failure, check, wait_for
+from testenv.cloud import Cloud
+from testenv.rpc import Lost, RpcClient, RpcError
+from testenv.wait import PATIENCE, POLL_S, Failure, check, wait_for
 
 STOP_S = 30 * PATIENCE  # For a process to drain and end after SIGTERM.
 SANITIZER_WORDS = (b"ERROR: AddressSanitizer", b"ERROR: LeakSanitizer", b"runtime error:",
@@ -215,10 +214,8 @@ class World(Share):
                 process.wait()
         return problems
 
-    def __enter__(self):
-        return self
-
-    def __exit__(self, kind, problem, trace):
+    def close(self, has_failed: bool) -> list[str]:
+        """Stops everything, and returns what was wrong with that. After a failure the logs are printed and kept."""
         signal.alarm(0)
         problems = self.stop_all()
         self.claim.close()
@@ -226,16 +223,24 @@ class World(Share):
         problems += self.sanitizer_reports()
         for cleanup in reversed(self.cleanups):
             cleanup()
-        if kind is None and not problems:
+        if not has_failed and not problems:
             shutil.rmtree(self.directory)
-            return False
-        if kind is not None:
-            traceback.print_exception(kind, problem, trace)
+            return []
         for line in problems:
             print(f"FAILED: {line}", file=sys.stderr)
         self.print_logs()  # After the cause: what shows this output may keep only its beginning.
         print(f"FAILED: the scratch folder is kept: {self.directory}", file=sys.stderr, flush=True)
-        sys.exit(1)
+        return problems
+
+    def __enter__(self):
+        """For programs; tests use the fixture `world`."""
+        return self
+
+    def __exit__(self, kind, problem, trace):
+        if kind is not None:
+            traceback.print_exception(kind, problem, trace)
+        if self.close(has_failed=kind is not None) or kind is not None:
+            sys.exit(1)
 
 
 class Node:

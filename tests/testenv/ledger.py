@@ -7,9 +7,9 @@ import random
 import threading
 import time
 
-from muster_cluster import PASSING
-from muster_rpc import INVALID, PROMISES_NOTHING, Lost, RpcClient, RpcError
-from muster_wait import Failure, check, check_equal, wait_for
+from testenv.cluster import PASSING
+from testenv.rpc import INVALID, PROMISES_NOTHING, Lost, RpcClient, RpcError
+from testenv.wait import Failure, check, check_equal, wait_for
 
 BATCH = 50
 START_MS = 1767225600000  # 2026-01-01

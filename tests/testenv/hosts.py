@@ -13,10 +13,10 @@ import socket
 import subprocess
 import time
 
-from muster_cluster import PASSING, World
-from muster_wait import PATIENCE, check, wait_for
-from partition_test import Network
-from web_test import Browser
+from testenv.cluster import PASSING, World
+from testenv.wait import PATIENCE, check, wait_for
+from testenv.network import Network
+from testenv.page import Browser
 
 HERE = pathlib.Path(__file__).resolve().parent
 DEPLOY = HERE.parent.parent / "deploy"

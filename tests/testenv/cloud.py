@@ -6,7 +6,7 @@ import json
 import os
 import urllib.request
 
-from muster_wait import wait_for
+from testenv.wait import wait_for
 
 # Everything that the widgets and the export need.
 SCOPES = "private-intel casebook inspect:read enrich:read response"

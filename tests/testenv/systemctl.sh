@@ -1,5 +1,5 @@
 #!/bin/sh
-# Stands in for systemctl on the hosts of muster_hosts.py: it runs the units of deploy/ as their users, without their
+# Stands in for systemctl on the hosts of testenv/hosts.py: it runs the units of deploy/ as their users, without their
 # sandboxes. While /run/interrupt exists, each change that it is asked for the first time kills its caller instead.
 #
 # SPDX-License-Identifier: Apache-2.0

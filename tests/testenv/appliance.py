@@ -6,8 +6,8 @@ import json
 import os
 import urllib.request
 
-from muster_cluster import Node, World
-from muster_wait import wait_for
+from testenv.cluster import Node, World
+from testenv.wait import wait_for
 
 PROGRAM = os.path.join(os.path.dirname(__file__), "..", "appliancesim", "appliancesim.py")
 PASSWORD = "simulated-passphrase"

@@ -7,8 +7,8 @@ import os
 import signal
 import struct
 
-from muster_cluster import Node
-from muster_wait import Failure, check
+from testenv.cluster import Node
+from testenv.wait import Failure, check
 
 ROW = struct.Struct("=32sQQQQ")  # Name, visits, from, times, action.
 VISITS_AT, FROM_AT = 32, 40

@@ -6,8 +6,8 @@ import os
 import socket
 import subprocess
 
-from muster_cluster import World
-from muster_wait import wait_for
+from testenv.cluster import World
+from testenv.wait import wait_for
 
 BASE = "dc=example,dc=test"
 READER = f"cn=muster,{BASE}"

@@ -1,0 +1,21 @@
+"""Loads the fixtures, and lets no test be skipped in CI.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import os
+from collections.abc import Generator
+from typing import Any
+
+import pytest
+
+pytest.register_assert_rewrite("testenv")
+pytest_plugins = ["testenv.fixtures"]
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport() -> Generator[None, Any, None]:
+    outcome = yield
+    report = outcome.get_result()
+    if report.skipped and os.environ.get("CI"):
+        report.outcome = "failed"
+        report.longrepr = f"in CI, every test must run. {report.longrepr[2]}"

@@ -1,0 +1,70 @@
+"""Hosts in network namespaces, and the links between them.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import os
+import subprocess
+
+from testenv.wait import Failure
+
+RULES = """
+table inet muster {
+    set cut { type ipv4_addr; }
+    chain in { type filter hook input priority 0; ip saddr @cut drop; }
+    chain out { type filter hook output priority 0; ip daddr @cut drop; }
+}
+"""
+
+
+class Network:
+    """A bridge of our own, and a namespace for each node."""
+
+    def __init__(self, world, names):
+        self.tag = f"mt{os.getpid() % 100000}"
+        self.subnet = f"198.18.{world.share + 1}"
+        self.names = names
+        world.cleanups.append(self.remove)
+        self.run("ip", "link", "add", self.tag, "type", "bridge")
+        self.run("ip", "addr", "add", f"{self.address(None)}/24", "dev", self.tag)
+        self.run("ip", "link", "set", self.tag, "up")
+        for name in names:
+            self.add(name)
+
+    @staticmethod
+    def run(*argv, stdin=""):
+        done = subprocess.run(argv, input=stdin.encode(), capture_output=True, check=False)
+        if done.returncode != 0:
+            raise Failure(f"this test needs network namespaces, and `{' '.join(argv)}` says: {done.stderr.decode()}")
+
+    def space(self, name):
+        return f"{self.tag}{name}"
+
+    def address(self, name):
+        return f"{self.subnet}.{1 if name is None else 11 + self.names.index(name)}"
+
+    def add(self, name):
+        space = self.space(name)
+        self.run("ip", "netns", "add", space)
+        self.run("ip", "link", "add", f"{space}v", "type", "veth", "peer", "name", "eth0", "netns", space)
+        self.run("ip", "link", "set", f"{space}v", "master", self.tag, "up")
+        self.run("ip", "-n", space, "addr", "add", f"{self.address(name)}/24", "dev", "eth0")
+        self.run("ip", "-n", space, "link", "set", "eth0", "up")
+        self.run("ip", "-n", space, "link", "set", "lo", "up")
+        self.run(*self.inside(name), "nft", "-f", "-", stdin=RULES)
+
+    def inside(self, name):
+        return ["ip", "netns", "exec", self.space(name)]
+
+    def cut(self, name, others):
+        """Nothing passes between a node and the others, in neither direction."""
+        addresses = ", ".join(self.address(other) for other in others)
+        self.run(*self.inside(name), "nft", "add", "element", "inet", "muster", "cut", f"{{ {addresses} }}")
+
+    def heal(self):
+        for name in self.names:
+            self.run(*self.inside(name), "nft", "flush", "set", "inet", "muster", "cut")
+
+    def remove(self):
+        for name in self.names:
+            subprocess.run(["ip", "netns", "del", self.space(name)], capture_output=True, check=False)
+        subprocess.run(["ip", "link", "del", self.tag], capture_output=True, check=False)
