@@ -120,6 +120,7 @@ add_room(store
         selection_current.c
         selection_hashed.c
         selection_save.c
+        selection_summarised.c
         selection_time.c
         selection_top.c
         store.c

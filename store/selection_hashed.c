@@ -1,5 +1,5 @@
 /*
- * Candidates of a top list from all values of a set, where summaries prove nothing: nearly all values
+ * Bounds for a top list from all values of a set, where summaries prove nothing: nearly all values
  * tie, or the segments have only abridged columns (value_column.h).
  *
  * 1. Each segment's values are listed, and counted by their hashes. The total of its hash bounds a value.
@@ -179,7 +179,7 @@ static bool make_listing(struct hashing *hashing, struct txn *txn)
         !value_column_list(&hashing->column, rest.cover, table.seed, &listing->content)) {
         buffer_clear(&listing->content);
     }
-    value_summary_tally(txn, &(struct value_tally){&rest, &table}, 1);
+    value_summary_tally(txn, &rest, &table);
     bool is_done = !table.is_full;
     for (size_t i = 0; is_done && i < table.count; i++) {
         is_done = value_listing_add(&listing->content, table.seed, table.entries[i].value,
@@ -334,10 +334,23 @@ static void choose_candidates(struct hashing *hashing)
     }
 }
 
-struct hashed_bounds selection_bound_by_hashes(struct selection *selection,
-                                               const struct top_question *asked, size_t count,
-                                               struct value_table *out)
+/*
+ * Two values with the same hash both get the sum of their counts as their bound. That can put them among the
+ * candidates although they do not belong in the list, so the candidates need room for them beside the real rows.
+ *
+ * Each of n values meets the hash of another with a chance of n in 2^40, so about n * n / 2^40 values share a hash:
+ * one among a million values, 131 among twelve million. The room is twice that, because the number varies.
+ */
+static size_t room_for_shared_hashes(uint64_t value_count)
 {
+    const uint64_t expected = (value_count * value_count) >> LISTED_HASH_BITS;
+    return 2 * (expected + 1);
+}
+
+struct value_bounds selection_bound_by_hashes(struct selection *selection,
+                                              const struct top_question *asked, size_t count)
+{
+    struct value_bounds bounds = {.table.seed = selection->seed, .is_partial = true};
     struct hashing hashing = {
         .selection = selection,
         .asked = asked,
@@ -347,11 +360,10 @@ struct hashed_bounds selection_bound_by_hashes(struct selection *selection,
     const size_t slot_count = 2 * (selection_count(selection, asked->set) + BATCH_COUNT);
     if (hashing.kept == NULL || hashing.firsts == NULL ||
         !resize(&hashing.totals, slot_count < FIRST_SLOTS_MAX ? slot_count : FIRST_SLOTS_MAX)) {
-        return (struct hashed_bounds){.is_partial = true};
+        return bounds;
     }
     count_hashes(&hashing);
-    /* Twice as many more as are expected to share a hash, which raises their bounds. */
-    count += 2 * hashing.totals.count * hashing.totals.count >> LISTED_HASH_BITS;
+    count += room_for_shared_hashes(hashing.totals.count);
     hashing.candidates = selection_alloc(selection, count, sizeof *hashing.candidates);
     if (hashing.candidates != NULL) {
         hashing.candidate_count = count;
@@ -360,7 +372,7 @@ struct hashed_bounds selection_bound_by_hashes(struct selection *selection,
     for (size_t i = 0; i < hashing.candidate_count; i++) {
         struct candidate *candidate = &hashing.candidates[i];
         if (candidate->value.size > 0) {
-            (void)value_table_add(out, buffer_slice(&candidate->value), candidate->bound);
+            (void)value_table_add(&bounds.table, buffer_slice(&candidate->value), candidate->bound);
         }
         buffer_release(&candidate->value);
     }
@@ -370,6 +382,7 @@ struct hashed_bounds selection_bound_by_hashes(struct selection *selection,
     buffer_release(&hashing.listing.content);
     buffer_release(&hashing.column.content);
     free(hashing.totals.slots);
-    return (struct hashed_bounds){.is_partial = hashing.is_partial || out->is_full,
-                                  .has_more = out->count == count};
+    bounds.is_partial = hashing.is_partial || bounds.table.is_full;
+    bounds.has_more = bounds.table.count == count;
+    return bounds;
 }

@@ -42,18 +42,24 @@ static inline bool top_value_ranks_before(struct top_value one, struct top_value
                                     : slice_compare(one.value, other.value) < 0;
 }
 
-struct hashed_bounds {
-    /* Time or memory did not suffice, so the numbers are no bounds. */
-    bool is_partial;
-    /* Other values may follow the last one. */
+/* For each value of a set, a number that its count does not exceed. */
+struct value_bounds {
+    /* In the order of value_table_sort(); the receiver releases it. A value's bound is `floor_sum` plus its count here. */
+    struct value_table table;
+    /* Also the bound of the values that the table does not name, unless `has_more`. */
+    uint64_t floor_sum;
+    /* The table was cut off: other values may follow its last one. */
     bool has_more;
+    /* Time or memory did not suffice for all records. The values are likely ones, but the numbers prove nothing. */
+    bool is_partial;
 };
 
-/* In selection_hashed.c. Fill the empty table with at least the first `count` admitted values of the set,
- * in the order of value_table_sort(). Each has a bound of its count, which is nearly always that count. */
-struct hashed_bounds selection_bound_by_hashes(struct selection *selection,
-                                               const struct top_question *asked, size_t count,
-                                               struct value_table *out);
+/* The two stages of a top list, in selection_summarised.c and selection_hashed.c. Each names at least the `count`
+ * admitted values with the highest bounds, if it knows so many. A bound by hashes is nearly always the count itself. */
+struct value_bounds selection_bound_by_summaries(struct selection *selection,
+                                                 const struct top_question *asked, size_t count);
+struct value_bounds selection_bound_by_hashes(struct selection *selection,
+                                              const struct top_question *asked, size_t count);
 
 bool selection_has_time(const struct selection *selection);
 

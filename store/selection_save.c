@@ -106,8 +106,7 @@ static bool draft_summary(struct saving *saving, const struct summary *column, c
         wanted[word] = summary->cover[word] = set[word] & saving->section.cover[word];
     }
     return bits_are_empty(wanted, SEGMENT_WORDS) ||
-           (value_column_tally(column, wanted, table) &&
-            value_summary_write((struct value_tally){summary, table}) &&
+           (value_column_tally(column, wanted, table) && value_summary_write(summary, table) &&
             summary_draft_add(&saving->draft, summary));
 }
 
@@ -301,7 +300,7 @@ void selection_tally(struct selection *selection, struct txn *txn, struct summar
     for (size_t word = 0; word < SEGMENT_WORDS; word++) {
         summary->cover[word] &= ~rest.cover[word];
     }
-    value_summary_tally(txn, &(struct value_tally){&rest, table}, 1);
+    value_summary_tally(txn, &rest, table);
     for (size_t word = 0; word < SEGMENT_WORDS; word++) {
         summary->cover[word] |= rest.cover[word];
     }

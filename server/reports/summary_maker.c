@@ -100,42 +100,7 @@ static struct status save(const struct summary_maker *maker)
     return report.status;
 }
 
-/* ---- In memory: the usual lists, for the last month ---- */
-
-static void summarise(struct report *report, struct selection *selection)
-{
-    const struct saved_lists found = find_sets(selection);
-    const uint64_t *mail = found.sets[SET_MAIL];
-    const uint64_t *threats = found.sets[SET_THREATS];
-    const uint64_t *outgoing = found.sets[SET_OUTGOING];
-    const uint64_t *requests = found.sets[SET_REQUESTS];
-    const uint64_t *blocked = found.sets[SET_BLOCKED];
-    const struct top_list lists[] = {
-        {threats, RECORD_KEY_SENDER_DOMAIN},
-        {threats, RECORD_KEY_SENDER},
-        {threats, RECORD_KEY_RECIPIENT},
-        {threats, RECORD_KEY_URL},
-        {threats, RECORD_KEY_SHA256},
-        {threats, RECORD_KEY_THREAT},
-        {threats, RECORD_KEY_VERDICT},
-        {mail, RECORD_KEY_SENDER_DOMAIN},
-        {requests, RECORD_KEY_DOMAIN},
-        {requests, RECORD_KEY_USER},
-        {blocked, RECORD_KEY_CATEGORY},
-        {mail, RECORD_KEY_SENDER},
-        {mail, RECORD_KEY_RECIPIENT},
-        {mail, RECORD_KEY_URL},
-        {mail, RECORD_KEY_DOMAIN},
-        {threats, RECORD_KEY_IP},
-        {mail, RECORD_KEY_IP},
-        {outgoing, RECORD_KEY_SENDER_DOMAIN},
-        {outgoing, RECORD_KEY_SENDER},
-        {outgoing, RECORD_KEY_IP},
-    };
-    /* Anew, or a store whose sets take a whole turn would never get further. */
-    report->end_at_ms = clock_monotonic_ms() + TURN_MS;
-    selection_prepare_top(selection, lists, sizeof lists / sizeof lists[0]);
-}
+/* ---- In memory: what the flow of the last month needs ---- */
 
 /* The month ends with the newest record, since old logs may have been fed. */
 static uint64_t find_month(struct report *report, struct arena *arena)
@@ -157,11 +122,8 @@ static struct status prepare_month(struct store *store)
     const struct period month = {find_month(&report, &arena), RECORD_TIME_MAX_MS + 1};
     const struct search_plan mail = search_plan_all(month, RECORD_CLASS_MAIL);
     struct rpc_flow_step unused;
-    struct selection selection = report_selection_begin(&report, &arena, month);
-    summarise(&report, &selection);
-    report_selection_end(&report, &selection);
+    arena_release(&arena);
     /* Counting leaves the excerpts of classes and times that the flow needs. */
-    report.end_at_ms = clock_monotonic_ms() + TURN_MS;
     report_step(&report, &mail, &unused);
     return report.status;
 }

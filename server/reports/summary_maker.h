@@ -1,7 +1,6 @@
 /*
- * Makes summaries before anybody asks: on disk those of every key, and in memory those that the usual reports of the
- * last month need. Without them a report reads every record (docs/adr/0011-search-index.md). After a deletion it
- * removes the files that have values of those records.
+ * Saves the summaries of every key before anybody asks, because a top list without them reads every record
+ * (docs/adr/0011-search-index.md). After a deletion it removes the files that have values of those records.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

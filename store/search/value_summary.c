@@ -24,46 +24,29 @@ _Static_assert(SEGMENT_SIZE <= UINT16_MAX && STORE_KEY_SIZE_MAX <= UINT16_MAX, "
 
 /* ---- Counting ---- */
 
-static void tally_key(const struct index_key *key, const struct value_tally *tallies, size_t count)
+/* A value that the record has twice counts once, as it does in the index and in a column. */
+static void tally_keys(struct packed_keys keys, uint64_t kind, struct value_table *table)
 {
-    for (size_t i = 0; i < count; i++) {
-        if (key->kind == tallies[i].summary->kind &&
-            !slice_equal(key->value, slice_of(STORE_KEY_OVERFLOW))) {
-            value_table_add(tallies[i].table, key->value, 1);
-        }
-    }
-}
-
-static void tally_bit(struct txn *txn, const struct value_tally *tallies, size_t count, size_t word,
-                      unsigned bit)
-{
-    const uint64_t mask = UINT64_C(1) << bit;
-    struct value_tally covering[VALUE_TALLIES_MAX];
-    size_t covering_count = 0;
-    struct record_row row;
     struct index_key key;
-    const bool exists = record_row_get(txn, tallies[0].summary->first + word * 64 + bit, &row);
-    for (size_t i = 0; i < count; i++) {
-        uint64_t *cover = &tallies[i].summary->cover[word];
-        *cover &= exists ? UINT64_MAX : ~mask;
-        if ((*cover & mask) != 0) {
-            covering[covering_count++] = tallies[i];
+    value_table_begin_record(table);
+    while (packed_keys_next(&keys, &key)) {
+        if (key.kind == kind && !slice_equal(key.value, slice_of(STORE_KEY_OVERFLOW))) {
+            value_table_add_once(table, key.value);
         }
-    }
-    while (exists && packed_keys_next(&row.keys, &key)) {
-        tally_key(&key, covering, covering_count);
     }
 }
 
-void value_summary_tally(struct txn *txn, const struct value_tally *tallies, size_t count)
+void value_summary_tally(struct txn *txn, struct summary *summary, struct value_table *table)
 {
     for (size_t word = 0; word < SEGMENT_WORDS; word++) {
-        uint64_t left = 0;
-        for (size_t i = 0; i < count; i++) {
-            left |= tallies[i].summary->cover[word];
-        }
-        while (left != 0) {
-            tally_bit(txn, tallies, count, word, bit_take(&left));
+        for (uint64_t left = summary->cover[word]; left != 0;) {
+            const unsigned bit = bit_take(&left);
+            struct record_row row;
+            if (record_row_get(txn, summary->first + word * 64 + bit, &row)) {
+                tally_keys(row.keys, summary->kind, table);
+            } else {
+                summary->cover[word] &= ~(UINT64_C(1) << bit);
+            }
         }
     }
 }
@@ -105,10 +88,9 @@ static uint32_t find_floor(const struct value_table *table, uint32_t dropped)
     return dropped;
 }
 
-bool value_summary_write(struct value_tally tally)
+bool value_summary_write(struct summary *summary, struct value_table *table)
 {
-    struct value_table *table = tally.table;
-    struct buffer *out = &tally.summary->content;
+    struct buffer *out = &summary->content;
     const uint32_t dropped = drop_rare(table);
     uint32_t floor = find_floor(table, dropped);
     /* The order matters only if some values do not fit. */

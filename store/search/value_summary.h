@@ -11,20 +11,12 @@
 #include "summary_cache.h"
 #include "value_table.h"
 
-#define VALUE_TALLIES_MAX 32U
-
-/* The values of the summary's kind, in the records of its cover, are added to the table. */
-struct value_tally {
-    struct summary *summary;
-    struct value_table *table;
-};
-
-/* At most VALUE_TALLIES_MAX, all of one segment. Each record is read once. Records that are gone
- * leave the covers. */
-void value_summary_tally(struct txn *txn, const struct value_tally *tallies, size_t count);
+/* Read the records of the summary's cover, and add 1 to the table for each value of its kind that a record has.
+ * Records that are gone leave the cover. */
+void value_summary_tally(struct txn *txn, struct summary *summary, struct value_table *table);
 
 /* Make the summary's content of the table, and empty the table. False if memory did not suffice. */
-bool value_summary_write(struct value_tally tally);
+bool value_summary_write(struct summary *summary, struct value_table *table);
 
 /* Add the excesses of a summary to the table. Returns its floor. */
 uint32_t value_summary_add(const struct summary *summary, struct value_table *table);

@@ -15,7 +15,7 @@
 /* Bytes that the arena spends on a value beyond its own, on average. */
 #define VALUE_OVERHEAD 8U
 
-static uint32_t *find_slot(const struct value_table *table, struct slice value, uint64_t hash)
+static uint32_t *find_slot(const struct value_table *table, struct slice value, uint32_t hash)
 {
     size_t at = hash & (table->slot_count - 1);
     while (table->slots[at] != 0) {
@@ -79,7 +79,7 @@ static bool add_entry(struct value_table *table, struct value_entry entry)
 size_t value_table_add(struct value_table *table, struct slice value, uint64_t count)
 {
     const struct value_entry entry = {
-        .value = value, .hash = mix_hash(table->seed, value), .count = count};
+        .value = value, .hash = (uint32_t)mix_hash(table->seed, value), .count = count};
     const uint32_t slot = table->slot_count == 0 ? 0 : *find_slot(table, value, entry.hash);
     if (slot != 0) {
         table->entries[slot - 1].count += count;
@@ -87,6 +87,20 @@ size_t value_table_add(struct value_table *table, struct slice value, uint64_t c
         table->is_full = !add_entry(table, entry);
     }
     return (slot != 0 ? slot : table->count) - 1;
+}
+
+void value_table_begin_record(struct value_table *table)
+{
+    table->record++;
+}
+
+void value_table_add_once(struct value_table *table, struct slice value)
+{
+    const size_t index = value_table_add(table, value, 0);
+    if (!table->is_full && table->entries[index].record != table->record) {
+        table->entries[index].record = table->record;
+        table->entries[index].count++;
+    }
 }
 
 static int compare_entries(const void *left, const void *right)

@@ -17,8 +17,12 @@
 
 struct value_entry {
     struct slice value;
-    uint64_t hash;
     uint64_t count;
+
+    /* Private. */
+    uint32_t hash;
+    /* The number of the record for which value_table_add_once() counted it last. */
+    uint32_t record;
 };
 
 /* Begins as zero, with a seed that senders of mail do not know. */
@@ -35,10 +39,16 @@ struct value_table {
     size_t slot_count;
     struct arena values;
     size_t values_size;
+    /* The number of the present record, from 1. */
+    uint32_t record;
 };
 
 /* Add `count` to the value's entry. The value is copied. Returns the entry's index, unless `is_full`. */
 size_t value_table_add(struct value_table *table, struct slice value, uint64_t count);
+
+/* Add 1 to the value's entry, unless that was done since the last value_table_begin_record(). */
+void value_table_begin_record(struct value_table *table);
+void value_table_add_once(struct value_table *table, struct slice value);
 
 /* Sort the entries: the highest count first, equal ones by value. Nothing may be added after it. */
 void value_table_sort(struct value_table *table);

@@ -146,15 +146,6 @@ struct top_question {
 /* Running out of time is no failure here: the list is then not exact. */
 struct top_values selection_top(struct selection *selection, struct top_question question);
 
-struct top_list {
-    const uint64_t *set;
-    uint64_t kind;
-};
-
-/* Read now what selection_top() would read for up to 32 lists, the newest records first, as far as
- * the cache has room. STATUS_BUSY if the time ran out; another try gets further. */
-void selection_prepare_top(struct selection *selection, const struct top_list *lists, size_t count);
-
 #define SAVED_SETS_MAX 5U
 #define SAVED_KIND_END 64U
 

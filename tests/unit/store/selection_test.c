@@ -411,13 +411,7 @@ static void test_ties(void **state)
     size_t calls = 0;
     (void)state;
     struct question ties = {.kind = KIND_NUMBER, .limit = 30, .filter = {count_call, &calls}};
-    check_row("nine segments lack their columns, so the index is tried to the end");
-    check_top(ties);
-    CHECK(calls > 2000);
-
-    check_row("fewer go to the hashes at once");
-    calls = 0;
-    ties.until_ms = UINT64_C(70000) * STEP_MS;
+    check_row("thousands of candidates tie, and only a few are counted before the hashes");
     check_top(ties);
     CHECK(calls < 1000);
     for (size_t limit = 1; limit < 100; limit *= 3) {
@@ -459,7 +453,8 @@ static void test_without_time(void **state)
     arena_release(&arena);
 }
 
-static void test_prepared_list_needs_no_reading(void **state)
+/* A second try needs no time to read records. */
+static void test_summaries_are_cached(void **state)
 {
     const struct question all = {.kind = KIND_SKEWED, .limit = 1};
     struct arena arena = {0};
@@ -467,23 +462,67 @@ static void test_prepared_list_needs_no_reading(void **state)
     uint32_t count;
     (void)state;
     summary_cache_forget(&world.fixture.store->summaries);
-    const struct top_list list = {select_messages(&all, &arena, &selection), all.kind};
-    selection.has_time = has_no_time;
-    selection_prepare_top(&selection, &list, 1);
-    CHECK_CODE(selection.status, STATUS_BUSY);
-    selection.status = OK;
-    selection.has_time = NULL;
-    block_cache_forget(&selection.store->blocks);
-    selection_prepare_top(&selection, &list, 1);
-    CHECK_U64(selection.store->blocks.size, 0);
+    check_top(all);
+    const uint64_t *set = select_messages(&all, &arena, &selection);
     selection.has_time = has_no_time;
     const struct top_values top = selection_top(
-        &selection, (struct top_question){.set = list.set, .kind = all.kind, .limit = all.limit});
+        &selection, (struct top_question){.set = set, .kind = all.kind, .limit = all.limit});
     CHECK_OK(selection.status);
     (void)take_first(count_plainly(&all), &count);
     CHECK(top.is_exact && top.count == 1);
     CHECK_U64(top.items[0].count, count);
     arena_release(&arena);
+}
+
+static bool has_some_time(void *checks_left)
+{
+    size_t *left = checks_left;
+    if (*left == 0) {
+        return false;
+    }
+    --*left;
+    return true;
+}
+
+/* Returns whether the list is called exact, which it then must be. Its counts are right in any case. */
+static bool check_hurried_top(struct question question, size_t checks)
+{
+    struct arena arena = {0};
+    struct selection selection;
+    struct truth *truth = count_plainly(&question);
+    const uint64_t *set = select_messages(&question, &arena, &selection);
+    selection.has_time = has_some_time;
+    selection.context = &checks;
+    const struct top_values top = selection_top(
+        &selection,
+        (struct top_question){.set = set, .kind = question.kind, .limit = question.limit});
+    CHECK_OK(selection.status);
+    for (size_t i = 0; i < top.count; i++) {
+        CHECK_U64(top.items[i].count, truth->counts[strtoul(top.items[i].value.data, NULL, 10)]);
+    }
+    for (size_t i = 0; top.is_exact && i < question.limit; i++) {
+        char text[KEY_TEXT_SIZE];
+        uint32_t count;
+        const uint32_t value = take_first(truth, &count);
+        CHECK(i < top.count &&
+              slice_equal(top.items[i].value, key_text(question.kind, value, text)));
+    }
+    arena_release(&arena);
+    return top.is_exact;
+}
+
+/* The time runs out in stage 1, and then at points throughout stage 2. */
+static void test_time_runs_out_anywhere(void **state)
+{
+    const struct question flat = {.kind = KIND_FLAT, .limit = 5};
+    size_t checks = 0;
+    (void)state;
+    summary_cache_forget(&world.fixture.store->summaries);
+    while (!check_hurried_top(flat, checks)) {
+        checks += checks < 100 ? 25 : 4;
+        CHECK(checks < 1000);
+    }
+    CHECK(checks > 100);
 }
 
 /* A tenth of the mail is proven by the summaries of all mail, as far as its counts stand out there. */
@@ -501,7 +540,7 @@ static void test_wider_summaries(void **state)
     check_top(threats);
     CHECK_U64(cached->size, size);
 
-    check_row("more than 200 extra counts are spent on a proof that is sure to come");
+    check_row("more than the trial's counts are spent on a proof that is sure to come");
     size_t calls = 0;
     threats.limit = 40;
     threats.filter = (struct value_filter){count_call, &calls};
@@ -509,7 +548,7 @@ static void test_wider_summaries(void **state)
     CHECK(calls > threats.limit + 201);
     CHECK_U64(cached->size, size);
 
-    check_row("a long list needs summaries of its own");
+    check_row("a long list needs the hashes, whose listings are cached");
     threats.limit = 300;
     check_top(threats);
     CHECK(cached->size > size);
@@ -923,44 +962,16 @@ static size_t check_groups_of_threats(void)
     return calls;
 }
 
-static bool fails_next_hashing;
-
-/* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's names. */
-__typeof__(selection_bound_by_hashes) __real_selection_bound_by_hashes;
-__typeof__(selection_bound_by_hashes) __wrap_selection_bound_by_hashes;
-
-struct hashed_bounds __wrap_selection_bound_by_hashes(struct selection *selection,
-                                                      const struct top_question *asked,
-                                                      size_t count, struct value_table *out)
-{
-    if (fails_next_hashing) {
-        fails_next_hashing = false;
-        return (struct hashed_bounds){.is_partial = true};
-    }
-    return __real_selection_bound_by_hashes(selection, asked, count, out);
-}
-/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
-
 static void test_absent_values(void **state)
 {
     (void)state;
-    check_row("without columns, the index is tried further");
-    CHECK(check_groups_of_threats() > 200);
+    check_row("without columns");
+    CHECK(check_groups_of_threats() < 300);
 
-    check_row("and closer summaries, if counting by hashes fails");
-    fixture_reopen(&world.fixture);
-    fails_next_hashing = true;
-    CHECK(check_groups_of_threats() > 200 && !fails_next_hashing);
-
-    check_row("with columns, the index is not tried further");
+    check_row("with columns");
     save_all(world.fixture.store, 100);
     fixture_reopen(&world.fixture);
-    CHECK(check_groups_of_threats() < 200);
-
-    check_row("unless counting by hashes fails");
-    fixture_reopen(&world.fixture);
-    fails_next_hashing = true;
-    CHECK(check_groups_of_threats() > 200 && !fails_next_hashing);
+    CHECK(check_groups_of_threats() < 300);
     summary_files_keep(world.fixture.store->directory, 0, 0);
 }
 
@@ -1269,7 +1280,8 @@ int main(void)
         cmocka_unit_test(test_equal_hashes),
         cmocka_unit_test(test_ties),
         cmocka_unit_test(test_without_time),
-        cmocka_unit_test(test_prepared_list_needs_no_reading),
+        cmocka_unit_test(test_summaries_are_cached),
+        cmocka_unit_test(test_time_runs_out_anywhere),
         cmocka_unit_test(test_wider_summaries),
         cmocka_unit_test(test_absent_values),
         cmocka_unit_test(test_small_cache),
