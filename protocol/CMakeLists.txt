@@ -69,6 +69,7 @@ add_room(protocol
         ctim/sighting_text.c
         ctim/withheld.c
         ecs/ecs.c
+        extract/delivery_query.c
         extract/indicator_list.c
         extract/mail_parts.c
         extract/pasted.c
@@ -99,6 +100,7 @@ add_room(protocol
         observables.h
         directory_messages.h
         deliveries.h
+        delivery_query.h
         web_messages.h
         own_domains.h
         setup_messages.h

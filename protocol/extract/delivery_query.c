@@ -1,0 +1,399 @@
+/*
+ * What the help desk types or pastes, as a search for senders, recipients and Message-IDs.
+ *
+ * The grammar of search_text.c does not serve here. It takes whatever it does not know for a subject, which the
+ * help desk must not search, and it knows neither pasted headers such as "To: Ruiz [mailto:carla@example.com]" nor
+ * their Japanese forms. So this file picks the values out of the text, and writes each in quotes behind one of
+ * three keys. Nothing else of the text reaches the search.
+ *
+ *     typed                    From: Lee, Ann <ann@example.org> To: bob, carla
+ *     1. make_plain()          the same, with ASCII for the characters of other keyboards
+ *     2. read_words()          from:ann@example.org   to:bob   or carla           (the name is dropped)
+ *     3. join_lines(),
+ *        inherit_keys()        from:ann@example.org   to:bob   or to:carla
+ *     4. print_word()          from:"ann@example.org" to:"bob" or to:"carla"
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/delivery_query.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "protocol/deliveries.h"
+
+/* A '>' closes an address, or begins a quoted line. */
+#define BLANKS " \t\r>"
+#define GAPS BLANKS "\n,;"
+/* With the words of a name, which are dropped when its address follows. */
+#define TYPED_WORDS_MAX 32
+
+/* What stands between a word and the word before it. */
+enum joint {
+    JOINT_BLANK, /* Both words must match. */
+    JOINT_LINE, /* The word begins a line or the text. Both must match, unless join_lines() finds a list. */
+    JOINT_OR, /* One of them must match. */
+};
+
+enum word_form {
+    WORD_PLAIN,
+    WORD_QUOTED,
+    WORD_BRACKETED, /* An address in <>, [] or (). */
+};
+
+struct word {
+    enum joint joint;
+    /* "from", "to" or "message_id"; NULL for any of them. */
+    const char *key;
+    /* Without its quotes or brackets. */
+    struct slice value;
+    enum word_form form;
+};
+
+struct reader {
+    const char *at;
+    struct word words[TYPED_WORDS_MAX];
+    size_t count;
+    /* The words from this index on may be a name, as in "Lee, Ann <ann@example.com>". */
+    size_t name_index;
+};
+
+static struct status refuse_text(void)
+{
+    return fail_as("delivery_text", STATUS_INVALID,
+                   "only senders, recipients and Message-IDs can be searched for\n"
+                   "Write from:ann@example.com, to:bob or message_id:<1@example.com>, "
+                   "or just the value.");
+}
+
+static struct status refuse_count(void)
+{
+    return fail_as("delivery_count", STATUS_INVALID, "give at most %d addresses",
+                   RPC_DELIVERY_WORDS_MAX);
+}
+
+static bool has(struct slice text, char byte)
+{
+    return text.size > 0 && memchr(text.data, byte, text.size) != NULL;
+}
+
+static bool says(struct slice text, const char *word)
+{
+    return text.size == strlen(word) && strncasecmp(text.data, word, text.size) == 0;
+}
+
+/* ---- 1. Plain characters ---- */
+
+static void replace_all(char *text, const char *mark, char plain)
+{
+    for (char *at = strcasestr(text, mark); at != NULL; at = strcasestr(at, mark)) {
+        const char *rest = at + strlen(mark);
+        *at = plain;
+        memmove(at + 1, rest, strlen(rest) + 1);
+    }
+}
+
+/* Japanese keyboards type U+FF01 to U+FF5E for ASCII. Mail programs put a scheme before an address. */
+static void make_plain(char *text)
+{
+    static const char *const marks[][2] = {
+        {"\xc2\xa0", " "}, {"\xe3\x80\x80", " "}, {"“", "\""},   {"”", "\""},
+        {"、", ","},       {"mailto:", " "},      {"smtp:", " "}};
+    for (unsigned i = 0x01; i <= 0x5e; i++) {
+        const char wide[] = {'\xef', (char)(0xbc + i / 64), (char)(0x80 + i % 64), '\0'};
+        replace_all(text, wide, (char)(' ' + i));
+    }
+    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+        replace_all(text, marks[i][0], marks[i][1][0]);
+    }
+}
+
+/* ---- 2. Words ---- */
+
+/* The size of the "key:" that a text begins with, or 0. */
+static size_t key_size_of(const char *text)
+{
+    const size_t size = strcspn(text, GAPS ":<\"@.0123456789");
+    return size > 0 && text[size] == ':' ? size + 1 : 0;
+}
+
+static const char *find_key(struct slice name)
+{
+    static const char *const names[][2] = {
+        {"from", "from"},
+        {"差出人", "from"},
+        {"to", "to"},
+        {"cc", "to"},
+        {"bcc", "to"},
+        {"宛先", "to"},
+        {"message_id", "message_id"},
+        {"message-id", "message_id"},
+    };
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (says(name, names[i][0])) {
+            return names[i][1];
+        }
+    }
+    return NULL;
+}
+
+static struct slice trim(const char *first, const char *end, const char *before, const char *after)
+{
+    while (first < end && strchr(before, *first) != NULL) {
+        first++;
+    }
+    while (end > first && strchr(after, end[-1]) != NULL) {
+        end--;
+    }
+    return (struct slice){first, (size_t)(end - first)};
+}
+
+/* Moves over the bytes that are in `set`, and returns them. */
+static struct slice skip(struct reader *reader, const char *set)
+{
+    const struct slice skipped = {reader->at, strspn(reader->at, set)};
+    reader->at += skipped.size;
+    return skipped;
+}
+
+/* Returns the text between the mark at the reader and `closer`. A byte of `ends` ends a text that is not closed. */
+static struct slice read_enclosed(struct reader *reader, char closer, const char *ends)
+{
+    const char *first = reader->at + 1;
+    const char *end = first;
+    while (*end != '\0' && *end != closer && strchr(ends, *end) == NULL) {
+        end++;
+    }
+    reader->at = *end == closer ? end + 1 : end;
+    return trim(first, end, " ", " \r");
+}
+
+/* Brackets around anything but an address, as in "(Sales)", stay a part of the value. */
+static void read_bracketed(struct reader *reader, char closer, const char *ends, struct word *word)
+{
+    const char *first = reader->at;
+    const struct slice inner = read_enclosed(reader, closer, ends);
+    if (has(inner, '@') && !has(inner, ' ')) {
+        word->form = WORD_BRACKETED;
+        word->value = inner;
+    } else {
+        word->value = (struct slice){first, (size_t)(reader->at - first)};
+    }
+}
+
+static void read_value(struct reader *reader, struct word *word)
+{
+    const char *first = reader->at;
+    if (*first == '"') {
+        word->form = WORD_QUOTED;
+        word->value = read_enclosed(reader, '"', "\n");
+    } else if (*first == '<') {
+        /* Mail programs write <ann@example.com<mailto:ann@example.com>>. */
+        read_bracketed(reader, '>', "<\n", word);
+    } else if (*first == '[') {
+        read_bracketed(reader, ']', "\n", word);
+    } else if (*first == '(') {
+        read_bracketed(reader, ')', "\n", word);
+    } else {
+        reader->at += strcspn(first, GAPS "<");
+        word->value = trim(first, reader->at, "'", "'.");
+    }
+}
+
+/* An address in brackets takes the place of the name before it. A word that only repeats the last one is dropped. */
+static void add_word(struct reader *reader, struct word word)
+{
+    if (word.form == WORD_BRACKETED && reader->name_index < reader->count) {
+        struct word *name = &reader->words[reader->name_index];
+        name->value = word.value;
+        name->form = WORD_BRACKETED;
+        reader->count = reader->name_index + 1;
+        return;
+    }
+    const bool is_repetition = reader->count > 0 && word.key == NULL && word.joint != JOINT_OR &&
+                               slice_equal(word.value, reader->words[reader->count - 1].value);
+    if (!is_repetition) {
+        reader->words[reader->count++] = word;
+    }
+}
+
+/* "from:ann <1@example.com>" has two criteria, and "From: Ann <ann@example.com>" has one. */
+static bool may_be_name(const struct word *word, bool touches_key)
+{
+    const bool is_address = has(word->value, '@');
+    if (word->form == WORD_QUOTED) {
+        return !touches_key || !is_address;
+    }
+    return !touches_key && !is_address;
+}
+
+/* A comma means "or" in "to:ann, bob" and in "to:ann, to:bob", but not in "from:ann, to:bob". */
+static bool continues_list(const struct reader *reader, struct slice gap, const char *key)
+{
+    if (reader->count == 0 || (!has(gap, ',') && !has(gap, ';'))) {
+        return false;
+    }
+    return key == NULL || says(slice_of(reader->words[reader->count - 1].key), key);
+}
+
+/* Reads "value", "key:value" or "key: value". `gap` is what stood before it. */
+static struct status read_word(struct reader *reader, struct slice gap, bool follows_or)
+{
+    struct word word = {.joint = JOINT_BLANK};
+    if (follows_or) {
+        word.joint = JOINT_OR;
+    } else if (reader->count == 0 || has(gap, '\n')) {
+        word.joint = JOINT_LINE;
+    }
+
+    const size_t key_size = key_size_of(reader->at);
+    bool touches_key = false;
+    if (key_size > 0) {
+        word.key = find_key((struct slice){reader->at, key_size - 1});
+        reader->at += key_size;
+        touches_key = skip(reader, BLANKS "\n").size == 0;
+        if (word.key == NULL || key_size_of(reader->at) > 0) {
+            return refuse_text();
+        }
+    }
+    read_value(reader, &word);
+
+    /* No name reaches across a key, a line's end or an "or". It does reach across a comma. */
+    if (word.key != NULL || word.joint != JOINT_BLANK) {
+        reader->name_index = reader->count;
+    }
+    if (continues_list(reader, gap, word.key)) {
+        word.joint = JOINT_OR;
+    }
+    add_word(reader, word);
+    if (!may_be_name(&word, touches_key)) {
+        reader->name_index = reader->count;
+    }
+    return OK;
+}
+
+static struct status read_words(struct reader *reader)
+{
+    bool follows_or = false;
+    for (struct slice gap = skip(reader, GAPS); *reader->at != '\0'; gap = skip(reader, GAPS)) {
+        const struct slice next = {reader->at, strcspn(reader->at, GAPS)};
+        if (reader->count > 0 && (says(next, "or") || says(next, "and"))) {
+            follows_or = says(next, "or");
+            reader->at += next.size;
+            continue;
+        }
+        if (reader->count == TYPED_WORDS_MAX) {
+            return refuse_count();
+        }
+        const struct status status = read_word(reader, gap, follows_or);
+        if (failed(status)) {
+            return status;
+        }
+        follows_or = false;
+    }
+    return OK;
+}
+
+/* ---- 3. Alternatives ---- */
+
+/* Whether a word has no key, and shares its line only with alternatives. */
+static bool is_list_item(const struct word *words, size_t count, size_t index)
+{
+    const bool is_last = index + 1 == count;
+    return words[index].key == NULL && words[index].joint != JOINT_BLANK &&
+           (is_last || words[index + 1].joint != JOINT_BLANK);
+}
+
+/* Values on lines of their own are a pasted list, of which one must match. */
+static void join_lines(struct word *words, size_t count)
+{
+    for (size_t i = 1; i < count; i++) {
+        if (is_list_item(words, count, i - 1) && is_list_item(words, count, i)) {
+            words[i].joint = JOINT_OR;
+        }
+    }
+}
+
+/* "to:ann or bob" means "to:ann or to:bob". */
+static void inherit_keys(struct word *words, size_t count)
+{
+    for (size_t i = 1; i < count; i++) {
+        if (words[i].joint == JOINT_OR && words[i].key == NULL) {
+            words[i].key = words[i - 1].key;
+        }
+    }
+}
+
+/* ---- 4. The query ---- */
+
+/* Wildcards, exclusions and groups would find nothing, which reads as "there was no such mail". */
+static bool is_value(const struct word *word)
+{
+    const struct slice value = word->value;
+    if (value.size == 0) {
+        return false;
+    }
+    if (word->form != WORD_PLAIN) {
+        return true;
+    }
+    const bool is_operator = word->key == NULL && (says(value, "not") || find_key(value) != NULL);
+    return !is_operator && !has(value, '*') && strchr("-([", *(const char *)value.data) == NULL;
+}
+
+/* A quote in the value is doubled, so that no value can end its criterion and begin another. */
+static void print_criterion(struct buffer *out, const char *joint, const char *key,
+                            struct slice value)
+{
+    const char *bytes = value.data;
+    buffer_print(out, "%s%s:\"", out->size > 0 ? joint : "", key);
+    for (size_t i = 0; i < value.size; i++) {
+        if (bytes[i] == '"') {
+            buffer_append(out, "\"", 1);
+        }
+        buffer_append(out, &bytes[i], 1);
+    }
+    buffer_append(out, "\"", 1);
+}
+
+static void print_word(struct buffer *out, const struct word *word)
+{
+    const char *joint = word->joint == JOINT_OR ? " or " : " ";
+    if (word->key != NULL) {
+        print_criterion(out, joint, word->key, word->value);
+        return;
+    }
+    print_criterion(out, joint, "from", word->value);
+    print_criterion(out, " or ", "to", word->value);
+    /* A search refuses a Message-ID with a blank. */
+    if (!has(word->value, ' ')) {
+        print_criterion(out, " or ", "message_id", word->value);
+    }
+}
+
+struct status delivery_query_print(struct slice typed, struct buffer *out)
+{
+    char text[RECORD_KEY_SIZE_MAX + 1] = "";
+    (void)slice_to_text(typed, text, sizeof text);
+    make_plain(text);
+
+    struct reader reader = {.at = text};
+    const struct status status = read_words(&reader);
+    if (failed(status)) {
+        return status;
+    }
+    if (reader.count == 0) {
+        return refuse_text();
+    }
+    if (reader.count > RPC_DELIVERY_WORDS_MAX) {
+        return refuse_count();
+    }
+    join_lines(reader.words, reader.count);
+    inherit_keys(reader.words, reader.count);
+    for (size_t i = 0; i < reader.count; i++) {
+        if (!is_value(&reader.words[i])) {
+            return refuse_text();
+        }
+        print_word(out, &reader.words[i]);
+    }
+    return OK;
+}
