@@ -18,11 +18,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli.h"
-#include "cli_aliases.h"
-#include "cli_completion.h"
-#include "cli_help.h"
-#include "cli_output.h"
+#include "cli/cli.h"
+#include "cli/cli_aliases.h"
+#include "cli/cli_completion.h"
+#include "cli/cli_help.h"
+#include "cli/cli_output.h"
 
 #define WORDS_SIZE 64
 #define TIMEOUT_MAX_S 86400ULL

@@ -71,7 +71,7 @@ class Program:
         self.tests = set(re.findall(r"Test +#\d+: (\S+)", output_of("ctest", "--test-dir", str(build), "-N")))
         self.commands = set(re.findall(r"^  muster ((?:[a-z-]+ ?)+)", output_of(self.muster, "--help"), re.M))
         self.commands = {command.strip() for command in self.commands} | {"help"}
-        aliases = (pathlib.Path(__file__).resolve().parents[2] / "client/muster/cli_aliases.c").read_text()
+        aliases = (pathlib.Path(__file__).resolve().parents[2] / "client/muster/cli/cli_aliases.c").read_text()
         self.commands |= {old + command[len(new):] for old, new in re.findall(r'{"(.+)", "(.+)"}', aliases)
                           for command in self.commands if command.startswith(new)}
         self.options = functools.cache(lambda command: output_of(self.muster, *command.split(), "--help"))

@@ -3,8 +3,9 @@
 #     awk -f rooms.awk order.txt FILES LINES
 #
 # order.txt: a library and its rooms from the ground up; between commas stand rooms that know nothing of
-# each other, and "." is the library's own folder. FILES: the .c and .h files, one a line. LINES: every
-# #include and every line of the CMakeLists.txt, as `grep -n` prints them. A complaint is a line.
+# each other, and "." is the library's own folder. A room with folders, such as client/muster, has a line
+# of its own. FILES: the .c and .h files, one a line. LINES: every #include and every line of the
+# CMakeLists.txt, as `grep -n` prints them. A complaint is a line.
 #
 # SPDX-License-Identifier: Apache-2.0
 
@@ -22,6 +23,9 @@ function room_of(path,    part, count, stem) {
     }
     return count == 2 ? "." : part[2]
 }
+
+# The folder within a room: "cli" of client/muster/cli/cli.h.
+function inner_room_of(path,    part) { return split(path, part, "/") == 3 ? "." : part[3] }
 
 function starts_with_one_of(path, list,    part, count, i) {
     count = split(list, part, " ")
@@ -68,6 +72,8 @@ function check_own(file, header, where,    library, room, part, count) {
             # The public headers of store define the types that all its folders share.
             check_order(library, room, room_of(library "/include/" header), where)
         }
+    } else if ((library "/" room "/" header) in files && part[1] != inner_room_of(file)) {
+        check_order(library "/" room, inner_room_of(file), part[1], where)
     } else if (part[1] == room || !((library "/" header) in files)) {
         complain("\"room/x.h\" is a file of another room of this library", where)
     } else {
@@ -113,7 +119,7 @@ BEGIN {
     homes["systemd/"] = "base/"
     homes["uv\\.h"] = "base/ client/feed/ consensus/ server/"
     # The program starts libcurl and names its version.
-    homes["curl/"] = "server/https/ server/musterd/ server/health/checkup_node.c client/muster/notice_webhook.c"
+    homes["curl/"] = "server/https/ server/musterd/ server/health/checkup_node.c client/muster/notify/notice_webhook.c"
     homes["jansson\\.h"] = "client/ server/"
     homes["idn2\\.h"] = "protocol/record/"
     homes["utf8proc\\.h"] = "protocol/record/"
@@ -143,6 +149,9 @@ input == 2 {
             home_of_source[part[1], stem] = room_of($0)
         }
         if (part[1] in ordered && !((part[1], room_of($0)) in rank)) {
+            complain("order.txt has no such room", $0)
+        }
+        if (count > 3 && !((part[1] "/" part[2], part[3]) in rank)) {
             complain("order.txt has no such room", $0)
         }
     }

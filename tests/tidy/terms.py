@@ -18,8 +18,9 @@ RETIRED = {
     r"kept aside": "set aside",
     r"in this time\b": "in this period",
 }
-SOURCES = ("client/muster/*.c", "client/web/*.c", "server/handlers/*.c", "server/health/*.c", "store/apply/refusal.c",
-           "protocol/include/protocol/method_table.h")
+SOURCES = ("client/muster/**/*.c", "client/web/*.c", "server/handlers/*.c", "server/health/*.c",
+           "store/apply/refusal.c", "protocol/include/protocol/method_table.h")
+TERMINAL = "client/muster/access/audit_text.c"
 PAGE = "client/web/page/src/words/sentences.ts"
 C_TOKEN = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])'|((?:"(?:\\.|[^"\\\n])*"[\s\\]*)+)""", re.DOTALL)
 
@@ -45,7 +46,7 @@ def unworded(commands: str, terminal: str, page: str) -> Iterator[str]:
         if target == "NONE" or name == "next_probe":
             continue
         if f'{{"{name}",' not in terminal:
-            yield f"{name} has no sentence in client/muster/audit_text.c"
+            yield f"{name} has no sentence in {TERMINAL}"
         if f" did_{name}:" not in page:
             yield f"{name} has no sentence in {PAGE}"
 
@@ -54,7 +55,7 @@ def without_infinitive(terminal: str) -> Iterator[str]:
     verbs = tuple(re.findall(r'\{"([^"]+)", "[^"]+"\}', terminal))
     for sentence in re.findall(r'\{"\w+", "[^"]+",\s+"(.+)"\},', terminal):
         if not sentence.startswith(verbs):
-            yield f'"{sentence}" begins with none of the verbs of client/muster/audit_text.c'
+            yield f'"{sentence}" begins with none of the verbs of {TERMINAL}'
 
 
 def can_fail() -> bool:
@@ -76,8 +77,8 @@ def main(tree: pathlib.Path) -> int:
         found += [] if paths else [f"no file matches {pattern}"]
         found += [f"{path}: {what}" for path in paths for what in retired(c_texts(read(path)))]
     found += [f"{PAGE}: {what}" for what in retired(page_texts(read(PAGE)))]
-    found += unworded(read("store/include/store/command_table.h"), read("client/muster/audit_text.c"), read(PAGE))
-    found += without_infinitive(read("client/muster/audit_text.c"))
+    found += unworded(read("store/include/store/command_table.h"), read(TERMINAL), read(PAGE))
+    found += without_infinitive(read(TERMINAL))
     print("\n".join(found))
     return 1 if found else 0
 

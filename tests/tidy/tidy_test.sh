@@ -47,8 +47,8 @@ for header in base/include/base/status.h store/include/store/store.h store/txn.h
     consensus/include/consensus/consensus.h consensus/node.h consensus/log/wal.h consensus/guard/guard.h \
     protocol/include/protocol/record.h protocol/include/protocol/sighting.h protocol/ctim/sighting.c \
     client/include/client/connection.h client/assemble/input.h \
-    client/feed/feed.h client/muster/cli.h server/https/http.h server/node/daemon.h \
-    server/rpc/dispatch.h server/musterd/life.h client/connection/connection.c; do
+    client/feed/feed.h client/muster/cli/cli.h server/https/http.h server/node/daemon.h \
+    client/muster/cloud/way.h server/rpc/dispatch.h server/musterd/life.h client/connection/connection.c; do
     place "$header" "$head"
 done
 place base/alloc.c "${head}void *f(void) { return malloc(1); }\n"
@@ -64,6 +64,7 @@ include '' server/rpc '"node/daemon.h"'
 include '' consensus/guard '"log/wal.h"'
 include '' consensus '"guard/guard.h"'
 include '' client/feed '"assemble/input.h"'
+include '' client/muster/cloud '"cli/cli.h"'
 # An include shows whose file it names.
 include '' server/node '"daemon.h"'
 
@@ -92,11 +93,13 @@ include 'server/rpc stands below musterd' server/rpc '"musterd/life.h"'
 include 'consensus/log stands below guard' consensus/log '"guard/guard.h"'
 include 'client/assemble stands below feed' client/assemble '"feed/feed.h"'
 include 'protocol/record stands below ctim' protocol/record '"protocol/sighting.h"'
+include 'client/muster/cli stands below cloud' client/muster/cli '"cloud/way.h"'
+include 'order.txt has no such room' client/muster/cellar '<stdint.h>'
 include 'order.txt has no such room' server/cellar '<stdint.h>'
 
-include 'client/feed stands below muster or beside it' client/feed '"muster/cli.h"'
+include 'client/feed stands below muster or beside it' client/feed '"muster/cli/cli.h"'
 include 'client/muster stands below feed or beside it' client/muster '"feed/feed.h"'
-include 'client/web stands below muster or beside it' client/web '"muster/cli.h"'
+include 'client/web stands below muster or beside it' client/web '"muster/cli/cli.h"'
 
 include '"x.h" is a file of the same folder' server/rpc '"daemon.h"'
 include '"x.h" is a file of the same folder' consensus/log '"node.h"'

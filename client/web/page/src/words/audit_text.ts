@@ -1,6 +1,6 @@
 /*
  * Entries of the audit log in words. What is stored is hash-chained and must be the same on every version, so it is
- * reworded here. The terminal has the same sentences in client/muster/audit_text.c.
+ * reworded here. The terminal has the same sentences in client/muster/access/audit_text.c.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,0 +1,144 @@
+/*
+ * `muster audit`: who changed what.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "audit_text.h"
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "protocol/rpc_level.h"
+
+#define AUDIT_LIMIT_DEFAULT 100
+
+/* The node looks at so many lines at a time; a page of few that fit may take several. */
+static int read_audit(struct cli *cli, struct rpc_audit_query *query, struct rpc_audit *out)
+{
+    struct rpc_audit_line *rows = arena_try_alloc(&cli->arena, query->limit, sizeof(*rows));
+    size_t count = 0;
+    if (rows == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "read the audit log"));
+    }
+    do {
+        struct rpc_audit page = {0};
+        int exit_code = cli_call(cli, RPC_AUDIT_LIST, query, &page);
+        if (exit_code != 0) {
+            return exit_code;
+        }
+        size_t taken = page.lines.count < query->limit ? page.lines.count : (size_t)query->limit;
+        if (taken > 0) { /* An empty list has no items. */
+            memcpy(&rows[count], page.lines.items, taken * sizeof(*rows));
+        }
+        count += taken;
+        query->limit -= taken;
+        query->after = query->newest_first ? 0 : page.next;
+        query->before = query->newest_first ? page.next : 0;
+        out->next = page.next;
+        out->freshness = page.freshness;
+    } while (query->limit > 0 && out->next != 0);
+    out->lines = (struct codec_list){.items = rows, .count = count};
+    return 0;
+}
+
+static bool asks_old_node(struct cli *cli)
+{
+    struct connection_error error;
+    struct rpc_version node = {0};
+    return cli->connect.address != NULL &&
+           !failed(cli_try(cli, RPC_NODE_VERSION, &(struct rpc_empty){0}, &node, &error)) &&
+           failed(rpc_check_level_2(&node));
+}
+
+/* CSV has command and target as they are stored; the screen has a sentence for the target. */
+static int show_audit(struct cli *cli, struct codec_list *lines)
+{
+    static const struct column screen[] = {
+        {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "at_ms", COLUMN_TIME},
+        {"WHO", "actor", COLUMN_TEXT},         {"ORIGIN", "origin", COLUMN_TEXT},
+        {"COMMAND", "command", COLUMN_TEXT},   {"ACTION", "target", COLUMN_TEXT},
+        {"OUTCOME", "outcome", COLUMN_TEXT},   {"COMMENT", "comment", COLUMN_TEXT},
+    };
+    static const struct column csv[] = {
+        {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "at_ms", COLUMN_TIME},
+        {"WHO", "actor", COLUMN_TEXT},         {"ORIGIN", "origin", COLUMN_TEXT},
+        {"WHAT", "command", COLUMN_TEXT},      {"TARGET", "target", COLUMN_TEXT},
+        {"OUTCOME", "outcome", COLUMN_TEXT},   {"COMMENT", "comment", COLUMN_TEXT},
+    };
+    _Static_assert(sizeof screen == sizeof csv, "both have as many columns");
+    struct rpc_audit_line *rows = lines->items;
+    for (size_t i = 0; i < lines->count && !cli->csv; i++) {
+        rows[i].target =
+            audit_sentence(&cli->arena, rows[i].command, rows[i].target, rows[i].outcome);
+        rows[i].outcome = audit_outcome(&cli->arena, rows[i].outcome);
+    }
+    return output_list(cli, &rpc_audit_line_codec, lines, cli->csv ? csv : screen,
+                       sizeof csv / sizeof csv[0], "No matching entries in the audit log.");
+}
+
+static int run_audit_list(struct cli *cli)
+{
+    /* Programs read JSON on from where they were; a person wants to know what happened last. */
+    struct rpc_audit_query query = {
+        .actor = cli_value(cli, CLI_ACTOR),
+        .method = cli_value(cli, CLI_METHOD),
+        .newest_first = cli_has(cli, CLI_BEFORE) || (!cli->json && !cli_has(cli, CLI_AFTER)),
+    };
+    struct rpc_audit audit = {0};
+    if (!cli_number(cli, CLI_AFTER, 0, &query.after) ||
+        !cli_number(cli, CLI_BEFORE, 0, &query.before) ||
+        !cli_number(cli, CLI_LIMIT, AUDIT_LIMIT_DEFAULT, &query.limit) ||
+        !cli_time_ms(cli, CLI_SINCE, &query.since_ms) ||
+        !cli_time_ms(cli, CLI_UNTIL, &query.until_ms)) {
+        return CLI_EXIT_USAGE;
+    }
+    if (query.limit == 0 || query.limit > RPC_LIST_MAX) {
+        return cli_usage(cli, "--limit must be 1 to %d", RPC_LIST_MAX);
+    }
+    if (query.newest_first && !cli_has(cli, CLI_BEFORE) && asks_old_node(cli)) {
+        (void)fprintf(stderr, "the node runs version 0.1.0: the oldest entries come first\n");
+        query.newest_first = false;
+    }
+    int exit_code = read_audit(cli, &query, &audit);
+    if (exit_code != 0 || output_json(cli, &rpc_audit_codec, &audit, &exit_code)) {
+        return exit_code;
+    }
+    exit_code = show_audit(cli, &audit.lines);
+    if (audit.next != 0) {
+        (void)fprintf(stderr, "More results: --%s %llu\n", query.newest_first ? "before" : "after",
+                      (unsigned long long)audit.next);
+    }
+    return exit_code;
+}
+
+static int run_audit_verify(struct cli *cli)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_audit_verified verified = {0};
+    char lines[OUTPUT_TEXT_SIZE];
+    int exit_code = cli_call(cli, RPC_AUDIT_VERIFY, &empty, &verified);
+    if (exit_code == 0 && !output_json(cli, &rpc_audit_verified_codec, &verified, &exit_code)) {
+        (void)printf("%s entries, %s%s%s\n", output_count(verified.lines, lines),
+                     verified.good ? "the chain is intact" : "THE CHAIN IS BROKEN: ",
+                     verified.good ? "" : output_safe(&cli->arena, verified.error),
+                     verified.good ? "" : "; the audit log was tampered with or is damaged");
+        if (verified.trimmed > 0) {
+            (void)printf(
+                "%s earlier entries were deleted (audit_trim); the chain continues from %s\n",
+                output_count(verified.trimmed, lines), output_safe(&cli->arena, verified.anchor));
+        }
+    }
+    return exit_code == 0 && !verified.good ? CLI_EXIT_ERROR : exit_code;
+}
+
+const struct cli_command audit_commands[] = {
+    {"audit list", NULL, 0, 0,
+     CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_SINCE) |
+         CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_ACTOR) | CLI_TAKES(CLI_METHOD),
+     NULL, "Show the audit log, newest first (oldest first with --after and in JSON)",
+     run_audit_list},
+    {"audit verify", NULL, 0, 0, 0, NULL,
+     "Check that no entry of the audit log was changed or removed", run_audit_verify},
+    {0},
+};

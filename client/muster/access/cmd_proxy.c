@@ -1,0 +1,74 @@
+/*
+ * `muster proxy`: single sign-on through a reverse proxy.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "protocol/web_messages.h"
+
+/* Standard output has the secret alone, so that it can be redirected into a file. */
+static int run_enable(struct cli *cli)
+{
+    const struct rpc_proxy_groups groups = {.operators = cli_value(cli, CLI_OPERATORS),
+                                            .viewers = cli_value(cli, CLI_VIEWERS),
+                                            .helpdesk = cli_value(cli, CLI_HELPDESK)};
+    struct rpc_proxy proxy = {0};
+    int exit_code = cli_call(cli, RPC_PROXY_ENABLE, &groups, &proxy);
+    if (exit_code != 0 || output_json(cli, &rpc_proxy_codec, &proxy, &exit_code)) {
+        return exit_code;
+    }
+    if (proxy.secret.size == 0) {
+        (void)fprintf(stderr, "The groups are replaced. The proxy's secret stays the same.\n");
+        return 0;
+    }
+    (void)printf("%s\n", output_safe(&cli->arena, proxy.secret));
+    (void)fprintf(stderr, "This secret is not shown again. The proxy must send it in the header "
+                          "X-Muster-Proxy-Secret.\n");
+    return 0;
+}
+
+static int show_proxy(struct cli *cli, const void *result, bool compact)
+{
+    static const struct column columns[] = {
+        {"operators", "operators", COLUMN_TEXT},
+        {"viewers", "viewers", COLUMN_TEXT},
+        {"helpdesk", "helpdesk", COLUMN_TEXT},
+    };
+    const struct rpc_proxy *proxy = result;
+    (void)compact;
+    if (!proxy->enabled) {
+        (void)printf("No reverse proxy is enabled: muster proxy enable --help\n");
+        return 0;
+    }
+    (void)printf("A reverse proxy is enabled.\n");
+    return output_facts(cli, &rpc_proxy_groups_codec, &proxy->groups, columns,
+                        sizeof columns / sizeof columns[0]);
+}
+
+static int run_status(struct cli *cli)
+{
+    struct rpc_proxy proxy = {0};
+    return cmd_read(cli, RPC_PROXY_STATUS, &proxy, show_proxy);
+}
+
+static int run_disable(struct cli *cli)
+{
+    int exit_code = 0;
+    if (!cli_confirm(cli, &exit_code, "Nobody will be able to use the page through the proxy.")) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_PROXY_DISABLE, &(struct rpc_empty){0}, NULL);
+}
+
+const struct cli_command proxy_commands[] = {
+    {"proxy enable", NULL, 0, 0,
+     CLI_TAKES(CLI_OPERATORS) | CLI_TAKES(CLI_VIEWERS) | CLI_TAKES(CLI_HELPDESK), NULL,
+     "Trust a reverse proxy, give its groups roles, and print its secret", run_enable},
+    {"proxy status", NULL, 0, 0, 0, NULL, "Show the groups that have roles", run_status},
+    {"proxy disable", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
+     "Stop trusting the reverse proxy, and forget its secret", run_disable},
+    {0},
+};

@@ -1,0 +1,206 @@
+/*
+ * `muster user`: who may call, and in which role.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/secret.h"
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+
+#define PATH_SIZE 4096
+
+static struct status write_all(int fd, struct slice bytes)
+{
+    const char *at = bytes.data;
+    size_t left = bytes.size;
+    while (left > 0) {
+        ssize_t count = write(fd, at, left);
+        if (count < 0 && errno != EINTR) {
+            return fail_errno(errno, "write");
+        }
+        at += count > 0 ? count : 0;
+        left -= count > 0 ? (size_t)count : 0;
+    }
+    return fsync(fd) == 0 ? OK : fail_errno(errno, "sync");
+}
+
+/* A file that was not there before, readable by its owner only. */
+static struct status write_new_file(const char *path, struct slice bytes)
+{
+    int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
+    if (fd < 0) {
+        return fail_errno(errno, "create %s", path);
+    }
+    struct status status = write_all(fd, bytes);
+    (void)close(fd);
+    if (failed(status)) {
+        (void)unlink(path);
+        return wrap(status, "%s", path);
+    }
+    return OK;
+}
+
+static bool make_path(const struct cli *cli, const char *end, char out[PATH_SIZE])
+{
+    const char *folder = cli_has(cli, CLI_DIRECTORY) ? cli->values[CLI_DIRECTORY] : ".";
+    int size = snprintf(out, PATH_SIZE, "%s/%s%s", folder, cli->arguments[0], end);
+    return size > 0 && size < PATH_SIZE;
+}
+
+/* Leaves nothing behind, so that a command that is interrupted later can be repeated. */
+static struct status try_new_file(const char *path)
+{
+    struct status status = write_new_file(path, slice_of("\n"));
+    return failed(status) || unlink(path) == 0 ? status : fail_errno(errno, "remove %s", path);
+}
+
+static void warn_of_no_nodes(struct slice certificate, const char *path)
+{
+    if (certificate.size > 0 &&
+        memmem(certificate.data, certificate.size, RPC_NODE_LINE, strlen(RPC_NODE_LINE)) == NULL) {
+        (void)fprintf(stderr,
+                      "muster: %s lists no nodes: with it, secrets are sent without checking that "
+                      "the node is still a member\n"
+                      "  how to fix: Create new files once the cluster is formed and no member "
+                      "runs version 0.1.0.\n",
+                      path);
+    }
+}
+
+static int write_identity(struct cli *cli, const struct rpc_operator_added *added,
+                          const char *certificate_path, const char *key_path)
+{
+    struct status status = write_new_file(key_path, added->key);
+    if (!failed(status)) {
+        status = write_new_file(certificate_path, added->certificate);
+        if (failed(status)) {
+            (void)unlink(key_path);
+        }
+    }
+    if (failed(status)) {
+        (void)fprintf(stderr,
+                      "muster: %s\n"
+                      "  The user was stored, but the new key is lost.%s\n"
+                      "  how to fix: Repeat the command; if the certificate was your own, as root "
+                      "on a member.\n",
+                      status.message,
+                      added->replaced ? " The previous certificate is now refused." : "");
+        return CLI_EXIT_ERROR;
+    }
+    warn_of_no_nodes(added->certificate, certificate_path);
+    char until[OUTPUT_TEXT_SIZE];
+    bool is_feed = strcmp(cli->arguments[1], "feed") == 0; /* It may not ask for the status. */
+    (void)printf("Wrote %s and %s, valid until %s. ", certificate_path, key_path,
+                 output_time(added->not_after_ms, until));
+    if (strcmp(cli->arguments[1], "helpdesk") == 0) {
+        (void)printf("The help desk uses the web page:\nmuster user password %s\n",
+                     cli->arguments[0]);
+    } else {
+        (void)printf("With them, from anywhere:\n"
+                     "%s --address HOST:PORT --certificate %s --key %s %s\n",
+                     is_feed ? "muster-feed" : "muster", certificate_path, key_path,
+                     is_feed ? "LOG" : "status");
+    }
+    if (added->replaced) {
+        (void)printf(
+            "The certificate that %s had before is refused from now on.\n"
+            "Unless the role changed, a password for the web page stays valid, even one that was\n"
+            "set with the old certificate. If that was stolen: `muster user password %s`.\n",
+            cli->arguments[0], cli->arguments[0]);
+    }
+    return 0;
+}
+
+static int run_operator_add(struct cli *cli)
+{
+    struct rpc_operator_add add = {.name = cli_argument(cli, 0),
+                                   .role = cli_argument(cli, 1),
+                                   .replace = cli_has(cli, CLI_REPLACE)};
+    struct rpc_operator_added added = {0};
+    char certificate_path[PATH_SIZE];
+    char key_path[PATH_SIZE];
+    if (!cli_number(cli, CLI_DAYS, 0, &add.days)) {
+        return CLI_EXIT_USAGE;
+    }
+    if (memchr(add.name.data, '/', add.name.size) != NULL ||
+        !make_path(cli, ".crt", certificate_path) || !make_path(cli, ".key", key_path)) {
+        return cli_usage(cli, "NAME is used in file names: it must not contain / or be too long");
+    }
+    /* Before the call: it ends the previous certificate, and gives the new key only once. */
+    struct status status = try_new_file(key_path);
+    status = failed(status) ? status : try_new_file(certificate_path);
+    if (failed(status)) {
+        (void)fprintf(stderr,
+                      "muster: %s; nothing was changed\n"
+                      "  how to fix: With --directory, name an existing folder that you can write "
+                      "to and that has no files of this user.\n",
+                      status.message);
+        return CLI_EXIT_USAGE;
+    }
+    int exit_code = cli_call(cli, RPC_OPERATOR_ADD, &add, &added);
+    return exit_code != 0 ? exit_code : write_identity(cli, &added, certificate_path, key_path);
+}
+
+static int show_operators(struct cli *cli, const void *result, bool compact)
+{
+    static const struct column columns[] = {
+        {"NAME", "name", COLUMN_TEXT},
+        {"ROLE", "role", COLUMN_TEXT},
+        {"CERTIFICATE UNTIL", "not_after_ms", COLUMN_TIME},
+        {"FINGERPRINT", "fingerprint", COLUMN_TEXT},
+    };
+    const struct rpc_operators *operators = result;
+    (void)compact;
+    return output_list(cli, &rpc_operator_codec, &operators->operators, columns,
+                       sizeof(columns) / sizeof(columns[0]),
+                       "There are no users; root on a node has full access.");
+}
+
+static int run_operator_list(struct cli *cli)
+{
+    struct rpc_operators operators = {0};
+    return cmd_read(cli, RPC_OPERATOR_LIST, &operators, show_operators);
+}
+
+static int run_operator_remove(struct cli *cli)
+{
+    struct rpc_name name = {.name = cli_argument(cli, 0)};
+    int exit_code = 0;
+    if (!cli_confirm(cli, &exit_code, "User %.64s will lose all access.", cli->arguments[0])) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_OPERATOR_REMOVE, &name, NULL);
+}
+
+static int run_operator_password(struct cli *cli)
+{
+    struct secret password = {0};
+    int exit_code = 0;
+    if (!cli_secret(cli, CLI_PASSWORD_FILE, "New password", &password, &exit_code)) {
+        return exit_code;
+    }
+    const struct rpc_operator_password params = {.name = cli_argument(cli, 0),
+                                                 .password = secret_slice(&password)};
+    exit_code = cli_call(cli, RPC_OPERATOR_PASSWORD, &params, NULL);
+    secret_release(&password);
+    return exit_code;
+}
+
+const struct cli_command user_commands[] = {
+    {"user add", "NAME ROLE", 2, 2,
+     CLI_TAKES(CLI_DAYS) | CLI_TAKES(CLI_DIRECTORY) | CLI_TAKES(CLI_REPLACE), NULL,
+     "Create a user (role helpdesk, viewer, operator, admin or feed): NAME.crt and NAME.key",
+     run_operator_add},
+    {"user list", NULL, 0, 0, 0, NULL, "List the users", run_operator_list},
+    {"user remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Remove a user and close their connections", run_operator_remove},
+    {"user password", "NAME", 1, 1, CLI_TAKES(CLI_PASSWORD_FILE), "a password",
+     "Set a user's password for the web page", run_operator_password},
+    {0},
+};

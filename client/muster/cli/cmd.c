@@ -1,0 +1,167 @@
+/*
+ * What several commands do: watch a read, show progress, wait, keep a file.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cmd.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/alloc.h"
+#include "cli_output.h"
+
+void cmd_pause(uint64_t pause_ms)
+{
+    (void)poll(NULL, 0, (int)pause_ms);
+}
+
+static int show(struct cli *cli, enum rpc_method method, const void *result, bool compact,
+                cmd_show *words)
+{
+    int exit_code = 0;
+    const struct codec *codec = rpc_methods[method].result;
+    bool done = compact ? output_json_line(cli, codec, result, &exit_code)
+                        : output_json(cli, codec, result, &exit_code);
+    return done ? exit_code : words(cli, result, compact);
+}
+
+/* One round of watching. A node that is away for a while is no reason to stop. */
+static void watch_once(struct cli *cli, enum rpc_method method, void *result, cmd_show *words)
+{
+    struct rpc_empty empty = {0};
+    struct connection_error error;
+    bool redraw = cli->terminal && !cli->json;
+    struct status status = cli_try(cli, method, &empty, result, &error);
+    if (redraw) {
+        (void)printf("\033[H\033[J");
+    }
+    if (failed(status)) {
+        (void)fflush(stdout); /* Or the screen would be cleared after the error. */
+        (void)cli_explain(cli, &error);
+    }
+    if (failed(status) && method == RPC_CLUSTER_STATUS && !cli->json && !cli->stale) {
+        cli->stale = true; /* Where no leader answers, the node's own view says why. */
+        status = cli_try(cli, method, &empty, result, &error);
+        cli->stale = false;
+    }
+    if (!failed(status)) {
+        (void)show(cli, method, result, !redraw, words);
+    }
+    (void)fflush(stdout);
+}
+
+int cmd_read(struct cli *cli, enum rpc_method method, void *result, cmd_show *words)
+{
+    struct rpc_empty empty = {0};
+    if (!cli_has(cli, CLI_WATCH)) {
+        int exit_code = cli_call(cli, method, &empty, result);
+        return exit_code != 0 ? exit_code : show(cli, method, result, false, words);
+    }
+    size_t size = rpc_methods[method].result->size;
+    while (ferror(stdout) == 0) {
+        memset(result, 0, size);
+        watch_once(cli, method, result, words);
+        arena_release(&cli->arena);
+        cmd_pause(CLI_WATCH_MS);
+    }
+    return 0;
+}
+
+void cmd_progress(char last[CMD_PROGRESS_SIZE], const char *format, ...)
+{
+    char text[CMD_PROGRESS_SIZE];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    if (strcmp(text, last) == 0) {
+        return;
+    }
+    if (isatty(STDERR_FILENO) != 0) {
+        (void)fprintf(stderr, "\r\033[K%s", text);
+    } else {
+        (void)fprintf(stderr, "%s\n", text);
+    }
+    (void)fflush(stderr);
+    memcpy(last, text, sizeof(text));
+}
+
+void cmd_progress_end(const char last[CMD_PROGRESS_SIZE])
+{
+    if (last[0] != '\0' && isatty(STDERR_FILENO) != 0) {
+        (void)fprintf(stderr, "\n");
+    }
+}
+
+struct status cmd_write_all(int fd, struct slice bytes)
+{
+    for (size_t done = 0; done < bytes.size;) {
+        ssize_t count = write(fd, (const char *)bytes.data + done, bytes.size - done);
+        if (count < 0 && errno == EINTR) {
+            continue;
+        }
+        if (count < 0 && (errno == ENOSPC || errno == EDQUOT)) {
+            return fail(STATUS_FULL,
+                        "the file's disk is full\nfree space there, or choose another folder");
+        }
+        if (count < 0) {
+            return fail_errno(errno, "write it");
+        }
+        done += (size_t)count;
+    }
+    return OK;
+}
+
+struct status cmd_sync_folder_of(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    char *folder = slash == NULL ? alloc_try_text(".")
+                                 : alloc_try_print("%.*s", (int)(slash - path) + 1, path);
+    int fd = folder == NULL ? -1 : open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    struct status status =
+        fd < 0 || fsync(fd) != 0 ? fail_errno(errno, "sync the folder of %s", path) : OK;
+    if (fd >= 0) {
+        (void)close(fd);
+    }
+    free(folder);
+    return status;
+}
+
+struct status cmd_replace_file(const char *path, struct slice bytes)
+{
+    char temporary[PATH_MAX];
+    if (snprintf(temporary, sizeof temporary, "%s.new", path) >= PATH_MAX) {
+        return fail_errno(ENAMETOOLONG, "write %.60s", path);
+    }
+    FILE *file = fopen(temporary, "we");
+    bool written = file != NULL && fwrite(bytes.data, 1, bytes.size, file) == bytes.size &&
+                   fflush(file) == 0 && fsync(fileno(file)) == 0;
+    written = (file == NULL || fclose(file) == 0) && written;
+    return written && rename(temporary, path) == 0 ? OK : fail_errno(errno, "write %s", path);
+}
+
+struct status cmd_read_ca(const char *path, char *room, size_t room_size, struct slice *out)
+{
+    FILE *file = fopen(path, "re");
+    if (file == NULL) {
+        return fail_errno(errno, "open %s", path);
+    }
+    *out = (struct slice){room, fread(room, 1, room_size, file)};
+    (void)fclose(file);
+    if (out->size == room_size) {
+        return fail(STATUS_INVALID, "%s has more than %zu bytes", path, room_size - 1);
+    }
+    room[out->size] = '\0';
+    /* The text is stored unencrypted. */
+    return strstr(room, "BEGIN CERTIFICATE") != NULL && strstr(room, "PRIVATE KEY") == NULL
+               ? OK
+               : fail(STATUS_INVALID, "%s must have certificates as PEM, and no key", path);
+}

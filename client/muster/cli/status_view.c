@@ -1,0 +1,99 @@
+/*
+ * Reading a cluster's status, and printing its problems.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "status_view.h"
+
+#include <stdio.h>
+
+#include "cli_output.h"
+#include "cli_wrap.h"
+#include "protocol/alert_messages.h"
+
+static bool is_word(struct slice text, const char *word)
+{
+    return slice_equal(text, slice_of(word));
+}
+
+bool status_view_is_removed(const struct rpc_member *member)
+{
+    return is_word(member->standing, "removed");
+}
+
+size_t status_view_count_members(const struct codec_list *members)
+{
+    const struct rpc_member *items = members->items;
+    size_t count = 0;
+    for (size_t i = 0; i < members->count; i++) {
+        count += !status_view_is_removed(&items[i]);
+    }
+    return count;
+}
+
+bool status_view_has_state(const struct rpc_cluster_status *status)
+{
+    return status->store_max > 0;
+}
+
+bool status_view_is_suspended(const struct rpc_cluster_status *status)
+{
+    return !status_view_has_state(status) || is_word(status->export.state, "suspended");
+}
+
+bool status_view_is_from_leader(const struct rpc_cluster_status *status)
+{
+    return !status->freshness.stale || slice_equal(status->leader, status->node_name);
+}
+
+struct codec_list status_view_problems(struct cli *cli, const struct rpc_cluster_status *status)
+{
+    const struct rpc_problem *all = status->problems.items;
+    struct rpc_problem *shown = arena_try_alloc(&cli->arena, status->problems.count, sizeof *shown);
+    size_t count = 0;
+    if (shown == NULL) {
+        return status->problems;
+    }
+    for (size_t i = 0; i < status->problems.count; i++) {
+        if (!rpc_problem_is_alert(status, &all[i])) {
+            shown[count++] = all[i];
+        }
+    }
+    return (struct codec_list){shown, count};
+}
+
+static void print_problem(struct cli *cli, const struct rpc_problem *problem, enum colour colour,
+                          const char *mark)
+{
+    struct cli_wrap wrap;
+    cli_wrap_begin(cli, &wrap);
+    (void)printf("%s%s%s %s\n", output_colour(cli, colour), mark, output_plain(cli),
+                 output_safe(&cli->arena, problem->what));
+    if (problem->remedy.size > 0) {
+        (void)printf("  %s\n", output_safe(&cli->arena, problem->remedy));
+    }
+    cli_wrap_end(&wrap, 2);
+}
+
+void status_view_print_problems(struct cli *cli, const struct codec_list *problems)
+{
+    const struct rpc_problem *items = problems->items;
+    for (size_t i = 0; i < problems->count; i++) {
+        print_problem(cli, &items[i], COLOUR_BAD, "!");
+    }
+}
+
+void status_view_print_by_severity(struct cli *cli, const struct codec_list *problems)
+{
+    const struct rpc_problem *items = problems->items;
+    for (size_t i = 0; i < problems->count; i++) {
+        if (items[i].severe) {
+            print_problem(cli, &items[i], COLOUR_BAD, "! FAILURE:");
+        }
+    }
+    for (size_t i = 0; i < problems->count; i++) {
+        if (!items[i].severe) {
+            print_problem(cli, &items[i], COLOUR_WARN, "! warning:");
+        }
+    }
+}

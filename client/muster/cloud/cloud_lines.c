@@ -1,0 +1,101 @@
+/*
+ * The registration and the export, each in a line.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cloud_lines.h"
+
+#include <stdio.h>
+
+#include "cli/cli_output.h"
+#include "cli/cli_terms.h"
+#include "cli/status_view.h"
+#include "way.h"
+
+static bool is_word(struct slice text, const char *word)
+{
+    return slice_equal(text, slice_of(word));
+}
+
+static enum colour registration_colour(struct slice state)
+{
+    if (is_word(state, "registered")) {
+        return COLOUR_GOOD;
+    }
+    if (is_word(state, "failed")) {
+        return COLOUR_BAD;
+    }
+    bool moving = is_word(state, "registering") || is_word(state, "deregistering");
+    return moving ? COLOUR_WARN : COLOUR_NONE;
+}
+
+void cloud_lines_registration(struct cli *cli, const struct rpc_registration *registration)
+{
+    char room[OUTPUT_TEXT_SIZE];
+    output_print_coloured(cli, registration_colour(registration->state), registration->state);
+    if (registration->region.size > 0) {
+        (void)printf(", region %s", output_safe(&cli->arena, registration->region));
+    }
+    if (registration->machine.size > 0) {
+        (void)printf(", as %s", output_safe(&cli->arena, registration->machine));
+    }
+    if (registration->lost) {
+        (void)printf(" (not a member)");
+    }
+    if (registration->verified.size > 0) {
+        (void)printf(", %s", way_verification(registration->verified));
+    }
+    if (registration->unconfirmed) {
+        (void)printf(", not confirmed");
+    }
+    if (registration->since_ms > 0) {
+        (void)printf(", since %s", output_time(registration->since_ms, room));
+    }
+    if (registration->attempt > 1) {
+        (void)printf(", attempt %llu", (unsigned long long)registration->attempt);
+    }
+    if (registration->next_try_ms > 0 && registration->error.size > 0) {
+        (void)printf(", next try %s", output_time(registration->next_try_ms, room));
+    }
+    if (registration->error.size > 0) {
+        (void)printf(", last error: %s", output_safe(&cli->arena, registration->error));
+    }
+    (void)printf("\n");
+}
+
+void cloud_lines_balance(const struct rpc_export *export)
+{
+    char produced[OUTPUT_TEXT_SIZE];
+    char delivered[OUTPUT_TEXT_SIZE];
+    char pending[OUTPUT_TEXT_SIZE];
+    char dead[OUTPUT_TEXT_SIZE];
+    (void)printf("%s produced = %s exported + %s pending", output_count(export->produced, produced),
+                 output_count(export->delivered, delivered),
+                 output_count(export->pending, pending));
+    if (export->dead_lettered + export->discarded > 0) {
+        (void)printf(" + %s dead letters", output_count(export->dead_lettered, dead));
+        (void)printf(" + %s discarded", output_count(export->discarded, dead));
+    }
+    if (export->not_selected > 0 || export->only.size > 0) {
+        (void)printf(" + %s not selected", output_count(export->not_selected, dead));
+    }
+}
+
+void cloud_lines_export(struct cli *cli, const struct rpc_export *export, bool page)
+{
+    char room[OUTPUT_TEXT_SIZE];
+    enum colour colour = export->paused || export->last_error.size > 0 ? COLOUR_WARN : COLOUR_NONE;
+    output_print_coloured(cli, colour, terms_on_screen("state", export->state));
+    bool runs = is_word(export->state, "idle") || is_word(export->state, "sending");
+    if (runs && export->exporter.size > 0) {
+        (void)printf(" on %s", output_safe(&cli->arena, export->exporter));
+    }
+    if (export->delivered_at_ms == 0) {
+        (void)printf("; nothing exported yet");
+    } else {
+        (void)printf("; last export %s", output_ago(export->delivered_at_ms, room));
+    }
+    (void)printf(page ? "\n%*s" : "; %*s", page ? STATUS_VIEW_TITLE_WIDTH : 0, "");
+    cloud_lines_balance(export);
+    (void)printf("\n");
+}

@@ -1,0 +1,257 @@
+/*
+ * `muster export`: what became of records in the cloud.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "cloud_lines.h"
+#include "protocol/record.h"
+#include "protocol/withheld.h"
+
+static int show_export(struct cli *cli, const void *result, bool compact)
+{
+    static const struct column columns[] = {
+        {"state", "state", COLUMN_TEXT},
+        {"enabled", "enabled", COLUMN_TEXT},
+        {"only", "only", COLUMN_TEXT},
+        {"omitted", "omitted", COLUMN_TEXT},
+        {"exporter", "exporter", COLUMN_TEXT},
+        {"paused", "paused", COLUMN_YES_NO},
+        {"paused because", "pause_reason", COLUMN_TEXT},
+        {"last export", "delivered_at_ms", COLUMN_TIME},
+        {"last error", "last_error", COLUMN_TEXT},
+        {"cloud calls paused until", "cloud_pause_until_ms", COLUMN_TIME},
+        {"cloud calls paused because", "cloud_pause_reason", COLUMN_TEXT},
+        {"duplicates", "duplicates", COLUMN_COUNT},
+        {"bundles sent", "bundles_sent", COLUMN_COUNT},
+        {"calls left", "quota_remaining", COLUMN_COUNT},
+        {"calls in the last hour", "calls_last_hour", COLUMN_COUNT},
+        {"hourly call limit", "quota_limit", COLUMN_COUNT},
+        /* The last, so that it can be left out. */
+        {"pending limit", "outbox_max", COLUMN_COUNT},
+    };
+    const struct rpc_export *export = result;
+    if (compact) {
+        cloud_lines_export(cli, export, false);
+        return 0;
+    }
+    cloud_lines_balance(export);
+    (void)printf("\n");
+    struct rpc_export shown = *export;
+    shown.quota_limit = export->quota_limit == 0 ? UINT64_MAX : export->quota_limit;
+    bool unlimited = export->outbox_max == RECORD_NUMBER_MAX;
+    return output_facts(cli, &rpc_export_codec, &shown, columns,
+                        sizeof(columns) / sizeof(columns[0]) - unlimited);
+}
+
+static int run_export_status(struct cli *cli)
+{
+    struct rpc_export export = {0};
+    return cmd_read(cli, RPC_EXPORT_STATUS, &export, show_export);
+}
+
+static int enable_for_threats(struct cli *cli)
+{
+    const struct rpc_select select = {.only = cli_value(cli, CLI_ONLY)};
+    int exit_code = CLI_EXIT_USAGE;
+    if (!slice_equal(select.only, slice_of("threats"))) {
+        return cli_usage(cli, "--only takes one value: threats");
+    }
+    if (!cli_confirm(
+            cli, &exit_code,
+            "For every message that is a threat, the sender, recipients, subject, addresses, "
+            "links, and file names and hashes will be sent to your organisation's private "
+            "intelligence store in the cloud, and so will the full URL of every web request "
+            "that is one. Other records, even those pending now, will never be sent. `muster "
+            "export omit` leaves more out.")) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_EXPORT_SELECT, &select, NULL);
+}
+
+static int run_export_enable(struct cli *cli)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_export export = {0};
+    if (cli_has(cli, CLI_ONLY)) {
+        return enable_for_threats(cli);
+    }
+    int exit_code = cli_has(cli, CLI_YES) ? 0 : cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
+    const char *warning =
+        export.only.size > 0 ? "The export is limited to threats; this ends that limit. " : "";
+    if (exit_code != 0 ||
+        !cli_confirm(cli, &exit_code,
+                     "%sFor every message that the appliances handle, the sender, recipients, "
+                     "subject, addresses, links, and file names and hashes will be sent to your "
+                     "organisation's private intelligence store in the cloud. If access logs are "
+                     "read, now or later, so will the full URL of every web request. `muster "
+                     "export omit` leaves some of it out, and `--only threats` is recommended.",
+                     warning)) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_EXPORT_ENABLE, &empty, NULL);
+}
+
+static int run_export_disable(struct cli *cli)
+{
+    struct rpc_empty empty = {0};
+    return cli_call(cli, RPC_EXPORT_DISABLE, &empty, NULL);
+}
+
+/* The new list replaces the old one, although the user may have meant to add to it. A terminal asks
+ * for confirmation. A script only gets a warning, so that scripts for earlier releases keep working. */
+static bool may_replace_omitted(struct cli *cli, struct slice list, int *exit_code)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_export export = {0};
+    char dropped[SIGHTING_OMITTED_SIZE];
+    char both[SIGHTING_OMITTED_SIZE];
+    uint64_t before = 0;
+    uint64_t after = 0;
+    if (!sighting_omitted_parse(list, &after) || after == 0) {
+        return true;
+    }
+    *exit_code = cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
+    if (*exit_code != 0) {
+        return false;
+    }
+    if (!sighting_omitted_parse(export.omitted, &before) || (before & ~after) == 0) {
+        return true;
+    }
+    (void)fprintf(stderr,
+                  "This replaces the list, and no longer withholds %s. To add to the list: "
+                  "`muster export omit %s`.\n",
+                  sighting_omitted_words(before & ~after, dropped),
+                  sighting_omitted_words(before | after, both));
+    return isatty(STDIN_FILENO) == 0 ||
+           cli_confirm(cli, exit_code, "What is sent cannot be taken back.");
+}
+
+static int run_export_omit(struct cli *cli)
+{
+    struct rpc_omit omit = {.omitted = cli_argument(cli, 0)};
+    int exit_code = 0;
+    return may_replace_omitted(cli, omit.omitted, &exit_code)
+               ? cli_call(cli, RPC_EXPORT_OMIT, &omit, NULL)
+               : exit_code;
+}
+
+static int run_export_pause(struct cli *cli)
+{
+    struct rpc_pause pause = {.reason = cli_value(cli, CLI_REASON)};
+    return cli_call(cli, RPC_EXPORT_PAUSE, &pause, NULL);
+}
+
+static int run_export_resume(struct cli *cli)
+{
+    struct rpc_empty empty = {0};
+    return cli_call(cli, RPC_EXPORT_RESUME, &empty, NULL);
+}
+
+static int run_export_discard_pending(struct cli *cli)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_export export = {0};
+    char count[OUTPUT_TEXT_SIZE];
+    int exit_code = cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
+    if (exit_code != 0 ||
+        !cli_confirm(cli, &exit_code,
+                     "The pending records (currently %s) will never be exported. They stay "
+                     "searchable until retention deletes them. This cannot be undone.",
+                     output_count(export.pending, count))) {
+        return exit_code;
+    }
+    if (cli->timeout_ms == 0) {
+        cli->timeout_ms = RPC_DEADLINE_MAX_MS; /* There may be millions. */
+    }
+    return cli_call(cli, RPC_EXPORT_DISCARD_PENDING, &empty, NULL);
+}
+
+static int run_dead_letters_list(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"SEQUENCE", "sequence", COLUMN_TEXT}, {"REFUSED", "at_ms", COLUMN_TIME},
+        {"SERIAL", "serial", COLUMN_TEXT},     {"RECORD", "id", COLUMN_TEXT},
+        {"REASON", "reason", COLUMN_TEXT},
+    };
+    struct rpc_page page = {0};
+    struct rpc_dead_letters letters = {0};
+    if (!cli_number(cli, CLI_AFTER, 0, &page.after) ||
+        !cli_number(cli, CLI_LIMIT, 0, &page.limit)) {
+        return CLI_EXIT_USAGE;
+    }
+    int exit_code = cli_call(cli, RPC_EXPORT_DEAD_LETTERS, &page, &letters);
+    if (exit_code != 0 || output_json(cli, &rpc_dead_letters_codec, &letters, &exit_code)) {
+        return exit_code;
+    }
+    return output_list(cli, &rpc_dead_letter_codec, &letters.dead_letters, columns,
+                       sizeof(columns) / sizeof(columns[0]), "There are no dead letters.");
+}
+
+/* "all" is 0 on the wire, so that a forgotten number cannot mean it. */
+static bool read_sequence(struct cli *cli, struct rpc_sequence *out)
+{
+    const char *text = cli->arguments[0];
+    char *end = NULL;
+    *out = (struct rpc_sequence){0};
+    if (strcmp(text, "all") == 0) {
+        return true;
+    }
+    out->sequence = strtoull(text, &end, 10);
+    if (end == text || *end != '\0' || out->sequence == 0 || text[0] == '-') {
+        (void)cli_usage(cli,
+                        "SEQUENCE must be a number from `muster export dead-letters list`, or all");
+        return false;
+    }
+    return true;
+}
+
+static int run_dead_letters_retry(struct cli *cli)
+{
+    struct rpc_sequence sequence;
+    return read_sequence(cli, &sequence) ? cli_call(cli, RPC_EXPORT_RETRY, &sequence, NULL)
+                                         : CLI_EXIT_USAGE;
+}
+
+static int run_dead_letters_discard(struct cli *cli)
+{
+    struct rpc_sequence sequence;
+    int exit_code = CLI_EXIT_USAGE;
+    if (!read_sequence(cli, &sequence) ||
+        !cli_confirm(cli, &exit_code, "%s will be discarded permanently.",
+                     sequence.sequence == 0 ? "All dead letters" : "This dead letter")) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_EXPORT_DISCARD, &sequence, NULL);
+}
+
+const struct cli_command export_commands[] = {
+    {"export status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, "Show the export's state and totals",
+     run_export_status},
+    {"export enable", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_ONLY), NULL,
+     "Enable the export of mail metadata to the cloud: all, or only threats", run_export_enable},
+    {"export disable", NULL, 0, 0, 0, NULL,
+     "Stop sending records, cases and automatic lookups to the cloud", run_export_disable},
+    {"export omit", "WHAT[,WHAT]", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Set what the cloud does not get: subjects, recipients, internal, web-urls, or nothing",
+     run_export_omit},
+    {"export pause", NULL, 0, 0, CLI_TAKES(CLI_REASON), NULL, "Pause the export; records are kept",
+     run_export_pause},
+    {"export resume", NULL, 0, 0, 0, NULL, "Resume the export", run_export_resume},
+    {"export discard-pending", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
+     "Discard the pending records from the export; they stay searchable",
+     run_export_discard_pending},
+    {"export dead-letters list", NULL, 0, 0, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
+     "List records that the cloud permanently refused, with the reason", run_dead_letters_list},
+    {"export dead-letters retry", "SEQUENCE|all", 1, 1, 0, NULL, "Retry dead letters",
+     run_dead_letters_retry},
+    {"export dead-letters discard", "SEQUENCE|all", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Discard dead letters", run_dead_letters_discard},
+    {0},
+};

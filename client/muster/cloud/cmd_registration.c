@@ -1,0 +1,519 @@
+/*
+ * `muster registration`, also known as `muster cloudserviceconfig`: the cluster's one registration
+ * with the cloud.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/secret.h"
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "cloud_lines.h"
+#include "way.h"
+
+#define WAIT_DEFAULT_MS 180000U /* Appliances take up to two minutes. */
+#define CALL_DEADLINE_MS 30000U
+#define LOOK_MS 1000U
+#define WATCH_MS 300U /* A step of a registration takes at least as long. */
+
+static void print_way(const struct way *way)
+{
+    (void)printf("  provides    %s\n  requires    %s\n  to undo     %s\n  tested with %s\n  "
+                 "monitored   %s\n",
+                 way->gives, way->needs, way->undone, way->tried, way->watched);
+}
+
+static void print_doubts(struct cli *cli, const struct rpc_registration *registration)
+{
+    const struct rpc_leftover *all = registration->leftovers.items;
+    char at[OUTPUT_TEXT_SIZE];
+    if (!registration->outdated && registration->leftovers.count == 0) {
+        return;
+    }
+    (void)printf("\n");
+    if (registration->outdated) {
+        (void)printf("The cluster was recovered or restored, and may have missed a registration or "
+                     "deregistration.\n");
+    }
+    for (size_t i = 0; i < registration->leftovers.count; i++) {
+        (void)printf(
+            "Forgotten at %s, and perhaps still in the cloud: %s of %s (%s), in %s %s %s\n",
+            output_time(all[i].forgotten_at_ms, at), output_safe(&cli->arena, all[i].through),
+            output_safe(&cli->arena, all[i].machine), output_safe(&cli->arena, all[i].serial),
+            output_safe(&cli->arena, all[i].region), output_safe(&cli->arena, all[i].tenant),
+            output_safe(&cli->arena, all[i].device_id));
+    }
+    (void)printf("Compare with the portal and delete what is left there. Then: muster registration "
+                 "confirm\n");
+}
+
+static int show_registration(struct cli *cli, const void *result, bool compact)
+{
+    static const struct column columns[] = {
+        {"state", "state", COLUMN_TEXT},
+        {"checked", "verified", COLUMN_TEXT},
+        {"region", "region", COLUMN_TEXT},
+        {"through", "through", COLUMN_TEXT},
+        {"url", "url", COLUMN_TEXT},
+        {"mode", "mode", COLUMN_TEXT},
+        {"machine", "machine", COLUMN_TEXT},
+        {"not a member", "lost", COLUMN_YES_NO},
+        {"serial", "serial", COLUMN_TEXT},
+        {"device", "device_id", COLUMN_TEXT},
+        {"tenant", "tenant", COLUMN_TEXT},
+        {"epoch", "epoch", COLUMN_TEXT},
+        {"since", "since_ms", COLUMN_TIME},
+        {"attempt", "attempt", COLUMN_TEXT},
+        {"next try", "next_try_ms", COLUMN_TIME},
+        {"error code", "error_code", COLUMN_TEXT},
+        {"error", "error", COLUMN_TEXT},
+        {"certificate until", "not_after_ms", COLUMN_TIME},
+        {"not confirmed", "unconfirmed", COLUMN_YES_NO},
+    };
+    if (compact) {
+        cloud_lines_registration(cli, result);
+        return 0;
+    }
+    struct rpc_registration shown = *(const struct rpc_registration *)result;
+    shown.verified = slice_of(way_verification(shown.verified));
+    int exit_code = output_facts(cli, &rpc_registration_codec, &shown, columns,
+                                 sizeof(columns) / sizeof(columns[0]));
+    if (!cli->csv) {
+        print_doubts(cli, &shown);
+    }
+    return exit_code;
+}
+
+/* With the way that was chosen, or those that there are. */
+static int show_with_ways(struct cli *cli, const void *result, bool compact)
+{
+    const struct rpc_registration *registration = result;
+    int exit_code = show_registration(cli, result, compact);
+    const struct way *chosen = way_find(registration->through);
+    if (compact || exit_code != 0 || chosen == NULL) {
+        return exit_code;
+    }
+    if (!slice_equal(registration->state, slice_of("disabled"))) {
+        (void)printf("\nRegistration method\n");
+        print_way(chosen);
+        return 0;
+    }
+    for (size_t i = 0; i < WAY_COUNT; i++) {
+        if (ways[i].name[0] != '\0') {
+            (void)printf("\nmuster registration enable REGION --through %s\n", ways[i].name);
+            print_way(&ways[i]);
+        }
+    }
+    return 0;
+}
+
+static int run_registration_status(struct cli *cli)
+{
+    struct rpc_registration registration = {0};
+    return cmd_read(cli, RPC_REGISTRATION_STATUS, &registration, show_with_ways);
+}
+
+static int run_registration_enable(struct cli *cli)
+{
+    struct rpc_enable enable = {.region = cli_argument(cli, 0),
+                                .mode = cli_value(cli, CLI_MODE),
+                                .machine = cli_value(cli, CLI_MACHINE),
+                                .through = cli_value(cli, CLI_THROUGH),
+                                .url = cli_value(cli, CLI_URL)};
+    return cli_call(cli, RPC_REGISTRATION_ENABLE, &enable, NULL);
+}
+
+static int run_registration_disable(struct cli *cli)
+{
+    struct rpc_disable disable = {.mode = cli_value(cli, CLI_MODE),
+                                  .machine = cli_value(cli, CLI_MACHINE)};
+    int exit_code = 0;
+    if (!cli_confirm(cli, &exit_code,
+                     "The cloud service will be disabled for the whole cluster. This does not stop "
+                     "the export, cases or the pivot menu, which use the API client.")) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_REGISTRATION_DISABLE, &disable, NULL);
+}
+
+static bool is_state(const struct rpc_registration *registration, const char *state)
+{
+    return slice_equal(registration->state, slice_of(state));
+}
+
+static bool is_under_way(const struct rpc_registration *registration)
+{
+    return is_state(registration, "registering") || is_state(registration, "deregistering");
+}
+
+static void show_progress(struct cli *cli, char last[CMD_PROGRESS_SIZE],
+                          const struct rpc_registration *registration)
+{
+    char since[OUTPUT_TEXT_SIZE];
+    char next[OUTPUT_TEXT_SIZE];
+    char attempt[OUTPUT_TEXT_SIZE] = "";
+    bool retrying = registration->attempt > 1 && registration->next_try_ms > 0;
+    if (registration->attempt > 1) {
+        (void)snprintf(attempt, sizeof attempt, ", attempt %llu",
+                       (unsigned long long)registration->attempt);
+    }
+    cmd_progress(
+        last, "%s since %s%s%s%s%s%.100s ...", output_safe(&cli->arena, registration->state),
+        output_time(registration->since_ms, since), attempt, retrying ? ", next try " : "",
+        retrying ? output_time(registration->next_try_ms, next) : "",
+        registration->error.size > 0 ? ": " : "", output_safe(&cli->arena, registration->error));
+}
+
+/* Look again. False, and `*registration` stays, if nobody answers: a change of leader in between is no
+ * reason to give up. What was seen before is let go of, however long it takes. */
+static bool look_again(struct cli *cli, struct rpc_registration *registration)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_registration next = {0};
+    struct connection_error error;
+    struct arena before = cli->arena;
+    cli->arena = (struct arena){0};
+    if (failed(cli_try(cli, RPC_REGISTRATION_STATUS, &empty, &next, &error))) {
+        arena_release(&cli->arena);
+        cli->arena = before;
+        return false;
+    }
+    *registration = next;
+    arena_release(&before);
+    return true;
+}
+
+/* Follow what has begun until it ends, or our patience. `*registration` is the last one seen. */
+static struct status follow(struct cli *cli, uint64_t deadline_ms,
+                            struct rpc_registration *registration)
+{
+    char last[CMD_PROGRESS_SIZE] = "";
+    struct status status = OK;
+    while (is_under_way(registration)) {
+        show_progress(cli, last, registration);
+        if (clock_monotonic_ms() >= deadline_ms) {
+            status =
+                fail(STATUS_UNKNOWN, "it is still in progress and continues in the background");
+            break;
+        }
+        cmd_pause(LOOK_MS);
+        if (!look_again(cli, registration)) {
+            cmd_progress(last, "Waiting for an answer ...");
+        }
+    }
+    cmd_progress_end(last);
+    return status;
+}
+
+static int conclude(struct cli *cli, const struct rpc_registration *registration)
+{
+    int exit_code = 0;
+    if (!output_json(cli, &rpc_registration_codec, registration, &exit_code)) {
+        exit_code = show_registration(cli, registration, false);
+    }
+    if (is_state(registration, "registered") && registration->through.size > 0 &&
+        !slice_equal(registration->through, slice_of("relay"))) {
+        (void)fprintf(stderr,
+                      "Last step: in the portal, add the appliance as an integration module "
+                      "(Add New Module), and choose this device there.\n");
+    }
+    return is_state(registration, "failed") ? CLI_EXIT_ERROR : exit_code;
+}
+
+static int run(struct cli *cli, enum rpc_method method, const void *params)
+{
+    struct rpc_registration registration = {0};
+    uint64_t patience_ms = cli->timeout_ms > 0 ? cli->timeout_ms : WAIT_DEFAULT_MS;
+    uint64_t deadline_ms = clock_monotonic_ms() + patience_ms;
+    if (cli->timeout_ms == 0 || cli->timeout_ms > CALL_DEADLINE_MS) {
+        cli->timeout_ms = CALL_DEADLINE_MS;
+    }
+    int exit_code = cli_call(cli, method, params, &registration);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    if (!cli_has(cli, CLI_NO_WAIT)) {
+        struct status status = follow(cli, deadline_ms, &registration);
+        if (failed(status)) {
+            return cli_explain_status(cli, status);
+        }
+    }
+    return conclude(cli, &registration);
+}
+
+/* The way that was chosen. False and an exit code if the node does not answer. */
+static bool read_way(struct cli *cli, struct slice *way, int *exit_code)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_registration registration = {0};
+    *exit_code = cli_call(cli, RPC_REGISTRATION_STATUS, &empty, &registration);
+    *way = registration.through;
+    return *exit_code == 0;
+}
+
+/* Where no token is needed, a person's yes is. */
+static int register_confirmed(struct cli *cli, const char *what)
+{
+    struct rpc_register params = {.mode = cli_value(cli, CLI_MODE),
+                                  .machine = cli_value(cli, CLI_MACHINE)};
+    int exit_code = 0;
+    if (!cli_confirm(cli, &exit_code, "%s", what)) {
+        return exit_code;
+    }
+    return run(cli, RPC_REGISTRATION_REGISTER, &params);
+}
+
+/* A member's appliance or connector whose registration was forgotten. muster may be unable to look there. */
+static const struct rpc_leftover *find_member_leftover(const struct rpc_registration *registration)
+{
+    const struct rpc_leftover *all = registration->leftovers.items;
+    for (size_t i = 0; i < registration->leftovers.count; i++) {
+        if (all[i].member && !slice_equal(all[i].through, slice_of("relay"))) {
+            return &all[i];
+        }
+    }
+    return NULL;
+}
+
+/* The cloud may have a registration already. A script is only told. */
+static bool may_register(struct cli *cli, int *exit_code)
+{
+    struct rpc_registration registration = {0};
+    struct connection_error error;
+    if (failed(
+            cli_try(cli, RPC_REGISTRATION_STATUS, &(struct rpc_empty){0}, &registration, &error))) {
+        return true;
+    }
+    const struct rpc_leftover *leftover = find_member_leftover(&registration);
+    if (registration.outdated) {
+        (void)fputs("muster: warning: the cluster was recovered or restored, and may have missed a "
+                    "registration. If the portal lists one, delete it first.\n",
+                    stderr);
+    } else if (leftover != NULL) {
+        (void)fprintf(stderr,
+                      "muster: warning: the registration of %s was forgotten, and may still be in "
+                      "the cloud. If the portal lists it, delete it first.\n",
+                      output_safe(&cli->arena, leftover->machine));
+    } else {
+        return true;
+    }
+    return isatty(STDIN_FILENO) == 0 ||
+           cli_confirm(cli, exit_code, "Otherwise this makes a second one.");
+}
+
+static int run_registration_register(struct cli *cli)
+{
+    struct secret token = {0};
+    int exit_code = 0;
+    struct slice way = {0};
+    if (!may_register(cli, &exit_code)) {
+        return exit_code;
+    }
+    /* With a token the way is known, and no leader is needed to ask for it. */
+    if (!cli_has(cli, CLI_TOKEN_FILE)) {
+        if (!read_way(cli, &way, &exit_code)) {
+            return exit_code;
+        }
+        if (slice_equal(way, slice_of("appliance"))) {
+            return register_confirmed(
+                cli, "This machine was registered in its own interface (Network > Cloud Service "
+                     "Settings), with a token from the portal, and shows that it is registered.");
+        }
+        if (slice_equal(way, slice_of("relay"))) {
+            return register_confirmed(
+                cli,
+                "Investigations in the cloud will see senders, recipients, subjects, links and "
+                "attachment names of matching mail, and the full URL of every matching web "
+                "request, even while the export is off. "
+                "`muster export omit` leaves some of them out.");
+        }
+    }
+    if (!cli_secret(cli, CLI_TOKEN_FILE, "Registration token", &token, &exit_code)) {
+        return exit_code;
+    }
+    struct rpc_register params = {
+        .token = secret_slice(&token),
+        .mode = cli_value(cli, CLI_MODE),
+        .machine = cli_value(cli, CLI_MACHINE),
+    };
+    exit_code = run(cli, RPC_REGISTRATION_REGISTER, &params);
+    secret_release(&token);
+    return exit_code;
+}
+
+static int run_registration_deregister(struct cli *cli)
+{
+    struct rpc_deregister params = {.mode = cli_value(cli, CLI_MODE),
+                                    .machine = cli_value(cli, CLI_MACHINE),
+                                    .forget = cli_has(cli, CLI_FORGET)};
+    int exit_code = 0;
+    struct slice way = {0};
+    if (!read_way(cli, &way, &exit_code)) {
+        return exit_code;
+    }
+    const char *what =
+        slice_equal(way, slice_of("appliance")) && !params.forget
+            ? "The machine was deregistered in its own interface, and the cluster forgets its "
+              "registration."
+        : params.forget
+            ? "The cluster will forget the registration and NOT ask the cloud to delete the "
+              "device. Do this only if the portal no longer lists it, or will never accept it "
+              "again."
+            : "The registered machine will be deregistered in the cloud, for the whole cluster.";
+    if (!cli_confirm(cli, &exit_code, "%s", what)) {
+        return exit_code;
+    }
+    return run(cli, RPC_REGISTRATION_DEREGISTER, &params);
+}
+
+static int run_registration_confirm(struct cli *cli)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_registration registration = {0};
+    int exit_code = cli_call(cli, RPC_REGISTRATION_STATUS, &empty, &registration);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    const struct rpc_confirm params = {.epoch = registration.epoch};
+    if (!cli_confirm(cli, &exit_code,
+                     "You confirm that the portal lists no registration of this cluster%s%s.",
+                     registration.serial.size > 0 ? " but that of " : "",
+                     output_safe(&cli->arena, registration.serial))) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_REGISTRATION_CONFIRM, &params, NULL);
+}
+
+static int run_registration_hand_over(struct cli *cli)
+{
+    struct rpc_name heir = {.name = cli_argument(cli, 0)};
+    int exit_code = 0;
+    if (!cli_confirm(cli, &exit_code, "%.64s will become the registered machine.",
+                     cli->arguments[0])) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_REGISTRATION_HAND_OVER, &heir, NULL);
+}
+
+/* ---- Watching ---- */
+
+/* What of a registration moves while it is watched: a line for each. */
+struct watched {
+    uint64_t epoch;
+    uint64_t since_ms;
+    uint64_t attempt;
+    uint64_t next_try_ms;
+    char error[RPC_TEXT_SIZE_MAX + 1];
+};
+
+static int show_change(struct cli *cli, struct watched *seen,
+                       const struct rpc_registration *registration)
+{
+    struct watched now = {.epoch = registration->epoch,
+                          .since_ms = registration->since_ms,
+                          .attempt = registration->attempt,
+                          .next_try_ms = registration->next_try_ms};
+    char at[OUTPUT_TEXT_SIZE];
+    int exit_code = 0;
+    (void)slice_to_text(registration->error, now.error, sizeof(now.error));
+    if (now.epoch == seen->epoch && now.since_ms == seen->since_ms &&
+        now.attempt == seen->attempt && now.next_try_ms == seen->next_try_ms &&
+        strcmp(now.error, seen->error) == 0) {
+        return 0;
+    }
+    *seen = now;
+    if (!output_json_line(cli, &rpc_registration_codec, registration, &exit_code)) {
+        (void)printf("%s  ", output_time(clock_now_ms(), at));
+        exit_code = show_registration(cli, registration, true);
+    }
+    (void)fflush(stdout);
+    return exit_code;
+}
+
+/* A device that the cloud does not take is not what was wanted. */
+static int verdict(const struct rpc_registration *registration)
+{
+    bool held = is_state(registration, "registered") && registration->error_code.size > 0;
+    return held || is_state(registration, "failed") ? CLI_EXIT_REFUSED : 0;
+}
+
+static int run_registration_watch(struct cli *cli)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_registration registration = {0};
+    struct watched seen = {.epoch = UINT64_MAX};
+    char last[CMD_PROGRESS_SIZE] = "";
+    int exit_code = cli_call(cli, RPC_REGISTRATION_STATUS, &empty, &registration);
+    if (exit_code == 0) {
+        exit_code = show_change(cli, &seen, &registration);
+    }
+    while (exit_code == 0 && is_under_way(&registration) && ferror(stdout) == 0) {
+        cmd_pause(WATCH_MS);
+        if (look_again(cli, &registration)) {
+            exit_code = show_change(cli, &seen, &registration);
+        } else {
+            cmd_progress(last, "Waiting for an answer ...");
+        }
+    }
+    cmd_progress_end(last);
+    return exit_code != 0 ? exit_code : verdict(&registration);
+}
+
+#define MACHINE (CLI_TAKES(CLI_MODE) | CLI_TAKES(CLI_MACHINE))
+#define REGISTER                                                                                   \
+    (CLI_TAKES(CLI_TOKEN_FILE) | CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_WAIT) |                        \
+     CLI_TAKES(CLI_NO_WAIT) | MACHINE)
+#define DEREGISTER                                                                                 \
+    (CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_WAIT) | CLI_TAKES(CLI_NO_WAIT) | MACHINE |                 \
+     CLI_TAKES(CLI_FORGET))
+#define REGISTRATION_TOKEN "a registration token"
+
+static const char enable_summary[] =
+    "Enable the cloud service and choose its region: AMERICAS, EUROPE, or APJC (relay only)";
+static const char disable_summary[] = "Disable the cloud service";
+static const char register_summary[] = "Register the cluster as the node that you are connected to";
+static const char deregister_summary[] = "Deregister the cluster";
+static const char registration_status_summary[] = "Show the state of the registration";
+
+const struct cli_command registration_commands[] = {
+    {"registration status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, registration_status_summary,
+     run_registration_status},
+    {"registration watch", NULL, 0, 0, 0, NULL,
+     "Show each change of the registration until it succeeds (exit 0) or fails (3)",
+     run_registration_watch},
+    {"registration enable", "REGION", 1, 1, MACHINE | CLI_TAKES(CLI_THROUGH) | CLI_TAKES(CLI_URL),
+     NULL, enable_summary, run_registration_enable},
+    {"registration disable", NULL, 0, 0, CLI_TAKES(CLI_YES) | MACHINE, NULL, disable_summary,
+     run_registration_disable},
+    {"registration register", NULL, 0, 0, REGISTER, REGISTRATION_TOKEN, register_summary,
+     run_registration_register},
+    {"registration deregister", NULL, 0, 0, DEREGISTER, NULL, deregister_summary,
+     run_registration_deregister},
+    {"registration confirm", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
+     "Confirm that the portal lists no other registration of this cluster",
+     run_registration_confirm},
+    {"registration hand-over", "NODE", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Make NODE the registered machine, so that the current one can leave",
+     run_registration_hand_over},
+    {0},
+};
+
+const struct cli_command cloudserviceconfig_commands[] = {
+    {"cloudserviceconfig status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
+     registration_status_summary, run_registration_status},
+    {"cloudserviceconfig enable", "REGION", 1, 1, MACHINE, NULL, enable_summary,
+     run_registration_enable},
+    {"cloudserviceconfig disable", NULL, 0, 0, CLI_TAKES(CLI_YES) | MACHINE, NULL, disable_summary,
+     run_registration_disable},
+    {"cloudserviceconfig settrs", "REGION", 1, 1, MACHINE, NULL,
+     "Choose the Cisco XDR (Threat Response) server", run_registration_enable},
+    {"cloudserviceconfig register", NULL, 0, 0, REGISTER, REGISTRATION_TOKEN, register_summary,
+     run_registration_register},
+    {"cloudserviceconfig deregister", NULL, 0, 0, DEREGISTER, NULL, deregister_summary,
+     run_registration_deregister},
+    {0},
+};

@@ -1,0 +1,36 @@
+/*
+ * `muster cluster certificates`: all certificates and their expiry.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+
+static int show_certificates(struct cli *cli, const void *result, bool compact)
+{
+    static const struct column columns[] = {
+        {"OF", "kind", COLUMN_TEXT},
+        {"NAME", "name", COLUMN_TEXT},
+        {"STATE", "state", COLUMN_TEXT},
+        {"UNTIL", "not_after_ms", COLUMN_TIME},
+        {"DAYS LEFT", "days_left", COLUMN_COUNT},
+        {"SINCE", "not_before_ms", COLUMN_TIME},
+        {"FINGERPRINT", "fingerprint", COLUMN_TEXT},
+    };
+    const struct rpc_certificates *view = result;
+    (void)compact;
+    return output_list(cli, &rpc_certificate_codec, &view->certificates, columns,
+                       sizeof(columns) / sizeof(columns[0]), "There are no certificates.");
+}
+
+static int run_cluster_certificates(struct cli *cli)
+{
+    struct rpc_certificates view = {0};
+    return cmd_read(cli, RPC_CLUSTER_CERTIFICATES, &view, show_certificates);
+}
+
+const struct cli_command certificate_commands[] = {
+    {"cluster certificates", NULL, 0, 0, 0, NULL, "List all certificates and their expiry",
+     run_cluster_certificates},
+    {0},
+};

@@ -1,0 +1,49 @@
+/*
+ * `muster cluster members`: the members and their addresses.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "cli/status_view.h"
+
+static int show_members(struct cli *cli, const void *result, bool compact)
+{
+    static const struct column columns[] = {
+        {"NAME", "name", COLUMN_TEXT},
+        {"ID", "node_id", COLUMN_TEXT},
+        {"SERIAL", "serial", COLUMN_TEXT},
+        {"STANDING", "standing", COLUMN_TEXT},
+        {"ROLE", "role", COLUMN_TEXT},
+        {"PEER ADDRESS", "peer_address", COLUMN_TEXT},
+        {"RPC ADDRESS", "rpc_address", COLUMN_TEXT},
+        {"CERTIFICATE UNTIL", "certificate_not_after_ms", COLUMN_TIME},
+    };
+    const struct rpc_members *members = result;
+    const struct rpc_member *items = members->members.items;
+    struct codec_list shown = {
+        .items = arena_try_alloc(&cli->arena, members->members.count + 1, sizeof(*items))};
+    (void)compact;
+    if (shown.items == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the members"));
+    }
+    for (size_t i = 0; i < members->members.count; i++) {
+        if (!status_view_is_removed(&items[i]) || items[i].self || cli_has(cli, CLI_ALL)) {
+            ((struct rpc_member *)shown.items)[shown.count++] = items[i];
+        }
+    }
+    return output_list(cli, &rpc_member_codec, &shown, columns,
+                       sizeof(columns) / sizeof(columns[0]), "There are no members.");
+}
+
+static int run_cluster_members(struct cli *cli)
+{
+    struct rpc_members members = {0};
+    return cmd_read(cli, RPC_CLUSTER_MEMBERS, &members, show_members);
+}
+
+const struct cli_command members_commands[] = {
+    {"cluster members", NULL, 0, 0, CLI_TAKES(CLI_ALL), NULL,
+     "List the members and their addresses", run_cluster_members},
+    {0},
+};

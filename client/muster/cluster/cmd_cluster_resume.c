@@ -1,0 +1,58 @@
+/*
+ * `muster cluster resume`: shows the settings that a restore has brought back, and ends the pause.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cmd_cluster_resume.h"
+
+#include <stdio.h>
+
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "protocol/resume_messages.h"
+#include "protocol/retention_messages.h"
+#include "site/cmd_retention.h"
+
+void cmd_print_resumed_settings(struct cli *cli, const struct codec_list *settings, FILE *out)
+{
+    const struct rpc_resumed_setting *items = settings->items;
+    for (size_t i = 0; i < settings->count; i++) {
+        (void)fprintf(out, "  %-16s%s\n", output_safe(&cli->arena, items[i].name),
+                      items[i].value.size == 0 ? "-" : output_safe(&cli->arena, items[i].value));
+    }
+}
+
+static int run_resume(struct cli *cli)
+{
+    struct rpc_resumed result = {0};
+    struct rpc_retention retention = {0};
+    int exit_code = cli_call(cli, RPC_CLUSTER_RESUME, &(struct rpc_resume){.trial = true}, &result);
+    if (exit_code == 0 && result.was_paused) {
+        exit_code = cli_call(cli, RPC_RETENTION_STATUS, &(struct rpc_empty){0}, &retention);
+    }
+    if (exit_code == 0 && result.was_paused) {
+        (void)fprintf(stderr, "These settings take effect:\n");
+        cmd_print_resumed_settings(cli, &result.settings, stderr);
+        if (retention.plans.count > 0) {
+            (void)fprintf(stderr, "What is due is deleted:\n");
+            cmd_print_plans(cli, &retention, stderr);
+        }
+        if (!cli_confirm(cli, &exit_code,
+                         "The export, the relay, the archive, actions at gateways and deleting go "
+                         "on. What is sent or deleted cannot be taken back.")) {
+            return exit_code;
+        }
+        result = (struct rpc_resumed){0};
+        exit_code = cli_call(cli, RPC_CLUSTER_RESUME, &(struct rpc_resume){0}, &result);
+    }
+    if (exit_code == 0 && !output_json(cli, &rpc_resumed_codec, &result, &exit_code)) {
+        (void)printf(result.was_paused ? "resumed\n" : "the cluster is not paused\n");
+    }
+    return exit_code;
+}
+
+const struct cli_command resume_commands[] = {
+    {"cluster resume", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
+     "After a restore: show the settings that came back, and end the pause", run_resume},
+    {0},
+};

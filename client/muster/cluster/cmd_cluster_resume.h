@@ -1,0 +1,16 @@
+/*
+ * The settings that a restore brings back, for `muster cluster resume` and `muster snapshot`.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef CMD_CLUSTER_RESUME_H
+#define CMD_CLUSTER_RESUME_H
+
+#include <stdio.h>
+
+#include "cli/cli.h"
+
+/* A line for each struct rpc_resumed_setting. */
+void cmd_print_resumed_settings(struct cli *cli, const struct codec_list *settings, FILE *out);
+
+#endif

@@ -1,0 +1,57 @@
+/*
+ * `muster node saved`: what a node was before it joined, and the records of then.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+
+static int show_saved(struct cli *cli, const void *result, bool compact)
+{
+    static const struct column columns[] = {
+        {"LINEAGE", "lineage", COLUMN_TEXT},   {"STATE", "state", COLUMN_TEXT},
+        {"SAVED", "saved_at_ms", COLUMN_TIME}, {"UNEXPORTED", "undelivered", COLUMN_COUNT},
+        {"SUBMITTED", "given", COLUMN_COUNT},  {"FOLDER", "folder", COLUMN_TEXT},
+        {"PROBLEM", "error", COLUMN_TEXT},
+    };
+    const struct rpc_saved *saved = result;
+    (void)compact;
+    return output_list(cli, &rpc_saved_life_codec, &saved->lives, columns,
+                       sizeof(columns) / sizeof(columns[0]), "There is no saved data.");
+}
+
+static int run_saved_list(struct cli *cli)
+{
+    struct rpc_saved saved = {0};
+    return cmd_read(cli, RPC_NODE_SAVED_LIST, &saved, show_saved);
+}
+
+static int run_saved_submit(struct cli *cli)
+{
+    const struct rpc_lineage params = {.lineage = cli_argument(cli, 0)};
+    return cli_call(cli, RPC_NODE_SAVED_SUBMIT, &params, NULL);
+}
+
+static int run_saved_discard(struct cli *cli)
+{
+    const struct rpc_lineage params = {.lineage = cli_argument(cli, 0)};
+    int exit_code = 0;
+    if (!cli_confirm(cli, &exit_code,
+                     "%.32s will be deleted, including records that exist nowhere else.",
+                     cli->arguments[0])) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_NODE_SAVED_DISCARD, &params, NULL);
+}
+
+const struct cli_command saved_commands[] = {
+    {"node saved list", NULL, 0, 0, 0, NULL, "List unexported records from before this node joined",
+     run_saved_list},
+    {"node saved submit", "[LINEAGE]", 0, 1, 0, NULL,
+     "Submit them to the cluster: those of one folder, or all", run_saved_submit},
+    {"node saved delete", "LINEAGE", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Delete such a folder and its records", run_saved_discard},
+    {0},
+};

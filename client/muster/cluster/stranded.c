@@ -1,0 +1,95 @@
+/*
+ * What follows when a member goes: members that would know nobody, and a level that would rise.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "stranded.h"
+
+#include <stdio.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "cli/cli_output.h"
+
+static bool stays(const struct rpc_member *member, struct slice leaving)
+{
+    return slice_equal(member->standing, slice_of("member")) && !slice_equal(member->name, leaving);
+}
+
+/* True if others stay, and all of them joined after `down` was last heard. */
+static bool is_stranded(const struct codec_list *list, const struct rpc_member *down,
+                        struct slice leaving)
+{
+    const struct rpc_member *members = list->items;
+    const uint64_t now_ms = clock_now_ms();
+    /* A leader that has never heard it can be sure only of those that were there before it. */
+    const uint64_t heard_at_ms =
+        down->heard_ms_ago < now_ms ? now_ms - down->heard_ms_ago : down->since_ms;
+    bool others_stay = false;
+    for (size_t i = 0; i < list->count; i++) {
+        if (&members[i] == down || !stays(&members[i], leaving)) {
+            continue;
+        }
+        if (members[i].since_ms <= heard_at_ms) {
+            return false;
+        }
+        others_stay = true;
+    }
+    return others_stay;
+}
+
+/* A member that holds the level announces the cluster's, as one of an older version does. */
+static bool is_last_at_level(const struct rpc_cluster_status *status, struct slice leaving)
+{
+    const struct rpc_member *members = status->members.items;
+    bool is_at_level = false;
+    bool others_stay = false;
+    for (size_t i = 0; i < status->members.count; i++) {
+        const bool keeps_level = members[i].level <= status->level;
+        if (stays(&members[i], leaving) && keeps_level) {
+            return false;
+        }
+        if (stays(&members[i], leaving)) {
+            others_stay = true;
+        } else if (slice_equal(members[i].standing, slice_of("member"))) {
+            is_at_level = keeps_level;
+        }
+    }
+    return is_at_level && others_stay;
+}
+
+void stranded_warn(struct cli *cli, struct slice leaving)
+{
+    const struct rpc_empty empty = {0};
+    struct rpc_node_status node = {.name = leaving};
+    struct rpc_cluster_status status = {0};
+    struct connection_error error;
+    /* Nobody can confirm, so nothing will happen. */
+    if (!cli_has(cli, CLI_YES) && isatty(STDIN_FILENO) == 0) {
+        return;
+    }
+    if ((leaving.size == 0 && failed(cli_try(cli, RPC_NODE_STATUS, &empty, &node, &error))) ||
+        failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error))) {
+        return;
+    }
+    if (is_last_at_level(&status, node.name)) {
+        (void)fprintf(stderr,
+                      "muster: warning: %s is the last member that keeps the cluster at level "
+                      "%llu. Without it the level rises, and no node can go back to the older "
+                      "version. To prevent that, first set hold_level on another member.\n",
+                      output_safe(&cli->arena, node.name), (unsigned long long)status.level);
+    }
+    const struct rpc_member *members = status.members.items;
+    for (size_t i = 0; i < status.members.count; i++) {
+        if (stays(&members[i], node.name) && !members[i].connected && !members[i].leader &&
+            is_stranded(&status.members, &members[i], node.name)) {
+            const char *name = output_safe(&cli->arena, members[i].name);
+            (void)fprintf(
+                stderr,
+                "muster: warning: %s is down, and may know none of the members that stay, "
+                "which joined later. Start %s first, or it has to be removed and to join "
+                "again.\n",
+                name, name);
+        }
+    }
+}

@@ -1,0 +1,621 @@
+/*
+ * `muster case`: cases of observables. Without a CASE the caller's current one is meant; a number is always a
+ * CASE, for no observable is one.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/cli_output.h"
+#include "cli/cli_pasted.h"
+#include "cli/cli_search.h"
+#include "cli/cmd.h"
+#include "protocol/cases.h"
+#include "protocol/ctim_casebook.h"
+#include "protocol/mail_report.h"
+#include "protocol/pivot.h"
+#include "protocol/wave.h"
+#include "site/cmd_domain.h"
+
+/* ---- Arguments ---- */
+
+/* The first argument, if it is a CASE; `*next` is the one after it. */
+static struct slice take_case(const struct cli *cli, size_t *next)
+{
+    const char *first = cli->argument_count > 0 ? cli->arguments[0] : "";
+    bool is_case = first[0] != '\0' && first[strspn(first, "0123456789")] == '\0';
+    *next = is_case ? 1 : 0;
+    return slice_of(is_case ? first : "");
+}
+
+struct values {
+    struct record_observable *items; /* Room for RPC_CASE_OBSERVABLES_MAX. */
+    size_t count;
+    bool cut; /* There were more. */
+};
+
+static void add_value(struct values *values, struct slice type, struct slice value)
+{
+    if (values->count < RPC_CASE_OBSERVABLES_MAX) {
+        values->items[values->count++] = (struct record_observable){.type = type, .value = value};
+    } else {
+        values->cut = true;
+    }
+}
+
+/* What is found in the text, one for each place: a URL stands for its host, too. */
+static struct status add_found(struct cli *cli, struct slice text, struct values *values)
+{
+    struct rpc_pivot_found found = {0};
+    struct status status = pivot_find(text, &cli->arena, &found);
+    const struct rpc_found *items = found.found.items;
+    values->cut = values->cut || found.more;
+    for (size_t i = 0; i < found.found.count && !failed(status); i++) {
+        if (i == 0 || items[i].stood.data != items[i - 1].stood.data) {
+            add_value(values, items[i].type, items[i].value);
+        }
+    }
+    return status;
+}
+
+/* An argument is an observable as a whole. */
+static struct status add_argument(struct cli *cli, struct slice text, struct values *values)
+{
+    size_t before = values->count;
+    if (cli_has(cli, CLI_TYPE)) {
+        add_value(values, cli_value(cli, CLI_TYPE), text);
+        return OK;
+    }
+    struct status status = add_found(cli, text, values);
+    if (!cli->json && values->count == before + 1 && memchr(text.data, '@', text.size) != NULL &&
+        slice_equal(values->items[before].type, slice_of("domain"))) {
+        (void)fprintf(stderr,
+                      "note: %s stands for its domain; for the address, give --type email\n",
+                      output_safe(&cli->arena, text));
+    }
+    return failed(status) || values->count > before
+               ? status
+               : fail(STATUS_INVALID,
+                      "this is not an address, domain, URL or SHA-256: %.*s\nFor another kind, "
+                      "name its type: --type email",
+                      SLICE_ARG(text));
+}
+
+static struct status take_values(struct cli *cli, size_t first, struct values *out)
+{
+    struct status status = OK;
+    *out = (struct values){
+        .items = arena_try_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *out->items)};
+    if (out->items == NULL) {
+        return fail(STATUS_NO_MEMORY, "read the observables");
+    }
+    for (size_t i = first; i < cli->argument_count && !failed(status); i++) {
+        struct slice text = slice_of(cli->arguments[i]);
+        bool is_stdin = strcmp(cli->arguments[i], "-") == 0;
+        if (is_stdin) {
+            status = cli_pasted_read("-", &cli->arena, &text);
+        }
+        if (!failed(status)) {
+            status = is_stdin ? add_found(cli, text, out) : add_argument(cli, text, out);
+        }
+    }
+    if (!failed(status) && out->cut) {
+        status = fail(STATUS_INVALID,
+                      "there are more than %u observables; none was added\nAdd them in batches.",
+                      (unsigned)RPC_CASE_OBSERVABLES_MAX);
+    }
+    if (!failed(status) && out->count == 0) {
+        status = fail(STATUS_NOT_FOUND, "there are no observables in the text");
+    }
+    return status;
+}
+
+/* ---- Showing ---- */
+
+static void show_list(struct cli *cli, const char *title, const char *field_name,
+                      const struct rpc_case *casebook, const struct column *columns,
+                      size_t column_count)
+{
+    for (size_t i = 0; i < rpc_case_codec.field_count; i++) {
+        const struct codec_field *field = &rpc_case_codec.fields[i];
+        const struct codec_list *list =
+            (const struct codec_list *)(const void *)((const char *)casebook + field->offset);
+        if (strcmp(field->name, field_name) == 0 && list->count > 0) {
+            (void)printf("\n%s\n", title);
+            (void)output_list(cli, field->of, list, columns, column_count, "");
+        }
+    }
+}
+
+/* On the wire, `messages` includes the web requests. Scripts count originals, as in a search. */
+static int show_observables(struct cli *cli, const struct rpc_case *casebook)
+{
+    static const struct column columns[] = {
+        {"TYPE", "type", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_TEXT},
+        {"MESSAGES", "messages", COLUMN_COUNT},
+        {"WEB REQUESTS", "requests", COLUMN_COUNT},
+        {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"ADDED BY", "by", COLUMN_TEXT},
+        {"WITHHELD", "withheld", COLUMN_TEXT},
+    };
+    const struct rpc_case_observable *items = casebook->observables.items;
+    struct rpc_case shown = *casebook;
+    struct rpc_case_observable *rows =
+        arena_try_alloc(&cli->arena, shown.observables.count, sizeof *rows);
+    if (rows == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the case"));
+    }
+    for (size_t i = 0; i < shown.observables.count; i++) {
+        rows[i] = items[i];
+        rows[i].messages =
+            rpc_count_messages(items[i].messages, items[i].requests,
+                               cli->terminal && !cli->wide && !cli->csv ? items[i].uncounted : 0);
+        rows[i].requests = items[i].messages == UINT64_MAX ? UINT64_MAX : items[i].requests;
+    }
+    shown.observables.items = rows;
+    show_list(cli, "Observables", "observables", &shown, columns, sizeof columns / sizeof *columns);
+    return 0;
+}
+
+static void tell_address_counts(const struct rpc_case *casebook)
+{
+    const struct rpc_case_observable *items = casebook->observables.items;
+    for (size_t i = 0; i < casebook->observables.count; i++) {
+        if (slice_equal(items[i].type, slice_of("email"))) {
+            (void)fputs("MESSAGES counts the mail from an address, or with it as a stored "
+                        "Reply-To. For the mail to it, run "
+                        "`muster records search to:ADDRESS`.\n",
+                        stderr);
+            return;
+        }
+    }
+}
+
+static void tell_withheld(const struct rpc_case *casebook)
+{
+    const struct rpc_case_observable *items = casebook->observables.items;
+    size_t count = 0;
+    for (size_t i = 0; i < casebook->observables.count; i++) {
+        count += items[i].withheld.size > 0;
+    }
+    if (count > 0) {
+        (void)fprintf(
+            stderr,
+            "`muster export omit` withholds %zu of the observables from the cloud. Title, "
+            "description and notes are sent as written.\n",
+            count);
+    }
+}
+
+/* An older node knows only the actions on the case's observables, or has no such list. */
+static void show_actions(struct cli *cli, struct slice id)
+{
+    static const struct column columns[] = {
+        {"TIME", "at_ms", COLUMN_TIME},    {"BY", "by", COLUMN_TEXT},
+        {"MODULE", "module", COLUMN_TEXT}, {"DESCRIPTION", "title", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_TEXT},   {"STATE", "state", COLUMN_TEXT},
+    };
+    struct rpc_pivot_answers history = {0};
+    struct rpc_case_wave kept = {0};
+    struct connection_error error;
+    if (!failed(
+            cli_try(cli, RPC_CASE_WAVE, &(struct rpc_case_id){.casebook = id}, &kept, &error))) {
+        history = (struct rpc_pivot_answers){.actions = kept.actions, .more = kept.more_actions};
+    } else if (failed(cli_try(cli, RPC_PIVOT_HISTORY, &(struct rpc_pivot_history){.casebook = id},
+                              &history, &error))) {
+        return;
+    }
+    if (history.actions.count > 0) {
+        (void)printf("\n%s\n", history.more ? "The newest response actions" : "Response actions");
+        (void)output_list(cli, &rpc_pivot_answer_codec, &history.actions, columns,
+                          sizeof columns / sizeof *columns, "");
+    }
+}
+
+static int show_case(struct cli *cli, const struct rpc_case *casebook)
+{
+    static const struct column facts[] = {
+        {"case", "id", COLUMN_TEXT},
+        {"title", "title", COLUMN_TEXT},
+        {"description", "description", COLUMN_TEXT},
+        {"TLP", "tlp", COLUMN_TEXT},
+        {"current", "current", COLUMN_YES_NO},
+        {"owner", "owner", COLUMN_TEXT},
+        {"closed", "closed_ms", COLUMN_TIME},
+        {"created", "created_ms", COLUMN_TIME},
+        {"by", "created_by", COLUMN_TEXT},
+        {"changed", "changed_ms", COLUMN_TIME},
+        {"cloud", "cloud", COLUMN_TEXT},
+        {"saved", "saved_ms", COLUMN_TIME},
+        {"error", "error", COLUMN_TEXT},
+        {"investigate", "investigate_url", COLUMN_TEXT},
+    };
+    static const struct column notes[] = {
+        {"NOTE", "id", COLUMN_TEXT},
+        {"TIME", "at_ms", COLUMN_TIME},
+        {"BY", "by", COLUMN_TEXT},
+        {"TEXT", "text", COLUMN_TEXT},
+    };
+    static const struct column related[] = {
+        {"CASE", "id", COLUMN_TEXT},
+        {"TITLE", "title", COLUMN_TEXT},
+        {"ALSO HAS", "value", COLUMN_TEXT},
+    };
+    int exit_code =
+        output_facts(cli, &rpc_case_codec, casebook, facts, sizeof facts / sizeof *facts);
+    exit_code = exit_code != 0 ? exit_code : show_observables(cli, casebook);
+    show_list(cli, "Notes", "notes", casebook, notes, sizeof notes / sizeof *notes);
+    show_actions(cli, casebook->id);
+    show_list(cli, "Related cases", "related", casebook, related, sizeof related / sizeof *related);
+    cli_note_gaps(cli, &(struct answer_gaps){.freshness = casebook->freshness});
+    tell_address_counts(casebook);
+    tell_withheld(casebook);
+    return exit_code;
+}
+
+/* One line about what was done. */
+static int show_change(struct cli *cli, const struct rpc_case_change *change, const char *what)
+{
+    int exit_code = 0;
+    if (!output_json(cli, &rpc_case_change_codec, change, &exit_code)) {
+        (void)printf("%s: case %s, %s\n", what, output_safe(&cli->arena, change->casebook.id),
+                     output_safe(&cli->arena, change->casebook.title));
+    }
+    return exit_code;
+}
+
+static int fetch_case(struct cli *cli, struct slice id, struct rpc_case *out)
+{
+    const struct rpc_case_id params = {.casebook = id};
+    return cli_call(cli, RPC_CASE_SHOW, &params, out);
+}
+
+/* ---- Commands ---- */
+
+static int run_case_list(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"CASE", "id", COLUMN_TEXT},           {"TITLE", "title", COLUMN_TEXT},
+        {"OBSERVABLES", "count", COLUMN_TEXT}, {"CHANGED", "changed_ms", COLUMN_TIME},
+        {"SAVED", "saved_ms", COLUMN_TIME},    {"OWNER", "owner", COLUMN_TEXT},
+        {"CLOSED", "closed_ms", COLUMN_TIME},
+    };
+    struct rpc_case_query query = {.text = cli_argument(cli, 0),
+                                   .after = cli_value(cli, CLI_AFTER)};
+    struct rpc_cases cases = {0};
+    if (!cli_number(cli, CLI_LIMIT, 0, &query.limit)) {
+        return CLI_EXIT_USAGE;
+    }
+    int exit_code = cli_call(cli, RPC_CASE_LIST, &query, &cases);
+    if (exit_code != 0 || output_json(cli, &rpc_cases_codec, &cases, &exit_code)) {
+        return exit_code;
+    }
+    exit_code = output_list(cli, &rpc_case_brief_codec, &cases.cases, columns,
+                            sizeof columns / sizeof *columns,
+                            query.text.size > 0 ? "No matching cases."
+                                                : "There are no cases: muster case create TITLE");
+    if (cases.more) {
+        const struct rpc_case_brief *all = cases.cases.items;
+        (void)fprintf(stderr, "More results: --after %s\n",
+                      output_safe(&cli->arena, all[cases.cases.count - 1].id));
+    }
+    return exit_code;
+}
+
+static int run_case_show(struct cli *cli)
+{
+    struct rpc_case casebook = {0};
+    int exit_code = fetch_case(cli, cli_argument(cli, 0), &casebook);
+    return exit_code != 0 || output_json(cli, &rpc_case_codec, &casebook, &exit_code)
+               ? exit_code
+               : show_case(cli, &casebook);
+}
+
+static int run_case_new(struct cli *cli)
+{
+    const struct rpc_case_new new = {.title = cli_argument(cli, 0), .current = true};
+    struct rpc_case_change change = {0};
+    int exit_code = cli_call(cli, RPC_CASE_NEW, &new, &change);
+    return exit_code != 0 ? exit_code : show_change(cli, &change, "created");
+}
+
+/* A call takes RPC_CASE_CHANGE_MAX of them. The last answer has the counts of all. */
+static int change_observables(struct cli *cli, enum rpc_method method, struct slice id,
+                              const struct values *values, struct rpc_case_change *out)
+{
+    uint64_t changed = 0;
+    uint64_t known = 0;
+    int exit_code = 0;
+    for (size_t from = 0; from < values->count && exit_code == 0; from += RPC_CASE_CHANGE_MAX) {
+        size_t left = values->count - from;
+        const struct rpc_case_observables params = {
+            .casebook = id,
+            .observables = {.items = values->items + from,
+                            .count = left < RPC_CASE_CHANGE_MAX ? left : RPC_CASE_CHANGE_MAX},
+        };
+        exit_code = cli_call(cli, method, &params, out);
+        changed += out->changed;
+        known += out->known;
+    }
+    out->changed = changed;
+    out->known = known;
+    return exit_code;
+}
+
+/* A pasted mail names its recipients, too. What a script adds is added all the same. */
+static void tell_own(struct cli *cli, const struct values *values)
+{
+    const struct rpc_own_domains own = cmd_own_domains(cli);
+    for (size_t i = 0; i < values->count; i++) {
+        if (own_domain_find(&own, &values->items[i]) != NULL) {
+            (void)fprintf(stderr, "%s is your own; `muster case drop` removes it.\n",
+                          output_safe(&cli->arena, values->items[i].value));
+        }
+    }
+}
+
+static int run_case_add(struct cli *cli)
+{
+    size_t first;
+    struct values values;
+    struct rpc_case_change change = {0};
+    char what[64];
+    struct slice id = take_case(cli, &first);
+    if (first == cli->argument_count) {
+        return cli_usage(cli, "VALUE is missing; use - to extract observables from text on stdin");
+    }
+    struct status status = take_values(cli, first, &values);
+    if (failed(status)) {
+        return cli_explain_status(cli, status);
+    }
+    int exit_code = change_observables(cli, RPC_CASE_ADD, id, &values, &change);
+    if (exit_code == 0 && !cli->json) {
+        tell_own(cli, &values);
+    }
+    (void)snprintf(what, sizeof what, "%llu added, %llu already in the case",
+                   (unsigned long long)change.changed, (unsigned long long)change.known);
+    tell_withheld(&change.casebook);
+    return exit_code != 0 ? exit_code : show_change(cli, &change, what);
+}
+
+/* Those of the case that have this value, whatever their type. */
+static size_t match(const struct rpc_case *casebook, struct slice wanted, struct values *out)
+{
+    const struct rpc_case_observable *items = casebook->observables.items;
+    size_t before = out->count;
+    for (size_t i = 0; i < casebook->observables.count; i++) {
+        if (slice_equal(items[i].value, wanted) && out->count < RPC_CASE_OBSERVABLES_MAX) {
+            out->items[out->count++] =
+                (struct record_observable){.type = items[i].type, .value = items[i].value};
+        }
+    }
+    return out->count - before;
+}
+
+static struct status take_present(struct cli *cli, const struct rpc_case *casebook, size_t first,
+                                  struct values *out)
+{
+    struct values typed = {
+        .items = arena_try_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *typed.items)};
+    *out = (struct values){
+        .items = arena_try_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *out->items)};
+    if (out->items == NULL || typed.items == NULL) {
+        return fail(STATUS_NO_MEMORY, "read the observables");
+    }
+    for (size_t i = first; i < cli->argument_count; i++) {
+        struct slice wanted = slice_of(cli->arguments[i]);
+        typed.count = 0;
+        struct status status = add_found(cli, wanted, &typed);
+        if (failed(status)) {
+            return status;
+        }
+        if (match(casebook, wanted, out) == 0 &&
+            (typed.count == 0 || match(casebook, typed.items[0].value, out) == 0)) {
+            return fail(STATUS_NOT_FOUND, "the case does not have %s", cli->arguments[i]);
+        }
+    }
+    return OK;
+}
+
+static int run_case_drop(struct cli *cli)
+{
+    size_t first;
+    struct values values;
+    struct rpc_case casebook = {0};
+    struct rpc_case_change change = {0};
+    struct slice id = take_case(cli, &first);
+    if (first == cli->argument_count) {
+        return cli_usage(cli, "VALUE is missing");
+    }
+    int exit_code = fetch_case(cli, id, &casebook);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    struct status status = take_present(cli, &casebook, first, &values);
+    if (failed(status)) {
+        return cli_explain_status(cli, status);
+    }
+    exit_code = change_observables(cli, RPC_CASE_DROP, casebook.id, &values, &change);
+    return exit_code != 0 ? exit_code : show_change(cli, &change, "dropped");
+}
+
+static int run_case_edit(struct cli *cli)
+{
+    struct rpc_case casebook = {0};
+    struct rpc_case_change change = {0};
+    if (!cli_has(cli, CLI_TITLE) && !cli_has(cli, CLI_DESCRIPTION) && !cli_has(cli, CLI_TLP)) {
+        return cli_usage(cli, "specify what to change: --title, --description or --tlp");
+    }
+    int exit_code = fetch_case(cli, cli_argument(cli, 0), &casebook);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    const struct rpc_case_edit edit = {
+        .casebook = casebook.id,
+        .revision = casebook.revision,
+        .title = cli_value(cli, CLI_TITLE),
+        .description =
+            cli_has(cli, CLI_DESCRIPTION) ? cli_value(cli, CLI_DESCRIPTION) : casebook.description,
+        .tlp = cli_value(cli, CLI_TLP),
+    };
+    exit_code = cli_call(cli, RPC_CASE_EDIT, &edit, &change);
+    return exit_code != 0 ? exit_code : show_change(cli, &change, "changed");
+}
+
+static int run_case_note(struct cli *cli)
+{
+    size_t first;
+    struct rpc_case_change change = {0};
+    struct rpc_case_note note = {.casebook = take_case(cli, &first),
+                                 .remove = cli_value(cli, CLI_REMOVE)};
+    note.text = cli_argument(cli, first);
+    if (first + 1 < cli->argument_count) {
+        return cli_usage(cli, "TEXT is one argument: put it in quotes");
+    }
+    if (note.text.size == 0 && note.remove.size == 0) {
+        return cli_usage(cli, "TEXT is missing");
+    }
+    int exit_code = cli_call(cli, RPC_CASE_NOTE, &note, &change);
+    return exit_code != 0 ? exit_code : show_change(cli, &change, "noted");
+}
+
+static int run_case_use(struct cli *cli)
+{
+    const struct rpc_case_id params = {.casebook = cli_argument(cli, 0)};
+    return cli_call(cli, RPC_CASE_CURRENT, &params, NULL);
+}
+
+static int run_case_export(struct cli *cli)
+{
+    struct rpc_case casebook = {0};
+    struct buffer file = {0};
+    int exit_code = fetch_case(cli, cli_argument(cli, 0), &casebook);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    struct status status =
+        cli_has(cli, CLI_CSV) ? case_file_csv(&casebook, &file) : case_file_json(&casebook, &file);
+    if (!failed(status) && fwrite(file.data, 1, file.size, stdout) != file.size) {
+        status = fail(STATUS_IO, "write the case");
+    }
+    if (cli_has(cli, CLI_CSV)) {
+        cli_note_gaps(cli, &(struct answer_gaps){.freshness = casebook.freshness});
+    }
+    buffer_release(&file);
+    return failed(status) ? cli_explain_status(cli, status) : 0;
+}
+
+static int change_case(struct cli *cli, enum rpc_method method, const void *params,
+                       const char *what)
+{
+    struct rpc_case_change change = {0};
+    int exit_code = cli_call(cli, method, params, &change);
+    return exit_code != 0 ? exit_code : show_change(cli, &change, what);
+}
+
+static int run_case_close(struct cli *cli)
+{
+    const struct rpc_case_id params = {.casebook = cli_argument(cli, 0)};
+    return change_case(cli, RPC_CASE_CLOSE, &params, "closed");
+}
+
+static int run_case_reopen(struct cli *cli)
+{
+    const struct rpc_case_id params = {.casebook = cli_argument(cli, 0)};
+    return change_case(cli, RPC_CASE_REOPEN, &params, "reopened");
+}
+
+static int run_case_assign(struct cli *cli)
+{
+    const struct rpc_case_assign params = {.casebook = cli_argument(cli, 0),
+                                           .owner = cli_argument(cli, 1)};
+    return change_case(cli, RPC_CASE_ASSIGN, &params,
+                       params.owner.size > 0 ? "assigned" : "without an owner");
+}
+
+static int run_case_remove(struct cli *cli)
+{
+    const struct rpc_case_remove params = {.casebook = cli_argument(cli, 0),
+                                           .in_cloud = cli_has(cli, CLI_IN_CLOUD)};
+    int exit_code = CLI_EXIT_USAGE;
+    if (!cli_confirm(cli, &exit_code, "The case will be deleted for all users%s.",
+                     params.in_cloud ? ", here and in the cloud"
+                                     : " here; the cloud keeps its copy")) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_CASE_REMOVE, &params, NULL);
+}
+
+/* ---- Casebooks in the cloud ---- */
+
+static int run_case_find(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"CASEBOOK", "cloud_id", COLUMN_TEXT},
+        {"TITLE", "title", COLUMN_TEXT},
+        {"OBSERVABLES", "count", COLUMN_TEXT},
+        {"OWNER", "by", COLUMN_TEXT},
+        {"TOO LARGE TO MIRROR", "too_large", COLUMN_YES_NO},
+    };
+    const struct rpc_case_find find = {.text = cli_argument(cli, 0)};
+    struct rpc_cloud_cases found = {0};
+    int exit_code = cli_call(cli, RPC_CASE_FIND, &find, &found);
+    if (exit_code != 0 || output_json(cli, &rpc_cloud_cases_codec, &found, &exit_code)) {
+        return exit_code;
+    }
+    return output_list(cli, &rpc_cloud_case_codec, &found.cases, columns,
+                       sizeof columns / sizeof *columns, "The cloud has no such casebook.");
+}
+
+static int run_case_mirror(struct cli *cli)
+{
+    const struct rpc_case_mirror mirror = {.cloud_id = cli_argument(cli, 0)};
+    struct rpc_case_change change = {0};
+    int exit_code = cli_call(cli, RPC_CASE_MIRROR, &mirror, &change);
+    return exit_code != 0 ? exit_code : show_change(cli, &change, "mirrored");
+}
+
+static int run_case_refresh(struct cli *cli)
+{
+    const struct rpc_case_id params = {.casebook = cli_argument(cli, 0)};
+    struct rpc_case casebook = {0};
+    int exit_code = cli_call(cli, RPC_CASE_REFRESH, &params, &casebook);
+    return exit_code != 0 || output_json(cli, &rpc_case_codec, &casebook, &exit_code)
+               ? exit_code
+               : show_case(cli, &casebook);
+}
+
+const struct cli_command casebook_commands[] = {
+    {"case list", "[TEXT]", 0, 1, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
+     "List the cases, or those that have TEXT in the title or as an observable", run_case_list},
+    {"case show", "[CASE]", 0, 1, 0, NULL, "Show a case, or the current one", run_case_show},
+    {"case create", "[TITLE]", 0, 1, 0, NULL, "Create a case and make it the current one",
+     run_case_new},
+    {"case add", "[CASE] VALUE|- ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_TYPE), NULL,
+     "Add observables to a case; - extracts them from text on stdin", run_case_add},
+    {"case drop", "[CASE] VALUE ...", 1, CLI_ARGUMENTS_MAX, 0, NULL,
+     "Remove observables from a case", run_case_drop},
+    {"case edit", "[CASE]", 0, 1,
+     CLI_TAKES(CLI_TITLE) | CLI_TAKES(CLI_DESCRIPTION) | CLI_TAKES(CLI_TLP), NULL,
+     "Change the title, description or TLP of a case", run_case_edit},
+    {"case note", "[CASE] TEXT", 0, 2, CLI_TAKES(CLI_REMOVE), NULL,
+     "Add a note to a case, or remove one", run_case_note},
+    {"case assign", "CASE [NAME]", 1, 2, 0, NULL, "Give a case an owner, or without NAME none",
+     run_case_assign},
+    {"case close", "[CASE]", 0, 1, 0, NULL, "Close a case", run_case_close},
+    {"case reopen", "[CASE]", 0, 1, 0, NULL, "Open a closed case again", run_case_reopen},
+    {"case use", "CASE", 1, 1, 0, NULL, "Make a case your current one", run_case_use},
+    {"case export", "[CASE]", 0, 1, CLI_TAKES(CLI_CSV), NULL,
+     "Print a case as a file for other tools", run_case_export},
+    {"case delete", "CASE", 1, 1, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_IN_CLOUD), NULL,
+     "Delete a case", run_case_remove},
+    {"case find", "TEXT", 1, 1, 0, NULL, "Find your organisation's casebooks in the cloud",
+     run_case_find},
+    {"case mirror", "CASEBOOK", 1, 1, 0, NULL,
+     "Mirror a casebook from the cloud as a case in this cluster", run_case_mirror},
+    {"case refresh", "[CASE]", 0, 1, 0, NULL,
+     "Fetch what others changed in the cloud, and show the case", run_case_refresh},
+    {0},
+};

@@ -1,0 +1,161 @@
+/*
+ * `muster dictionary`: blocking senders and URLs at the gateways.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "protocol/remedy.h"
+#include "protocol/sender_tag.h"
+#include "remedy_call.h"
+#include "site/cmd_domain.h"
+
+/* A valid URL stays as it is, even with "&amp;" or "(at)" in it. */
+static struct slice read_value(struct cli *cli)
+{
+    const struct slice typed = cli_argument(cli, 0);
+    struct record_observable url;
+    return strpbrk(cli->arguments[0], "[{\\") == NULL &&
+                   !failed(pivot_normalise(slice_of("url"), typed, &cli->arena, &url))
+               ? typed
+               : pivot_refang(typed, &cli->arena);
+}
+
+/* False if the node does not say. */
+static bool find_mail(struct cli *cli, const char *key, struct slice address,
+                      struct rpc_records *out)
+{
+    const struct rpc_search search = {.key = slice_of(key), .value = address, .limit = 1};
+    struct connection_error error;
+    return !failed(cli_try(cli, RPC_RECORDS_SEARCH, &search, out, &error));
+}
+
+/* A search finds an address under its tags, and a gateway's filter does not. */
+static void warn_if_tagged(struct cli *cli, struct slice sender)
+{
+    if (sender_is_tagged(sender)) {
+        (void)fprintf(
+            stderr,
+            "Warning: this may not stop the sender, whose envelope has a tag that changes: <%s>. "
+            "Give --from-header, or list the domain.\n",
+            output_safe(&cli->arena, sender));
+    }
+}
+
+/* People copy addresses from From headers, and the filter for senders tests the envelope. */
+static void warn_unless_envelope(struct cli *cli, struct slice address)
+{
+    struct rpc_records sent = {0};
+    struct rpc_records shown = {0};
+    if (!find_mail(cli, "sender", address, &sent)) {
+        return;
+    }
+    if (sent.records.count > 0) {
+        warn_if_tagged(cli, ((const struct rpc_record *)sent.records.items)->record.sender);
+    }
+    if (sent.records.count > 0 || sent.more) {
+        return;
+    }
+    (void)fprintf(stderr,
+                  "Warning: no stored message has this envelope sender. To list the address "
+                  "of a From header, give --from-header.\n");
+    if (find_mail(cli, "from", address, &shown) && shown.records.count > 0) {
+        const struct rpc_record *newest = shown.records.items;
+        (void)fprintf(
+            stderr, "The newest message with it in its From header has the envelope sender <%s>.\n",
+            output_safe(&cli->arena, newest->record.sender));
+    }
+}
+
+struct value_kind {
+    const char *type;
+    const char *words;
+};
+
+static struct value_kind kind_of(struct slice value, bool is_header)
+{
+    if (value.size > 0 && memmem(value.data, value.size, "://", 3) != NULL) {
+        return (struct value_kind){"url", "the URL"};
+    }
+    if (value.size == 0 || memchr(value.data, '@', value.size) == NULL) {
+        return (struct value_kind){"domain", "the sender domain"};
+    }
+    return is_header ? (struct value_kind){"from", "the From address"}
+                     : (struct value_kind){"email", "the envelope sender"};
+}
+
+static int change_dictionary(struct cli *cli, enum rpc_method method)
+{
+    const struct slice value = read_value(cli);
+    const struct value_kind kind = kind_of(value, cli_has(cli, CLI_FROM_HEADER));
+    int exit_code = 0;
+    if (cli_has(cli, CLI_FROM_HEADER) && strcmp(kind.type, "from") != 0) {
+        return cli_usage(cli, "--from-header needs a mail address");
+    }
+    struct rpc_dictionary_change change = {
+        .observable = {.type = slice_of(kind.type), .value = value},
+        .reason = cli_value(cli, CLI_REASON)};
+    if (change.reason.size == 0) {
+        return cli_usage(cli, "a response action needs --reason, for the audit log");
+    }
+    if (method == RPC_DICTIONARY_ADD && cmd_own_domains(cli).domains.count == 0) {
+        (void)fprintf(stderr, "muster knows none of your own domains, so it cannot refuse them: "
+                              "`muster domain set`.\n");
+    }
+    if (method == RPC_DICTIONARY_ADD && strcmp(kind.type, "email") == 0) {
+        warn_unless_envelope(cli, value);
+    }
+    if (!cli_confirm(
+            cli, &exit_code, "%s %s %s %s the block list of all gateways with REST access.",
+            method == RPC_DICTIONARY_ADD ? "Add" : "Remove", kind.words,
+            output_safe(&cli->arena, value), method == RPC_DICTIONARY_ADD ? "to" : "from")) {
+        return exit_code;
+    }
+    return remedy_call_act(cli, method, &change, &change.request_id);
+}
+
+static int run_dictionary_add(struct cli *cli)
+{
+    return change_dictionary(cli, RPC_DICTIONARY_ADD);
+}
+
+static int run_dictionary_remove(struct cli *cli)
+{
+    return change_dictionary(cli, RPC_DICTIONARY_REMOVE);
+}
+
+static int run_dictionary_show(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"DICTIONARY", "dictionary", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_TEXT},
+        {"TERM", "term", COLUMN_TEXT},
+    };
+    const struct rpc_name params = {cli_argument(cli, 0)};
+    struct rpc_dictionary_terms terms = {0};
+    int exit_code = remedy_call(cli, RPC_DICTIONARY_SHOW, &params, &terms);
+    if (exit_code == 0 && !output_json(cli, &rpc_dictionary_terms_codec, &terms, &exit_code) &&
+        (terms.terms.count > 0 || terms.faults.count == 0)) {
+        exit_code = output_list(cli, &rpc_dictionary_term_codec, &terms.terms, columns,
+                                sizeof columns / sizeof columns[0], "Nothing is listed.");
+    }
+    if (terms.more) {
+        (void)fprintf(stderr, "There are more terms: see the gateway's own pages.\n");
+    }
+    return remedy_call_explain_faults(cli, &terms.faults, exit_code);
+}
+
+#define LISTS (CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_REASON) | CLI_TAKES(CLI_FROM_HEADER))
+
+const struct cli_command dictionary_commands[] = {
+    {"dictionary add", "VALUE", 1, 1, LISTS, NULL,
+     "List a sender, a sender's domain or a URL on all gateways", run_dictionary_add},
+    {"dictionary remove", "VALUE", 1, 1, LISTS, NULL,
+     "Unlist a sender, a sender's domain or a URL on all gateways", run_dictionary_remove},
+    {"dictionary show", "APPLIANCE", 1, 1, 0, NULL, "Read what is listed on a gateway",
+     run_dictionary_show},
+    {0},
+};

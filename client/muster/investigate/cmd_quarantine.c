@@ -1,0 +1,214 @@
+/*
+ * `muster quarantine`: searching, releasing and deleting mail that the gateways hold.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "protocol/remedy.h"
+#include "remedy_call.h"
+
+static int search_quarantine(struct cli *cli, struct rpc_quarantine_search *search,
+                             struct rpc_quarantine_messages *found)
+{
+    search->sender = cli_value(cli, CLI_HELD_SENDER);
+    search->recipient = cli_value(cli, CLI_HELD_RECIPIENT);
+    if (!cli_time_ms(cli, CLI_SINCE, &search->since_ms) ||
+        !cli_time_ms(cli, CLI_UNTIL, &search->until_ms)) {
+        return CLI_EXIT_USAGE;
+    }
+    return remedy_call(cli, RPC_QUARANTINE_SEARCH, search, found);
+}
+
+/* "ann@example.com and 2 more" */
+static struct slice recipients_of(struct cli *cli, const struct rpc_quarantine_message *message)
+{
+    const struct slice *all = message->recipients.items;
+    char text[RPC_TEXT_SIZE_MAX];
+    if (message->recipients.count == 0 || message->recipient_count < 2) {
+        return message->recipients.count > 0 ? all[0] : slice_of("?");
+    }
+    (void)snprintf(text, sizeof text, "%s and %llu more",
+                   output_safe(&cli->arena, slice_cut(all[0], 256)),
+                   (unsigned long long)message->recipient_count - 1);
+    return arena_try_copy(&cli->arena, slice_of(text));
+}
+
+struct shown_message {
+    struct rpc_quarantine_message message; /* First. */
+    struct slice to;
+    /* Empty if the quarantine does not tell it. */
+    struct slice logged_mid;
+};
+
+static struct slice mid_of(struct cli *cli, const struct rpc_quarantine_message *message)
+{
+    char text[OUTPUT_TEXT_SIZE];
+    (void)snprintf(text, sizeof text, "%llu", (unsigned long long)message->mid);
+    return arena_try_copy(&cli->arena, slice_of(message->mid == 0 ? "" : text));
+}
+
+static int show_messages(struct cli *cli, const struct codec_list *messages)
+{
+    const struct rpc_quarantine_message *all = messages->items;
+    const bool is_header = messages->count > 0 && all[0].from_header && !cli->csv;
+    const struct column columns[] = {
+        {"APPLIANCE", "appliance", COLUMN_TEXT},
+        {"NUMBER", "id", COLUMN_TEXT},
+        {"MID", "logged_mid", COLUMN_TEXT},
+        {"RECEIVED", "at_ms", COLUMN_TIME},
+        {is_header ? "FROM HEADER" : "FROM", "sender", COLUMN_TEXT},
+        {"TO", "to", COLUMN_TEXT},
+        {"SUBJECT", "subject", COLUMN_TEXT},
+        /* Only if a message is in a central quarantine. */
+        {"GATEWAY", "gateway", COLUMN_TEXT},
+        {"SERIAL", "serial", COLUMN_TEXT},
+    };
+    const size_t central_count = sizeof columns / sizeof columns[0];
+    size_t column_count = central_count - 2;
+    static const struct codec_field more[] = {
+        CODEC_FIELD(struct shown_message, 47, to, CODEC_TEXT, 0),
+        CODEC_FIELD(struct shown_message, 48, logged_mid, CODEC_TEXT, 0),
+    };
+    struct codec_field fields[CODEC_FIELDS_MAX];
+    struct shown_message rows[REMEDY_MESSAGES_MAX];
+    const struct codec codec =
+        output_extend(&rpc_quarantine_message_codec, more, 2, sizeof rows[0], fields);
+    for (size_t i = 0; i < messages->count; i++) {
+        rows[i] = (struct shown_message){all[i], recipients_of(cli, &all[i]), mid_of(cli, &all[i])};
+        if (all[i].gateway.size > 0) {
+            column_count = central_count;
+        }
+    }
+    return output_list(cli, &codec, &(struct codec_list){rows, messages->count}, columns,
+                       column_count,
+                       "No message was found. Is the quarantine spelt as on the gateways? If it is "
+                       "centralized, its management appliance must be added.");
+}
+
+static int run_quarantine_search(struct cli *cli)
+{
+    struct rpc_quarantine_search search = {.quarantine = cli_argument(cli, 0),
+                                           .appliance = cli_argument(cli, 1)};
+    struct rpc_quarantine_messages found = {0};
+    int exit_code = search_quarantine(cli, &search, &found);
+    if (exit_code == 0 && !output_json(cli, &rpc_quarantine_messages_codec, &found, &exit_code) &&
+        (found.messages.count > 0 || found.faults.count == 0)) {
+        exit_code = show_messages(cli, &found.messages);
+    }
+    if (found.more) {
+        (void)fprintf(stderr, "There may be more: narrow with --sender, --recipient or --until.\n");
+    }
+    return remedy_call_explain_faults(cli, &found.faults, exit_code);
+}
+
+static bool read_id(const char *text, uint64_t *out)
+{
+    errno = 0;
+    *out = strtoull(text, NULL, 10);
+    return errno == 0 && text[0] != '\0' && text[strspn(text, "0123456789")] == '\0';
+}
+
+static bool confirm_message(struct cli *cli, enum rpc_method method,
+                            const struct rpc_quarantine_message *message, int *exit_code)
+{
+    return cli_confirm(
+        cli, exit_code, "%s \"%s\" (%s %s) to %s.%s muster cannot undo it.",
+        method == RPC_QUARANTINE_RELEASE ? "Release" : "Delete",
+        output_safe(&cli->arena, message->subject),
+        message->from_header ? "From header" : "envelope sender",
+        output_safe(&cli->arena, message->sender),
+        output_safe(&cli->arena, recipients_of(cli, message)),
+        method == RPC_QUARANTINE_RELEASE ? "" : " No other quarantine can deliver it then.");
+}
+
+static void warn_of_other_quarantines(struct cli *cli, enum rpc_method method, struct slice asked,
+                                      struct slice all)
+{
+    struct slice name;
+    while (method == RPC_QUARANTINE_RELEASE && remedy_quarantine_next(&all, &name)) {
+        if (!remedy_quarantine_is(asked, name)) {
+            (void)fprintf(stderr,
+                          "Warning: it is not delivered until the quarantine %s releases it too.\n",
+                          output_safe(&cli->arena, name));
+        }
+    }
+}
+
+/* 0, or the exit code. */
+static int read_act(struct cli *cli, struct rpc_quarantine_act *act)
+{
+    if (cli_has(cli, CLI_CASE) && act->casebook.size == 0) {
+        return cli_usage(cli, "--case needs the number of a case");
+    }
+    if (act->reason.size == 0) {
+        return cli_usage(cli, "a response action needs --reason, for the audit log");
+    }
+    if (!read_id(cli->arguments[2], &act->id)) {
+        return cli_usage(cli, "NUMBER must be one that `muster quarantine search` shows");
+    }
+    return cli_number(cli, CLI_HELD_GENERATION, 0, &act->generation) ? 0 : CLI_EXIT_USAGE;
+}
+
+static int act_on_message(struct cli *cli, enum rpc_method method)
+{
+    struct rpc_quarantine_act act = {
+        .search = {.quarantine = cli_argument(cli, 0), .appliance = cli_argument(cli, 1)},
+        .reason = cli_value(cli, CLI_REASON),
+        .casebook = cli_value(cli, CLI_CASE)};
+    struct rpc_quarantine_messages found = {0};
+    int exit_code = read_act(cli, &act);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    exit_code = search_quarantine(cli, &act.search, &found);
+    exit_code = remedy_call_explain_faults(cli, &found.faults, exit_code);
+    const struct rpc_quarantine_message *messages = found.messages.items;
+    for (size_t i = 0; exit_code == 0 && i < found.messages.count; i++) {
+        if (messages[i].id == act.id) {
+            act.generation =
+                cli_has(cli, CLI_HELD_GENERATION) ? act.generation : messages[i].generation;
+            warn_of_other_quarantines(cli, method, act.search.quarantine, messages[i].quarantines);
+            return confirm_message(cli, method, &messages[i], &exit_code)
+                       ? remedy_call_act(cli, method, &act, &act.request_id)
+                       : exit_code;
+        }
+    }
+    const char *words = found.more
+                            ? "the message is not among the newest of this search, but may still "
+                              "be there\nNarrow the search with --sender, --recipient or --until."
+                            : "the search finds no message with this number\nGive the options "
+                              "with which `quarantine search` showed it.";
+    return exit_code != 0 ? exit_code : cli_explain_status(cli, fail(STATUS_REFUSED, "%s", words));
+}
+
+static int run_quarantine_release(struct cli *cli)
+{
+    return act_on_message(cli, RPC_QUARANTINE_RELEASE);
+}
+
+static int run_quarantine_delete(struct cli *cli)
+{
+    return act_on_message(cli, RPC_QUARANTINE_DELETE);
+}
+
+#define ACTS (CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_REASON))
+#define SEARCHES                                                                                   \
+    (CLI_TAKES(CLI_HELD_SENDER) | CLI_TAKES(CLI_HELD_RECIPIENT) | CLI_TAKES(CLI_SINCE) |           \
+     CLI_TAKES(CLI_UNTIL))
+#define PICKS (SEARCHES | ACTS | CLI_TAKES(CLI_HELD_GENERATION) | CLI_TAKES(CLI_CASE))
+
+const struct cli_command quarantine_commands[] = {
+    {"quarantine search", "QUARANTINE [APPLIANCE]", 1, 2, SEARCHES, NULL,
+     "Ask the gateways what a quarantine holds: spam, Policy, Virus ...", run_quarantine_search},
+    {"quarantine release", "QUARANTINE APPLIANCE NUMBER", 3, 3, PICKS, NULL,
+     "Release a message that `quarantine search` shows", run_quarantine_release},
+    {"quarantine delete", "QUARANTINE APPLIANCE NUMBER", 3, 3, PICKS, NULL,
+     "Delete a message that `quarantine search` shows", run_quarantine_delete},
+    {0},
+};

@@ -1,0 +1,29 @@
+/*
+ * `muster records import LOG...`: reads logs into a running node.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cli/cmd.h"
+#include "try/try_programs.h"
+#include "try/try_read.h"
+
+static int run_import(struct cli *cli)
+{
+    static struct try_sources sources;
+    int exit_code = 0;
+    struct status status = try_read_arguments(cli, &sources);
+    if (!failed(status)) {
+        try_catch_signals();
+        status = try_read(cli, &sources, false, &exit_code);
+    }
+    if (!failed(status) && try_is_interrupted()) {
+        status = fail(STATUS_IO, "interrupted; it is safe to import the same logs again");
+    }
+    return failed(status) ? cli_explain_status(cli, status) : exit_code;
+}
+
+const struct cli_command import_commands[] = {
+    {"records import", "LOG...", 1, CLI_ARGUMENTS_MAX, TRY_READ_OPTIONS, NULL,
+     "Read log files or folders once, whatever their formats are", run_import},
+    {0},
+};

@@ -1,0 +1,607 @@
+/*
+ * `muster records search`: records that fit a question.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cmd_records_search.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/cli_output.h"
+#include "cli/cli_terms.h"
+#include "cli/cmd.h"
+#include "protocol/csv.h"
+#include "protocol/mail_report.h"
+#include "protocol/record_outcome.h"
+#include "protocol/search_terms.h"
+
+#define SEARCH_ROWS_DEFAULT 100
+#define SEARCH_ROWS_MAX 10000
+#define TEXT_SIZE_MAX 1024
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+struct slice record_text(struct cli *cli, const char *format, ...)
+{
+    char text[TEXT_SIZE_MAX];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    return arena_try_copy(&cli->arena, slice_of(text));
+}
+
+struct slice record_name(struct cli *cli, const struct message_record *record)
+{
+    char id[RECORD_ID_SIZE];
+    return arena_try_copy(&cli->arena, slice_of(message_record_id(record, id)));
+}
+
+/* A row of the table: the message's own fields beside those of the cluster. */
+struct found {
+    uint64_t sequence;
+    uint64_t start_ms;
+    struct slice serial;
+    struct slice mid;
+    struct slice sender;
+    struct slice recipient;
+    struct slice subject;
+    struct slice disposition;
+    struct slice fate;
+    struct slice response;
+    struct slice sender_ip;
+    struct slice message_id;
+    uint64_t size;
+    struct slice user;
+    struct slice verdicts;
+    struct slice files;
+    struct slice class;
+    struct slice from;
+    bool cut;
+};
+
+static const struct codec_field found_fields[] = {
+    CODEC_FIELD(struct found, 1, sequence, CODEC_U64, 0),
+    CODEC_FIELD(struct found, 2, start_ms, CODEC_U64, 0),
+    CODEC_FIELD(struct found, 3, serial, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 4, mid, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 5, sender, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 6, recipient, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 7, subject, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 8, disposition, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 9, fate, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 10, response, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 11, sender_ip, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 12, message_id, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 13, size, CODEC_U64, 0),
+    CODEC_FIELD(struct found, 14, user, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 15, verdicts, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 16, files, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 17, class, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 18, from, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 19, cut, CODEC_BOOL, 0),
+};
+static const struct codec found_codec = CODEC(struct found, "found", found_fields);
+
+static const struct column found_columns[] = {
+    {"SEQUENCE", "sequence", COLUMN_TEXT},
+    {"TIME", "start_ms", COLUMN_TIME},
+    {"SERIAL", "serial", COLUMN_TEXT},
+    {"MID", "mid", COLUMN_TEXT},
+    {"FROM", "sender", COLUMN_TEXT},
+    {"TO", "recipient", COLUMN_TEXT},
+    {"SUBJECT", "subject", COLUMN_TEXT},
+    {"OUTCOME", "disposition", COLUMN_TEXT},
+    {"EXPORT", "fate", COLUMN_TEXT},
+    /* A screen has no room for these; a spreadsheet does. */
+    {"REASON", "response", COLUMN_TEXT},
+    {"ADDRESS", "sender_ip", COLUMN_TEXT},
+    {"MESSAGE ID", "message_id", COLUMN_TEXT},
+    {"SIZE", "size", COLUMN_TEXT},
+    {"USER", "user", COLUMN_TEXT},
+    {"VERDICTS", "verdicts", COLUMN_TEXT},
+    {"FILES", "files", COLUMN_TEXT},
+    {"CLASS", "class", COLUMN_TEXT},
+    {"HEADER FROM", "from", COLUMN_TEXT},
+    {"TRUNCATED", "cut", COLUMN_YES_NO},
+};
+#define SCREEN_COLUMNS 9
+
+/* For people. What is piped has the columns above, which scripts may count on. */
+static const struct column terminal_columns[] = {
+    {"TIME", "start_ms", COLUMN_TIME},
+    {"SERIAL", "serial", COLUMN_TEXT},
+    {"MID", "mid", COLUMN_TEXT},
+    {"SENDER", "sender", COLUMN_TEXT},
+    {"TO", "recipient", COLUMN_TEXT},
+    {"SUBJECT", "subject", COLUMN_TEXT},
+    {"OUTCOME", "disposition", COLUMN_TEXT},
+};
+
+/* Such a recipient is in neither `recipients` nor `recipient_count`. */
+static bool is_rejected_on_arrival(const struct message_record *record,
+                                   const struct message_outcome *outcome)
+{
+    const struct slice *accepted = record->recipients.items;
+    bool is_rejected = outcome->recipient.size > 0 &&
+                       message_disposition_is(outcome->disposition, MESSAGE_REJECTED);
+    for (size_t i = 0; is_rejected && i < record->recipients.count; i++) {
+        is_rejected = !slice_equal(accepted[i], outcome->recipient);
+    }
+    return is_rejected;
+}
+
+/* The first recipient, or who was rejected, and how many there are beside. */
+static struct slice recipients_of(struct cli *cli, const struct message_record *record)
+{
+    const struct slice *recipients = record->recipients.items;
+    const struct message_outcome *outcomes = record->outcomes.items;
+    struct slice first = record->recipients.count > 0 ? recipients[0]
+                         : record->outcomes.count > 0 ? outcomes[0].recipient
+                                                      : (struct slice){0};
+    uint64_t count = record->recipient_count;
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        count += is_rejected_on_arrival(record, &outcomes[i]);
+    }
+    /* The row's result is not that of a recipient who moved to a copy. */
+    for (size_t i = record->outcomes.count; i > 0; i--) {
+        if (message_disposition_is(outcomes[0].disposition, MESSAGE_SPLIT) &&
+            slice_equal(outcomes[i - 1].disposition, record->disposition) &&
+            outcomes[i - 1].recipient.size > 0) {
+            first = outcomes[i - 1].recipient;
+        }
+    }
+    return count < 2
+               ? first
+               : record_text(cli, "%.*s +%llu", SLICE_ARG(first), (unsigned long long)count - 1);
+}
+
+/* A spreadsheet has room for all of them. False when memory runs out. */
+static bool list_cell(struct cli *cli, const struct message_record *record, struct slice *out,
+                      bool (*list)(struct buffer *out, const struct message_record *record))
+{
+    struct buffer all = {0};
+    bool done = list(&all, record);
+    *out = arena_try_copy(&cli->arena, buffer_slice(&all));
+    done = done && out->size == all.size;
+    buffer_release(&all);
+    return done;
+}
+
+static void fill_found(struct cli *cli, const struct rpc_record *row, struct found *out)
+{
+    const struct message_record *record = &row->record;
+    *out = (struct found){
+        .sequence = row->sequence,
+        .start_ms = record->start_ms,
+        .serial = record->serial,
+        .mid = record_name(cli, record),
+        .sender = record->sender.size > 0 ? record->sender : record->request.user,
+        .recipient = recipients_of(cli, record),
+        .subject = record->subject,
+        .disposition = terms_result(cli, record),
+        .fate = row->fate,
+        .response = record->response,
+        .sender_ip = record->sender_ip,
+        .message_id = record->message_id,
+        .size = record->size,
+        .user = record->request.user,
+        .class = row->class,
+        .from = record_form_of(record)->kind == RECORD_WEB ? slice_of("") : record->from,
+        .cut = record->cut,
+    };
+}
+
+static const struct column request_columns[] = {
+    {"TIME", "start_ms", COLUMN_TIME},
+    {"SERIAL", "serial", COLUMN_TEXT},
+    {"REQUEST", "number", COLUMN_TEXT},
+    {"CLIENT", "client", COLUMN_TEXT},
+    {"USER", "user", COLUMN_TEXT},
+    {"METHOD", "method", COLUMN_TEXT},
+    {"URL", "url", COLUMN_TEXT},
+    {"STATUS", "status", COLUMN_TEXT},
+    {"OUTCOME", "disposition", COLUMN_TEXT},
+    {"ACTION", "action", COLUMN_TEXT},
+    /* For a spreadsheet only. */
+    {"CATEGORY", "category", COLUMN_TEXT},
+    {"REPUTATION", "reputation", COLUMN_TEXT},
+    {"THREAT", "threat", COLUMN_TEXT},
+    {"POLICY", "policy", COLUMN_TEXT},
+    {"IDENTITY", "identity", COLUMN_TEXT},
+    {"SIZE", "size", COLUMN_TEXT},
+    {"VERDICTS", "verdict_list", COLUMN_TEXT},
+    {"FILES", "file_list", COLUMN_TEXT},
+};
+#define REQUEST_SCREEN_COLUMNS 10
+
+static bool are_requests(const struct codec_list *list)
+{
+    const struct rpc_record *rows = list->items;
+    bool all = list->count > 0;
+    for (size_t i = 0; all && i < list->count; i++) {
+        all = record_form_of(&rows[i].record)->kind == RECORD_WEB;
+    }
+    return all;
+}
+
+struct request_row {
+    struct message_record record; /* First. */
+    struct slice verdict_list;
+    struct slice file_list;
+};
+
+/* With `continues`, here and below: more rows of a CSV file. */
+static int list_requests(struct cli *cli, const struct codec_list *found, bool continues)
+{
+    const struct codec_field lists[] = {
+        CODEC_FIELD(struct request_row, 1, verdict_list, CODEC_TEXT, 0),
+        CODEC_FIELD(struct request_row, 2, file_list, CODEC_TEXT, 0),
+    };
+    const struct message_record request = {.direction = slice_of(RECORD_DIRECTION_WEB)};
+    struct codec_field fields[CODEC_FIELDS_MAX];
+    const struct codec codec = output_extend(record_form_of(&request)->view, lists, COUNT(lists),
+                                             sizeof(struct request_row), fields);
+    struct request_row *rows = arena_try_alloc(&cli->arena, found->count, sizeof(*rows));
+    bool done = rows != NULL;
+    for (size_t i = 0; done && i < found->count; i++) {
+        rows[i].record = ((const struct rpc_record *)found->items)[i].record;
+        rows[i].record.disposition = terms_result(cli, &rows[i].record);
+        done = list_cell(cli, &rows[i].record, &rows[i].verdict_list, csv_verdicts) &&
+               list_cell(cli, &rows[i].record, &rows[i].file_list, csv_files);
+    }
+    if (!done) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
+    }
+    const struct codec_list list = {.items = rows, .count = found->count};
+    const size_t count = cli->csv ? COUNT(request_columns) : REQUEST_SCREEN_COLUMNS;
+    return continues ? output_csv_rows(&codec, &list, request_columns, count)
+                     : output_list(cli, &codec, &list, request_columns, count, "");
+}
+
+/* Whether the row's message was rewritten or split, and another row shows what became of it. */
+static bool is_folded(const struct codec_list *found, const struct message_record *original)
+{
+    const struct message_relation *relations = original->relations.items;
+    const struct rpc_record *rows = found->items;
+    bool has_copy = false;
+    if (!record_is_replaced(original)) {
+        return false;
+    }
+    for (size_t i = 0; i < original->relations.count; i++) {
+        const bool is_to_copy = message_relation_is_to_copy(&relations[i]);
+        for (size_t row = 0; is_to_copy && !has_copy && row < found->count; row++) {
+            const struct message_record *copy = &rows[row].record;
+            has_copy = copy->mid == relations[i].mid &&
+                       slice_equal(copy->serial, original->serial) &&
+                       message_is_made_from(copy, original);
+        }
+    }
+    return has_copy;
+}
+
+static bool is_for_people(const struct cli *cli)
+{
+    return cli->terminal && !cli->wide && !cli->csv && !cli->json;
+}
+
+static int list_for_people(struct cli *cli, const struct codec_list *found, struct found *rows)
+{
+    struct codec_list list = {.items = rows};
+    for (size_t i = 0; i < found->count; i++) {
+        if (!is_folded(found, &((const struct rpc_record *)found->items)[i].record)) {
+            rows[list.count++] = rows[i];
+        }
+    }
+    return output_list(cli, &found_codec, &list, terminal_columns, COUNT(terminal_columns),
+                       "No matching records.");
+}
+
+static int list_messages(struct cli *cli, const struct codec_list *found, bool continues)
+{
+    struct found *rows = arena_try_alloc(&cli->arena, found->count, sizeof(*rows));
+    bool done = rows != NULL;
+    for (size_t i = 0; done && i < found->count; i++) {
+        const struct rpc_record *row = (const struct rpc_record *)found->items + i;
+        fill_found(cli, row, &rows[i]);
+        done = !cli->csv || (list_cell(cli, &row->record, &rows[i].recipient, csv_recipients) &&
+                             list_cell(cli, &row->record, &rows[i].verdicts, csv_verdicts) &&
+                             list_cell(cli, &row->record, &rows[i].files, csv_files));
+    }
+    if (!done) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
+    }
+    if (is_for_people(cli)) {
+        return list_for_people(cli, found, rows);
+    }
+    const struct codec_list list = {.items = rows, .count = found->count};
+    const size_t count = cli->csv ? COUNT(found_columns) : SCREEN_COLUMNS;
+    return continues ? output_csv_rows(&found_codec, &list, found_columns, count)
+                     : output_list(cli, &found_codec, &list, found_columns, count,
+                                   "No matching records.");
+}
+
+static int show_records(struct cli *cli, const struct rpc_records *records)
+{
+    int exit_code = 0;
+    if (output_json(cli, &rpc_records_codec, records, &exit_code)) {
+        return exit_code;
+    }
+    exit_code = are_requests(&records->records) ? list_requests(cli, &records->records, false)
+                                                : list_messages(cli, &records->records, false);
+    if (records->more) {
+        (void)fprintf(stderr, "More results: --before %llu\n", (unsigned long long)records->next);
+    }
+    return exit_code;
+}
+
+/* Page after page, until there are as many as are wanted. */
+static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_records *out)
+{
+    size_t wanted = (size_t)search->limit;
+    struct rpc_record *rows = arena_try_alloc(&cli->arena, wanted, sizeof(*rows));
+    *out = (struct rpc_records){.records = {.items = rows}, .more = true};
+    if (rows == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "search records"));
+    }
+    while (out->more && out->records.count < wanted) {
+        struct rpc_records page = {0};
+        size_t left = wanted - out->records.count;
+        search->limit = left < RPC_LIST_MAX ? left : RPC_LIST_MAX;
+        int exit_code = cli_call(cli, RPC_RECORDS_SEARCH, search, &page);
+        if (exit_code != 0) {
+            return exit_code;
+        }
+        const struct rpc_record *found = page.records.items;
+        size_t count = page.records.count < left ? page.records.count : left;
+        if (count > 0) {
+            memcpy(&rows[out->records.count], found, count * sizeof(*rows));
+            out->records.count += count;
+        }
+        /* A node of 0.1.0 does not say where to go on. */
+        out->next = page.next != 0 || count == 0 ? page.next : found[count - 1].sequence;
+        out->more = page.more && out->next != 0;
+        rpc_freshness_merge(&out->freshness, page.freshness);
+        out->next_time_ms = page.next_time_ms;
+        search->before_sequence = out->next;
+        search->before_time_ms = out->next_time_ms;
+    }
+    return 0;
+}
+
+static bool names_web_class(struct slice key, struct slice value)
+{
+    const size_t size = strlen(RECORD_DIRECTION_WEB);
+    return slice_equal(key, slice_of("class")) && value.size >= size &&
+           memcmp(value.data, RECORD_DIRECTION_WEB, size) == 0;
+}
+
+/* Every row, in the memory of one page. The columns must be chosen before the rows are known. */
+static int print_all(struct cli *cli, struct rpc_search *search)
+{
+    const struct rpc_search_key *also = search->also.items;
+    const struct arena kept = cli->arena;
+    struct rpc_records page = {.more = true};
+    bool is_web = names_web_class(search->key, search->value);
+    bool continues = false;
+    int exit_code = 0;
+    for (size_t i = 0; i < search->also.count; i++) {
+        is_web = is_web || names_web_class(also[i].key, also[i].value);
+    }
+    cli->arena = (struct arena){0};
+    while (exit_code == 0 && page.more) {
+        search->limit = RPC_LIST_MAX;
+        exit_code = find_records(cli, search, &page);
+        if (exit_code == 0) {
+            exit_code = (is_web ? list_requests : list_messages)(cli, &page.records, continues);
+            continues = true;
+        }
+        arena_release(&cli->arena);
+    }
+    cli->arena = kept;
+    if (exit_code != 0 && continues) {
+        (void)fputs("\"" CSV_INCOMPLETE "\"\r\n", stdout);
+    }
+    if (exit_code == 0) {
+        cli_note_keys(cli, search, (struct slice){0});
+    }
+    if (exit_code == 0 && search->since_ms != 0) {
+        cli_note_gaps(cli, &(struct answer_gaps){.freshness = page.freshness});
+    }
+    return exit_code;
+}
+
+static void print_terms(struct cli *cli, const struct codec_list *list)
+{
+    struct buffer text = {0};
+    for (size_t i = 0; i < list->count; i++) {
+        const struct rpc_term *term = (const struct rpc_term *)list->items + i;
+        const struct rpc_search_key *values = term->values.items;
+        for (size_t k = 0; k < term->values.count; k++) {
+            (void)buffer_try_print(&text, "%s", k > 0 ? " or " : term->excludes ? " -" : " ");
+            (void)search_value_print(&text, values[k].key, values[k].value);
+        }
+    }
+    (void)fprintf(stderr, "Searched for%s\n", output_safe(&cli->arena, buffer_slice(&text)));
+    buffer_release(&text);
+}
+
+static void print_found(uint64_t messages, uint64_t requests)
+{
+    char count[OUTPUT_TEXT_SIZE];
+    if (messages > 0 || requests == 0) {
+        (void)fprintf(stderr, "%s message%s%s", output_count(messages, count),
+                      messages == 1 ? "" : "s", requests > 0 ? " and " : "");
+    }
+    if (requests > 0) {
+        (void)fprintf(stderr, "%s web request%s", output_count(requests, count),
+                      requests == 1 ? "" : "s");
+    }
+}
+
+static void print_offer(struct cli *cli, const struct rpc_offer *offer)
+{
+    const char *value = output_safe(&cli->arena, offer->value);
+    const char *query = output_safe(&cli->arena, offer->query);
+    const bool is_like_option = query[0] == '-' && query[strcspn(query, ": ")] == ':';
+    char count[OUTPUT_TEXT_SIZE];
+    (void)fputs("  ", stderr);
+    if (slice_equal(offer->change, slice_of("near_miss"))) {
+        (void)fprintf(stderr, "Did you mean %s? ", value);
+    }
+    if (slice_equal(offer->change, slice_of("counted"))) {
+        (void)fputs("Only what reports count, such as copies instead of rewritten originals: ",
+                    stderr);
+    }
+    (void)fputs(offer->at_least ? "at least " : "", stderr);
+    if (slice_equal(offer->change, slice_of("connections"))) {
+        (void)fprintf(stderr, "%s rejected connection%s from %s,",
+                      output_count(offer->count, count), offer->count == 1 ? "" : "s", value);
+    } else {
+        print_found(rpc_count_messages(offer->count, offer->requests, offer->uncounted),
+                    offer->requests);
+    }
+    (void)fprintf(
+        stderr, " found by: %s%s%s\n", is_like_option ? "not " : "", query + is_like_option,
+        slice_equal(offer->change, slice_of("any_time")) ? " (without --since and --until)" : "");
+}
+
+/* Append a pair as a term of a text. `differs` is set if a text means something else by its key. */
+static bool print_pair(struct buffer *text, struct rpc_search_key pair, bool *differs)
+{
+    enum record_key_kind kind;
+    char word[OUTPUT_TEXT_SIZE];
+    if (!record_key_kind_parse(pair.key, &kind)) {
+        return false;
+    }
+    const struct slice name = slice_of(key_row_get(kind)->text_name);
+    (void)snprintf(word, sizeof word, " %.*s ", SLICE_ARG(pair.key));
+    const bool is_text_key = strstr(SEARCH_TEXT_KEYS " ", word) != NULL;
+    *differs = *differs || (is_text_key && !slice_equal(pair.key, name));
+    return (text->size == 0 || buffer_try_append(text, " ", 1)) &&
+           search_value_print(text, is_text_key ? pair.key : name, pair.value);
+}
+
+/* `from ann` found nothing, but `from:ann` asks for more. Like the other offers, it fails silently. */
+static void offer_pairs_as_text(struct cli *cli, struct rpc_search search)
+{
+    const struct rpc_search_key *also = search.also.items;
+    struct buffer text = {0};
+    struct rpc_count found = {0};
+    struct connection_error error;
+    bool differs = false;
+    bool done = print_pair(&text, (struct rpc_search_key){.key = search.key, .value = search.value},
+                           &differs);
+    for (size_t i = 0; done && i < search.also.count; i++) {
+        done = print_pair(&text, also[i], &differs);
+    }
+    search.key = slice_of(SEARCH_KEY_QUERY);
+    search.value = buffer_slice(&text);
+    search.also.count = 0;
+    search.before_sequence = search.before_time_ms = 0;
+    if (done && differs && !failed(cli_try(cli, RPC_REPORT_COUNT, &search, &found, &error)) &&
+        found.count > 0) {
+        (void)fflush(stdout);
+        if (found.count == UINT64_MAX) {
+            (void)fprintf(stderr, "  Try: %s\n", output_safe(&cli->arena, search.value));
+        } else {
+            print_offer(cli, &(struct rpc_offer){.query = search.value,
+                                                 .count = found.count,
+                                                 .requests = found.requests,
+                                                 .uncounted = found.uncounted});
+        }
+    }
+    buffer_release(&text);
+}
+
+/* For people only. The rows are printed already, so a failure here is not reported. */
+static void print_offers(struct cli *cli, const struct rpc_search *search, bool is_empty)
+{
+    struct rpc_explanation explanation = {0};
+    struct connection_error error;
+    if (cli->json || cli->csv) {
+        return;
+    }
+    const bool is_text = slice_equal(search->key, slice_of(SEARCH_KEY_QUERY));
+    if (is_empty && !is_text) {
+        offer_pairs_as_text(cli, *search);
+    }
+    if (!is_text || failed(cli_try(cli, RPC_RECORDS_EXPLAIN, search, &explanation, &error))) {
+        return;
+    }
+    (void)fflush(stdout);
+    if (is_empty || explanation.offers.count > 0) {
+        print_terms(cli, &explanation.terms);
+    }
+    for (size_t i = 0; i < explanation.offers.count; i++) {
+        print_offer(cli, (const struct rpc_offer *)explanation.offers.items + i);
+    }
+    if (explanation.offers.count > 0 && (search->since_ms != 0 || search->until_ms != 0)) {
+        (void)fputs("  Unless it says otherwise, each count is for the period that you gave.\n",
+                    stderr);
+    }
+}
+
+static uint64_t lowest_sequence(const struct codec_list *found)
+{
+    const struct rpc_record *rows = found->items;
+    uint64_t lowest = 0;
+    for (size_t i = 0; i < found->count; i++) {
+        lowest = i == 0 || rows[i].sequence < lowest ? rows[i].sequence : lowest;
+    }
+    return lowest;
+}
+
+static void note_deleted(struct cli *cli, uint64_t since_ms, const struct rpc_records *found)
+{
+    /* Without a period, whoever has found something did not ask about the distant past. */
+    if (!cli->json && (since_ms != 0 || found->records.count == 0)) {
+        cli_note_gaps(cli, &(struct answer_gaps){.freshness = found->freshness});
+    }
+}
+
+static int run_records_search(struct cli *cli)
+{
+    struct rpc_search search;
+    struct rpc_records records = {0};
+    const bool wants_all = slice_equal(cli_value(cli, CLI_LIMIT), slice_of("all"));
+    if (!record_search_read(cli, &search) ||
+        !cli_number(cli, CLI_BEFORE, 0, &search.before_sequence) ||
+        (!wants_all && !cli_number(cli, CLI_LIMIT, SEARCH_ROWS_DEFAULT, &search.limit))) {
+        return CLI_EXIT_USAGE;
+    }
+    if (wants_all) {
+        return cli->csv ? print_all(cli, &search) : cli_usage(cli, "--limit all needs -o csv");
+    }
+    if (search.limit == 0 || search.limit > SEARCH_ROWS_MAX) {
+        return cli_usage(cli, "--limit must be 1 to %d, or all with -o csv", SEARCH_ROWS_MAX);
+    }
+    search.hide_browsing = is_for_people(cli);
+    int exit_code = find_records(cli, &search, &records);
+    if (exit_code == 0 && !records.more) {
+        /* There is no next page. Scripts find the lowest sequence here, as in earlier releases. */
+        records.next = lowest_sequence(&records.records);
+    }
+    exit_code = exit_code != 0 ? exit_code : show_records(cli, &records);
+    if (exit_code == 0 && !cli_has(cli, CLI_BEFORE)) {
+        print_offers(cli, &search, records.records.count == 0);
+    }
+    if (exit_code == 0) {
+        cli_note_keys(cli, &search, (struct slice){0});
+        note_deleted(cli, search.since_ms, &records);
+    }
+    return exit_code;
+}
+
+const struct cli_command records_commands[] = {
+    {"records search", "[TEXT | KEY VALUE]...", 0, CLI_ARGUMENTS_MAX,
+     CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_LIMIT) |
+         CLI_TAKES(CLI_SERIAL),
+     NULL,
+     "Find messages by a text such as 'from:ann to:bob or carla -subject:invoice since:7d'. "
+     "Keys:" SEARCH_TEXT_KEYS,
+     run_records_search},
+    {0},
+};

@@ -1,0 +1,448 @@
+/*
+ * `muster report`: how much mail there was, and whose.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "appliance_label.h"
+#include "base/clock.h"
+#include "cli/cli_output.h"
+#include "cli/cli_search.h"
+#include "cli/cmd.h"
+#include "protocol/mail_report.h"
+
+#define HOUR_MS UINT64_C(3600000)
+#define DAY_MS (24 * HOUR_MS)
+#define HOURLY_MAX_MS (3 * DAY_MS) /* A longer time is counted by days. */
+
+/* By the local clock, which in some zones is a part of an hour off UTC. */
+static uint64_t start_of_hour(uint64_t at_ms)
+{
+    time_t at_s = (time_t)(at_ms / 1000);
+    struct tm local = {0};
+    (void)localtime_r(&at_s, &local);
+    at_s -= local.tm_min * 60 + local.tm_sec;
+    return at_s < 0 ? 0 : (uint64_t)at_s * 1000;
+}
+
+/* The next local midnight, or `until_ms` if that is earlier. */
+static uint64_t end_of_day(uint64_t at_ms, uint64_t until_ms)
+{
+    time_t at_s = (time_t)(at_ms / 1000);
+    struct tm day = {0};
+    (void)localtime_r(&at_s, &day);
+    time_t end_s = mktime(&(struct tm){
+        .tm_year = day.tm_year, .tm_mon = day.tm_mon, .tm_mday = day.tm_mday + 1, .tm_isdst = -1});
+    uint64_t end_ms = end_s > at_s ? (uint64_t)end_s * 1000 : at_ms + DAY_MS;
+    return end_ms < until_ms ? end_ms : until_ms;
+}
+
+static bool names_date(const struct cli *cli, enum cli_option option)
+{
+    return cli_has(cli, option) && strchr(cli->values[option], '-') != NULL;
+}
+
+/* --since and --until; the last day if they are not given. What depends on the present moment is widened to
+ * whole hours. */
+static bool read_window(const struct cli *cli, uint64_t *from_ms, uint64_t *until_ms)
+{
+    if (!cli_time_ms(cli, CLI_SINCE, from_ms) || !cli_time_ms(cli, CLI_UNTIL, until_ms)) {
+        return false;
+    }
+    *until_ms = *until_ms == 0 ? clock_now_ms() : *until_ms;
+    /* A day is read as its last millisecond, and the window ends before `until_ms`. */
+    *until_ms = names_date(cli, CLI_UNTIL) ? (*until_ms + 999) / 1000 * 1000
+                                           : start_of_hour(*until_ms + HOUR_MS - 1);
+    if (*from_ms == 0) {
+        *from_ms = *until_ms - DAY_MS;
+    } else if (!names_date(cli, CLI_SINCE)) {
+        *from_ms = start_of_hour(*from_ms);
+    }
+    return true;
+}
+
+/* The search of the arguments, and the period. A report has its own fields for that and the appliance. */
+static bool read_search(struct cli *cli, struct rpc_search *search, uint64_t *from_ms,
+                        uint64_t *until_ms)
+{
+    if (!record_search_read(cli, search)) {
+        return false;
+    }
+    *search = (struct rpc_search){.key = search->key, .value = search->value, .also = search->also};
+    return read_window(cli, from_ms, until_ms);
+}
+
+static int call_flow(struct cli *cli, const struct rpc_flow_query *query, struct rpc_flow *out)
+{
+    const int exit_code = cli_call(cli, RPC_REPORT_FLOW, query, out);
+    const struct status status = rpc_check_searched(&query->search, out->searched);
+    return exit_code == 0 && failed(status) ? cli_explain_status(cli, status) : exit_code;
+}
+
+/* Each step counts for the day in which it begins. */
+static void add_to_days(struct codec_list *days, const struct codec_list *steps)
+{
+    struct rpc_flow_step *day = days->items;
+    const struct rpc_flow_step *last = day + days->count - 1;
+    const struct rpc_flow_step *step = steps->items;
+    for (size_t i = 0; i < steps->count; i++) {
+        while (day < last && day[1].at_ms <= step[i].at_ms) {
+            day++;
+        }
+        day->clean += step[i].clean;
+        day->graymail += step[i].graymail;
+        day->spam += step[i].spam;
+        day->refused += step[i].refused;
+        day->threat += step[i].threat;
+        day->threat_delivered += step[i].threat_delivered;
+    }
+}
+
+/* `sums` has space for RPC_MEMBERS_MAX appliances. */
+static void add_to_sums(struct rpc_flow *sums, const struct rpc_flow *part)
+{
+    struct rpc_flow_appliance *rows = sums->appliances.items;
+    const struct rpc_flow_appliance *shares = part->appliances.items;
+    for (size_t i = 0; i < part->appliances.count; i++) {
+        size_t at = 0;
+        while (at < sums->appliances.count && !slice_equal(rows[at].serial, shares[i].serial)) {
+            at++;
+        }
+        if (at < sums->appliances.count) {
+            rows[at].messages += shares[i].messages;
+        } else if (at < RPC_MEMBERS_MAX) {
+            rows[sums->appliances.count++] = shares[i];
+        } else {
+            sums->other_appliances += shares[i].messages;
+        }
+    }
+    sums->other_appliances += part->other_appliances;
+    sums->unknown_direction += part->unknown_direction;
+    sums->begins_ms = part->begins_ms;
+    sums->oldest_ms = part->oldest_ms;
+    sums->searched = part->searched;
+    rpc_freshness_merge(&sums->freshness, part->freshness);
+}
+
+/* A node knows no time zones and counts in steps of 24 hours, so a new call begins after each day of another
+ * length. `out` has the days already. */
+static int count_days(struct cli *cli, const struct rpc_flow_query *whole, struct rpc_flow *out)
+{
+    const struct rpc_flow_step *days = out->steps.items;
+    size_t first = 0;
+    for (size_t next = 1; next <= out->steps.count; next++) {
+        bool more = next < out->steps.count;
+        if (more && days[next].at_ms - days[next - 1].at_ms == DAY_MS) {
+            continue;
+        }
+        struct rpc_flow_query query = *whole;
+        struct rpc_flow part = {0};
+        query.from_ms = days[first].at_ms;
+        query.until_ms = more ? days[next].at_ms : whole->until_ms;
+        query.step = slice_of("day");
+        int exit_code = call_flow(cli, &query, &part);
+        if (exit_code != 0) {
+            return exit_code;
+        }
+        add_to_days(&out->steps, &part.steps);
+        add_to_sums(out, &part);
+        first = next;
+    }
+    return 0;
+}
+
+static int read_days(struct cli *cli, const struct rpc_flow_query *query, struct rpc_flow *out)
+{
+    const uint64_t until_ms = query->until_ms;
+    struct rpc_flow_step *days = arena_try_alloc(&cli->arena, RPC_FLOW_STEPS_MAX, sizeof *days);
+    out->appliances.items =
+        arena_try_alloc(&cli->arena, RPC_MEMBERS_MAX, sizeof(struct rpc_flow_appliance));
+    if (days == NULL || out->appliances.items == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "make a report"));
+    }
+    out->steps = (struct codec_list){.items = days};
+    for (uint64_t at_ms = query->from_ms; at_ms < until_ms; at_ms = end_of_day(at_ms, until_ms)) {
+        if (out->steps.count == RPC_FLOW_STEPS_MAX) {
+            return cli_usage(cli, "a report covers at most %d days", RPC_FLOW_STEPS_MAX);
+        }
+        days[out->steps.count++] = (struct rpc_flow_step){.at_ms = at_ms};
+    }
+    return count_days(cli, query, out);
+}
+
+/* Below the table: what its numbers consist of. */
+static void print_shares(struct cli *cli, const struct rpc_flow *flow)
+{
+    const struct rpc_flow_appliance *rows = flow->appliances.items;
+    char count[OUTPUT_TEXT_SIZE];
+    const char *gap = "\n";
+    for (size_t i = 0; i < flow->appliances.count; i++) {
+        if (rows[i].messages > 0) {
+            const struct slice label = appliance_label(cli, rows[i].serial);
+            const struct slice name =
+                rows[i].name.size > 0 && slice_equal(label, rows[i].serial) ? rows[i].name : label;
+            (void)printf("%sAppliance %s: %s\n", gap, output_safe(&cli->arena, name),
+                         output_count(rows[i].messages, count));
+            gap = "";
+        }
+    }
+    if (flow->other_appliances > 0) {
+        (void)printf("Other appliances: %s\n", output_count(flow->other_appliances, count));
+    }
+    if (flow->unknown_direction > 0) {
+        (void)printf("%sOf unknown direction, and included above: %s\n", gap,
+                     output_count(flow->unknown_direction, count));
+    }
+}
+
+/* After an empty report: say where the records of this class (mail or web) are, if not in its period. */
+static void point_to_newest(struct cli *cli, const char *class, uint64_t from_ms, uint64_t until_ms)
+{
+    const struct rpc_search search = {
+        .key = slice_of("class"), .value = slice_of(class), .limit = 1};
+    struct rpc_records found = {0};
+    struct connection_error error;
+    char time[OUTPUT_TEXT_SIZE];
+    if (cli->csv || cli_has(cli, CLI_SERIAL) ||
+        failed(cli_try(cli, RPC_RECORDS_SEARCH, &search, &found, &error)) ||
+        found.records.count == 0) {
+        return;
+    }
+    const uint64_t at_ms = ((const struct rpc_record *)found.records.items)->record.start_ms;
+    if (at_ms < from_ms || at_ms >= until_ms) {
+        (void)fflush(stdout);
+        (void)fprintf(stderr, "note: the newest %s record is from %s; see --since and --until\n",
+                      class, output_time(at_ms, time));
+    }
+}
+
+static bool has_mail(const struct rpc_flow *flow)
+{
+    const struct rpc_flow_step *steps = flow->steps.items;
+    uint64_t sum = 0;
+    for (size_t i = 0; i < flow->steps.count; i++) {
+        sum +=
+            steps[i].clean + steps[i].graymail + steps[i].spam + steps[i].refused + steps[i].threat;
+    }
+    return sum > 0;
+}
+
+static bool is_widened(const struct cli *cli, enum cli_option option)
+{
+    return cli_has(cli, option) && !names_date(cli, option);
+}
+
+/* Say where the period differs from that of the same search. With only --until, users expect all earlier mail, so
+ * piped output gets that note too. */
+static void note_period(const struct cli *cli, uint64_t from_ms, uint64_t until_ms)
+{
+    const bool is_table = cli->terminal && !cli->csv;
+    FILE *out = is_table ? stdout : stderr;
+    char from[OUTPUT_TEXT_SIZE];
+    char until[OUTPUT_TEXT_SIZE];
+    (void)fflush(stdout);
+    if (!cli_has(cli, CLI_SINCE) && (is_table || cli_has(cli, CLI_UNTIL))) {
+        (void)fprintf(out, "This covers the 24 hours from %s. For more: --since\n",
+                      output_time(from_ms, from));
+    } else if (is_widened(cli, CLI_SINCE) || is_widened(cli, CLI_UNTIL)) {
+        (void)fprintf(out, "This covers %s to %s: relative times are widened to whole hours.\n",
+                      output_time(from_ms, from), output_time(until_ms, until));
+    }
+}
+
+static int run_report_flow(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"FROM", "at_ms", COLUMN_TIME},
+        {"CLEAN", "clean", COLUMN_COUNT},
+        {"GRAYMAIL", "graymail", COLUMN_COUNT},
+        {"SPAM", "spam", COLUMN_COUNT},
+        {"REJECTED", "refused", COLUMN_COUNT},
+        {"THREATS", "threat", COLUMN_COUNT},
+        {"THREATS DELIVERED", "threat_delivered", COLUMN_COUNT},
+    };
+    struct rpc_flow_query query = {.step = slice_of("hour"), .serial = cli_value(cli, CLI_SERIAL)};
+    struct rpc_flow flow = {0};
+    if (!read_search(cli, &query.search, &query.from_ms, &query.until_ms)) {
+        return CLI_EXIT_USAGE;
+    }
+    bool daily = query.until_ms > query.from_ms && query.until_ms - query.from_ms > HOURLY_MAX_MS;
+    int exit_code = daily ? read_days(cli, &query, &flow) : call_flow(cli, &query, &flow);
+    if (exit_code != 0 || output_json(cli, &rpc_flow_codec, &flow, &exit_code)) {
+        return exit_code;
+    }
+    exit_code = output_list(cli, &rpc_flow_step_codec, &flow.steps, columns,
+                            sizeof columns / sizeof columns[0], "No mail in this period.");
+    if (exit_code == 0 && !cli->csv) {
+        print_shares(cli, &flow);
+    }
+    if (!has_mail(&flow) && !flow.searched) {
+        point_to_newest(cli, "mail", query.from_ms, query.until_ms);
+    } else if (!has_mail(&flow)) {
+        (void)fflush(stdout);
+        (void)fputs(
+            "note: no mail matches in this period; see --since. The flow counts no web requests.\n",
+            stderr);
+    }
+    note_period(cli, query.from_ms, query.until_ms);
+    cli_note_keys(cli, &query.search, (struct slice){0});
+    cli_note_gaps(cli, &(struct answer_gaps){.freshness = flow.freshness});
+    return exit_code;
+}
+
+/* A file outlives the note on the terminal, so each of its rows says whether the list is exact. */
+struct top_row {
+    struct rpc_top_value value; /* First. */
+    struct slice ranking;
+};
+
+/* The last of the columns is that of the ranking. */
+static int list_top(struct cli *cli, const struct rpc_top *top, const struct column *columns,
+                    size_t count)
+{
+    struct codec_field fields[CODEC_FIELDS_MAX];
+    const struct codec_field ranking = CODEC_FIELD(struct top_row, 1, ranking, CODEC_TEXT, 0);
+    const struct codec codec =
+        output_extend(&rpc_top_value_codec, &ranking, 1, sizeof(struct top_row), fields);
+    struct top_row *rows = arena_try_alloc(&cli->arena, top->values.count, sizeof *rows);
+    if (rows == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "make a report"));
+    }
+    for (size_t i = 0; i < top->values.count; i++) {
+        rows[i] = (struct top_row){.value = ((const struct rpc_top_value *)top->values.items)[i],
+                                   .ranking = slice_of(top->exact ? "exact" : "not proven")};
+    }
+    const struct codec_list list = {.items = rows, .count = top->values.count};
+    return output_list(cli, &codec, &list, columns, cli->csv ? count : count - 1,
+                       "No top entries in this period.");
+}
+
+/* Beside a recipient, the column would read as deliveries to that recipient. */
+static void note_deliveries(struct slice kind, const struct rpc_top *top)
+{
+    const struct key_row *key = key_row_find_ranked(kind);
+    const struct rpc_top_value *values = top->values.items;
+    bool has_deliveries = false;
+    for (size_t i = 0; i < top->values.count; i++) {
+        has_deliveries = has_deliveries || values[i].delivered > 0;
+    }
+    if (has_deliveries && (key == key_row_get(RECORD_KEY_RECIPIENT) ||
+                           key == key_row_get(RECORD_KEY_RECIPIENT_DOMAIN) ||
+                           key == key_row_get(RECORD_KEY_PARENT_DOMAIN))) {
+        (void)fflush(stdout);
+        (void)fputs(
+            "note: THREATS DELIVERED counts messages that reached any recipient, not "
+            "necessarily this one. `muster report affected class:threat` shows who got them\n",
+            stderr);
+    }
+}
+
+static void point_to_web(struct slice kind)
+{
+    const struct key_row *key = key_row_find_ranked(kind);
+    if (key != NULL && !key->is_mail) {
+        (void)fflush(stdout);
+        (void)fprintf(stderr,
+                      "note: this report covers mail. For web requests: muster report web %.*s\n",
+                      SLICE_ARG(kind));
+    }
+}
+
+static void explain_empty_top(struct cli *cli, const struct rpc_top_query *query, bool has_search)
+{
+    const bool is_web = query->direction.size > 0;
+    if (!has_search) {
+        point_to_newest(cli, is_web ? "web" : "mail", query->from_ms, query->until_ms);
+    }
+    if (!is_web &&
+        (has_search || key_row_find_ranked(query->kind) == key_row_get(RECORD_KEY_CATEGORY))) {
+        point_to_web(query->kind);
+    }
+}
+
+/* The first argument is the key, and the others are the search. */
+static int show_top(struct cli *cli, const char *direction, const struct column *columns,
+                    size_t count)
+{
+    struct rpc_top_query query = {.kind = cli_argument(cli, 0),
+                                  .by = cli_value(cli, CLI_BY),
+                                  .serial = cli_value(cli, CLI_SERIAL),
+                                  .direction = slice_of(direction)};
+    struct rpc_top top = {0};
+    cli->argument_count--;
+    memmove(cli->arguments, cli->arguments + 1, cli->argument_count * sizeof *cli->arguments);
+    cli->arguments[cli->argument_count] = NULL;
+    if (!read_search(cli, &query.search, &query.from_ms, &query.until_ms) ||
+        !cli_number(cli, CLI_LIMIT, 0, &query.limit)) {
+        return CLI_EXIT_USAGE;
+    }
+    if (query.limit > RPC_TOP_MAX) {
+        return cli_explain_status(cli,
+                                  fail(STATUS_INVALID, "--limit must be at most %d", RPC_TOP_MAX));
+    }
+    int exit_code = cli_call(cli, RPC_REPORT_TOP, &query, &top);
+    const struct status status = rpc_check_searched(&query.search, top.searched);
+    if (exit_code == 0 && failed(status)) {
+        return cli_explain_status(cli, status);
+    }
+    if (exit_code != 0 || output_json(cli, &rpc_top_codec, &top, &exit_code)) {
+        return exit_code;
+    }
+    exit_code = list_top(cli, &top, columns, count);
+    note_deliveries(query.kind, &top);
+    cli_note_keys(cli, &query.search, query.kind);
+    if (top.values.count == 0) {
+        explain_empty_top(cli, &query, top.searched);
+    }
+    note_period(cli, query.from_ms, query.until_ms);
+    if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT) {
+        (void)fprintf(cli->terminal && !cli->csv ? stdout : stderr,
+                      "There may be more: --limit %d\n", RPC_TOP_MAX);
+    }
+    cli_note_gaps(cli, &(struct answer_gaps){top.freshness, .is_unproven = !top.exact});
+    return exit_code;
+}
+
+static int run_report_top(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"VALUE", "value", COLUMN_TEXT},
+        {"NAME", "label", COLUMN_TEXT},
+        {"MESSAGES", "messages", COLUMN_COUNT},
+        {"THREATS", "threats", COLUMN_COUNT},
+        {"THREATS DELIVERED", "delivered", COLUMN_COUNT},
+        {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"RANKING", "ranking", COLUMN_TEXT},
+    };
+    return show_top(cli, "", columns, sizeof columns / sizeof columns[0]);
+}
+
+static int run_report_web(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"VALUE", "value", COLUMN_TEXT},      {"REQUESTS", "messages", COLUMN_COUNT},
+        {"BLOCKED", "blocked", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"RANKING", "ranking", COLUMN_TEXT},
+    };
+    return show_top(cli, RECORD_DIRECTION_WEB, columns, sizeof columns / sizeof columns[0]);
+}
+
+#define SCOPE_OPTIONS (CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_SERIAL))
+#define TOP_OPTIONS (SCOPE_OPTIONS | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT))
+
+const struct cli_command report_commands[] = {
+    {"report flow", "[TEXT]...", 0, CLI_ARGUMENTS_MAX, SCOPE_OPTIONS, NULL,
+     "Count all mail, or that of a search, for each hour or day by class", run_report_flow},
+    {"report top", "KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX, TOP_OPTIONS, NULL,
+     "Group all mail, or that of a search, by a key, as in: from_domain verdict:dmarc. "
+     "Any of these keys but mailbox:" KEY_PAIR_NAMES
+     ". The key sender is the envelope's; from (or header_from) is the From header",
+     run_report_top},
+    {"report web", "KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX, TOP_OPTIONS, NULL,
+     "Group all web requests, or those of a search, by a key such as user, domain or category",
+     run_report_web},
+    {0},
+};

@@ -1,0 +1,20 @@
+/*
+ * The lists of affected people in the terminal, for `muster report affected` and `muster triage`.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef CMD_REPORT_AFFECTED_H
+#define CMD_REPORT_AFFECTED_H
+
+#include "cli/cli.h"
+#include "protocol/affected.h"
+
+/* Ask for the rows of `list` after its `next`. The exit code. */
+typedef int (*affected_pager)(struct cli *cli, void *query, const struct rpc_affected_list *list,
+                              struct rpc_affected *out);
+
+/* As tables, or as CSV with all rows; then what they lack. The exit code. */
+int cmd_affected_print(struct cli *cli, const struct rpc_affected *first, void *query,
+                       affected_pager ask);
+
+#endif

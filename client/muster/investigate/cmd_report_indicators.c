@@ -1,0 +1,290 @@
+/*
+ * `muster report indicators`: which indicators of a list the logs have.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cmd_report_indicators.h"
+
+#include <errno.h>
+#include <iconv.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/cli_output.h"
+#include "cli/cli_search.h"
+#include "cli/cmd.h"
+#include "protocol/indicators.h"
+
+#define FILE_SIZE_MAX ((size_t)64 << 20)
+#define PATIENCE_MS 30000U
+
+struct lookup {
+    /* Of struct rpc_indicator_row. */
+    struct codec_list indicators;
+    uint64_t hits;
+    uint64_t unread_count;
+    struct codec_list unread;
+    struct rpc_freshness freshness;
+};
+
+static const struct codec_field lookup_fields[] = {
+    CODEC_FIELD(struct lookup, 1, hits, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct lookup, 2, indicators, CODEC_LIST, 0, &rpc_indicator_row_codec),
+    CODEC_FIELD(struct lookup, 3, unread_count, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct lookup, 4, unread, CODEC_TEXTS, 0),
+    CODEC_NESTED(struct lookup, 5, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+};
+static const struct codec lookup_codec = CODEC(struct lookup, "lookup", lookup_fields);
+
+/* ---- The file ---- */
+
+static struct status read_bytes(const char *path, struct buffer *out)
+{
+    const bool is_stdin = strcmp(path, "-") == 0;
+    FILE *file = is_stdin ? stdin : fopen(path, "r");
+    char block[16384];
+    size_t size = sizeof block;
+    if (file == NULL) {
+        return fail(STATUS_NOT_FOUND, "%s cannot be read: %s", path, strerror(errno));
+    }
+    bool is_read = true;
+    while (is_read && size == sizeof block && out->size <= FILE_SIZE_MAX) {
+        size = fread(block, 1, sizeof block, file);
+        is_read = ferror(file) == 0 && buffer_try_append(out, block, size);
+    }
+    if (!is_stdin) {
+        (void)fclose(file);
+    }
+    if (out->size > FILE_SIZE_MAX) {
+        return fail(STATUS_INVALID, "the list is larger than %zu MiB", FILE_SIZE_MAX >> 20U);
+    }
+    return is_read ? OK : fail(STATUS_IO, "%s cannot be read", path);
+}
+
+/* Excel and PowerShell save "Unicode text" so. NULL for any other encoding. */
+static const char *utf16_name(const struct buffer *bytes)
+{
+    if (bytes->size < 2) {
+        return NULL;
+    }
+    if (memcmp(bytes->data, "\xFF\xFE", 2) == 0 || (bytes->data[0] != 0 && bytes->data[1] == 0)) {
+        return "UTF-16LE";
+    }
+    return memcmp(bytes->data, "\xFE\xFF", 2) == 0 || bytes->data[0] == 0 ? "UTF-16BE" : NULL;
+}
+
+static struct status convert(const char *encoding, struct buffer *text)
+{
+    struct buffer converted = {0};
+    iconv_t converter = iconv_open("UTF-8", encoding);
+    if ((intptr_t)converter == -1) {
+        return fail(STATUS_INVALID, "the list is in UTF-16\nSave it as UTF-8.");
+    }
+    size_t from_size = text->size;
+    size_t to_size = 2 * text->size;
+    bool done = buffer_try_reserve(&converted, to_size);
+    char *from = text->data;
+    char *to = converted.data;
+    done = done && iconv(converter, &from, &from_size, &to, &to_size) != (size_t)-1;
+    (void)iconv_close(converter);
+    converted.size = done ? (size_t)(to - converted.data) : 0;
+    buffer_release(text);
+    *text = converted;
+    return done ? OK : fail(STATUS_INVALID, "the list is no text\nSave it as CSV in UTF-8.");
+}
+
+struct status cmd_indicators_read(const char *path, struct buffer *out)
+{
+    struct status status = read_bytes(path, out);
+    if (!failed(status) && out->size >= 4 &&
+        (memcmp(out->data, "PK\x03\x04", 4) == 0 || memcmp(out->data, "\xD0\xCF\x11\xE0", 4) == 0 ||
+         memcmp(out->data, "%PDF", 4) == 0 || memcmp(out->data, "\x1F\x8B", 2) == 0)) {
+        return fail(STATUS_INVALID,
+                    "this is a workbook, a document or an archive\nSave the list as CSV or text.");
+    }
+    if (!failed(status) && utf16_name(out) != NULL) {
+        status = convert(utf16_name(out), out);
+    }
+    if (failed(status) || slice_is_text(buffer_slice(out))) {
+        return status;
+    }
+    /* A space would make "cher.example" of a name with an accent; a question mark leaves it unread. */
+    (void)fprintf(stderr, "muster: warning: the list is not in UTF-8, so letters outside ASCII "
+                          "were not read\n");
+    for (size_t i = 0; i < out->size; i++) {
+        if (out->data[i] == '\0' || (unsigned char)out->data[i] >= 0x80) {
+            out->data[i] = '?';
+        }
+    }
+    return OK;
+}
+
+/* ---- Asking ---- */
+
+static int compare_queries(const void *left, const void *right)
+{
+    return slice_compare(((const struct rpc_indicator_row *)left)->query,
+                         ((const struct rpc_indicator_row *)right)->query);
+}
+
+/* Hits, the latest first; then those that could not be counted. */
+static int compare_hits(const void *left, const void *right)
+{
+    const struct rpc_indicator_row *one = left;
+    const struct rpc_indicator_row *other = right;
+    const bool is_hit = one->messages + one->requests > 0;
+    if (is_hit != (other->messages + other->requests > 0)) {
+        return is_hit ? -1 : 1;
+    }
+    if (one->last_seen_ms != other->last_seen_ms) {
+        return one->last_seen_ms > other->last_seen_ms ? -1 : 1;
+    }
+    if (one->at_least != other->at_least) {
+        return one->at_least ? -1 : 1;
+    }
+    return compare_queries(left, right);
+}
+
+/* False if the list has too many. */
+static bool add_answer(struct lookup *lookup, const struct rpc_indicator_hits *answer)
+{
+    struct rpc_indicator_row *rows = lookup->indicators.items;
+    const size_t count = lookup->indicators.count + answer->rows.count;
+    if (answer->rows.count > 0) {
+        memcpy(rows + lookup->indicators.count, answer->rows.items,
+               answer->rows.count * sizeof *rows);
+    }
+    qsort(rows, count, sizeof *rows, compare_queries);
+    lookup->indicators.count = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (i + 1 == count || compare_queries(&rows[i], &rows[i + 1]) != 0) {
+            rows[lookup->indicators.count++] = rows[i];
+        }
+    }
+    lookup->unread_count += answer->unread_count;
+    for (size_t i = 0; i < answer->unread.count && lookup->unread.count < INDICATOR_UNREAD_MAX;
+         i++) {
+        ((struct slice *)lookup->unread.items)[lookup->unread.count++] =
+            ((const struct slice *)answer->unread.items)[i];
+    }
+    rpc_freshness_merge(&lookup->freshness, answer->freshness);
+    return lookup->indicators.count <= INDICATORS_MAX;
+}
+
+static int ask(struct cli *cli, struct rpc_indicator_query *query, struct slice text,
+               struct lookup *lookup)
+{
+    char last[CMD_PROGRESS_SIZE] = "";
+    int exit_code = 0;
+    while (exit_code == 0 && text.size > 0) {
+        struct rpc_indicator_hits answer = {0};
+        query->text = slice_cut(text, INDICATOR_TEXT_SIZE_MAX);
+        query->more = query->text.size < text.size;
+        exit_code = cli_call(cli, RPC_REPORT_INDICATORS, query, &answer);
+        if (exit_code == 0 && answer.rest.size >= query->text.size) {
+            exit_code = cli_explain_status(cli, fail(STATUS_IO, "the node read nothing"));
+        } else if (exit_code == 0 && !add_answer(lookup, &answer)) {
+            exit_code = cli_explain_status(
+                cli, fail(STATUS_INVALID, "the list has more than %d indicators\nSplit it.",
+                          INDICATORS_MAX));
+        } else if (exit_code == 0) {
+            const size_t size = query->text.size - answer.rest.size;
+            text = (struct slice){(const char *)text.data + size, text.size - size};
+            query->layout = answer.layout;
+        }
+        if (cli->terminal && text.size > 0) {
+            cmd_progress(last, "%zu looked up", lookup->indicators.count);
+        }
+    }
+    cmd_progress_end(last);
+    return exit_code;
+}
+
+/* ---- Showing ---- */
+
+static void note_unread(struct cli *cli, const struct lookup *lookup)
+{
+    if (lookup->unread_count == 0) {
+        return;
+    }
+    (void)fflush(stdout);
+    (void)fprintf(stderr,
+                  "Not looked up: %llu. Only addresses, domains, URLs and SHA-256 can be:\n",
+                  (unsigned long long)lookup->unread_count);
+    for (size_t i = 0; i < lookup->unread.count; i++) {
+        (void)fprintf(stderr, "  %s\n",
+                      output_safe(&cli->arena, ((const struct slice *)lookup->unread.items)[i]));
+    }
+}
+
+/* A table has only what was seen, or may have been; CSV and JSON have all. */
+static int show(struct cli *cli, struct lookup *lookup)
+{
+    static const struct column columns[] = {
+        {"TYPE", "type", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_TEXT},
+        {"MESSAGES", "messages", COLUMN_COUNT},
+        {"WEB REQUESTS", "requests", COLUMN_COUNT},
+        {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"MAY BE MORE", "at_least", COLUMN_YES_NO},
+    };
+    struct rpc_indicator_row *rows = lookup->indicators.items;
+    const size_t count = lookup->indicators.count;
+    struct codec_list shown = {rows, cli->csv ? count : 0};
+    bool is_unsure = false;
+    int exit_code = 0;
+    qsort(rows, count, sizeof *rows, compare_hits);
+    for (size_t i = 0; i < count; i++) {
+        const bool is_hit = rows[i].messages + rows[i].requests > 0;
+        lookup->hits += is_hit;
+        shown.count += !cli->csv && (is_hit || rows[i].at_least);
+        is_unsure = is_unsure || rows[i].at_least;
+    }
+    if (output_json(cli, &lookup_codec, lookup, &exit_code)) {
+        return exit_code;
+    }
+    if (!cli->csv) {
+        (void)printf("Seen: %llu of %zu indicators.\n", (unsigned long long)lookup->hits, count);
+    }
+    if (shown.count > 0) {
+        exit_code = output_list(cli, &rpc_indicator_row_codec, &shown, columns,
+                                sizeof columns / sizeof *columns - (!is_unsure && !cli->csv), "");
+    }
+    note_unread(cli, lookup);
+    cli_note_gaps(cli, &(struct answer_gaps){lookup->freshness, .is_limited = is_unsure});
+    return exit_code;
+}
+
+static int run_report_indicators(struct cli *cli)
+{
+    struct rpc_indicator_query query = {0};
+    struct buffer text = {0};
+    struct lookup lookup = {
+        .indicators.items = arena_try_alloc(&cli->arena, INDICATORS_MAX + INDICATOR_ROWS_MAX,
+                                            sizeof(struct rpc_indicator_row)),
+        .unread.items = arena_try_alloc(&cli->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
+    };
+    if (!cli_time_ms(cli, CLI_SINCE, &query.since_ms) ||
+        !cli_time_ms(cli, CLI_UNTIL, &query.until_ms)) {
+        return CLI_EXIT_USAGE;
+    }
+    const struct status status = lookup.indicators.items != NULL && lookup.unread.items != NULL
+                                     ? cmd_indicators_read(cli->arguments[0], &text)
+                                     : fail(STATUS_NO_MEMORY, "read a list");
+    cli->timeout_ms = cli->timeout_ms == 0 ? PATIENCE_MS : cli->timeout_ms;
+    int exit_code = failed(status) ? cli_explain_status(cli, status)
+                                   : ask(cli, &query, buffer_slice(&text), &lookup);
+    buffer_release(&text);
+    if (exit_code == 0 && lookup.indicators.count == 0) {
+        note_unread(cli, &lookup);
+        return cli_explain_status(cli, fail(STATUS_INVALID, "the list has no indicator"));
+    }
+    return exit_code != 0 ? exit_code : show(cli, &lookup);
+}
+
+const struct cli_command indicator_commands[] = {
+    {"report indicators", "FILE|-", 1, 1, CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL), NULL,
+     "Look up a list of indicators (text or CSV), and show those that were seen",
+     run_report_indicators},
+    {0},
+};

@@ -1,0 +1,370 @@
+/*
+ * `muster triage`: from a reported mail to its wave and its people (docs/triage.md).
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <errno.h>
+#include <stdio.h>
+
+#include "appliance_label.h"
+#include "base/clock.h"
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "client/mail_reader.h"
+#include "cmd_case_contain.h"
+#include "cmd_records_search.h"
+#include "cmd_report_affected.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define BLOCK_SIZE 65536
+
+/* Of the wave's messages; its search lists all. */
+#define MEMBERS_SHOWN_MAX 20
+
+struct wording {
+    const char *code;
+    const char *text;
+};
+
+/* A newer node may know more codes. */
+static struct slice word(const struct wording *rows, struct slice code)
+{
+    for (; rows->code != NULL; rows++) {
+        if (slice_equal(code, slice_of(rows->code))) {
+            return slice_of(rows->text);
+        }
+    }
+    return code;
+}
+
+static void print_title(struct cli *cli, struct slice title)
+{
+    (void)printf("%s%s%s\n", output_colour(cli, COLOUR_BOLD), output_safe(&cli->arena, title),
+                 output_plain(cli));
+}
+
+/* ---- The question ---- */
+
+/* It stops above the limit, which the reader then refuses. */
+static struct status read_file(const char *path, struct buffer *out)
+{
+    const bool is_stdin = strcmp(path, "-") == 0;
+    FILE *file = is_stdin ? stdin : fopen(path, "re");
+    if (file == NULL) {
+        return fail(STATUS_NOT_FOUND, "%s cannot be read: %s", path, strerror(errno));
+    }
+    size_t size = 1;
+    while (size > 0 && out->size <= TRIAGE_FILE_SIZE_MAX && buffer_try_reserve(out, BLOCK_SIZE)) {
+        size = fread(out->data + out->size, 1, BLOCK_SIZE, file);
+        out->size += size;
+    }
+    const bool is_read = ferror(file) == 0 && (size == 0 || out->size > TRIAGE_FILE_SIZE_MAX);
+    const int error = errno;
+    if (!is_stdin) {
+        (void)fclose(file);
+    }
+    return is_read ? OK : fail(STATUS_IO, "%s cannot be read: %s", path, strerror(error));
+}
+
+/* The words of an option. False if there are too many. */
+static bool split(const char *text, struct slice words[TRIAGE_FEATURES_MAX], struct codec_list *out)
+{
+    *out = (struct codec_list){.items = words};
+    for (const char *at = text != NULL ? text : ""; *(at += strspn(at, " ")) != '\0';) {
+        if (out->count == TRIAGE_FEATURES_MAX) {
+            return false;
+        }
+        words[out->count] = (struct slice){at, strcspn(at, " ")};
+        at += words[out->count++].size;
+    }
+    return true;
+}
+
+/* ---- The answer ---- */
+
+static void print_mail(struct cli *cli, const struct rpc_triage *triage)
+{
+    static const struct wording keys[] = {{"message_id", "its Message-ID"},
+                                          {"mid", "its MID, sender and time"},
+                                          {"subject", "its subject, recipient and day"},
+                                          {0}};
+    const struct rpc_triage_member *message = &triage->message;
+    char time[OUTPUT_TEXT_SIZE];
+    const struct slice gateway = appliance_label(cli, message->serial);
+    print_title(cli, record_text(cli, "Found by %.*s: MID %llu on %.*s, %s",
+                                 SLICE_ARG(word(keys, triage->identified_by)),
+                                 (unsigned long long)message->mid, SLICE_ARG(gateway),
+                                 output_time(message->at_ms, time)));
+    (void)printf("  sender   %s\n  to       %s%s\n  subject  %s\n",
+                 output_safe(&cli->arena, message->sender),
+                 output_safe(&cli->arena, message->recipient),
+                 message->recipient_count > 1 ? " and others" : "",
+                 output_safe(&cli->arena, message->subject));
+}
+
+static void print_missing(struct cli *cli, const struct rpc_triage *triage)
+{
+    print_title(cli, slice_of("Not found: the stored logs do not have this mail."));
+    if (triage->reported < triage->mails.count) {
+        const struct rpc_reported_mail *mail =
+            (const struct rpc_reported_mail *)triage->mails.items + triage->reported;
+        char time[OUTPUT_TEXT_SIZE];
+        (void)printf("  from     %s\n  sent     %s\n  subject  %s\n",
+                     output_safe(&cli->arena, mail->from), output_time(mail->sent_at_ms, time),
+                     output_safe(&cli->arena, mail->subject));
+    }
+}
+
+struct feature_row {
+    struct rpc_triage_feature feature; /* First. */
+    struct slice verdict;
+};
+
+static struct slice verdict_of(struct cli *cli, const struct rpc_triage_feature *feature)
+{
+    static const struct wording reasons[] = {{"own", "an own address, which anybody can forge"},
+                                             {"shared", "also in other mail of a known sender"},
+                                             {"footer", "a page of a known sender's site"},
+                                             {"weak", "says too little alone"},
+                                             {"unknown", "its past could not be counted"},
+                                             {0}};
+    char messages[OUTPUT_TEXT_SIZE];
+    char requests[OUTPUT_TEXT_SIZE];
+    struct slice why = word(reasons, feature->why);
+    if (slice_equal(feature->why, slice_of("familiar"))) {
+        why = record_text(cli, "familiar: %s%s earlier message%s, %s request%s",
+                          feature->at_least ? "at least " : "",
+                          output_count(feature->earlier_messages, messages),
+                          feature->earlier_messages == 1 ? "" : "s",
+                          output_count(feature->earlier_requests, requests),
+                          feature->earlier_requests == 1 ? "" : "s");
+    }
+    const char *choice = feature->used ? "switched on; " : "switched off; ";
+    return record_text(cli, "%s%.*s", feature->switched ? choice : "", SLICE_ARG(why));
+}
+
+static int print_features(struct cli *cli, const struct codec_list *features)
+{
+    static const struct column columns[] = {
+        {"USED", "used", COLUMN_YES_NO},        {"FEATURE", "kind", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_TEXT},        {"MESSAGES", "messages", COLUMN_COUNT},
+        {"REQUESTS", "requests", COLUMN_COUNT}, {"WHY", "verdict", COLUMN_TEXT},
+    };
+    const struct codec_field verdict = CODEC_FIELD(struct feature_row, 1, verdict, CODEC_TEXT, 0);
+    struct codec_field fields[CODEC_FIELDS_MAX];
+    const struct codec codec =
+        output_extend(&rpc_triage_feature_codec, &verdict, 1, sizeof(struct feature_row), fields);
+    struct feature_row rows[TRIAGE_FEATURES_MAX];
+    for (size_t i = 0; i < features->count; i++) {
+        rows[i].feature = ((const struct rpc_triage_feature *)features->items)[i];
+        rows[i].verdict = verdict_of(cli, &rows[i].feature);
+    }
+    (void)putchar('\n');
+    return output_list(cli, &codec, &(struct codec_list){rows, features->count}, columns,
+                       COUNT(columns), "It has nothing to search by.");
+}
+
+struct member_row {
+    struct rpc_triage_member member; /* First. */
+    struct slice same;
+};
+
+static int print_members(struct cli *cli, const struct rpc_triage *triage)
+{
+    static const struct column columns[] = {
+        {"TIME", "at_ms", COLUMN_TIME},         {"MID", "mid", COLUMN_TEXT},
+        {"SENDER", "sender", COLUMN_TEXT},      {"SUBJECT", "subject", COLUMN_TEXT},
+        {"RESULT", "disposition", COLUMN_TEXT}, {"SAME", "same", COLUMN_TEXT},
+    };
+    const struct codec_field same = CODEC_FIELD(struct member_row, 1, same, CODEC_TEXT, 0);
+    struct codec_field fields[CODEC_FIELDS_MAX];
+    const struct codec codec =
+        output_extend(&rpc_triage_member_codec, &same, 1, sizeof(struct member_row), fields);
+    struct member_row rows[MEMBERS_SHOWN_MAX];
+    struct codec_list list = {.items = rows};
+    char since[CLOCK_TEXT_SIZE];
+    for (; list.count < triage->members.count && list.count < MEMBERS_SHOWN_MAX; list.count++) {
+        struct member_row *row = &rows[list.count];
+        row->member = ((const struct rpc_triage_member *)triage->members.items)[list.count];
+        row->same = slice_of("");
+        for (size_t i = 0; i < row->member.because.count; i++) {
+            row->same = record_text(cli, "%.*s%s%.*s", SLICE_ARG(row->same), i > 0 ? ", " : "",
+                                    SLICE_ARG(((struct slice *)row->member.because.items)[i]));
+        }
+    }
+    (void)printf("\n%sThe wave:%s %s since:%s\n", output_colour(cli, COLOUR_BOLD),
+                 output_plain(cli), output_safe(&cli->arena, triage->search.value),
+                 clock_format(triage->search.since_ms, since));
+    const int exit_code = output_list(cli, &codec, &list, columns, COUNT(columns), "");
+    (void)puts(triage->messages > list.count ? "... and more: that search lists all\n" : "");
+    cmd_contain_print_malware(cli, stdout, triage->malware);
+    return exit_code;
+}
+
+static void print_guesses(const struct codec_list *guesses)
+{
+    const struct rpc_triage_guess *items = guesses->items;
+    struct arena arena = {0};
+    (void)fflush(stdout);
+    for (size_t i = 0; i < guesses->count; i++) {
+        const struct triage_guess_words *words = triage_guess_words_find(items[i].code);
+        const bool has_remedy = words != NULL && words->remedy != NULL;
+        (void)fprintf(stderr, "guess: %s%s%s\n",
+                      words != NULL ? words->sentence : output_safe(&arena, items[i].code),
+                      has_remedy ? "; " : "", has_remedy ? words->remedy : "");
+    }
+    arena_release(&arena);
+}
+
+static struct rpc_affected people_of(const struct rpc_triage *triage)
+{
+    return (struct rpc_affected){.lists = triage->lists,
+                                 .messages = triage->messages,
+                                 .requests = triage->requests,
+                                 .unnamed = triage->unnamed,
+                                 .complete = triage->complete,
+                                 .limited = triage->limited,
+                                 .freshness = triage->freshness};
+}
+
+static int ask_for_rows(struct cli *cli, void *query, const struct rpc_affected_list *list,
+                        struct rpc_affected *out)
+{
+    struct rpc_triage_query next = *(struct rpc_triage_query *)query;
+    struct rpc_triage page = {0};
+    next.list = list->list;
+    next.after = list->next;
+    const int exit_code = cli_call(cli, RPC_REPORT_TRIAGE, &next, &page);
+    *out = people_of(&page);
+    return exit_code;
+}
+
+static int print_triage(struct cli *cli, struct rpc_triage_query *query,
+                        const struct rpc_triage *triage)
+{
+    const struct rpc_affected people = people_of(triage);
+    int exit_code = 0;
+    if (!cli->csv) {
+        (triage->found ? print_mail : print_missing)(cli, triage);
+        exit_code = print_features(cli, &triage->features);
+    } else if (!triage->found) {
+        (void)fputs("muster: the stored logs do not have this mail\n", stderr);
+    }
+    if (exit_code == 0 && triage->found && !cli->csv) {
+        exit_code = print_members(cli, triage);
+    }
+    if (exit_code == 0 && triage->found) {
+        exit_code = cmd_affected_print(cli, &people, query, ask_for_rows);
+    } else {
+        cli_note_gaps(cli, &(struct answer_gaps){triage->freshness, .is_limited = triage->limited});
+    }
+    print_guesses(&triage->guesses);
+    return exit_code;
+}
+
+/* ---- Containing ---- */
+
+static int contain(struct cli *cli, const struct rpc_triage *triage)
+{
+    /* The node refuses this, too, but not if it has finished since the triage. */
+    if (triage->freshness.reindexing) {
+        return cli_explain_status(
+            cli, fail(STATUS_REFUSED,
+                      "known links may look new until the upgrade has ended, so nothing was done\n"
+                      "Upgrade all nodes, remove hold_level if set, and wait until older records "
+                      "are indexed."));
+    }
+    if (triage->limited) {
+        return cli_explain_status(cli, fail(STATUS_REFUSED,
+                                            "the wave is not known in full, so nothing was done\n"
+                                            "%s, or give a search to `muster case contain`.",
+                                            triage->freshness.missing.until_ms != 0
+                                                ? "Try again when the archive answers in full"
+                                                : "Use fewer features"));
+    }
+    (void)fputs(cli->json ? "" : "\n", stdout);
+    return cmd_contain(cli, (struct rpc_wave_query){.search = triage->search,
+                                                    .message = triage->message,
+                                                    .observables = triage->observables,
+                                                    .guesses = triage->guesses});
+}
+
+/* ---- The command ---- */
+
+static int check_options(struct cli *cli)
+{
+    if (cli_has(cli, CLI_CONTAIN)) {
+        return cli->csv ? cli_usage(cli, "--contain writes no CSV")
+                        : cmd_contain_check_options(cli);
+    }
+    for (unsigned option = 0; option < CLI_OPTION_COUNT; option++) {
+        if ((CMD_CONTAIN_OPTIONS & CLI_TAKES(option)) != 0 &&
+            cli_has(cli, (enum cli_option)option)) {
+            return cli_usage(cli, "--%s needs --contain", cli_options[option].name);
+        }
+    }
+    return 0;
+}
+
+/* With --contain, the one object of JSON is that of the containment. */
+static int answer(struct cli *cli, struct rpc_triage_query *query)
+{
+    struct rpc_triage triage = {0};
+    int exit_code = cli_call(cli, RPC_REPORT_TRIAGE, query, &triage);
+    const bool contains = triage.found && cli_has(cli, CLI_CONTAIN);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    if (!cli->json) {
+        exit_code = print_triage(cli, query, &triage);
+    } else if (contains) {
+        print_guesses(&triage.guesses);
+    } else {
+        (void)output_json(cli, &rpc_triage_codec, &triage, &exit_code);
+    }
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    if (contains) {
+        return contain(cli, &triage);
+    }
+    if (triage.found) {
+        return 0;
+    }
+    return triage.freshness.missing.until_ms != 0 ? CLI_EXIT_UNREACHABLE : CLI_EXIT_ERROR;
+}
+
+static int run_triage(struct cli *cli)
+{
+    struct slice use[TRIAGE_FEATURES_MAX];
+    struct slice ignore[TRIAGE_FEATURES_MAX];
+    struct rpc_triage_query query = {0};
+    struct rpc_triage_query read = {0};
+    struct buffer file = {0};
+    if (!split(cli->values[CLI_USE], use, &query.use) ||
+        !split(cli->values[CLI_IGNORE], ignore, &query.ignore)) {
+        return cli_usage(cli, "a mail has at most %d features", TRIAGE_FEATURES_MAX);
+    }
+    if (check_options(cli) != 0 || !cli_time_ms(cli, CLI_SINCE, &query.since_ms)) {
+        return CLI_EXIT_USAGE;
+    }
+    struct status status = read_file(cli->arguments[0], &file);
+    if (!failed(status)) {
+        status = mail_reader_read(buffer_slice(&file), &cli->arena, &read);
+    }
+    buffer_release(&file);
+    if (failed(status)) {
+        return cli_explain_status(cli, status);
+    }
+    query.mails = read.mails;
+    return answer(cli, &query);
+}
+
+const struct cli_command triage_commands[] = {
+    {"triage", "FILE", 1, 1,
+     CLI_TAKES(CLI_USE) | CLI_TAKES(CLI_IGNORE) | CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_CONTAIN) |
+         CMD_CONTAIN_OPTIONS,
+     NULL, "Find a reported mail and its wave: who received it, who clicked and who replied",
+     run_triage},
+    {0},
+};

@@ -1,0 +1,112 @@
+/*
+ * `muster watch`: searches, indicators and cases that raise an alert when new records match them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "cmd_records_search.h"
+#include "cmd_report_indicators.h"
+#include "protocol/alert_messages.h"
+#include "protocol/search_terms.h"
+
+static struct status read_indicators(const char *path, struct arena *arena, struct slice *out)
+{
+    struct buffer text = {0};
+    struct status status = cmd_indicators_read(path, &text);
+    *out = arena_try_copy(arena, buffer_slice(&text));
+    buffer_release(&text);
+    if (failed(status)) {
+        return wrap(status, "read the indicators");
+    }
+    if (out->data == NULL) {
+        return fail(STATUS_NO_MEMORY, "read the indicators");
+    }
+    if (out->size > RPC_INDICATORS_SIZE_MAX) {
+        return fail(STATUS_INVALID,
+                    "the list is larger than %u KiB\nKeep only the column with the indicators.",
+                    RPC_INDICATORS_SIZE_MAX >> 10U);
+    }
+    return out->size > 0 ? OK : fail(STATUS_INVALID, "the list of indicators is empty");
+}
+
+/* The arguments after the name, read as `records search` reads them, as one text. */
+static bool read_search(struct cli *cli, struct slice *out)
+{
+    struct rpc_search search;
+    cli->argument_count--;
+    memmove((void *)cli->arguments, (const void *)(cli->arguments + 1),
+            cli->argument_count * sizeof *cli->arguments);
+    if (!record_search_read(cli, &search)) {
+        return false;
+    }
+    if (!slice_equal(search.key, slice_of(SEARCH_KEY_QUERY))) {
+        (void)cli_usage(cli, "give the search as a text, such as: class:threat result:delivered");
+        return false;
+    }
+    *out = search.value;
+    return true;
+}
+
+static int run_watch_add(struct cli *cli)
+{
+    struct rpc_watch_add params = {.name = cli_argument(cli, 0)};
+    const char *casebook = cli->values[CLI_CASE];
+    const char *path = cli->values[CLI_WATCH_INDICATORS];
+    if ((cli->argument_count > 1) + (casebook != NULL) + (path != NULL) != 1) {
+        return cli_usage(cli, "after the name, give one of a search, --indicators and --case");
+    }
+    if ((cli->argument_count > 1 && !read_search(cli, &params.search)) ||
+        (casebook != NULL && !cli_listed_number(cli, casebook, "case", &params.case_id))) {
+        return CLI_EXIT_USAGE;
+    }
+    const struct status status =
+        path != NULL ? read_indicators(path, &cli->arena, &params.indicators) : OK;
+    return failed(status) ? cli_explain_status(cli, status)
+                          : cli_call(cli, RPC_WATCH_ADD, &params, NULL);
+}
+
+static int show_watches(struct cli *cli, const void *result, bool compact)
+{
+    static const struct column columns[] = {
+        {"NAME", "name", COLUMN_TEXT},
+        {"WATCHES", "search", COLUMN_TEXT},
+        {"ADDED", "created_ms", COLUMN_TIME},
+        {"BY", "created_by", COLUMN_TEXT},
+    };
+    const struct codec_list *list = &((const struct rpc_watches *)result)->watches;
+    (void)compact;
+    for (size_t i = 0; i < list->count; i++) {
+        struct rpc_watch *watch = (struct rpc_watch *)list->items + i;
+        const unsigned long long count = watch->indicators;
+        if (watch->case_id != 0) {
+            watch->search = record_text(cli, "case %llu%s", (unsigned long long)watch->case_id,
+                                        watch->idle ? " (not open, so not watched)" : "");
+        } else if (count > 0) {
+            watch->search = record_text(cli, "%llu indicator%s", count, count == 1 ? "" : "s");
+        }
+    }
+    return output_list(cli, &rpc_watch_codec, list, columns, sizeof columns / sizeof columns[0],
+                       "There are no watches. Delivered malware and unusual sending need none.");
+}
+
+static int run_watch_list(struct cli *cli)
+{
+    struct rpc_watches watches = {0};
+    return cmd_read(cli, RPC_WATCH_LIST, &watches, show_watches);
+}
+
+static int run_watch_remove(struct cli *cli)
+{
+    return cli_call(cli, RPC_WATCH_REMOVE, &(struct rpc_name){cli_argument(cli, 0)}, NULL);
+}
+
+const struct cli_command watch_commands[] = {
+    {"watch add", "NAME [SEARCH]...", 1, CLI_ARGUMENTS_MAX,
+     CLI_TAKES(CLI_CASE) | CLI_TAKES(CLI_WATCH_INDICATORS), NULL,
+     "Raise an alert when new mail or web requests match a search, indicators or a case",
+     run_watch_add},
+    {"watch list", NULL, 0, 0, 0, NULL, "List the watches", run_watch_list},
+    {"watch remove", "NAME", 1, 1, 0, NULL, "Remove a watch; its alerts stay", run_watch_remove},
+    {0},
+};

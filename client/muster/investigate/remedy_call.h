@@ -1,0 +1,21 @@
+/*
+ * Calls that wait for the gateways, for `muster dictionary` and `muster quarantine`. Each returns the exit code.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef REMEDY_CALL_H
+#define REMEDY_CALL_H
+
+#include "cli/cli.h"
+
+/* As cli_call(), with the time that a gateway needs. */
+int remedy_call(struct cli *cli, enum rpc_method method, const void *params, void *result);
+
+/* Ask for a response action, and print its outcome. `request_id` is a field of `params`. */
+int remedy_call_act(struct cli *cli, enum rpc_method method, const void *params,
+                    struct slice *request_id);
+
+/* An answer that lacks a part ends as unreachable, so that no script takes it for whole. */
+int remedy_call_explain_faults(struct cli *cli, const struct codec_list *faults, int exit_code);
+
+#endif

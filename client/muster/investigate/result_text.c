@@ -1,0 +1,126 @@
+/*
+ * Sentences for struct record_result.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "result_text.h"
+
+#include "cmd_records_search.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define RECIPIENTS_SHOWN 3
+
+struct slice result_cause_text(struct cli *cli, struct slice cause, struct slice name)
+{
+    static const char *const rows[][2] = {
+        {"spam", "it was found to be spam"},
+        {"virus", "a virus was found"},
+        {"malware", "malware was found"},
+        {"outbreak", "an outbreak filter matched"},
+        {"dlp", "it violates a data loss policy"},
+        {"analysis", "a file is being analysed"},
+        {"sender_group", "the sending host is in a blocked group"},
+        {"sender", "the sender's domain has a bad reputation"},
+        {"recipient", "the appliance accepts no mail for this address"},
+        {"released", "it was released from a quarantine"},
+        {"deleted", "it was deleted from a quarantine"},
+        {"expired", "it was held in a quarantine, and expired there"},
+        {"removed", "it was then removed from the mailbox"},
+        {"maybe_removed", "it may have been removed since, as further removals are not listed"},
+        {"category", "the site's category is not allowed"},
+        {"reputation", "the site has a bad reputation"},
+        {"application", "the application is not allowed"},
+        {"warning", "the user was shown a warning first"},
+        {"rule", "a setting of the policy forbids it"},
+        {"login", "the user had to sign in first"},
+        {"unopened", "the proxy did not decrypt it"},
+        {"unreachable", "the site could not be reached"},
+    };
+    if (slice_equal(cause, slice_of("filter"))) {
+        return record_text(cli, "the filter %.*s matched", SLICE_ARG(name));
+    }
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        if (slice_equal(cause, slice_of(rows[i][0]))) {
+            return name.size == 0 ? slice_of(rows[i][1])
+                                  : record_text(cli, "%s (%.*s)", rows[i][1], SLICE_ARG(name));
+        }
+    }
+    return name;
+}
+
+/* With `word` before them; empty if there are none. */
+static struct slice recipients_text(struct cli *cli, const char *word,
+                                    const struct record_result *result)
+{
+    const struct codec_list *list = &result->recipients;
+    const size_t shown = list->count < RECIPIENTS_SHOWN ? list->count : RECIPIENTS_SHOWN;
+    const uint64_t more = list->count - shown + result->unlisted;
+    const struct slice *recipients = list->items;
+    struct slice text = slice_of("");
+    for (size_t i = 0; i < shown; i++) {
+        text = record_text(cli, "%.*s%s %.*s", SLICE_ARG(text), i == 0 ? word : ",",
+                           SLICE_ARG(recipients[i]));
+    }
+    return more == 0
+               ? text
+               : record_text(cli, "%.*s and %llu more", SLICE_ARG(text), (unsigned long long)more);
+}
+
+static struct slice what_text(struct cli *cli, const struct message_record *record,
+                              const struct record_result *result)
+{
+    static const struct {
+        const char *mail;
+        const char *before_recipients;
+        const char *web;
+    } rows[MESSAGE_DISPOSITION_COUNT] = {
+        [MESSAGE_PENDING] = {"Not yet delivered", " to", "Pending"},
+        [MESSAGE_DELIVERED] = {"Delivered", " to", "Allowed"},
+        [MESSAGE_PARTIAL] = {"Partly delivered", " to", "Partly allowed"},
+        [MESSAGE_DROPPED] = {"Dropped", " for", "Blocked"},
+        [MESSAGE_QUARANTINED] = {"Held", " for", "Held"},
+        [MESSAGE_BOUNCED] = {"Bounced", " for", "Bounced"},
+        [MESSAGE_REJECTED] = {"Rejected", " for", "Denied"},
+        [MESSAGE_ABORTED] = {"Aborted", " for", "Aborted"},
+        [MESSAGE_SPLIT] = {"Continued as another message", " for", "Split"},
+        [MESSAGE_FINISHED] = {"The log names no outcome", " for", "Finished"},
+    };
+    enum message_disposition disposition = MESSAGE_FINISHED;
+    (void)message_disposition_parse(result->disposition, &disposition);
+    if (record_form_of(record)->kind == RECORD_WEB) {
+        return slice_of(rows[disposition].web);
+    }
+    const struct slice whom = recipients_text(cli, rows[disposition].before_recipients, result);
+    if (slice_equal(result->cause, slice_of("removed"))) {
+        return record_text(cli, "Delivered%.*s, then removed from the mailbox", SLICE_ARG(whom));
+    }
+    if (slice_equal(result->cause, slice_of("expired"))) {
+        return record_text(cli, "Held%.*s in %s%.*s, then expired", SLICE_ARG(whom),
+                           result->quarantine.size > 0 ? "the quarantine " : "a quarantine",
+                           SLICE_ARG(result->quarantine));
+    }
+    const bool is_in = disposition == MESSAGE_QUARANTINED && result->quarantine.size > 0;
+    return record_text(cli, "%s%.*s%s%.*s", rows[disposition].mail, SLICE_ARG(whom),
+                       is_in ? " in the quarantine " : "",
+                       SLICE_ARG(is_in ? result->quarantine : slice_of("")));
+}
+
+struct slice result_text(struct cli *cli, const struct message_record *record,
+                         const struct record_result *result)
+{
+    const bool is_web = record_form_of(record)->kind == RECORD_WEB;
+    const bool has_left = slice_equal(result->cause, slice_of("released")) ||
+                          slice_equal(result->cause, slice_of("deleted"));
+    const struct slice what = what_text(cli, record, result);
+    if (slice_equal(result->cause, slice_of("removed")) ||
+        slice_equal(result->cause, slice_of("expired"))) {
+        return record_text(cli, "%.*s.", SLICE_ARG(what));
+    }
+    struct slice why =
+        result_cause_text(cli, result->cause, has_left ? result->quarantine : result->name);
+    if (why.size == 0 && result->response.size > 0 && !is_web) {
+        why = record_text(cli, "\"%.*s\"", SLICE_ARG(result->response));
+    }
+    return why.size == 0 ? record_text(cli, "%.*s.", SLICE_ARG(what))
+                         : record_text(cli, "%.*s: %.*s.", SLICE_ARG(what), SLICE_ARG(why));
+}

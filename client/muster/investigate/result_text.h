@@ -1,0 +1,19 @@
+/*
+ * What happened to a message or a web request, and why, in words.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef RESULT_TEXT_H
+#define RESULT_TEXT_H
+
+#include "cli/cli.h"
+#include "protocol/record_result.h"
+
+/* "the filter Bad_Links matched". Empty if there is neither a cause nor a name. */
+struct slice result_cause_text(struct cli *cli, struct slice cause, struct slice name);
+
+/* "Held for ann@example.com in the quarantine Policy: the filter Bad_Links matched." */
+struct slice result_text(struct cli *cli, const struct message_record *record,
+                         const struct record_result *result);
+
+#endif

@@ -1,0 +1,486 @@
+/*
+ * `muster notify`: tells people of the problems that `muster status` lists, and of alerts. It runs beside the daemon, so that
+ * the daemon starts no programs and its own death is reported, too.
+ *
+ * Each channel has its own books (notices.h): one that fails is tried again without repeating the others.
+ * Between two looks the books are JSON, in memory and in the state file.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/crc32c.h"
+#include "base/typed_text.h"
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "cli/status_view.h"
+#include "client/json_params.h"
+#include "client/json_view.h"
+#include "investigate/cmd_records_search.h"
+#include "investigate/result_text.h"
+#include "notice_channel.h"
+#include "notices.h"
+#include "protocol/alert_messages.h"
+
+#define LOOK_MS 10000U
+#define DELAY_DEFAULT_S 120 /* Longer than a restart or an upgrade of a node. */
+#define DELAY_MAX_S 86400
+/* Messages of the watched search: so many are named, if they were stored within the hour and their
+ * last line is not older than a day. An old log that is fed late raises no notice. */
+#define MATCHES_MAX 20
+#define MATCH_STORED_MS UINT64_C(3600000)
+#define MATCH_LOGGED_MS UINT64_C(86400000)
+
+/* An open alert is reported for so long after it last changed. */
+#define ALERT_NEWS_MS UINT64_C(86400000)
+
+#define STATE_SIZE_MAX (16U << 20U)
+
+struct state {
+    struct codec_list channels; /* struct notices, by enum notice_channel */
+};
+static const struct codec_field state_fields[] = {
+    CODEC_NESTED(struct state, 1, channels, CODEC_LIST, NOTICE_CHANNEL_COUNT, &notices_codec),
+};
+static const struct codec state_codec = CODEC(struct state, "state", state_fields);
+
+struct notifier {
+    struct cli *cli;
+    uint64_t delay_ms;
+    char node[HOST_NAME_MAX + 1]; /* The host's name, until the node has said its own. */
+    const char *path;             /* NULL: no state file. */
+    struct buffer text;           /* The state. */
+    struct rpc_problem trouble;   /* Why the cluster could not be asked. */
+
+    /* The open alerts, asked for again only after a change: each question is a line of the access log. */
+    struct arena alerts_arena;
+    struct rpc_alerts alerts;
+    uint64_t alert_changes;
+};
+
+/* ---- The state ---- */
+
+static struct status decode_state(struct notifier *notifier, struct state *out)
+{
+    struct arena *arena = &notifier->cli->arena;
+    struct notices *channels = arena_try_alloc(arena, NOTICE_CHANNEL_COUNT, sizeof *channels);
+    struct state kept = {0};
+    if (channels == NULL) {
+        return fail(STATUS_NO_MEMORY, "list the problems");
+    }
+    out->channels = (struct codec_list){channels, NOTICE_CHANNEL_COUNT};
+    if (notifier->text.size == 0) {
+        return OK;
+    }
+    struct status status = json_params(&state_codec, buffer_slice(&notifier->text), arena, &kept);
+    if (status.code == STATUS_INVALID ||
+        (!failed(status) && kept.channels.count < NOTICE_WEBHOOK)) {
+        return fail(STATUS_INVALID,
+                    "the state file holds something else; remove it, or name another one");
+    }
+    if (!failed(status)) {
+        memcpy(channels, kept.channels.items, kept.channels.count * sizeof *channels);
+    }
+    return status;
+}
+
+static struct status load_state(struct notifier *notifier)
+{
+    struct state state = {0};
+    struct status status = notifier->path == NULL
+                               ? OK
+                               : typed_text_read(notifier->path, STATE_SIZE_MAX, &notifier->text);
+    return failed(status) && status.code != STATUS_NOT_FOUND ? status
+                                                             : decode_state(notifier, &state);
+}
+
+static struct status keep_state(struct notifier *notifier, const struct state *state)
+{
+    struct buffer text = {0};
+    struct status status = json_view(&state_codec, state, true, &text);
+    if (failed(status) || slice_equal(buffer_slice(&text), buffer_slice(&notifier->text))) {
+        buffer_release(&text);
+        return status;
+    }
+    buffer_release(&notifier->text);
+    notifier->text = text; /* Moved. */
+    return notifier->path == NULL ? OK : cmd_replace_file(notifier->path, buffer_slice(&text));
+}
+
+/* ---- Looking ---- */
+
+/* Without a leader, the voters report, and one other member in case all voters are lost. */
+static bool speaks_without_leader(const struct rpc_cluster_status *own)
+{
+    const struct rpc_member *members = own->members.items;
+    bool first_other = true;
+    for (size_t i = 0; i < own->members.count; i++) {
+        bool other = slice_equal(members[i].standing, slice_of("member")) &&
+                     !slice_equal(members[i].role, slice_of("voter"));
+        if (members[i].self) {
+            return !other || first_other || !slice_equal(own->standing, slice_of("member"));
+        }
+        first_other = first_other && !other;
+    }
+    return true;
+}
+
+static void explain_trouble(struct notifier *notifier, const struct connection_error *error,
+                            bool answers)
+{
+    char text[RPC_ERROR_SIZE_MAX + 128];
+    (void)snprintf(text, sizeof text, "musterd on %s %s: %.*s", notifier->node,
+                   answers ? "cannot reach a leader" : "reports no status",
+                   (int)strcspn(error->message, "\n"), error->message);
+    struct slice what = slice_cut(slice_of(text), RPC_TEXT_SIZE_MAX);
+    notifier->trouble = (struct rpc_problem){
+        .what = slice_is_text(what) ? arena_try_copy(&notifier->cli->arena, what)
+                                    : slice_of("musterd reports no status"),
+        .remedy =
+            slice_of(answers ? "`muster status` on that node says what to do."
+                             : "On that node: `systemctl status musterd`, then `muster doctor`."),
+        .severe = true,
+        .topic = slice_of(answers ? "no-leader" : "no-daemon"),
+    };
+}
+
+static struct rpc_problem event_of(struct cli *cli, struct slice topic, struct slice what,
+                                   struct slice remedy)
+{
+    return (struct rpc_problem){
+        .what = slice_cut(slice_of(output_safe(&cli->arena, what)), RPC_TEXT_SIZE_MAX),
+        .remedy = slice_cut(slice_of(output_safe(&cli->arena, remedy)), RPC_TEXT_SIZE_MAX),
+        .about = slice_of("mail"),
+        .topic = topic};
+}
+
+/* It names the host alone: a notice must not carry a phishing link. */
+static struct slice describe_request(struct cli *cli, const struct message_record *record)
+{
+    const struct slice user = alert_user_name(record->request.user);
+    const struct slice who = slice_cut(user.size > 0 ? user : record->sender_ip, 80);
+    const struct slice host = slice_cut(record_url_host(record->request.url), 120);
+    const bool has_reached = record_answers(record, RECORD_KEY_DISPOSITION, slice_of("allowed"));
+    return record_text(cli, "%.*s %s %.*s, which matches the watched search", SLICE_ARG(who),
+                       has_reached ? "opened" : "requested, but did not reach,",
+                       SLICE_ARG(host.size > 0 ? host : slice_of("a site")));
+}
+
+static struct slice describe_mail(struct cli *cli, const struct rpc_record *row)
+{
+    const struct message_record *record = &row->record;
+    const struct record_result *results = row->results.items;
+    size_t shown = 0;
+    for (size_t i = 0; i < row->results.count; i++) {
+        shown = slice_equal(results[i].disposition, slice_of("delivered")) ? i : shown;
+    }
+    const struct slice result =
+        results != NULL ? result_text(cli, record, &results[shown]) : record->disposition;
+    const struct slice from = record->sender.size > 0 ? record->sender : record->from;
+    const bool is_clean = slice_equal(row->class, slice_of("clean"));
+    return record_text(cli, "%.*s from %.*s, \"%.*s\": %.*s",
+                       SLICE_ARG(is_clean ? slice_of("mail") : row->class),
+                       SLICE_ARG(slice_cut(from, 80)), SLICE_ARG(slice_cut(record->subject, 80)),
+                       SLICE_ARG(result));
+}
+
+static struct rpc_problem event_of_match(struct cli *cli, const struct rpc_record *row)
+{
+    const struct message_record *record = &row->record;
+    const bool is_web = slice_equal(record->direction, slice_of(RECORD_DIRECTION_WEB));
+    const struct slice name = record_name(cli, record);
+    const struct slice identity =
+        record_text(cli, "%.*s %.*s", SLICE_ARG(record->serial), SLICE_ARG(name));
+    return event_of(cli, record_text(cli, "match:%08x", (unsigned)crc32c(0, identity)),
+                    is_web ? describe_request(cli, record) : describe_mail(cli, row),
+                    record_text(cli, "%sSee `muster records show %.*s --serial %.*s`.",
+                                is_web ? "" : "It matches the watched search. ", SLICE_ARG(name),
+                                SLICE_ARG(record->serial)));
+}
+
+static struct rpc_problem event_of_alert(struct cli *cli, const struct rpc_alert *alert)
+{
+    const unsigned long long number = alert->number;
+    const char *advice = "";
+    if (slice_equal(alert->kind, slice_of("malware"))) {
+        advice = "Remove it from their mailboxes. ";
+    } else if (slice_equal(alert->kind, slice_of("account"))) {
+        advice = "If its owner did not send them, change its password. ";
+    }
+    return event_of(
+        cli, record_text(cli, "alert:%llu", number), alert->what,
+        record_text(cli, "%sSee `muster alert show %llu`, or Alerts on the page.", advice, number));
+}
+
+/* After a failure those of the last answer stay, and the next look asks again. */
+static void ask_for_alerts(struct notifier *notifier, const struct rpc_cluster_status *status)
+{
+    struct rpc_alerts alerts = {0};
+    struct arena arena = {0};
+    struct connection_error error;
+    size_t size = 0;
+    if (status->alert_changes == notifier->alert_changes) {
+        return;
+    }
+    if (status->open_alerts > 0 &&
+        failed(cli_try_patiently(notifier->cli, RPC_ALERT_LIST, &(struct rpc_alert_query){0},
+                                 &alerts, &error))) {
+        (void)cli_explain(notifier->cli, &error);
+        return;
+    }
+    if (failed(codec_keep(&rpc_alerts_codec, &alerts, &arena, &size))) {
+        arena_release(&arena);
+        return;
+    }
+    arena_release(&notifier->alerts_arena);
+    notifier->alerts_arena = arena; /* Moved. */
+    notifier->alerts = alerts;
+    notifier->alert_changes = status->alert_changes;
+}
+
+/* The problems that people are shown, and an event for each alert that is news. */
+static struct codec_list problems_and_alerts(struct notifier *notifier,
+                                             const struct rpc_cluster_status *status)
+{
+    struct cli *cli = notifier->cli;
+    const struct codec_list shown = status_view_problems(cli, status);
+    struct rpc_problem *all =
+        arena_try_alloc(&cli->arena, shown.count + RPC_ALERTS_MAX + 1, sizeof *all);
+    size_t count = shown.count;
+    if (all == NULL) {
+        return status->problems;
+    }
+    if (count > 0) {
+        memcpy(all, shown.items, count * sizeof *all);
+    }
+    ask_for_alerts(notifier, status);
+    for (size_t i = notifier->alerts.alerts.count; i-- > 0;) {
+        const struct rpc_alert *alert = (const struct rpc_alert *)notifier->alerts.alerts.items + i;
+        if (alert->changed_ms + ALERT_NEWS_MS > clock_now_ms()) {
+            all[count++] = event_of_alert(cli, alert);
+        }
+    }
+    if (notifier->alerts.next != 0) {
+        all[count++] = event_of(cli, slice_of("alert:more"),
+                                record_text(cli, "more than %d alerts are open", RPC_ALERTS_MAX),
+                                slice_of("`muster alert list` lists them all."));
+    }
+    return (struct codec_list){all, count};
+}
+
+static bool has_topic(const struct codec_list *problems, struct slice topic)
+{
+    bool found = false;
+    for (size_t i = 0; i < problems->count && !found; i++) {
+        found = slice_equal(((const struct rpc_problem *)problems->items)[i].topic, topic);
+    }
+    return found;
+}
+
+/* Add an event for each new message of the search in the arguments. */
+static void add_matches(struct cli *cli, struct codec_list *problems)
+{
+    const uint64_t now_ms = clock_now_ms();
+    const size_t end = problems->count + MATCHES_MAX;
+    struct rpc_problem *all = arena_try_alloc(&cli->arena, end + 1, sizeof *all);
+    struct rpc_search search;
+    struct rpc_records page = {0};
+    if (all == NULL || !record_search_read(cli, &search)) {
+        return;
+    }
+    search.each_revision = true;
+    search.limit = (uint64_t)5 * MATCHES_MAX;
+    if (cli_call(cli, RPC_RECORDS_SEARCH, &search, &page) != 0) {
+        return;
+    }
+    if (problems->count > 0) {
+        memcpy(all, problems->items, problems->count * sizeof *all);
+    }
+    problems->items = all;
+    for (size_t i = 0; i < page.records.count && problems->count <= end; i++) {
+        const struct rpc_record *row = (const struct rpc_record *)page.records.items + i;
+        const struct rpc_problem event = event_of_match(cli, row);
+        if (row->stored_at_ms + MATCH_STORED_MS < now_ms ||
+            row->record.last_ms + MATCH_LOGGED_MS < now_ms || has_topic(problems, event.topic)) {
+            continue;
+        }
+        all[problems->count] =
+            problems->count < end
+                ? event
+                : event_of(cli, slice_of("match:more"),
+                           record_text(cli,
+                                       "more than %d messages of the last hour match the "
+                                       "watched search",
+                                       MATCHES_MAX),
+                           slice_of("`muster report affected` lists their recipients."));
+        problems->count++;
+    }
+}
+
+static struct notices_look look_at_cluster(struct notifier *notifier)
+{
+    struct cli *cli = notifier->cli;
+    struct rpc_empty empty = {0};
+    struct rpc_cluster_status own = {0};
+    struct rpc_cluster_status whole = {0};
+    struct connection_error error;
+    struct notices_look look = {.delay_ms = notifier->delay_ms, .speaks = cli_has(cli, CLI_ALONE)};
+    cli->stale = true;
+    bool answers = !failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &own, &error));
+    cli->stale = false;
+    if (answers) {
+        (void)slice_to_text(own.node_name, notifier->node, sizeof notifier->node);
+    }
+    if (answers && !failed(cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, &whole, &error))) {
+        look.problems = problems_and_alerts(notifier, &whole);
+        if (cli->argument_count > 0) {
+            add_matches(cli, &look.problems);
+        }
+        look.leader = whole.leader;
+        look.speaks |= slice_equal(whole.leader, own.node_name);
+    } else if (look.speaks || !answers || speaks_without_leader(&own)) {
+        explain_trouble(notifier, &error, answers);
+        look.problems = (struct codec_list){.items = &notifier->trouble, .count = 1};
+        look.speaks = true;
+    }
+    /* A daemon that restarts between two looks must not seem dead. */
+    connection_close(cli->connection);
+    cli->connection = NULL;
+    look.now_ms = clock_now_ms();
+    return look;
+}
+
+static struct status report(struct notifier *notifier, enum notice_channel channel,
+                            struct notices *notices, const struct notices_look *look)
+{
+    struct codec_list due = {0};
+    if (!notice_channel_is_chosen(notifier->cli, channel)) {
+        *notices = (struct notices){0};
+        return OK;
+    }
+    struct status status = notices_update(notices, look, &notifier->cli->arena, &due);
+    if (!failed(status) && due.count > 0) {
+        status = notice_channel_send(notifier->cli, channel, slice_of(notifier->node), &due);
+        notices_settle(notices, look, !failed(status));
+    }
+    return status;
+}
+
+static int look_and_report(struct notifier *notifier)
+{
+    struct state state = {0};
+    struct status status = decode_state(notifier, &state);
+    if (failed(status)) {
+        return cli_explain_status(notifier->cli, status);
+    }
+    int exit_code = 0;
+    struct notices *channels = state.channels.items;
+    struct notices_look look = look_at_cluster(notifier);
+    for (enum notice_channel channel = 0; channel < NOTICE_CHANNEL_COUNT; channel++) {
+        status = report(notifier, channel, &channels[channel], &look);
+        exit_code = failed(status) ? cli_explain_status(notifier->cli, status) : exit_code;
+    }
+    /* Earlier releases refuse a state with the webhook's books. */
+    if (!notice_channel_is_chosen(notifier->cli, NOTICE_WEBHOOK)) {
+        state.channels.count = NOTICE_WEBHOOK;
+    }
+    status = keep_state(notifier, &state);
+    return failed(status) ? cli_explain_status(notifier->cli, status) : exit_code;
+}
+
+/* ---- Commands ---- */
+
+static bool read_options(struct cli *cli, struct notifier *out)
+{
+    uint64_t delay_s = 0;
+    if (!notice_channel_check(cli) || !cli_span_s(cli, CLI_DELAY, DELAY_DEFAULT_S, &delay_s)) {
+        return false;
+    }
+    if (delay_s > DELAY_MAX_S) {
+        (void)cli_usage(cli, "--delay must be at most 1d");
+        return false;
+    }
+    *out = (struct notifier){
+        .cli = cli, .delay_ms = delay_s * 1000, .path = cli->values[CLI_STATE_FILE]};
+    (void)gethostname(out->node, sizeof out->node - 1);
+    return true;
+}
+
+/* No trouble with the state file ends it: a bad disk is just when notices are needed. */
+static int run_notify_watch(struct cli *cli)
+{
+    struct notifier notifier;
+    struct rpc_search search;
+    if (!read_options(cli, &notifier) || !record_search_read(cli, &search)) {
+        return CLI_EXIT_USAGE;
+    }
+    struct status status = load_state(&notifier);
+    if (failed(status)) {
+        (void)cli_explain_status(cli, wrap(status, "continuing without a state file"));
+        notifier.path = NULL;
+        buffer_clear(&notifier.text);
+    }
+    while (ferror(stdout) == 0) {
+        (void)look_and_report(&notifier);
+        arena_release(&cli->arena);
+        cmd_pause(LOOK_MS);
+    }
+    buffer_release(&notifier.text);
+    arena_release(&notifier.alerts_arena);
+    return CLI_EXIT_ERROR;
+}
+
+static int run_notify_once(struct cli *cli)
+{
+    struct notifier notifier;
+    struct rpc_search search;
+    if (!read_options(cli, &notifier) || !record_search_read(cli, &search)) {
+        return CLI_EXIT_USAGE;
+    }
+    if (notifier.path == NULL) {
+        return cli_usage(cli, "--state-file is missing");
+    }
+    struct status status = load_state(&notifier);
+    int exit_code = failed(status) ? cli_explain_status(cli, status) : look_and_report(&notifier);
+    buffer_release(&notifier.text);
+    arena_release(&notifier.alerts_arena);
+    return exit_code;
+}
+
+static int run_notify_send(struct cli *cli)
+{
+    struct notifier notifier;
+    if (!read_options(cli, &notifier)) {
+        return CLI_EXIT_USAGE;
+    }
+    int exit_code = 0;
+    struct notice notice = {.problem.what = cli_argument(cli, 0), .since_ms = clock_now_ms()};
+    struct codec_list one = {.items = &notice, .count = 1};
+    for (enum notice_channel channel = 0; channel < NOTICE_CHANNEL_COUNT; channel++) {
+        if (notice_channel_is_chosen(cli, channel)) {
+            struct status status = notice_channel_send(cli, channel, slice_of(notifier.node), &one);
+            exit_code = failed(status) ? cli_explain_status(cli, status) : exit_code;
+        }
+    }
+    return exit_code;
+}
+
+#define CHANNELS                                                                                   \
+    (CLI_TAKES(CLI_MAIL) | CLI_TAKES(CLI_RUN) | CLI_TAKES(CLI_SYSLOG) | CLI_TAKES(CLI_WEBHOOK_FILE))
+#define NOTIFY (CHANNELS | CLI_TAKES(CLI_DELAY) | CLI_TAKES(CLI_ALONE) | CLI_TAKES(CLI_STATE_FILE))
+
+const struct cli_command notify_commands[] = {
+    {"notify watch", "[SEARCH]...", 0, CLI_ARGUMENTS_MAX, NOTIFY, NULL,
+     "Keep checking the cluster, and report problems, their end, alerts, and new mail that matches "
+     "SEARCH",
+     run_notify_watch},
+    {"notify once", "[SEARCH]...", 0, CLI_ARGUMENTS_MAX, NOTIFY, NULL,
+     "Check once, and report what has changed; needs --state-file", run_notify_once},
+    {"notify send", "TEXT", 1, 1, CHANNELS, NULL, "Send TEXT as a notice, for example as a test",
+     run_notify_send},
+    {0},
+};

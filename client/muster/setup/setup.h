@@ -1,0 +1,124 @@
+/*
+ * What the parts of `muster setup` share.
+ *
+ * Setup is a list of steps (cmd_setup.c). Each compares what is there with what is wanted, and announces a difference by
+ * setup_will(). The list is walked twice: first as the plan, in which nothing changes, then in earnest. Setup keeps no
+ * record of its progress, so a run after an interruption or a failure finds what is left to do in the same way.
+ *
+ * A wanted value comes from an option or a question; else from the cluster, which keeps those that are alike on all
+ * hosts; else it is the default.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SETUP_H
+#define SETUP_H
+
+#include "cli/cli.h"
+#include "protocol/setup_messages.h"
+
+#define SETUP_FOLDER "/etc/muster"
+#define SETUP_OFF "off"
+#define SETUP_RPC_PORT "7670"
+#define SETUP_PEER_PORT "7671"
+#define SETUP_LEVEL 4 /* From which on a cluster keeps the answers and lasting recovery keys. */
+
+/* What the cluster has. All zero for one that is yet to be formed. */
+struct setup_cluster {
+    struct rpc_cluster_status status;
+    struct rpc_setup stored;
+    struct codec_list users;     /* struct rpc_operator */
+    struct codec_list retention; /* struct rpc_retention_kind */
+};
+
+/* Texts live in the arena of `cli`. An answer to a question is put into its `values`, like an option. */
+struct setup {
+    struct cli *cli;
+    bool is_plan;
+    /* Changes that this walk has announced. */
+    size_t change_count;
+    /* An option had no effect, because it belongs into a file that somebody wrote. */
+    bool has_ignored;
+    struct secret token; /* Empty without --join. */
+    struct secret password;
+    /* Of the token. */
+    char token_cluster[2 * RPC_CLUSTER_ID_SIZE + 1];
+    char token_address[128];
+    /* By the node's own word; all zero if it does not answer. */
+    struct rpc_cluster_status node;
+    /* It calls itself a member of the token's cluster, which has removed it or was restored without it. */
+    bool is_left_behind;
+    /* The plan cannot see the cluster: this host has not joined it yet, or its node has data and does not answer. */
+    bool is_blind;
+    struct setup_cluster cluster;
+    /* This host's IP address; NULL if none was found. */
+    const char *host;
+    /* The recovery key that this run has written; NULL if there is none. */
+    const char *key_path;
+    /* Where the page is served; NULL if it is not. */
+    const char *page_url;
+};
+
+/* A step. The exit code; a failure has been explained. */
+typedef int setup_step(struct setup *setup);
+
+/* ---- setup.c ---- */
+
+/* Announce a change. True if it is to be made now, false in the plan. */
+bool setup_will(struct setup *setup, const char *format, ...) PRINTF_LIKE(2, 3);
+
+/* Without memory it ends the program, which is as safe as any interruption. */
+char *setup_text(struct setup *setup, const char *format, ...) PRINTF_LIKE(2, 3);
+
+/* 0, or the exit code of the failure after explaining it. */
+int setup_result(const struct setup *setup, struct status status);
+
+/* Another call of the tool, to the same node, with --yes. Give it back by setup_end_call(). */
+struct cli setup_begin_call(const struct setup *setup, const char *words, const char *argument);
+int setup_end_call(struct cli *call, int exit_code);
+
+/* Run such a call. The exit code. */
+int setup_run(const struct setup *setup, const char *words, const char *argument);
+
+/* The next item of a list with commas, which is then shorter. False at its end. */
+bool setup_next_item(struct slice *list, struct slice *item);
+
+/* ---- setup_answers.c ---- */
+
+int setup_check_options(struct setup *setup);
+int setup_ask(struct setup *setup); /* At a terminal, for what is not known. */
+
+/* What is alike on all hosts: the options on top of what the cluster has. The exit code. */
+int setup_shared(struct setup *setup, struct rpc_setup *out);
+
+/* ---- setup_node.c ---- */
+
+int setup_look_at_host(struct setup *setup); /* Fills `node` and `host`. */
+bool setup_is_joining(const struct setup *setup);
+bool setup_has_cluster(const struct setup *setup);
+bool setup_has_data(void);
+bool setup_wrote_config(struct setup *setup);
+setup_step setup_node;
+setup_step setup_membership;
+
+/* ---- setup_cluster.c ---- */
+
+MUST_USE struct status setup_look_at_cluster(struct setup *setup, struct connection_error *error);
+bool setup_has_admin(const struct setup *setup);
+bool setup_has_retention(const struct setup *setup, const char *kind);
+int setup_read_password(struct setup *setup);
+setup_step setup_store_answers;
+setup_step setup_retention;
+setup_step setup_recovery_key;
+setup_step setup_admin;
+
+/* ---- setup_services.c ---- */
+
+/* Whether setup manages this host's syslog, and the cluster's answers have changed since it ran. */
+bool setup_is_syslog_outdated(struct cli *cli);
+
+setup_step setup_syslog;
+setup_step setup_page;
+setup_step setup_notices;
+setup_step setup_backup;
+
+#endif

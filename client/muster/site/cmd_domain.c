@@ -1,0 +1,63 @@
+/*
+ * `muster domain`: the site's own domains.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cmd_domain.h"
+
+#include <stdio.h>
+
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+
+struct rpc_own_domains cmd_own_domains(struct cli *cli)
+{
+    struct rpc_own_domains own = {0};
+    struct connection_error error;
+    if (failed(cli_try(cli, RPC_DOMAIN_LIST, &(struct rpc_empty){0}, &own, &error))) {
+        (void)fputs("muster: the node did not say which domains are your own\n", stderr);
+        return (struct rpc_own_domains){0};
+    }
+    return own;
+}
+
+static int run_domain_list(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"DOMAIN", "domain", COLUMN_TEXT},
+        {"SET", "set", COLUMN_YES_NO},
+        {"RECEIVED", "messages", COLUMN_COUNT},
+    };
+    struct rpc_own_domains own = {0};
+    char count[OUTPUT_TEXT_SIZE];
+    int exit_code = cli_call(cli, RPC_DOMAIN_LIST, &(struct rpc_empty){0}, &own);
+    if (exit_code != 0 || output_json(cli, &rpc_own_domains_codec, &own, &exit_code)) {
+        return exit_code;
+    }
+    exit_code = output_list(cli, &rpc_own_domain_codec, &own.domains, columns,
+                            sizeof columns / sizeof columns[0],
+                            "No domain is known as your own: muster domain set DOMAIN...");
+    if (own.sampled > 0 && !cli->csv) {
+        (void)printf("RECEIVED: of the newest %s incoming messages that were delivered.\n",
+                     output_count(own.sampled, count));
+    }
+    return exit_code;
+}
+
+static int run_domain_set(struct cli *cli)
+{
+    struct slice names[RPC_OWN_DOMAINS_SET_MAX];
+    for (size_t i = 0; i < cli->argument_count; i++) {
+        names[i] = cli_argument(cli, i);
+    }
+    const struct rpc_domain_names params = {.domains = {names, cli->argument_count}};
+    return cli_call(cli, RPC_DOMAIN_SET, &params, NULL);
+}
+
+const struct cli_command domain_commands[] = {
+    {"domain list", NULL, 0, 0, 0, NULL, "List your own domains, as set and as learnt from mail",
+     run_domain_list},
+    {"domain set", "[DOMAIN]...", 0, RPC_OWN_DOMAINS_SET_MAX, 0, NULL,
+     "Name your own domains, in place of those that were set before", run_domain_set},
+    {0},
+};
