@@ -172,13 +172,12 @@ def check_expiry(cluster: Cluster, archive: Archive, clock: Clock) -> None:
     wait_for("February goes by itself", lambda: node.muster("archive", "verify") and months() == ["03"])
 
 
-def test_losing(ports: list[int]) -> None:
-    with World("archive") as world:
-        clock = Clock(world, NOW // 1000)
-        cluster, archive = start(world, ports)
-        for step in (check_lost_index, check_proof, check_fed_again, check_closed_index):
-            step(cluster, archive)
-        check_expiry(cluster, archive, clock)
+def play_losing(world: World, ports: list[int]) -> None:
+    clock = Clock(world, NOW // 1000)
+    cluster, archive = start(world, ports)
+    for step in (check_lost_index, check_proof, check_fed_again, check_closed_index):
+        step(cluster, archive)
+    check_expiry(cluster, archive, clock)
 
 
 def clone(archive: Archive, index: str, copy: str) -> None:
@@ -270,15 +269,14 @@ def check_many_revisions(cluster: Cluster, archive: Archive) -> None:
     check(sorted(mids(found)) == [7, 8] and {row["record"]["subject"] for row in found} == {"old"}, f"{found}")
 
 
-def test_keeping(ports: list[int]) -> None:
-    with World("archive") as world:
-        Clock(world, NOW // 1000)
-        cluster, archive = start(world, ports)
-        archive.enable(cluster.leader())
-        submit(cluster, [message(99, NOW - 1000)])
-        keep(cluster, 7)
-        for step in (check_renamed, check_purge_refused, check_many_revisions):
-            step(cluster, archive)
+def play_keeping(world: World, ports: list[int]) -> None:
+    Clock(world, NOW // 1000)
+    cluster, archive = start(world, ports)
+    archive.enable(cluster.leader())
+    submit(cluster, [message(99, NOW - 1000)])
+    keep(cluster, 7)
+    for step in (check_renamed, check_purge_refused, check_many_revisions):
+        step(cluster, archive)
 
 
 def check_loss_stays(cluster: Cluster, archive: Archive, index: str) -> None:
@@ -305,8 +303,8 @@ def check_verdict_waits(cluster: Cluster, archive: Archive, index: str) -> None:
     wait_for("the search has ended", lambda: "archive_verdicts" not in problems(cluster), 120, poll_s=0.1)
 
 
-def test_replacing(ports: list[int]) -> None:
-    with World("archive") as first_world, World("archive") as world:
+def play_replacing(world: World, ports: list[int]) -> None:
+    with World("archive") as first_world:
         Clock(first_world, NOW // 1000)
         first, archive = start(first_world, ports)
         archive.enable(first.leader())
@@ -368,39 +366,37 @@ def check_fetch(cluster: Cluster, archive: Archive) -> None:
     heir.muster("archive", "verify")
 
 
-def test_mishaps(ports: list[int]) -> None:
-    with World("archive") as world:
-        Clock(world, NOW // 1000)
-        cluster, archive = start(world, ports)
-        archive.enable(cluster.leader())
-        check_second_loss(cluster, archive)
-        check_held_month_stays(cluster, archive)
-        check_fetch(cluster, archive)
+def play_mishaps(world: World, ports: list[int]) -> None:
+    Clock(world, NOW // 1000)
+    cluster, archive = start(world, ports)
+    archive.enable(cluster.leader())
+    check_second_loss(cluster, archive)
+    check_held_month_stays(cluster, archive)
+    check_fetch(cluster, archive)
 
 
-def test_filling(ports: list[int]) -> None:
+def play_filling(world: World, ports: list[int]) -> None:
     """The store is full, and the archive takes records but cannot be searched."""
-    with World("archive") as world:
-        cluster = Cluster(world, 1, log_level="info", store_size_max_mib=64, **STEADY)
-        cluster.form()
-        archive, now, batches = Archive(cluster, ports[:1]), int(time.time()) * 1000, itertools.count(1)
-        archive.enable(cluster.leader())
-        front = archive.front
-        front.fault = lambda asked: (500, b"{}") if b'"terms":{"muster.name' in asked.body else front.forward(asked)
+    cluster = Cluster(world, 1, log_level="info", store_size_max_mib=64, **STEADY)
+    cluster.form()
+    archive, now, batches = Archive(cluster, ports[:1]), int(time.time()) * 1000, itertools.count(1)
+    archive.enable(cluster.leader())
+    front = archive.front
+    front.fault = lambda asked: (500, b"{}") if b'"terms":{"muster.name' in asked.body else front.forward(asked)
 
-        def refusal() -> str:
-            number = next(batches)
-            records = [message(number * 50 + n, now + number, verdicts=[secrets.token_hex(120) for _ in range(30)])
-                       for n in range(50)]
-            try:
-                cluster.leader().call_once("records.submit", {"records": records})
-            except RpcError as problem:
-                return problem.message
-            return ""
-        wait_for("feeds are told why they wait", lambda: "nothing can be deleted" in refusal(), 300, poll_s=0.01)
-        check(count_stored(cluster, until_ms=now + 1) == 50, "the oldest messages are still there")
-        front.fault = front.forward
-        wait_for("records are taken again", lambda: not refusal(), 300, poll_s=0.1)
+    def refusal() -> str:
+        number = next(batches)
+        records = [message(number * 50 + n, now + number, verdicts=[secrets.token_hex(120) for _ in range(30)])
+                   for n in range(50)]
+        try:
+            cluster.leader().call_once("records.submit", {"records": records})
+        except RpcError as problem:
+            return problem.message
+        return ""
+    wait_for("feeds are told why they wait", lambda: "nothing can be deleted" in refusal(), 300, poll_s=0.01)
+    check(count_stored(cluster, until_ms=now + 1) == 50, "the oldest messages are still there")
+    front.fault = front.forward
+    wait_for("records are taken again", lambda: not refusal(), 300, poll_s=0.1)
 
 
 def check_prefix(cluster: Cluster, archive: Archive) -> None:
@@ -468,10 +464,10 @@ def check_stop(cluster: Cluster, archive: Archive) -> None:
     go.set()
 
 
-def test_adopting(ports: list[int]) -> None:
+def play_adopting(world: World, ports: list[int]) -> None:
     now = int(time.time()) * 1000
     old = now - 30 * DAY
-    with World("archive") as first_world, World("archive") as world:
+    with World("archive") as first_world:
         first, archive = start(first_world, ports)
         archive.enable(first.leader())
         submit(first, [message(mid, old + mid) for mid in range(10, 60)] + [head(8, old)])

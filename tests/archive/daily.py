@@ -16,11 +16,11 @@ from testenv.wait import check, wait_for
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
 from compare import Comparison  # noqa: E402
-from daily_test import check_held, check_people, parts, true_parts, true_people, where_of  # noqa: E402
+from true_answers import check_held, check_people, parts, true_parts, true_people, where_of  # noqa: E402
 from fates import DAY  # noqa: E402
 from installation import Clock, Installation  # noqa: E402
 from stories import PAYROLL_LINK, TERMS  # noqa: E402
-from tiles_test import NOW, PLAN, TILES, ask, check_tiles  # noqa: E402
+from tiles import NOW, PLAN, TILES, ask, check_tiles  # noqa: E402
 
 LATER = NOW + 5 * DAY  # After a longer jump, nothing is deleted for a day.
 
@@ -86,20 +86,19 @@ def check_away_for_a_page(site: Installation, archive: Archive) -> None:
     check(len(lines) == 3002 and "incomplete: the archive" in lines[-1], f"{len(lines)} lines, the last: {lines[-1]}")
 
 
-def test(ports: list[int]) -> None:
-    with World("archive") as world:
-        clock = Clock(world, NOW)
-        comparison = Comparison(world, PLAN)
-        site = comparison.answers.installation
-        archive = Archive(site.cluster, ports)
-        archive.enable(site.node)
-        archive.wait_complete()
-        for now, kinds, days in ((NOW, ("mail",), 7), (LATER, ("mail",), 1), (LATER, ("blocked", "web"), 1)):
-            clock.set(now)
-            keep(site.cluster, kinds, days, now)
-            check_affected(comparison)
-            check_counts(comparison)
-            check_held(site, comparison.truth)
-            check_tiles(comparison, now, ("last_7_days", "last_90_days"))
-        check_away(site, archive)
-        check_away_for_a_page(site, archive)
+def play(world: World, ports: list[int]) -> None:
+    clock = Clock(world, NOW)
+    comparison = Comparison(world, PLAN)
+    site = comparison.answers.installation
+    archive = Archive(site.cluster, ports)
+    archive.enable(site.node)
+    archive.wait_complete()
+    for now, kinds, days in ((NOW, ("mail",), 7), (LATER, ("mail",), 1), (LATER, ("blocked", "web"), 1)):
+        clock.set(now)
+        keep(site.cluster, kinds, days, now)
+        check_affected(comparison)
+        check_counts(comparison)
+        check_held(site, comparison.truth)
+        check_tiles(comparison, now, ("last_7_days", "last_90_days"))
+    check_away(site, archive)
+    check_away_for_a_page(site, archive)

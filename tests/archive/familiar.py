@@ -168,28 +168,27 @@ def check_archived_malware(cluster: Cluster) -> None:
         close_all(cluster)
 
 
-def test(ports: list[int]) -> None:
-    with World("archive") as world:
-        cluster = Cluster(world, 1)
-        cluster.form()
-        node, archive = cluster.leader(), Archive(cluster, ports)
-        archive.enable(node)
-        gateway = Appliance(world, "mx1", "S1")
-        gateway.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}})
-        gateway.add_rest(node)
-        write_logs(cluster)
-        archive.wait_complete()
-        keep(cluster, ("mail",), 3, NOW_MS // 1000)
-        check_many_links(node)
-        check_campaign(node)
-        check_burst(cluster, "steady", [False])
-        check_archived_malware(cluster)
-        check_hang(node, archive)
-        for state in STATES:
-            print(f"the archive is {state}", flush=True)
-            archive.front.fault = (lambda _: None) if state == "away" else archive.front.forward
-            if state == "lost":
-                ask(archive.port, "DELETE", f"/{archive.prefix}-mail-*")
-            for check_one in (check_clicks, check_onset, check_triage, check_blocks):
-                check_one(node, state == "whole")
-            check_burst(cluster, f"news-{state}", [] if state == "whole" else [True])
+def play(world: World, ports: list[int]) -> None:
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node, archive = cluster.leader(), Archive(cluster, ports)
+    archive.enable(node)
+    gateway = Appliance(world, "mx1", "S1")
+    gateway.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}})
+    gateway.add_rest(node)
+    write_logs(cluster)
+    archive.wait_complete()
+    keep(cluster, ("mail",), 3, NOW_MS // 1000)
+    check_many_links(node)
+    check_campaign(node)
+    check_burst(cluster, "steady", [False])
+    check_archived_malware(cluster)
+    check_hang(node, archive)
+    for state in STATES:
+        print(f"the archive is {state}", flush=True)
+        archive.front.fault = (lambda _: None) if state == "away" else archive.front.forward
+        if state == "lost":
+            ask(archive.port, "DELETE", f"/{archive.prefix}-mail-*")
+        for check_one in (check_clicks, check_onset, check_triage, check_blocks):
+            check_one(node, state == "whole")
+        check_burst(cluster, f"news-{state}", [] if state == "whole" else [True])

@@ -157,58 +157,56 @@ def check_flat_list(cluster: Cluster) -> None:
     check_equal("equal counts", (top["values"][0]["value"], top.get("exact")), ("100-0@example.com", True))
 
 
-def test(ports: list[int]) -> None:
-    with World("archive") as world:
-        Clock(world, NOW // 1000)
-        cluster, archive = start(world, ports)
-        archive.enable(cluster.leader())
-        submit_old(cluster, DELETED)
-        submit(cluster, [head(1, MARCH + DAY), tail(1, MARCH + DAY + 1000), *senders(100, "deleted"), *circulars(100),
-                         *(head(mid, MARCH + 10 * DAY) for mid in ENDED)])
-        feed_requests(cluster)
-        cluster.leader().muster("retention", "set", "blocked", "forever")
-        keep(cluster, 7)
-        cluster.leader().muster("retention", "set", "web", "3", "--yes")
-        wait_stored(cluster, 600)
-        submit_old(cluster, SENT)
-        submit(cluster, circulars(200))
-        submit(cluster, [head(1, MARCH + DAY), *(tail(mid, NOW - DAY) for mid in ENDED), *senders(300, "held")])
-        archive.wait_complete()
-        refuse_writes(archive)
-        change_mail(archive)
-        submit_old(cluster, UNSENT)
-        check_mail(cluster)
-        check_requests(cluster, archive)
-        check_parts(cluster)
-        check_sum_of_lists(cluster)
-        check_flat_list(cluster)
-        check_large_import(cluster, archive)
+def play(world: World, ports: list[int]) -> None:
+    Clock(world, NOW // 1000)
+    cluster, archive = start(world, ports)
+    archive.enable(cluster.leader())
+    submit_old(cluster, DELETED)
+    submit(cluster, [head(1, MARCH + DAY), tail(1, MARCH + DAY + 1000), *senders(100, "deleted"), *circulars(100),
+                     *(head(mid, MARCH + 10 * DAY) for mid in ENDED)])
+    feed_requests(cluster)
+    cluster.leader().muster("retention", "set", "blocked", "forever")
+    keep(cluster, 7)
+    cluster.leader().muster("retention", "set", "web", "3", "--yes")
+    wait_stored(cluster, 600)
+    submit_old(cluster, SENT)
+    submit(cluster, circulars(200))
+    submit(cluster, [head(1, MARCH + DAY), *(tail(mid, NOW - DAY) for mid in ENDED), *senders(300, "held")])
+    archive.wait_complete()
+    refuse_writes(archive)
+    change_mail(archive)
+    submit_old(cluster, UNSENT)
+    check_mail(cluster)
+    check_requests(cluster, archive)
+    check_parts(cluster)
+    check_sum_of_lists(cluster)
+    check_flat_list(cluster)
+    check_large_import(cluster, archive)
 
 
-def test_deleting(ports: list[int]) -> None:
+def play_deleting(world: World, ports: list[int]) -> None:
     """At records_max, each try of a read meets a deletion. Message 999 starts in the oldest hour, and ends after it."""
-    with World("archive") as world:
-        Clock(world, NOW // 1000)
-        cluster = Cluster(world, 1, records_max=1000, **STEADY)
-        cluster.form()
-        archive = Archive(cluster, ports[:1])
-        archive.enable(cluster.leader())
-        submit(cluster, [*(message(mid, MARCH + mid * 10000) for mid in range(1, 999)),
-                         head(999, MARCH + 3000000), tail(999, MARCH + DAY)])
-        numbers = itertools.count(1000)
+    Clock(world, NOW // 1000)
+    cluster = Cluster(world, 1, records_max=1000, **STEADY)
+    cluster.form()
+    archive = Archive(cluster, ports[:1])
+    archive.enable(cluster.leader())
+    submit(cluster, [*(message(mid, MARCH + mid * 10000) for mid in range(1, 999)),
+                     head(999, MARCH + 3000000), tail(999, MARCH + DAY)])
+    numbers = itertools.count(1000)
 
-        def displace() -> None:
-            submit(cluster, [message(next(numbers), NOW, sender="new@example.org")])
-            wait_for("one is deleted", lambda: count_stored(cluster) == 1000, 120, poll_s=0.1)
+    def displace() -> None:
+        submit(cluster, [message(next(numbers), NOW, sender="new@example.org")])
+        wait_for("one is deleted", lambda: count_stored(cluster) == 1000, 120, poll_s=0.1)
 
-        def answer(request: Request) -> Answer:
-            if "_search" in request.path and b"ann@" in request.body and b"event.end" not in request.body:
-                displace()
-            return archive.front.forward(request)
+    def answer(request: Request) -> Answer:
+        if "_search" in request.path and b"ann@" in request.body and b"event.end" not in request.body:
+            displace()
+        return archive.front.forward(request)
 
-        displace()
-        archive.front.fault = answer
-        asked = {"key": "sender", "value": "ann@example.org"}
-        wait_for("a whole count", lambda: "missing" not in cluster.call("report.count", asked)["freshness"], 60)
-        check_equal("the count", ask_whole(cluster, "report.count", asked)["count"], 999)
-        check_equal("the list", sorted(mids(search(cluster, **asked))), list(range(1, 1000)))
+    displace()
+    archive.front.fault = answer
+    asked = {"key": "sender", "value": "ann@example.org"}
+    wait_for("a whole count", lambda: "missing" not in cluster.call("report.count", asked)["freshness"], 60)
+    check_equal("the count", ask_whole(cluster, "report.count", asked)["count"], 999)
+    check_equal("the list", sorted(mids(search(cluster, **asked))), list(range(1, 1000)))

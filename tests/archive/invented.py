@@ -3,6 +3,7 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import json
+import os
 import pathlib
 import sys
 import time
@@ -13,7 +14,7 @@ from testenv.cluster import World
 from testenv.wait import check, wait_for
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
-from agreement_test import check_cases, check_overflow, check_rounds  # noqa: E402
+from agreement_checks import check_cases, check_overflow, check_rounds  # noqa: E402
 from chromium import new_tab  # noqa: E402
 from compare import Comparison, numbered  # noqa: E402
 from fates import DAY  # noqa: E402
@@ -68,22 +69,23 @@ def check_away(installation: Installation, archive: Archive) -> None:
     check_notice(installation)
 
 
-def test(ports: list[int], seed: int = 1, mails: int = 1000, every: int = 1) -> None:
+def play(world: World, ports: list[int]) -> None:
+    seed, mails = int(os.environ.get("MUSTER_SEED", 1)), int(os.environ.get("MUSTER_MAILS", 1000))
+    every = int(os.environ.get("MUSTER_EVERY", 1))
     plan = Plan(seed=seed, start=moment(UNTIL) - DAYS * DAY, days=DAYS, mails=mails, requests=mails)
-    with World("archive") as world:
-        comparison = Comparison(world, plan)
-        archive = keep_a_week(comparison, ports)
-        asked = [(number, topic) for number, topic in numbered(1, frozenset())
-                 if topic.way not in ("cloud", "browser") and (number % every == 0 or not topic.is_random)]
-        differing = 0
-        for number, topic in asked:
-            question = comparison.question(number, topic)
-            if lines := comparison.difference(question, topic.way):
-                differing += 1
-                print(f"question {number} ({topic.name}, by {topic.way}): {question}", *lines, sep="\n  ")
-        print(f"site: {len(asked)} questions, {differing} different answers")
-        check(differing == 0, "every answer is the truth's")
-        check_rounds(comparison, 20)
-        check_cases(comparison.answers.installation, comparison.truth)
-        check_overflow(comparison.answers.installation, plan.start * 1000)
-        check_away(comparison.answers.installation, archive)
+    comparison = Comparison(world, plan)
+    archive = keep_a_week(comparison, ports)
+    asked = [(number, topic) for number, topic in numbered(1, frozenset())
+             if topic.way not in ("cloud", "browser") and (number % every == 0 or not topic.is_random)]
+    differing = 0
+    for number, topic in asked:
+        question = comparison.question(number, topic)
+        if lines := comparison.difference(question, topic.way):
+            differing += 1
+            print(f"question {number} ({topic.name}, by {topic.way}): {question}", *lines, sep="\n  ")
+    print(f"site: {len(asked)} questions, {differing} different answers")
+    check(differing == 0, "every answer is the truth's")
+    check_rounds(comparison, 20)
+    check_cases(comparison.answers.installation, comparison.truth)
+    check_overflow(comparison.answers.installation, plan.start * 1000)
+    check_away(comparison.answers.installation, archive)

@@ -21,6 +21,13 @@ JVM_OPTIONS = "-Xms512m\n-Xmx512m\n-XX:+UseSerialGC\n-XX:TieredStopAtLevel=1\n"
 REPLACED_OPTIONS = ("-Xms", "-Xmx", "G1", "logs/", "HeapDump")
 
 
+def installed_home() -> pathlib.Path:
+    """Where tests/archive/run has installed OpenSearch."""
+    home = pathlib.Path(os.environ.get("MUSTER_OPENSEARCH", f"/var/tmp/muster-opensearch-{os.getuid()}"))
+    check((home / "installed").exists(), f"{home} has no OpenSearch: run tests/archive/run once")
+    return home / "conda"
+
+
 def ask(port: int, method: str, path: str, body: object = None) -> Any:
     link = http.client.HTTPConnection("127.0.0.1", port, timeout=120)
     try:

@@ -132,30 +132,31 @@ def check_future_date(cluster: Cluster, archive: Archive, clock: Clock) -> None:
     wait_for("the archive answers for its date", lambda: ask_about_it() == ([500], False), 120, poll_s=0.1)
 
 
-def test_overlapping(ports: list[int]) -> None:
-    with World("archive") as world:
-        clock = Clock(world, NOW // 1000)
-        cluster, archive = start(world, ports)
-        archive.enable(cluster.leader())
-        submit(cluster, [message(4, MARCH + 1, recipients=["copy@example.com"],
-                                 relations=[{"relation": "split_from", "mid": 3}])])
-        submit(cluster, [message(1, JANUARY), head(2, MARCH + 10 * DAY), message(9, NOW - DAY),
-                         message(3, MARCH, last_ms=MARCH + 2 * DAY, relations=[{"relation": "split_into", "mid": 4}])])
-        # Too long after the split for the copy to get it.
-        submit(cluster, [message(3, MARCH + 2 * DAY, revision=MARCH + 2, supplement=True, **FILE)])
-        keep(cluster, 7)
-        wait_stored(cluster, 1)
-        (copy,) = archive.search({"term": {"email.local_id": 4}})
-        check(DIGEST not in json.dumps(copy), "the copy lacks the digest")
-        for step in (check_release_waits, check_stale_import, check_lost_import, check_copies):
-            step(cluster, archive)
-        check_future_date(cluster, archive, clock)
-    with World("archive") as world:
-        Clock(world, NOW // 1000)
-        cluster, archive = start(world, ports)
-        archive.enable(cluster.leader())
-        check_reused_mid(cluster, archive)
-        check_template_versions(cluster, archive)
+def play_overlapping(world: World, ports: list[int]) -> None:
+    clock = Clock(world, NOW // 1000)
+    cluster, archive = start(world, ports)
+    archive.enable(cluster.leader())
+    submit(cluster, [message(4, MARCH + 1, recipients=["copy@example.com"],
+                             relations=[{"relation": "split_from", "mid": 3}])])
+    submit(cluster, [message(1, JANUARY), head(2, MARCH + 10 * DAY), message(9, NOW - DAY),
+                     message(3, MARCH, last_ms=MARCH + 2 * DAY, relations=[{"relation": "split_into", "mid": 4}])])
+    # Too long after the split for the copy to get it.
+    submit(cluster, [message(3, MARCH + 2 * DAY, revision=MARCH + 2, supplement=True, **FILE)])
+    keep(cluster, 7)
+    wait_stored(cluster, 1)
+    (copy,) = archive.search({"term": {"email.local_id": 4}})
+    check(DIGEST not in json.dumps(copy), "the copy lacks the digest")
+    for step in (check_release_waits, check_stale_import, check_lost_import, check_copies):
+        step(cluster, archive)
+    check_future_date(cluster, archive, clock)
+
+
+def play_reused_mid_and_templates(world: World, ports: list[int]) -> None:
+    Clock(world, NOW // 1000)
+    cluster, archive = start(world, ports)
+    archive.enable(cluster.leader())
+    check_reused_mid(cluster, archive)
+    check_template_versions(cluster, archive)
 
 
 def check_template_versions(cluster: Cluster, archive: Archive) -> None:
@@ -210,8 +211,8 @@ def check_displaced(old: Cluster, new: Cluster, archive: Archive) -> None:
     check("has adopted it" in new.leader().muster("archive", "status", expect=4), "and the other stops")
 
 
-def test_displacing(ports: list[int]) -> None:
-    with World("archive") as first_world, World("archive") as world:
+def play_displacing(world: World, ports: list[int]) -> None:
+    with World("archive") as first_world:
         Clock(first_world, NOW // 1000)
         first, archive = start(first_world, ports)
         archive.enable(first.leader())

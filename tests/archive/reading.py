@@ -216,11 +216,10 @@ def check_failures(cluster: Cluster, archive: Archive) -> None:
     front.fault = front.forward
 
 
-def test(ports: list[int]) -> None:
-    with World("archive") as world:
-        cluster = Cluster(world, 1, log_level="info", **STEADY)
-        cluster.form()
-        archive = Archive(cluster, ports[:1])
-        for step in (fill, check_pages, check_text, check_large_case, check_not_stored, check_mailings, check_late_part,
-                     check_failures, check_scans):
-            step(cluster, archive)
+def play(world: World, ports: list[int]) -> None:
+    cluster = Cluster(world, 1, log_level="info", **STEADY)
+    cluster.form()
+    archive = Archive(cluster, ports[:1])
+    for step in (fill, check_pages, check_text, check_large_case, check_not_stored, check_mailings, check_late_part,
+                 check_failures, check_scans):
+        step(cluster, archive)

@@ -223,31 +223,29 @@ def check_disabled(cluster: Cluster, archive: Archive) -> None:
     check("disabled the archive" in cluster.leader().muster("audit", "list"), "the audit log tells")
 
 
-def test(ports: list[int]) -> None:
-    with World("archive") as world:
-        cluster = Cluster(world, 3, log_level="info")
-        cluster.form()
-        archive = Archive(cluster, ports[:1])
-        for step in (check_refusals, check_fields, check_parts, check_faults, check_blocked_index, check_late_request,
-                     check_password, check_status, check_disabled):
-            step(cluster, archive)
+def play(world: World, ports: list[int]) -> None:
+    cluster = Cluster(world, 3, log_level="info")
+    cluster.form()
+    archive = Archive(cluster, ports[:1])
+    for step in (check_refusals, check_fields, check_parts, check_faults, check_blocked_index, check_late_request,
+                 check_password, check_status, check_disabled):
+        step(cluster, archive)
 
 
-def test_killed_node(ports: list[int], kill_first: Any) -> None:
+def play_killed_node(world: World, ports: list[int], kill_first: Any) -> None:
     """Of three nodes of OpenSearch, the one that muster talks to is killed under load."""
-    with World("archive") as world:
-        cluster = Cluster(world, 1, log_level="info", **STEADY)
-        cluster.form()
-        archive = Archive(cluster, ports)
-        archive.enable(cluster.leader())
-        records = [message(mid, MARCH + mid % 6 * 31 * 86400000) for mid in range(1, 9001)]
-        submit(cluster, records[:3000])
-        archive.wait_complete()
-        ask(archive.port, "GET", "/_cluster/health?wait_for_status=green&timeout=100s")
-        submit(cluster, records[3000:6000])
-        kill_first()
-        submit(cluster, records[6000:])
-        archive.wait_complete()
-        mids = sorted(int(hit["_source"]["email"]["local_id"]) for hit in archive.search())
-        check(mids == list(range(1, 9001)), f"{len(mids)} documents")
-        check(cluster.call("report.count", {})["count"] == 9000, "all are counted")
+    cluster = Cluster(world, 1, log_level="info", **STEADY)
+    cluster.form()
+    archive = Archive(cluster, ports)
+    archive.enable(cluster.leader())
+    records = [message(mid, MARCH + mid % 6 * 31 * 86400000) for mid in range(1, 9001)]
+    submit(cluster, records[:3000])
+    archive.wait_complete()
+    ask(archive.port, "GET", "/_cluster/health?wait_for_status=green&timeout=100s")
+    submit(cluster, records[3000:6000])
+    kill_first()
+    submit(cluster, records[6000:])
+    archive.wait_complete()
+    mids = sorted(int(hit["_source"]["email"]["local_id"]) for hit in archive.search())
+    check(mids == list(range(1, 9001)), f"{len(mids)} documents")
+    check(cluster.call("report.count", {})["count"] == 9000, "all are counted")

@@ -10,8 +10,8 @@ import urllib.parse
 from typing import Protocol
 
 from answers import csv_cells, flow_rows, iso
-from daily_test import (TEXT_KEYS, UNKNOWN, check_people, check_search, people_in_csv, random_search, true_people,
-                        with_familiar)
+from true_answers import (TEXT_KEYS, UNKNOWN, People, check_people, check_search, people_in_csv, random_search,
+                          true_people, with_familiar)
 from expected import CLASSES, REACHED, values_of
 from fates import DAY
 from installation import Browser, check, wait_for
@@ -169,16 +169,17 @@ class Round:
             answer = self.site.node.call("report.affected", {"search": search})
             if not answer.get("limited"):
                 self.same("the messages of the affected", answer["messages"], total)
-        told = people_in_csv(self.muster("report", "affected", "-o", "csv"))
+
+        def whole_answer() -> list[People] | None:
+            """Each link is a request to the archive, so the time may run out. The file then says so."""
+            people = people_in_csv(self.muster("report", "affected", "-o", "csv"))
+            return None if any("finds too much" in name for name in people) else [people]
+        (told,) = wait_for(f"the people affected by {self.text} are listed whole", whole_answer)
         expected = true_people(self.truth, self.where, True)
         told = with_familiar(told, expected)
         # The file has no period, and a delivery whose message is gone has no address.
         if has_remnants:
             told = {name: people for name, people in told.items() if "so no list has them" not in name}
-        # Each link is a request to the archive, so the time may run out. The file must then say so.
-        if any("finds too much" in name for name in told):
-            told = {name: people for name, people in told.items() if not name.startswith("ERROR")}
-            expected = {name: people & expected.get(name, set()) for name, people in told.items()}
         # A record keeps a link without a scheme only as a domain, so connections to it are not found.
         if self.truth.execute(f"SELECT 1 FROM records WHERE fate = 'bare-link' AND ({self.where})").fetchone():
             told, expected = ({name: people for name, people in lists.items() if name not in ("same_host", "blocked")}

@@ -1,100 +1,46 @@
 """For random searches, the list, count, flow, top lists, affected people and CSV files all tell the site's truth.
 
-    agreement_test.py [ROUNDS [SEED]]
+MUSTER_SEED chooses the site, and MUSTER_SEARCHES the number of random searches.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import datetime
 import json
+import os
 import pathlib
 import re
 import sqlite3
-import sys
 import time
 import urllib.parse
 import zoneinfo
-from typing import Any
 
-from agreement import DAY_MS, Round, count
+import pytest
+
+from agreement import DAY_MS
+from agreement_checks import check_cases, check_overflow, check_rounds, submit
 from answers import csv_cells
 from chromium import new_tab, shown_at
 from compare import Comparison
-from daily_test import UNKNOWN, check_search, where_of
 from fates import DAY
 from installation import Installation, World, check, wait_for
 from make_site import UNTIL, moment
-from questions import KEYS, Questioner
-from stories import PAYROLL_LINK, TERMS
+from questions import KEYS
+from stories import TERMS
 from traffic import Plan
+from true_answers import check_search, where_of
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROUNDS, SEED = int(os.environ.get("MUSTER_SEARCHES", 40)), int(os.environ.get("MUSTER_SEED", 1))
+PLAN = Plan(seed=SEED, start=moment(UNTIL) - 5 * DAY, days=5, mails=1000, requests=500)
 
 
-def check_rounds(comparison: Comparison, rounds: int) -> None:
-    found, ranked = 0, set()
-    for number in range(rounds):
-        one = Round(comparison.answers.installation, Questioner(comparison.truth, comparison.plan, number),
-                    has_short_period=number % 2 == 1)
-        found += one.list_and_count() > 0
-        one.flow()
-        keys = one.group_keys()
-        ranked.update(key for key in (keys[(3 * number + at) % len(keys)] for at in range(3)) if one.top(key))
-        one.affected()
-    print(f"{rounds} searches, {found} find something; lists by {len(ranked)} keys")
-    check(found > rounds / 3 and len(ranked) > min(rounds / 3, 10), "too few of the searches find anything")
+@pytest.fixture(scope="module")
+def fed(module_world: World) -> Comparison:
+    """For the tests that add no records and change no settings."""
+    return Comparison(module_world, PLAN)
 
 
-def check_cases(site: Installation, truth: sqlite3.Connection) -> None:
-    """A domain is what a search takes it for, in a case and in its file."""
-    (sender,) = truth.execute("SELECT min(sender) FROM records WHERE sender != ''").fetchone()
-    asked = (("domain", "parent_domain", "pay-roll.example"), ("domain", "parent_domain", "larkfield.example"),
-             ("url", "url", PAYROLL_LINK), ("file_name", "file", TERMS.name), ("email", "sender", sender))
-    observables = [{"type": kind, "value": value} for kind, _, value in asked]
-    case = site.node.call("case.new", {"observables": observables})["case"]["id"]
-    expected = {value: truth.execute(f"SELECT count(*) FROM records WHERE {where_of((key, value))}").fetchone()[0]
-                for _, key, value in asked}
-    check(all(expected.values()), f"the site lacks some: {expected}")
-    told = wait_for("the case is counted", lambda: case_counts(site, case), 60)
-    check(told == expected, f"the case has {told}, the truth {expected}")
-
-    def in_file() -> dict[str, int] | None:
-        rows = csv_cells(site.run("muster", "case", "export", case, "--csv"))
-        return all(row["messages"] for row in rows) and {
-            row["value"]: int(row["messages"]) + int(row["requests"]) for row in rows}
-    told = wait_for("the file has the counts", in_file, 60)
-    check(told == expected, f"the file has {told}, the truth {expected}")
-
-
-def case_counts(site: Installation, case: str) -> dict[str, int] | None:
-    told = {one["value"]: one["messages"] for one in site.node.call("case.show", {"case": case})["observables"]}
-    return None if UNKNOWN in told.values() else told
-
-
-def submit(site: Installation, mid: int, at_ms: int, **fields: Any) -> None:
-    site.node.call("records.submit", {"records": [
-        {"serial": "EXTRA", "mid": mid, "revision": at_ms, "start_ms": at_ms, "last_ms": at_ms, "complete": True,
-         "direction": "incoming", "disposition": "delivered", **fields}]})
-
-
-def check_overflow(site: Installation, at_ms: int) -> None:
-    """The names of 25 files are more than the keys of a record hold."""
-    names = [f"{number:02}-{'quarterly-figures-' * 2}final.pdf" for number in range(25)]
-    submit(site, 1, at_ms, sender="a@many.example", attachments=[{"name": name} for name in names])
-    submit(site, 2, at_ms, sender="b@many.example", attachments=[{"name": names[-1]}])
-    submit(site, 3, at_ms, sender="c@many.example", attachments=[{"name": name} for name in names[:-1]])
-    last = names[-1]
-    for text, senders in ((f"file:{last}", "ab"), (f"sender_domain:many.example -file:{last}", "c")):
-        params = {"from_ms": at_ms, "until_ms": at_ms + 1, "search": {"key": "query", "value": text}}
-        top = site.node.call("report.top", {**params, "kind": "sender"})["values"]
-        told = ("".join(row["value"][0] for row in top), count(site, text),
-                site.node.call("report.flow", params)["steps"][0]["clean"])
-        check(told == (senders, len(senders), len(senders)), f"{text}: {told}")
-    case = site.node.call("case.new", {"observables": [{"type": "file_name", "value": last}]})["case"]["id"]
-    told = wait_for("the case is counted", lambda: case_counts(site, case), 60)
-    check(told == {last: 2}, f"{told}")
-
-
-def check_large_mailing(site: Installation, _truth: sqlite3.Connection) -> None:
+def test_large_mailing(site: Installation) -> None:
     lines = ["Start MID 7 ICID 7", "MID 7 ICID 7 From: <all@mailing.example>",
              *(f"MID 7 ICID 7 RID {rid} To: <p{rid}@corp.test>" for rid in range(300)),
              f"Message done DCID 1 MID 7 to RID [{', '.join(map(str, range(300)))}]", "Message finished MID 7 done"]
@@ -112,12 +58,13 @@ def check_large_mailing(site: Installation, _truth: sqlite3.Connection) -> None:
         check(named == 300 or last.startswith('"ERROR') and f" {300 - named} recipients" in last, last)
 
 
-def check_lists(site: Installation, truth: sqlite3.Connection) -> None:
+def test_lists(fed: Comparison) -> None:
+    site, truth = fed.answers.installation, fed.truth
     where = where_of(("parent_domain", "pay-roll.example"), ("file", TERMS.name), ("network", "203.0.113.0/24"))
     check(check_search(site, truth, f"pay-roll[.]example\r\n {TERMS.name}\n\n203.0.113.0/24\n", where), "none found")
 
 
-def check_local_days(site: Installation, _truth: sqlite3.Connection) -> None:
+def test_local_days(site: Installation) -> None:
     """In the terminal, days are those of its zone."""
     zone = "Asia/Kolkata"
     today = datetime.datetime.now(zoneinfo.ZoneInfo(zone)).replace(hour=0, minute=0, second=0, microsecond=0)
@@ -146,8 +93,10 @@ def searches_to_group(site: Installation, truth: sqlite3.Connection) -> list[tup
             ("q=class:web", requests)]
 
 
-def check_page(site: Installation, truth: sqlite3.Connection) -> None:
+def test_page(world: World) -> None:
     """A search is grouped, and a row opens as many messages as it says."""
+    fed = Comparison(world, PLAN)
+    site, truth = fed.answers.installation, fed.truth
     where = where_of(("verdict", "spam"))
     value, messages = truth.execute(f"""
         SELECT value, count(*) FROM records JOIN facts ON record = id AND facts.kind = 'sender_domain'
@@ -205,7 +154,7 @@ def check_page(site: Installation, truth: sqlite3.Connection) -> None:
                 until(f"the row of {search} opens them", f"/\\b{total} {found}/.test(document.body.innerText)")
 
 
-def check_access_log(site: Installation, _truth: sqlite3.Connection) -> None:
+def test_access_log(site: Installation) -> None:
     """A report about a search tells of people's mail, as the search does."""
     period = {"from_ms": 1, "until_ms": DAY_MS}
     search = {"key": "query", "value": "from:watched@example.org"}
@@ -216,7 +165,7 @@ def check_access_log(site: Installation, _truth: sqlite3.Connection) -> None:
         check(target in told, f"the access log lacks {target}: {told[:2000]}")
 
 
-def check_key_lists() -> None:
+def test_key_lists() -> None:
     """The page and the manual have the keys of the table."""
     table = re.findall(r'ROW\(\w+, \d+, "(\w+)", "(\w+)"', (ROOT / "protocol/include/protocol/key_table.h").read_text())
     page = ROOT / "client/web/page/src"
@@ -230,18 +179,13 @@ def check_key_lists() -> None:
         check(f"  key_{on_page}: " in words, f"the page has no word for the key {on_page}")
 
 
-def main() -> None:
-    rounds, seed = (*map(int, sys.argv[1:]), *(40, 1)[len(sys.argv) - 1:])
-    plan = Plan(seed=seed, start=moment(UNTIL) - 5 * DAY, days=5, mails=1000, requests=500)
-    check_key_lists()
-    with World("agreement") as world:
-        comparison = Comparison(world, plan)
-        site, truth = comparison.answers.installation, comparison.truth
-        check_rounds(comparison, rounds)
-        for step in (check_cases, check_lists, check_page, check_large_mailing, check_local_days, check_access_log):
-            step(site, truth)
-        check_overflow(site, plan.start * 1000)
+def test_random_searches(fed: Comparison) -> None:
+    check_rounds(fed, ROUNDS)
 
 
-if __name__ == "__main__":
-    main()
+def test_cases(fed: Comparison) -> None:
+    check_cases(fed.answers.installation, fed.truth)
+
+
+def test_overflow(site: Installation) -> None:
+    check_overflow(site, PLAN.start * 1000)

@@ -1,11 +1,10 @@
 """A month of the invented site, with newsletters, raises exactly the alerts that it should.
 
-The node's clock stands at the month's beginning, so that no line of it is of an old log. Takes the options of
-make_site.py, for other seeds and sizes.
+The node's clock stands at the month's beginning, so that no line of it is of an old log. MUSTER_SEED chooses the site.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
+import os
 import pathlib
 import random
 import sqlite3
@@ -14,13 +13,16 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
+import pytest
+
 import outside
 from company import DOMAINS, MAIL_SERVER, PEOPLE
 from events import Mail
 from fates import DAY, HOUR
 from installation import STEADY, Clock, Cluster, World, check, wait_for
-from make_site import add_plan_options, plan_of, write_site
+from make_site import UNTIL, moment, write_site
 from stories import STORIES, TERMS, Happening
+from traffic import Plan
 
 Alert = dict[str, Any]
 
@@ -84,27 +86,20 @@ def check_alerts(cluster: Cluster, alerts: list[Alert], convicted: dict[str, str
             check(f"\\{PEOPLE[103].account}@" in affected, f"a click after the wave's end is missing: {affected}")
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__.partition("SPDX")[0])
-    add_plan_options(parser)
-    parser.set_defaults(mails=1500, requests=200, days=32)
-    plan = plan_of(parser.parse_args())
-    STORIES["newsletters"] = newsletters
-    with World("alerts") as world:
-        site = pathlib.Path(world.directory, "site")
-        write_site(plan, site)
-        truth = sqlite3.connect(site / "truth.sqlite")
-        convictions = truth.execute("SELECT sha256, threat FROM convictions").fetchall()
-        Clock(world, plan.start)
-        cluster = Cluster(world, 1, log_level="info", **STEADY)
-        cluster.form()
-        cluster.call("watch.add", {"name": "payroll", "indicators": "pay-roll[.]example"})
-        feed(cluster, site)
-        check_alerts(cluster, open_alerts(cluster, convictions), dict(convictions), plan.end)
-        told = cluster.nodes[0].muster("notify", "once", "pay-roll.example", "--delay=0", f"--state-file={site}/told")
-        click = f"WARNING: {PEOPLE[100].account} opened login.pay-roll.example, which matches the watched search"
-        check(click in told and "clean" not in told, f"the notices of a search: {told}")
-
-
-if __name__ == "__main__":
-    main()
+def test_a_month_raises_its_alerts(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    seed = int(os.environ.get("MUSTER_SEED", 1))
+    plan = Plan(seed=seed, start=moment(UNTIL) - 32 * DAY, days=32, mails=1500, requests=200)
+    monkeypatch.setitem(STORIES, "newsletters", newsletters)
+    site = pathlib.Path(world.directory, "site")
+    write_site(plan, site)
+    truth = sqlite3.connect(site / "truth.sqlite")
+    convictions = truth.execute("SELECT sha256, threat FROM convictions").fetchall()
+    Clock(world, plan.start)
+    cluster = Cluster(world, 1, log_level="info", **STEADY)
+    cluster.form()
+    cluster.call("watch.add", {"name": "payroll", "indicators": "pay-roll[.]example"})
+    feed(cluster, site)
+    check_alerts(cluster, open_alerts(cluster, convictions), dict(convictions), plan.end)
+    told = cluster.nodes[0].muster("notify", "once", "pay-roll.example", "--delay=0", f"--state-file={site}/told")
+    click = f"WARNING: {PEOPLE[100].account} opened login.pay-roll.example, which matches the watched search"
+    check(click in told and "clean" not in told, f"the notices of a search: {told}")

@@ -134,7 +134,7 @@ def numbered(rounds: int, skipped: frozenset[str]) -> Iterator[tuple[int, Topic]
             yield number, topic
 
 
-def main() -> int:
+def main(arguments: list[str]) -> int:
     names = names_among(list(dict.fromkeys(topic.name for topic in topics([]))))
     parser = argparse.ArgumentParser(description=__doc__.partition("SPDX")[0], allow_abbrev=False)
     add_plan_options(parser)
@@ -143,7 +143,7 @@ def main() -> int:
     parser.add_argument("--skip", type=names, default=frozenset(), metavar="KIND,...", help="kinds that are not asked")
     parser.add_argument("--only", type=names, default=frozenset(), metavar="KIND,...", help="kinds that are asked")
     parser.add_argument("--question", type=int, metavar="NUMBER", help="ask only this one")
-    options = parser.parse_args()
+    options = parser.parse_args(arguments)
     asked = [(number, topic) for number, topic in numbered(options.rounds, options.skip)
              if options.question in (None, number) and topic.name in (options.only or {topic.name})]
     if not asked:
@@ -156,7 +156,8 @@ def main() -> int:
             if lines := comparison.difference(question, topic.way):
                 differing.append(topic.name)
                 print(f"seed {options.seed}, question {number} ({topic.name}, by {topic.way}): {question}", *lines,
-                      f"again: MUSTER_BUILD={shlex.quote(world.build)} {shlex.join(sys.argv)} --question {number}",
+                      f"again: MUSTER_BUILD={shlex.quote(world.build)} {shlex.join([__file__, *arguments])} "
+                      f"--question {number}",
                       sep="\n  ", flush=True)
     print(f"seed {options.seed}: {len(asked)} questions, {len(differing)} different answers",
           *sorted(set(differing)))
@@ -164,4 +165,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(sys.argv[1:]))

@@ -22,7 +22,7 @@ LINK = Criterion("url", PAYROLL_LINK, PAYROLL_LINK)
 LAST_MAIL = "(SELECT max(id) FROM records WHERE ip = '203.0.113.66' AND result = 'quarantined' AND serial LIKE '%MX1')"
 
 
-def rows_in_order() -> None:
+def test_rows_in_order() -> None:
     def rows(*numbers: int) -> list[dict]:
         """Tens share a time."""
         return [{"_rank": number // 10, "number": number} for number in numbers]
@@ -40,7 +40,7 @@ def rows_in_order() -> None:
         check(words in " ".join(lines) if words else not lines, f"{name}: {lines}")
 
 
-def rows_of_one_name() -> None:
+def test_rows_of_one_name() -> None:
     """Mail of one campaign can agree in all that names a row of CSV."""
     def rows(*pairs: str) -> list[dict]:
         return [{"second": 1, "size": 2, "result": "dropped", "recipients": to, "message_id": id_} for to, id_ in pairs]
@@ -68,20 +68,13 @@ def falsifications(mid: int) -> list[tuple[str, list[tuple[Question, tuple[str, 
             (f"UPDATE records SET at_ms = {PERIOD[1]} WHERE id = {LAST_MAIL}", [(LastSeen(LINK), ("rpc", "page"))])]
 
 
-def main() -> None:
-    rows_in_order()
-    rows_of_one_name()
-    with World("site") as world:
-        comparison = Comparison(world, PLAN)
-        (mid,) = comparison.truth.execute(f"SELECT number FROM records WHERE id = {LAST_MAIL}").fetchone()
-        for change, questions in falsifications(mid):
-            for question, way in ((question, way) for question, ways in questions for way in ways):
-                lines = comparison.difference(question, way)
-                check(not lines, f"{question} by {way} differs from the real truth: {lines}")
-                comparison.truth.execute(change)
-                check(comparison.difference(question, way), f"{question} by {way} does not notice {change}")
-                comparison.truth.rollback()
-
-
-if __name__ == "__main__":
-    main()
+def test_a_false_truth_is_noticed(world: World) -> None:
+    comparison = Comparison(world, PLAN)
+    (mid,) = comparison.truth.execute(f"SELECT number FROM records WHERE id = {LAST_MAIL}").fetchone()
+    for change, questions in falsifications(mid):
+        for question, way in ((question, way) for question, ways in questions for way in ways):
+            lines = comparison.difference(question, way)
+            check(not lines, f"{question} by {way} differs from the real truth: {lines}")
+            comparison.truth.execute(change)
+            check(comparison.difference(question, way), f"{question} by {way} does not notice {change}")
+            comparison.truth.rollback()

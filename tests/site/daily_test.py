@@ -1,99 +1,47 @@
 """Search texts, affected people, held mail, own domains and notices, against the truth of a small site.
 
-    daily_test.py [ROUNDS [SEED]]
+MUSTER_SEED chooses the site, and MUSTER_SEARCHES the number of random searches.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import csv
 import io
 import json
+import os
 import pathlib
 import re
-import sqlite3
-import sys
 import time
 import urllib.parse
-from typing import Any
+
+import pytest
 
 from chromium import new_tab, shown_at
 from company import DOMAINS, MX1, MX2, MX3, PROXY2
 from compare import Comparison
-from expected import condition
 from fates import DAY
 from installation import Installation, World, check, wait_for
 from make_site import UNTIL, moment
-from questions import KEYS, Criterion, Questioner
+from questions import Questioner
 from stories import PAYROLL_LINK, SUPPLIER, TERMS
 from traffic import Plan
+from true_answers import (check_held, check_people, check_search, parts, people_in_csv, random_search, true_parts,
+                          true_people, where_of)
 from try_test import Trial
 
-TEXT_KEYS = {"from": "header_from", "domain": "exact_domain", "parent_domain": "domain", "recipient": "to"}
-LISTS = {"delivered": "received", "quarantined": "held", "pending": "waiting", "dropped": "stopped",
-         "bounced": "stopped", "rejected": "stopped", "aborted": "stopped"}
-CLOCK_SLACK_MS = 900_000
 HOUR = 3600
-UNKNOWN = 2 ** 64 - 1
-People = dict[str, set[str]]
+ROUNDS, SEED = int(os.environ.get("MUSTER_SEARCHES", 30)), int(os.environ.get("MUSTER_SEED", 1))
+PLAN = Plan(seed=SEED, start=moment(UNTIL) - 3 * DAY, days=3, mails=300, requests=200)
 
 
-def written(criterion: Criterion) -> str:
-    return TEXT_KEYS.get(criterion.key, criterion.key) + ':"' + criterion.typed.replace('"', '""') + '"'
+@pytest.fixture(scope="module")
+def fed(module_world: World) -> Comparison:
+    """For the tests that add no records and change no settings."""
+    return Comparison(module_world, PLAN)
 
 
-def random_search(questioner: Questioner, terms_min: int = 2) -> tuple[str, str]:
-    """A text, and its condition in SQL. Its terms come from few records, so that they overlap."""
-    chance = questioner.chance
-    records = [questioner.record() for _ in range(3)]
-    texts, conditions = [], []
-    while len(texts) < terms_min or (len(texts) < 4 and chance.random() < 0.4):
-        excludes = chance.random() < (0.5 if texts else 0.1)
-        key = chance.choice(KEYS)
-        criteria = [questioner.criterion(record, key if chance.random() < 0.7 else chance.choice(KEYS))
-                    for record in (records[1:2] if excludes else records)]
-        if chosen := [one for one in criteria if one]:
-            texts.append("-" * excludes + " or ".join(map(written, chosen)))
-            either = " OR ".join(f"({condition(one)})" for one in chosen)
-            conditions.append("NOT " * excludes + f"coalesce({either}, 0)")
-    return " ".join(texts), " AND ".join(conditions)
-
-
-def found(site: Installation, text: str, page_size: int) -> list[tuple[int, str]]:
-    rows, page = [], {"more": True}
-    while page["more"]:
-        page = site.node.call("records.search", {"key": "query", "value": text, "limit": page_size,
-                                                 "before_sequence": page.get("next", 0),
-                                                 "before_time_ms": page.get("next_time_ms", 0)})
-        rows += [(one["record"]["start_ms"], one["record"]["serial"]) for one in page.get("records", [])]
-    return rows
-
-
-def true_parts(truth: sqlite3.Connection, where: str) -> tuple[int, int]:
-    """Mail, and web requests."""
-    kinds = [kind for (kind,) in truth.execute(f"SELECT kind FROM records WHERE {where}")]
-    return len(kinds) - kinds.count("request"), kinds.count("request")
-
-
-def parts(answer: dict[str, Any], total: str) -> tuple[int, int]:
-    return answer[total] - answer.get("requests", 0), answer.get("requests", 0)
-
-
-def check_search(site: Installation, truth: sqlite3.Connection, text: str, where: str) -> int:
-    expected = sorted(map(tuple, truth.execute(f"SELECT at_ms, serial FROM records WHERE {where}")))
-    rows = found(site, text, len(expected) // 3 + 1)
-    check(sorted(rows) == expected, f"{text}: {len(rows)} found, the truth has {len(expected)}")
-    check([at for at, _ in rows] == sorted((at for at, _ in rows), reverse=True), f"{text}: not the newest first")
-    count = site.node.call("report.count", {"key": "query", "value": text})
-    check(count["count"] == UNKNOWN or parts(count, "count") == true_parts(truth, where),
-          f"{text}: {count} counted, the truth has {true_parts(truth, where)}")
-    return len(expected)
-
-
-def where_of(*pairs: tuple[str, str]) -> str:
-    return " OR ".join(f"({condition(Criterion(key, value, value))})" for key, value in pairs)
-
-
-def check_plain_values(site: Installation, truth: sqlite3.Connection) -> None:
+def test_plain_values(fed: Comparison) -> None:
     """What people paste."""
+    site, truth = fed.answers.installation, fed.truth
     (user,) = truth.execute("SELECT max(user) FROM records WHERE kind = 'request'").fetchone()
     for text, *pairs in (("pay-roll[.]example", ("parent_domain", "pay-roll.example")),
                          ("tin-works.example", ("parent_domain", "tin-works.example")),
@@ -107,7 +55,8 @@ def check_plain_values(site: Installation, truth: sqlite3.Connection) -> None:
         check(check_search(site, truth, text, where_of(*pairs)), f"{text}: the site has no such mail")
 
 
-def check_offers(site: Installation, truth: sqlite3.Connection) -> None:
+def test_offers(fed: Comparison) -> None:
+    site, truth = fed.answers.installation, fed.truth
     for text, window, offered, *pairs in (
             ("8841", {}, "subject:8841", ("subject", "8841")),
             ("orders", {}, "address:orders", ("mailbox", "orders"), ("from", "orders")),
@@ -122,8 +71,9 @@ def check_offers(site: Installation, truth: sqlite3.Connection) -> None:
               f"{text}: {offered} is not offered with {count}: {offers}")
 
 
-def check_mail_and_web(site: Installation, truth: sqlite3.Connection) -> None:
+def test_mail_and_web(fed: Comparison) -> None:
     """The terminal tells them apart in offers, in a case and in its file."""
+    site, truth = fed.answers.installation, fed.truth
     mail, web = true_parts(truth, where_of(("url", PAYROLL_LINK)))
     check(mail > web == 3, f"the truth does not tell the story: {mail}, {web}")
     site.node.muster("records", "search", f"{PAYROLL_LINK} to:nobody")
@@ -139,7 +89,7 @@ def check_mail_and_web(site: Installation, truth: sqlite3.Connection) -> None:
     check((row["messages"], row["requests"]) == (str(mail), "3"), f"{row}")
 
 
-def check_trend(site: Installation, _truth: sqlite3.Connection) -> None:
+def test_trend(site: Installation) -> None:
     """The site's own days are too long ago."""
     now_ms, link = int(time.time() * 1000), "https://trend.example/"
     records = [{"serial": "TREND", "revision": at_ms, "start_ms": at_ms, "last_ms": at_ms, "disposition": "delivered",
@@ -154,8 +104,10 @@ def check_trend(site: Installation, _truth: sqlite3.Connection) -> None:
           f"{told}")
 
 
-def check_names(site: Installation, truth: sqlite3.Connection) -> None:
+def test_names(world: World) -> None:
     """A feed tells the host name of an appliance that is no member."""
+    fed = Comparison(world, PLAN)
+    site, truth = fed.answers.installation, fed.truth
     (mid,) = truth.execute("SELECT max(number) FROM records WHERE serial = ? AND kind = 'message'",
                            (MX3.serial,)).fetchone()
     site.node.call("appliance.report", {"feed": "cef", "appliances": [
@@ -166,8 +118,9 @@ def check_names(site: Installation, truth: sqlite3.Connection) -> None:
     check(f"Appliance gate3 ({MX3.serial}): " in shown, shown)
 
 
-def check_empty_report(site: Installation, truth: sqlite3.Connection) -> None:
+def test_empty_report(fed: Comparison) -> None:
     """The site's logs are old, so the last 24 hours are empty."""
+    site, truth = fed.answers.installation, fed.truth
     for words, name, where in ((("flow",), "mail", "kind != 'request' AND counts"),
                                (("web", "user"), "web", "kind = 'request'")):
         (newest_ms,) = truth.execute(f"SELECT max(at_ms) FROM records WHERE {where}").fetchone()
@@ -177,8 +130,9 @@ def check_empty_report(site: Installation, truth: sqlite3.Connection) -> None:
         check(f"the newest {name} record is from {newest}" in said, f"{words} does not point to {newest}: {said}")
 
 
-def check_try(site: Installation, truth: sqlite3.Connection) -> None:
+def test_try(fed: Comparison) -> None:
     """The link of `muster try` opens the report of all mail in a browser, once."""
+    site, truth = fed.answers.installation, fed.truth
     (count,) = truth.execute("SELECT count(*) FROM records WHERE counts AND serial = ?", (MX3.serial,)).fetchone()
     logs = pathlib.Path(site.world.directory, "site", "mx3-cef")
     with Trial(site.world, logs, "--timezone", MX3.zone) as trial, new_tab(site.world.directory) as command:
@@ -191,10 +145,11 @@ def check_try(site: Installation, truth: sqlite3.Connection) -> None:
         trial.check_end(0)
 
 
-def check_try_period(site: Installation, truth: sqlite3.Connection) -> None:
+def test_try_period(fed: Comparison) -> None:
     """The link opens on the whole hours from the first record to the last.
 
     The log of MX2 states its zone, which --timezone must not override."""
+    site, truth = fed.answers.installation, fed.truth
     folder = pathlib.Path(site.world.directory, "site")
     for logs, appliances in (["mail"], (MX1, MX2)), (["mx3-cef", "proxy2"], (MX3, PROXY2)):
         first_ms, last_ms = truth.execute("SELECT min(at_ms), max(at_ms) FROM records WHERE serial IN (?, ?)",
@@ -208,61 +163,8 @@ def check_try_period(site: Installation, truth: sqlite3.Connection) -> None:
             trial.check_end(0)
 
 
-def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool) -> People:
-    people: People = {}
-    truth.executescript(f"""
-        DROP TABLE IF EXISTS temp.mail;
-        CREATE TEMP TABLE mail AS WITH RECURSIVE family (id, serial, number, at_ms) AS (
-            SELECT id, serial, number, at_ms FROM records WHERE kind = 'message' AND ({where}) UNION
-            SELECT copy.id, copy.serial, copy.number, copy.at_ms FROM records AS copy
-                JOIN family ON copy.serial = family.serial AND copy.origin = family.number
-                    AND copy.at_ms = family.at_ms
-                WHERE (SELECT count(*) FROM recipients WHERE record = family.id AND result = 'split'))
-        SELECT * FROM family;
-        DROP TABLE IF EXISTS temp.clicks;
-        CREATE TEMP TABLE clicks AS SELECT record, kind FROM (
-            SELECT kind, value, min(at_ms) AS first_ms FROM mail CROSS JOIN facts ON record = id
-            WHERE +kind IN ('url', 'link_host') GROUP BY kind, value) CROSS JOIN facts USING (kind, value)
-        WHERE (SELECT at_ms FROM records WHERE id = record) >= first_ms - {CLOCK_SLACK_MS}""")
-    for address, result in truth.execute("SELECT address, result FROM recipients JOIN mail ON record = id"):
-        if result in LISTS:
-            people.setdefault(LISTS[result], set()).add(address)
-
-    def shares(kind: str) -> str:
-        return f"id IN (SELECT record FROM clicks WHERE clicks.kind = '{kind}')"
-    for person, result, has_url in truth.execute(f"""
-            SELECT iif(user != '', user, ip), result,
-                id IN (SELECT record FROM facts WHERE kind = 'url') AS has_url FROM records
-            WHERE kind = 'request' AND fate != 'web-login' AND
-                ({takes_requests} AND ({where}) OR {shares('url')} OR NOT has_url AND {shares('link_host')})"""):
-        people.setdefault("blocked" if result != "delivered" else "clicked" if has_url else "same_host",
-                          set()).add(person)
-    return people
-
-
-def people_in_csv(text: str) -> People:
-    people: People = {}
-    for row in csv.DictReader(io.StringIO(text.removeprefix("\ufeff"), newline="")):
-        people.setdefault(row["list"], set()).add(row["person"])
-    return people
-
-
-def with_familiar(told: People, expected: People) -> People:
-    """The truth has every request for a link. Put the users of familiar links back into its lists."""
-    familiar, web = told.get("familiar", set()), ("clicked", "blocked", "same_host")
-    whole = {name: told.get(name, set()) | (familiar & expected.get(name, set())) for name in web}
-    whole["familiar"] = familiar.difference(*whole.values())
-    return {name: people for name, people in {**told, **whole}.items() if people}
-
-
-def check_people(what: str, told: People, expected: People) -> None:
-    wrong = {name: (sorted(told.get(name, set()) - expected.get(name, set()))[:5],
-                    sorted(expected.get(name, set()) - told.get(name, set()))[:5])
-             for name in told.keys() | expected.keys() if told.get(name) != expected.get(name)}
-    check(not wrong, f"{what}: (not expected, missing) by list: {wrong}")
-
-
-def check_affected(site: Installation, truth: sqlite3.Connection) -> None:
+def test_affected(fed: Comparison) -> None:
+    site, truth = fed.answers.installation, fed.truth
     wave = true_people(truth, where_of(("url", PAYROLL_LINK)), True)
     check({name: len(people) for name, people in wave.items()}
           == {"received": 6, "held": 3, "clicked": 2, "blocked": 1}, f"the truth does not tell the story: {wave}")
@@ -283,7 +185,7 @@ def check_affected(site: Installation, truth: sqlite3.Connection) -> None:
                  {"received": everybody["received"]})
 
 
-def check_link_with_fragment(site: Installation, _truth: sqlite3.Connection) -> None:
+def test_link_with_fragment(site: Installation) -> None:
     mailed, asked = "https://form.example/s?id=a&#43;b#kim@example.com", "https://form.example/s?id=a+b"
     now_ms = round(1000 * time.time())
     common = {"revision": 1, "complete": True, "start_ms": now_ms, "last_ms": now_ms, "disposition": "delivered"}
@@ -297,24 +199,8 @@ def check_link_with_fragment(site: Installation, _truth: sqlite3.Connection) -> 
                  {"received": {"kim@example.com"}, "clicked": {"kim"}})
 
 
-def check_held(site: Installation, truth: sqlite3.Connection) -> None:
-    expected = {tuple(row) for row in truth.execute("""
-        SELECT 'quarantined', lower(value), count(DISTINCT record), count(*), min(at_ms)
-            FROM recipients JOIN facts USING (record) JOIN records ON id = record
-            WHERE recipients.result = 'quarantined' AND facts.kind = 'quarantine' GROUP BY 2
-        UNION SELECT 'pending', substr(address, instr(address, '@') + 1), count(DISTINCT record), count(*), min(at_ms)
-            FROM recipients JOIN records ON id = record WHERE recipients.result = 'pending' GROUP BY 2""")}
-    places: list[dict[str, Any]] = site.node.call("report.held", {})["places"]
-    told = {(one["disposition"], one["place"].lower(), one["messages"], one["recipients"], one["oldest_ms"])
-            for one in places}
-    check(told == expected, f"held mail: not expected {told - expected}, missing {expected - told}")
-    by_name = {one["place"]: one for one in places}
-    check("Greylisted" in by_name[SUPPLIER.partition("@")[2]]["answer"], "waiting mail lacks its last answer")
-    check(len(found(site, by_name["Phishing"]["query"], 100)) == by_name["Phishing"]["messages"],
-          "a quarantine's search finds other messages than it counts")
-
-
-def check_sentences(site: Installation, truth: sqlite3.Connection) -> None:
+def test_sentences(fed: Comparison) -> None:
+    site, truth = fed.answers.installation, fed.truth
     held = truth.execute("""
             SELECT serial, number, address, value FROM records JOIN recipients ON id = recipients.record
                 JOIN facts ON id = facts.record AND facts.kind = 'filter'
@@ -331,7 +217,7 @@ def check_sentences(site: Installation, truth: sqlite3.Connection) -> None:
     check(f"From header  {name} <{address}>" in shown, shown)
 
 
-def check_own_domains(site: Installation, _truth: sqlite3.Connection) -> None:
+def check_own_domains(site: Installation) -> None:
     site.run("muster", "domain", "set", "Bücher.example")
     listed = {one["domain"]: one["set"] for one in site.node.call("domain.list")["domains"]}
     check(listed == {"xn--bcher-kva.example": True, **dict.fromkeys(DOMAINS, False)}, f"own domains: {listed}")
@@ -344,7 +230,7 @@ def check_own_domains(site: Installation, _truth: sqlite3.Connection) -> None:
                   f"{value}: {warnings}")
 
 
-def check_case(site: Installation, _truth: sqlite3.Connection) -> None:
+def check_case(site: Installation) -> None:
     """After check_own_domains(), which has acted twice on each of three domains."""
     observables = [{"type": "domain", "value": "bücher.example"}]
     case = site.node.call("case.new", {"observables": observables})["case"]["id"]
@@ -361,7 +247,7 @@ def check_case(site: Installation, _truth: sqlite3.Connection) -> None:
           f"{deeds}")
 
 
-def check_notice(site: Installation, _truth: sqlite3.Connection) -> None:
+def test_notice(site: Installation) -> None:
     """The site's threats are old, and raise no notice. A new one raises one, once."""
     def notices() -> list[str]:
         text = site.run("muster", "notify", "once", "--delay=0", f"--state-file={site.world.directory}/notices",
@@ -377,21 +263,17 @@ def check_notice(site: Installation, _truth: sqlite3.Connection) -> None:
     check(told == [['WARNING: threat from eve@evil.example, "Hello": Delivered to ann@x.test.'], []], f"{told}")
 
 
-def main() -> None:
-    rounds, seed = (*map(int, sys.argv[1:]), *(30, 1)[len(sys.argv) - 1:])
-    plan = Plan(seed=seed, start=moment(UNTIL) - 3 * DAY, days=3, mails=300, requests=200)
-    with World("daily") as world:
-        comparison = Comparison(world, plan)
-        site, truth = comparison.answers.installation, comparison.truth
-        for step in (check_plain_values, check_offers, check_affected, check_held, check_sentences, check_try,
-                     check_try_period, check_empty_report):
-            step(site, truth)
-        sizes = [check_search(site, truth, *random_search(Questioner(truth, plan, number))) for number in range(rounds)]
-        check(sum(size > 0 for size in sizes) > rounds / 4, "too few of the random searches find anything")
-        for step in (check_mail_and_web, check_names, check_trend, check_own_domains, check_case, check_notice,
-                     check_link_with_fragment):
-            step(site, truth)
+def test_own_domains_and_their_case(world: World) -> None:
+    site = Comparison(world, PLAN).answers.installation
+    check_own_domains(site)
+    check_case(site)
 
 
-if __name__ == "__main__":
-    main()
+def test_held(fed: Comparison) -> None:
+    check_held(fed.answers.installation, fed.truth)
+
+
+def test_random_searches(fed: Comparison) -> None:
+    sizes = [check_search(fed.answers.installation, fed.truth, *random_search(Questioner(fed.truth, PLAN, number)))
+             for number in range(ROUNDS)]
+    check(sum(size > 0 for size in sizes) > ROUNDS / 4, "too few of the random searches find anything")

@@ -113,22 +113,17 @@ def mistakes(evenings: list[Evening], full_day: int) -> list[str]:
                     if abs(one.days_held - days_held) > 2]
 
 
-def main() -> None:
-    with World("filling") as world:
-        clock = Clock(world, START)
-        cluster = Cluster(world, 1, store_size_max_mib=STORE_MIB, log_level="notice", **STEADY)
-        cluster.form()
-        wait_for("records are counted", lambda: cluster.call("retention.status")["outlook"] != "converting")
-        evenings: list[Evening] = []
-        while evening := live_day(cluster, clock, len(evenings) + 1):
-            evenings.append(evening)
-            check(len(evenings) < 40, "the store never fills")
-        full_day = len(evenings) + 1
-        found = mistakes(evenings, full_day)
-        check(not found, f"the store was full on day {full_day}:\n" + "\n".join(found))
-        for false_day in (full_day - 5, full_day + 5):
-            check(mistakes(evenings, false_day), f"day {false_day} would pass, too")
-
-
-if __name__ == "__main__":
-    main()
+def test_the_forecast_comes_true(world: World) -> None:
+    clock = Clock(world, START)
+    cluster = Cluster(world, 1, store_size_max_mib=STORE_MIB, log_level="notice", **STEADY)
+    cluster.form()
+    wait_for("records are counted", lambda: cluster.call("retention.status")["outlook"] != "converting")
+    evenings: list[Evening] = []
+    while evening := live_day(cluster, clock, len(evenings) + 1):
+        evenings.append(evening)
+        check(len(evenings) < 40, "the store never fills")
+    full_day = len(evenings) + 1
+    found = mistakes(evenings, full_day)
+    check(not found, f"the store was full on day {full_day}:\n" + "\n".join(found))
+    for false_day in (full_day - 5, full_day + 5):
+        check(mistakes(evenings, false_day), f"day {false_day} would pass, too")

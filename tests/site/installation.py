@@ -28,13 +28,15 @@ RESTARTS = 3
 
 
 class Clock:
-    """That of every program that is started from now on; see shifted_clock.c."""
+    """That of every program that is started from now until the world ends; see shifted_clock.c."""
 
     def __init__(self, world: World, at: float) -> None:
         self.file = os.open(f"{world.directory}/clock", os.O_CREAT | os.O_WRONLY, 0o644)
         self.set(at)
         library = pathlib.Path(world.directory, "shifted_clock.so")
         library.write_bytes(pathlib.Path(world.build, "tests/site/libshifted_clock.so").read_bytes())
+        before = dict(os.environ)
+        world.cleanups += [lambda: os.environ.update(before), os.environ.clear]  # Called last first.
         os.environ.update(SHIFTED_CLOCK=f"{world.directory}/clock",
                           LD_PRELOAD=f"{library} {os.environ.get('LD_PRELOAD', '')}",
                           ASAN_OPTIONS=f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0")

@@ -12,8 +12,6 @@ import concurrent.futures
 import contextlib
 import dataclasses
 import gc
-import os
-import pathlib
 import random
 import shlex
 import signal
@@ -27,8 +25,9 @@ from life_checks import Checker
 from life_operations import OPERATIONS, STORE_MIB_LEAST, Operation, first_logs
 from life_site import START, Site
 from make_site import names_among
-from opensearch import OpenSearch
+from opensearch import OpenSearch, installed_home
 from registration_site import Equipment
+from testenv.releases import COMMITS, release_build
 
 STEPS = 16
 UPGRADE_STEP_MAX = 4
@@ -92,10 +91,11 @@ def begin(world: World, life: Life, previous: str | None = None, port: int | Non
 
 
 def play(life: Life, options: argparse.Namespace) -> None:
+    gc.set_threshold(100_000)  # Each check makes many rows and no cycles.
     print(life, flush=True)
     begun = time.monotonic()
     with World("life") as world:
-        site, checker = begin(world, life, options.previous, options.port)
+        site, checker = begin(world, life, options.previous and release_build(options.previous), options.port)
         # Many operations undo themselves the second time.
         wanted = collections.Counter(dict.fromkeys(options.also, 2))
         for number in range(1, options.steps + 1):
@@ -118,7 +118,7 @@ def play(life: Life, options: argparse.Namespace) -> None:
 def command(seed: int, options: argparse.Namespace) -> list[str]:
     given = {"seed": seed, "steps": options.steps != STEPS and options.steps, "previous": options.previous,
              "without": ",".join(sorted(options.without)), "also": ",".join(sorted(options.also))}
-    return [sys.argv[0], *(f"--{name}={value}" for name, value in given.items() if value),
+    return [__file__, *(f"--{name}={value}" for name, value in given.items() if value),
             *(["--opensearch"] if options.port else [])]
 
 
@@ -144,7 +144,7 @@ def seed_range(text: str) -> range:
     return seeds
 
 
-def parse() -> argparse.Namespace:
+def parse(arguments: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__.partition("SPDX")[0], allow_abbrev=False)
     names = names_among([operation.name for operation in OPERATIONS[1:]])
     parser.add_argument("--seed", "--seeds", dest="seeds", type=seed_range, default="1", metavar="N|A-B")
@@ -154,30 +154,19 @@ def parse() -> argparse.Namespace:
                         help="operations that every life must play")
     parser.add_argument("--without", type=names, default=frozenset(), metavar="NAME,...",
                         help="operations that no life has")
-    parser.add_argument("--previous", type=os.path.abspath, metavar="BUILD",
-                        help="a build of the previous release, from which some lives upgrade")
+    parser.add_argument("--previous", choices=COMMITS, help="a release from which some lives upgrade")
     parser.add_argument("--opensearch", action="store_true",
                         help="start the OpenSearch that tests/archive/run has installed, as the archive of some lives")
     parser.add_argument("--port", type=int, help="use the OpenSearch that listens on this port of 127.0.0.1 instead")
-    return parser.parse_args()
-
-
-def start_opensearch(stack: contextlib.ExitStack) -> int:
-    """Gives its port."""
-    home = pathlib.Path(os.environ.get("MUSTER_OPENSEARCH", f"/var/tmp/muster-opensearch-{os.getuid()}"))
-    if not (home / "conda").exists():
-        sys.exit(f"{home} has no OpenSearch: run tests/archive/run once")
-    (port,) = stack.enter_context(OpenSearch(home / "conda", 1)).ports
-    return port
+    return parser.parse_args(arguments)
 
 
 def main() -> None:
-    options = parse()
-    gc.set_threshold(100_000)  # Each check makes many rows and no cycles.
+    options = parse(sys.argv[1:])
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     with contextlib.ExitStack() as stack:
         if options.opensearch and not options.port:
-            options.port = start_opensearch(stack)
+            (options.port,) = stack.enter_context(OpenSearch(installed_home(), 1)).ports
         if len(options.seeds) == 1:
             play(life_of(options.seeds[0], options), options)
         else:

@@ -24,7 +24,7 @@ from typing import Any
 import difference
 from answers import csv_cells, csv_row, flow_rows, history_rows, record_row, search_params, top_rows, without_empty
 from company import PROXY1
-from daily_test import CLOCK_SLACK_MS, LISTS, People, people_in_csv, with_familiar
+from true_answers import CLOCK_SLACK_MS, LISTS, People, people_in_csv, with_familiar
 from events import Message
 from expected import CLASSES, Expected, Row, condition, in_network
 from fates import DAY, HOUR

@@ -1,22 +1,20 @@
-#!/usr/bin/env python3
-"""The pause after a restore holds under a new leader, beside the previous release, and for the archive.
+"""The pause after a restore holds under a new leader, beside a release that knows no pause, and for the archive.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
-import contextlib
 import os
 import random
 
 from installation import World, check, wait_for
-from life import LARGE_STORE_MIB, start_opensearch
+from life import LARGE_STORE_MIB
 from life_checks import Checker
+from life_failure import expect_failure
 from life_operations import live, switch_archive, switch_export
 from life_pause import check_pause
 from life_site import Site, Snapshot
-from life_test import expect_failure
 from registration_operations import REFUSED, has_words, rejoin
 from registration_site import Equipment
+from testenv.releases import release_build
 
 CHANCE = random.Random(1)
 
@@ -38,8 +36,9 @@ def old_node_is_refused(site: Site, previous: str) -> None:
     node.stop()
 
 
-def old_snapshot(world: World, previous: str) -> None:
-    """A snapshot of the previous release, restored with its level held."""
+def test_old_snapshot(world: World) -> None:
+    """A snapshot of 0.3.0, restored with its level held."""
+    previous = release_build("0.3.0")
     site = Site(world, 1, LARGE_STORE_MIB, Equipment.NONE, previous)
     site.form(1)
     live(site, CHANCE)
@@ -73,7 +72,9 @@ def old_snapshot(world: World, previous: str) -> None:
     Checker(site).check_step()
 
 
-def new_leader(world: World, previous: str | None, port: int | None) -> None:
+def test_new_leader(world: World) -> None:
+    """With an archive, too, if MUSTER_OPENSEARCH_PORT names one: tests/archive/run does."""
+    port = int(os.environ.get("MUSTER_OPENSEARCH_PORT", 0)) or None
     site = Site(world, 1, LARGE_STORE_MIB, Equipment.NONE, archive_port=port)
     site.form(1)
     live(site, CHANCE)
@@ -84,8 +85,7 @@ def new_leader(world: World, previous: str | None, port: int | None) -> None:
     site.save_snapshot()
     site.lose_all()
     site.restore(site.snapshot, first := site.new_node())
-    if previous:
-        old_node_is_refused(site, previous)
+    old_node_is_refused(site, release_build("0.3.0"))
     for _ in range(2):
         rejoin(site, CHANCE, site.new_node())
     site.lead(site.nodes[1].name)
@@ -99,26 +99,3 @@ def new_leader(world: World, previous: str | None, port: int | None) -> None:
     if port:
         site.archive_writes.clear()
         expect_failure("the cluster is resumed", lambda: check_turn(site), "written to the archive")
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__.partition("SPDX")[0], allow_abbrev=False)
-    parser.add_argument("--previous", type=os.path.abspath, metavar="BUILD", help="a build of 0.3.0")
-    parser.add_argument("--opensearch", action="store_true", help="start the OpenSearch of tests/archive/run")
-    options = parser.parse_args()
-    with contextlib.ExitStack() as stack:
-        port = start_opensearch(stack) if options.opensearch else None
-        environment = dict(os.environ)
-        with World("restored") as world:
-            new_leader(world, options.previous, port)
-    if options.previous:
-        # The clock of the first site is gone.
-        os.environ.clear()
-        os.environ.update(environment)
-        with World("restored") as world:
-            old_snapshot(world, options.previous)
-    print("life_restored_test: passed")
-
-
-if __name__ == "__main__":
-    main()

@@ -11,8 +11,8 @@ from life_dead_letters import drain
 from life_site import Site
 from life_traffic import GATEWAYS, message_of
 from life_triage import make_wave
-from testenv.wait import check_equal
 from registration_site import Equipment
+from testenv.wait import check_equal
 
 
 def counts_of_alerts(site: Site) -> list[int]:
@@ -26,47 +26,40 @@ def retry_all(site: Site) -> None:
     site.muster("export", "dead-letters", "retry", "all")
 
 
-def deleted_in_time() -> None:
+def test_deleted_in_time(world: World) -> None:
     """The retry puts old records behind the scans that came a week later. Their grace does not begin anew."""
-    with World("retried") as world:
-        site = Site(world, 1, 1024, Equipment.NONE)
-        site.form(1)
-        site.cloud.fault(family="private-intel", action="entity_error", external_id_prefix="muster-", count=0)
-        site.muster("export", "enable", "--yes")
-        site.muster("retention", "set", "mail", "10", "--yes")
-        numbers, now = site.appliances.old_numbers, site.model.now
-        site.appliances.has_amp_log = True
-        while len(site.appliances.unscanned) < 3:  # A large bundle that is refused as a whole counts as an outage.
-            site.feed_new([site.appliances.mail_log(GATEWAYS[0], now - DAY, now, numbers, 3)])
-            drain(site)
-        site.cloud.clear_faults()
-        site.pass_hours(8 * 24)
-        site.feed_new(site.appliances.amp_logs(site.model.now))
-        retry_all(site)
+    site = Site(world, 1, 1024, Equipment.NONE)
+    site.form(1)
+    site.cloud.fault(family="private-intel", action="entity_error", external_id_prefix="muster-", count=0)
+    site.muster("export", "enable", "--yes")
+    site.muster("retention", "set", "mail", "10", "--yes")
+    numbers, now = site.appliances.old_numbers, site.model.now
+    site.appliances.has_amp_log = True
+    while len(site.appliances.unscanned) < 3:  # A large bundle that is refused as a whole counts as an outage.
+        site.feed_new([site.appliances.mail_log(GATEWAYS[0], now - DAY, now, numbers, 3)])
         drain(site)
-        site.pass_hours(3 * 24)
-        search = {"key": "query", "value": "class:mail not class:refused"}
-        wait_for("the mail is deleted", lambda: not site.cluster.call("records.search", search).get("records"), 60)
+    site.cloud.clear_faults()
+    site.pass_hours(8 * 24)
+    site.feed_new(site.appliances.amp_logs(site.model.now))
+    retry_all(site)
+    drain(site)
+    site.pass_hours(3 * 24)
+    search = {"key": "query", "value": "class:mail not class:refused"}
+    wait_for("the mail is deleted", lambda: not site.cluster.call("records.search", search).get("records"), 60)
 
 
-def watched_wave() -> None:
-    with World("retried") as world:
-        site = Site(world, 1, 1024, Equipment.NONE)
-        site.form(1)
-        site.cloud.fault(family="private-intel", action="entity_error", external_id_prefix="muster-", count=0)
-        site.muster("export", "enable", "--yes")
-        wave, logs = make_wave(site, random.Random(1), site.model.now)
-        site.muster("watch", "add", "wave", " or ".join(f"sender:{message_of(one).mail.sender}" for one in wave.items))
-        site.feed_new(logs)
-        check_equal("at first", counts_of_alerts(site), [len(wave.items)])
-        retry_all(site)
-        check_equal("after a retry", counts_of_alerts(site), [len(wave.items)])
-        site.muster("alert", "done", "1")
-        site.cloud.clear_faults()
-        retry_all(site)
-        check_equal("done, and retried again", counts_of_alerts(site), [len(wave.items)])
-
-
-if __name__ == "__main__":
-    watched_wave()
-    deleted_in_time()
+def test_watched_wave(world: World) -> None:
+    site = Site(world, 1, 1024, Equipment.NONE)
+    site.form(1)
+    site.cloud.fault(family="private-intel", action="entity_error", external_id_prefix="muster-", count=0)
+    site.muster("export", "enable", "--yes")
+    wave, logs = make_wave(site, random.Random(1), site.model.now)
+    site.muster("watch", "add", "wave", " or ".join(f"sender:{message_of(one).mail.sender}" for one in wave.items))
+    site.feed_new(logs)
+    check_equal("at first", counts_of_alerts(site), [len(wave.items)])
+    retry_all(site)
+    check_equal("after a retry", counts_of_alerts(site), [len(wave.items)])
+    site.muster("alert", "done", "1")
+    site.cloud.clear_faults()
+    retry_all(site)
+    check_equal("done, and retried again", counts_of_alerts(site), [len(wave.items)])

@@ -8,12 +8,13 @@ from collections.abc import Callable
 
 from events import Action, Message, Step
 from fates import DAY
-from installation import Failure, World, check
+from installation import World, check
 from life import LARGE_STORE_MIB, Life, begin
 from life_alerts import check_alerts, watch_wave
 from life_cases import check_reports, contain
 from life_checks import Checker, require
 from life_dead_letters import begin_refusal, end_refusal, retry
+from life_failure import expect_failure
 from life_model import Model
 from life_operations import end_quarantine, switch_export
 from life_pause import check_pause
@@ -74,15 +75,6 @@ LIES: tuple[tuple[Callable[[Site, Checker], None], str], ...] = (
     (delete_without_a_line, "the deletion log has"),
     (lose_a_release, "with wrong result"),
 )
-
-
-def expect_failure(what: str, checking: Callable[[], object], *words: str) -> None:
-    try:
-        checking()
-        said = "nothing"
-    except Failure as problem:
-        said = str(problem)
-    check(all(word in said for word in words), f"{what}: the checks say {said}")
 
 
 def check_lies(site: Site, checker: Checker) -> None:
@@ -208,29 +200,23 @@ def check_backup(site: Site, checker: Checker) -> None:
     expect_failure("the key is revoked", checker.check_step, "key does not match")
 
 
-def main() -> None:
-    with World("life") as world:
-        site, checker = begin(world, Life(1, 1, LARGE_STORE_MIB, [], Equipment.CONNECTOR))
-        end_quarantine(site, random.Random(1))
-        checker.check()
-        site.model.set_days("mail", MAIL_DAYS)
-        site.muster("retention", "set", "mail", str(MAIL_DAYS), "--yes")
-        checker.check()
-        check_rules(site.model)
-        check_order_of_an_import(site)
-        check_questions(checker)
-        check_registration(site)
-        check_withheld(site, checker)
-        check_dead_letters(site)
-        check_waves(site, checker)
-        check_backup(site, checker)
-        check_lies(site, checker)
-        expect_failure("the cluster is not paused", lambda: check_pause(site), "sent to the cloud", "deleted")
-        with open(site.nodes[0].log, "a") as log:
-            log.write("suspended\n")
-        expect_failure("a suspension", checker.attempt, "was suspended")
-    print("life_test: passed")
-
-
-if __name__ == "__main__":
-    main()
+def test_each_check_can_fail(world: World) -> None:
+    site, checker = begin(world, Life(1, 1, LARGE_STORE_MIB, [], Equipment.CONNECTOR))
+    end_quarantine(site, random.Random(1))
+    checker.check()
+    site.model.set_days("mail", MAIL_DAYS)
+    site.muster("retention", "set", "mail", str(MAIL_DAYS), "--yes")
+    checker.check()
+    check_rules(site.model)
+    check_order_of_an_import(site)
+    check_questions(checker)
+    check_registration(site)
+    check_withheld(site, checker)
+    check_dead_letters(site)
+    check_waves(site, checker)
+    check_backup(site, checker)
+    check_lies(site, checker)
+    expect_failure("the cluster is not paused", lambda: check_pause(site), "sent to the cloud", "deleted")
+    with open(site.nodes[0].log, "a") as log:
+        log.write("suspended\n")
+    expect_failure("a suspension", checker.attempt, "was suspended")

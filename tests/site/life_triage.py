@@ -10,7 +10,7 @@ from typing import Any
 
 from access_log import logged_user
 from company import BY_ADDRESS, DOMAINS, PEOPLE
-from daily_test import LISTS
+from true_answers import LISTS
 from events import Action, Host, Mail
 from fates import HOUR
 from life_model import Outlet

@@ -13,6 +13,7 @@ import json
 import pathlib
 import random
 import re
+import sys
 import time
 
 import revisions
@@ -24,13 +25,12 @@ from installation import OPERATOR, Clock, Failure, Installation, World, check, w
 from make_site import add_plan_options, plan_of, write_site
 from questions import Export
 from receivers import Log, Machine, stop_feeds
-from traffic import Plan
-
-from testenv.disk import enter_own_mounts
 from testenv.cloud import Cloud
 from testenv.cluster import Cluster, Node
-from testenv.wait import check_equal
+from testenv.disk import enter_own_mounts
 from testenv.page import Browser, begin, password_of
+from testenv.wait import check_equal
+from traffic import Plan
 
 # Steps that an appliance is silent for; muster reports it after four usual pauses.
 SILENT_STEPS = 6
@@ -268,14 +268,14 @@ class Run(Comparison):
                 for title, count in counts.items() if count > 1 + allowed[title]]
 
 
-def main() -> None:
+def main(arguments: list[str]) -> None:
     enter_own_mounts()
     parser = argparse.ArgumentParser(description=__doc__.partition("SPDX")[0], allow_abbrev=False)
     add_plan_options(parser)
     parser.set_defaults(mails=500, requests=500, days=3)
     parser.add_argument("--rounds", type=int, default=1, help="each outage so often; if more than once, shuffled")
     parser.add_argument("--all-questions", action="store_true", help="ask every kind of question of compare.py")
-    options = parser.parse_args()
+    options = parser.parse_args(arguments)
     with World("outages") as world:
         run = Run(world, plan_of(options), options.rounds)
         run.go_through_outages()
@@ -284,4 +284,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    main(sys.argv[1:])

@@ -1,25 +1,32 @@
-#!/usr/bin/env python3
 """The bad days of a registration, one after the other, with the operations and checks of life.py.
 
-    registration_days_test.py [DAY ...]
+Each day leaves the site without a registration, so any of them can come first.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import random
-import sys
 from concurrent.futures import ThreadPoolExecutor
+
+import pytest
 
 import registration_operations as do
 from installation import World, check, wait_for
 from life import LARGE_STORE_MIB
 from life_site import Site
+from registration_operations import REFUSED, has_words
+from registration_site import Equipment
 from testenv.cluster import PASSING
 from testenv.ledger import record
 from testenv.wait import check_equal
-from registration_operations import REFUSED, has_words
-from registration_site import Equipment
 
 INSTANCES = "/iroh/iroh-int/module-instance"
+
+
+@pytest.fixture(scope="module")
+def site(module_world: World) -> Site:
+    made = Site(module_world, 1, LARGE_STORE_MIB, Equipment.WATCHED)
+    made.form(3)
+    return made
 
 
 def play(site: Site, operation, *choices: object) -> None:
@@ -33,7 +40,7 @@ def rejoin_all(site: Site) -> None:
         play(site, do.rejoin, machine)
 
 
-def recovered_connector(site: Site) -> None:
+def test_recovered_connector(site: Site) -> None:
     estate = site.estate
     a, b, _ = estate.machines
     play(site, do.register, "connector", b)
@@ -51,7 +58,7 @@ def recovered_connector(site: Site) -> None:
     play(site, do.compare_with_portal)
 
 
-def recovered_appliance(site: Site) -> None:
+def test_recovered_appliance(site: Site) -> None:
     estate = site.estate
     a, b, _ = estate.machines
     play(site, do.register, "appliance", b)
@@ -61,7 +68,7 @@ def recovered_appliance(site: Site) -> None:
     play(site, do.deregister)
 
 
-def second_registration(site: Site) -> None:
+def test_second_registration(site: Site) -> None:
     estate = site.estate
     a, b, _ = estate.machines
     play(site, do.register_by_hand, b)
@@ -71,7 +78,7 @@ def second_registration(site: Site) -> None:
     play(site, do.compare_with_portal)
 
 
-def forgotten_connector(site: Site) -> None:
+def test_forgotten_connector(site: Site) -> None:
     estate = site.estate
     a, _, c = estate.machines
     play(site, do.register, "connector", c)
@@ -84,7 +91,7 @@ def forgotten_connector(site: Site) -> None:
     play(site, do.outage, a)
 
 
-def forgotten_on_member(site: Site) -> None:
+def test_forgotten_on_member(site: Site) -> None:
     """muster cannot see that the first is gone, so it warns before the second is made."""
     a, b, _ = site.estate.machines
     play(site, do.register, "connector", b)
@@ -96,7 +103,7 @@ def forgotten_on_member(site: Site) -> None:
     play(site, do.deregister)
 
 
-def other_organisation(site: Site) -> None:
+def test_other_organisation(site: Site) -> None:
     estate = site.estate
     a = estate.machines[0]
 
@@ -118,7 +125,7 @@ def other_organisation(site: Site) -> None:
     play(site, do.deregister)
 
 
-def other_region(site: Site) -> None:
+def test_other_region(site: Site) -> None:
     estate = site.estate
     a = estate.machines[0]
     a.muster("registration", "enable", "EUROPE", "--through", "connector")
@@ -130,7 +137,7 @@ def other_region(site: Site) -> None:
     check("region" not in estate.problems(), "a disabled service has no region")
 
 
-def rotated_meanwhile(site: Site) -> None:
+def test_rotated_meanwhile(site: Site) -> None:
     """The cluster key changes after the token was encrypted, while muster looks at an appliance.
 
     The caller asks once: the node repeats the call itself."""
@@ -149,7 +156,7 @@ def rotated_meanwhile(site: Site) -> None:
     play(site, do.deregister)
 
 
-def recovered_while_registering(site: Site) -> None:
+def test_recovered_while_registering(site: Site) -> None:
     """The relay's machine is lost before the cloud has made the module."""
     estate = site.estate
     a, b, _ = estate.machines
@@ -170,7 +177,7 @@ def recovered_while_registering(site: Site) -> None:
     play(site, do.deregister)
 
 
-def restored(site: Site) -> None:
+def test_restored(site: Site) -> None:
     """On the registered machine itself, and from before the present registration."""
     estate = site.estate
     a, b, _ = estate.machines
@@ -182,21 +189,3 @@ def restored(site: Site) -> None:
     site.restore(site.snapshot, b)
     estate.check()
     play(site, do.compare_with_portal)
-
-
-DAYS = [recovered_connector, recovered_appliance, second_registration, forgotten_connector, forgotten_on_member,
-        other_organisation, other_region, rotated_meanwhile, recovered_while_registering, restored]
-
-
-def main() -> None:
-    with World("registration-days") as world:
-        site = Site(world, 1, LARGE_STORE_MIB, Equipment.WATCHED)
-        site.form(3)
-        for day in DAYS:
-            if day.__name__ in sys.argv[1:] or len(sys.argv) == 1:
-                print(day.__name__, flush=True)
-                day(site)
-
-
-if __name__ == "__main__":
-    main()

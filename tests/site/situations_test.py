@@ -2,7 +2,6 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
 import collections
 import contextlib
 import datetime
@@ -16,11 +15,13 @@ import struct
 import subprocess
 import termios
 import urllib.parse
-from collections.abc import Callable
 from typing import Any
+
+import pytest
 
 from answers import csv_cells
 from installation import PASSING, Browser, Cloud, Cluster, Installation, World, check, password_of, wait_for
+from testenv.releases import release_build
 
 JUNE = datetime.datetime(2025, 6, 3, 10, tzinfo=datetime.timezone.utc).timestamp()
 DAY = 86400
@@ -153,21 +154,34 @@ class Gateway:
         return seen.decode()
 
 
+@pytest.fixture(scope="module")
+def shared_site(module_world: World) -> Installation:
+    return Installation(module_world)
+
+
+@pytest.fixture
+def one(request: pytest.FixtureRequest) -> Gateway:
+    """A gateway named after the test. It shares its node, unless the test is marked `alone` or is repeated."""
+    is_alone = request.node.get_closest_marker("alone") or request.config.getoption("count") > 1
+    return Gateway(request.getfixturevalue("site" if is_alone else "shared_site"),
+                   request.node.originalname.removeprefix("test_"))
+
+
 # ---- A message is counted once, and whole ----
 
-def reset_then_copy(one: Gateway) -> None:
+def test_reset_then_copy(one: Gateway) -> None:
     one.feed(at(0, *arrives(2, "Pills", ANN), *held_as_spam(2)) +
              at(17 * DAY, *arrives(1, "Order", BOB), *rewritten(1, 2), *leaves(2)))
     one.has("mid:2", (2, "Pills", {ANN: "quarantined"}), (2, "Order", {BOB: "delivered"}))
 
 
-def copy_then_reset(one: Gateway) -> None:
+def test_copy_then_reset(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Contract", ANN), *rewritten(1, 2), 'MID 2 quarantined to "Legal" (DLP violation)') +
              at(17 * DAY, *arrives(2, "Order", BOB), *leaves(2)))
     one.has("mid:2", (2, "Contract", {ANN: "quarantined"}), (2, "Order", {BOB: "delivered"}))
 
 
-def relatives_after_a_reset(one: Gateway) -> None:
+def test_relatives_after_a_reset(one: Gateway) -> None:
     """The story of a message has no other use of its relatives' MIDs."""
     def notice(mid: int, source: int) -> list[str]:
         return [f"Start MID {mid} ICID 0", f"MID {mid} was generated based on MID {source} by notify filter 'Tell'",
@@ -183,7 +197,7 @@ def relatives_after_a_reset(one: Gateway) -> None:
                  [((row["record"]["start_ms"] // 1000 - JUNE) // DAY, row["record"]["mid"]) for row in rows], story)
 
 
-def reset_and_end_first(one: Gateway) -> None:
+def test_reset_and_end_first(one: Gateway) -> None:
     old = at(0, *arrives(1, "Order", ANN), *leaves(1))
     new = at(17 * DAY, *arrives(1, "Invoice", BOB), *leaves(1))
     for gateway, files in ((one, [old, new[-2:], new[:-2]]), (Gateway(one.site, "joined"), [old + new[-2:], new[:-2]])):
@@ -192,7 +206,7 @@ def reset_and_end_first(one: Gateway) -> None:
         gateway.has("mid:1", (1, "Order", {ANN: "delivered"}), (1, "Invoice", {BOB: "delivered"}))
 
 
-def reset_after_a_cut_message(one: Gateway) -> None:
+def test_reset_after_a_cut_message(one: Gateway) -> None:
     for lines in (at(0, *arrives(1, "First", ANN)), at(60, *leaves(1)),
                   at(10 * DAY + 60, *leaves(1)), at(10 * DAY, *arrives(1, "Second", BOB))):
         one.feed(lines)
@@ -213,7 +227,7 @@ def in_five_parts(mid: int, subject: str, start: int) -> list[list[str]]:
             at(start + 2, scanned(mid, f"{subject}.exe")), at(start + 902, scanned(mid, f"{subject}.zip"))]
 
 
-def reset_in_every_order(one: Gateway) -> None:
+def test_reset_in_every_order(one: Gateway) -> None:
     """Each MID has its parts in another order. The logs from before the reset come first, or are imported later."""
     orders = list(itertools.permutations(range(5)))
     uses = [("first", 0), ("second", 10 * DAY)]
@@ -228,7 +242,8 @@ def reset_in_every_order(one: Gateway) -> None:
         gateway.same("all messages", len(gateway.rows()), 2 * len(orders))
 
 
-def reset_while_held(one: Gateway) -> None:
+@pytest.mark.alone
+def test_reset_while_held(one: Gateway) -> None:
     """A scanner's line on the later message does not join the two, even if it is stamped a second early."""
     old = at(0, *arrives(1, "Old", ANN), *held_as_spam(1))
     new = at(10 * DAY, *arrives(1, "New", BOB)) + at(10 * DAY + 5, *leaves(1))
@@ -251,7 +266,8 @@ def reset_while_held(one: Gateway) -> None:
         gateway.has("file:a.exe", (1, "New", {BOB: "delivered"}))
 
 
-def reset_with_scanner_ahead(one: Gateway) -> None:
+@pytest.mark.alone
+def test_reset_with_scanner_ahead(one: Gateway) -> None:
     """The line was stored as of the earlier message. It is listed, and retention deletes all in one step."""
     for lines in (at(0, *arrives(1, "Old", ANN)), at(10 * DAY + 2, scanned(1, "a.exe")), at(5, *leaves(1))):
         one.feed(lines)
@@ -261,7 +277,7 @@ def reset_with_scanner_ahead(one: Gateway) -> None:
     wait_for("both are deleted", lambda: not one.call("records.search", "mid:1").get("records"), 60)
 
 
-def reset_within_a_scanner_log(one: Gateway) -> None:
+def test_reset_within_a_scanner_log(one: Gateway) -> None:
     """The first use of each even MID is held. There are more than a count examines one by one."""
     uses = [(mid, name, start + 60 * mid, name == "old" and mid % 2 == 0)
             for name, start in (("old", 0), ("new", 10 * DAY)) for mid in range(1, 101)]
@@ -284,14 +300,14 @@ def reset_within_a_scanner_log(one: Gateway) -> None:
             gateway.has(f"file:{wanted}.exe" + ("" if is_exact else " not result:quarantined"), *whole)
 
 
-def scanned_again_days_later(one: Gateway) -> None:
+def test_scanned_again_days_later(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN), 'MID 1 quarantined to "Policy" (content filter:Hold)', finishes(1)) +
              at(5 * DAY, scanned(1, "a.exe"), 'MID 1 released from quarantine "Policy" (manual) t=1',
                 *rewritten(1, 2), *leaves(2)))
     one.has("file:a.exe result:delivered", (2, "Order", {ANN: "delivered"}))
 
 
-def scanned_before_it_was_copied(one: Gateway) -> None:
+def test_scanned_before_it_was_copied(one: Gateway) -> None:
     """The answers are those of one log with all lines, whenever the scanner's own log is read, and how often."""
     head = at(0, *arrives(1, "Order", ANN, BOB))
     scan = at(1, scanned(1, "a.exe"))
@@ -314,7 +330,7 @@ def scanned_before_it_was_copied(one: Gateway) -> None:
             gateway.same("the last record", one.site.node.call("export.status")["produced"], last)
 
 
-def scanned_after_it_was_copied(one: Gateway) -> None:
+def test_scanned_after_it_was_copied(one: Gateway) -> None:
     """By more than zones differ. Nor is the scan of the copy that the same MIDs had before a reset."""
     for start, subject in ((0, "Old"), (10 * DAY, "New")):
         one.feed(at(start, *arrives(1, subject, ANN, BOB), *split_off(1, 2, BOB), *leaves(2)) +
@@ -325,7 +341,7 @@ def scanned_after_it_was_copied(one: Gateway) -> None:
     one.finds("file:new.exe subject:New", 1, 2)
 
 
-def scanned_with_many_copies(one: Gateway) -> None:
+def test_scanned_with_many_copies(one: Gateway) -> None:
     """As many as the manual promises, in width and in depth."""
     copies = dict(enumerate(people(32), 2))
     one.feed(at(0, *arrives(1, "Order", *copies.values()),
@@ -336,7 +352,8 @@ def scanned_with_many_copies(one: Gateway) -> None:
     one.finds("file:a.exe class:threat result:delivered", *copies, 54)
 
 
-def withheld_in_a_scan(one: Gateway) -> None:
+@pytest.mark.alone
+def test_withheld_in_a_scan(one: Gateway) -> None:
     """A scan has neither the subject nor the recipients of its message."""
     cloud = one.site.cloud
     cases = (("subjects", "Dismissal"), ("subjects", "解雇通知書"), ("recipients", "ann=corp.example"))
@@ -355,7 +372,7 @@ def withheld_in_a_scan(one: Gateway) -> None:
         one.same("the relay's answer on a scan without its message", *told)
 
 
-def idle_scanner_lines(one: Gateway) -> None:
+def test_idle_scanner_lines(one: Gateway) -> None:
     """Of the four lines about each file, one is worth a record."""
     def about(name: str) -> list[str]:
         result = scanned(1, name)
@@ -377,7 +394,7 @@ def idle_scanner_lines(one: Gateway) -> None:
     one.finds("file:a.exe", 1)
 
 
-def scanned_in_another_zone(one: Gateway) -> None:
+def test_scanned_in_another_zone(one: Gateway) -> None:
     for number, zones in enumerate((["+05:30"], ["-05:00"], ["UTC", "+02:00", "-01:00"], ["+01:00", "UTC"])):
         gateway = Gateway(one.site, f"scanner_zone{number}")
         gateway.feed(at(0, *arrives(1, "Order", ANN), *rewritten(1, 2), *arrives(3, "Order", BOB)) +
@@ -389,7 +406,7 @@ def scanned_in_another_zone(one: Gateway) -> None:
             gateway.finds("file:a.exe class:threat result:delivered", 2, 3)
 
 
-def scanned_in_any_zone_and_order(one: Gateway) -> None:
+def test_scanned_in_any_zone_and_order(one: Gateway) -> None:
     """Each family has a zone of its own. There are more than a count examines one by one."""
     zones = dict(zip(range(1, 400, 4), itertools.cycle(range(-23, 24))))
     head = at(0, *(line for mid in zones for line in (*arrives(mid, "Order", ANN), *arrives(mid + 2, "Held", BOB))))
@@ -418,7 +435,8 @@ def scanned_in_any_zone_and_order(one: Gateway) -> None:
         gateway.same("the last record", one.site.node.call("export.status")["produced"], last)
 
 
-def scanned_before_retention(one: Gateway) -> None:
+@pytest.mark.alone
+def test_scanned_before_retention(one: Gateway) -> None:
     """The scan is dated before what is kept, and its message is not."""
     edge = datetime.datetime.now(datetime.timezone.utc).timestamp() - JUNE - 30 * DAY
     one.feed(at(edge - 5 * 3600, scanned(2, "a.exe")))
@@ -441,7 +459,7 @@ def gaps_of(one: Gateway, text: str) -> Row:
     return told[0]
 
 
-def scanned_without_a_message(one: Gateway) -> None:
+def test_scanned_without_a_message(one: Gateway) -> None:
     one.feed(at(0, scanned(1, "a.exe"), scanned(2, "b.exe")))
     for text, count in (("class:mail", 2), ("file:a.exe result:delivered", 1), ("file:c.exe", 0), (f"to:{ANN}", 0),
                         ("class:threat result:delivered", 2), ('class:"incoming threat"', 2),
@@ -460,7 +478,8 @@ def scanned_without_a_message(one: Gateway) -> None:
     one.same("a list right after a feed", gaps_of(one, f"file:fresh.exe to:{BOB}"), {"lone_scans": 1})
 
 
-def scanned_as_if_yesterday(one: Gateway) -> None:
+@pytest.mark.alone
+def test_scanned_as_if_yesterday(one: Gateway) -> None:
     """The mail is two hours old, so its malware is news."""
     start = datetime.datetime.now(datetime.timezone.utc).timestamp() - JUNE - 7200
     one.feed(at(start, *arrives(1, "Order", ANN), *leaves(1)))
@@ -468,7 +487,7 @@ def scanned_as_if_yesterday(one: Gateway) -> None:
     wait_for("there is an alert", lambda: "W32.Test" in str(one.site.node.call("alert.list")))
 
 
-def facts_not_stored(one: Gateway) -> None:
+def test_facts_not_stored(one: Gateway) -> None:
     """An answer has a note only if mail without the fact fits the rest of the question."""
     sdr = "SDR: Domains for which SDR is requested: header-from: partner.test, reply-to:"
     one.feed(at(0, *arrives(1, "Plain", ANN), f"MID 1 {sdr} Not Present", *leaves(1),
@@ -492,7 +511,7 @@ def facts_not_stored(one: Gateway) -> None:
     one.same("another Reply-To", gaps_of(one, f"tls_out:none reply_to:other.test to:{CARLA}"), {})
 
 
-def gaps_by_role(one: Gateway) -> None:
+def test_gaps_by_role(one: Gateway) -> None:
     """A note would tell the help desk that a file exists."""
     one.feed(at(0, scanned(1, "salaries.exe"), *arrives(2, "Order", "desk@roles.test"), *leaves(2)[1:]))
     node, browser = one.site.node, Browser(one.site.page.address)
@@ -511,7 +530,7 @@ def gaps_by_role(one: Gateway) -> None:
     one.same("the help desk's answer on the file", known, unknown)
 
 
-def rejected_before_a_policy(one: Gateway) -> None:
+def test_rejected_before_a_policy(one: Gateway) -> None:
     """No line names the direction. The senders of 2 and 3 may relay."""
     login = "SMTP Auth: (ICID 103) succeeded for user: ann using AUTH mechanism: PLAIN with profile: staff"
     for mid, action, more in (1, "ACCEPT", []), (2, "RELAY", []), (3, "ACCEPT", [login]):
@@ -525,7 +544,7 @@ def rejected_before_a_policy(one: Gateway) -> None:
     one.same("who fails", one.top("sender_domain", "verdict:dmarc class:incoming"), {"partner.test": 1})
 
 
-def domain_that_dmarc_judged(one: Gateway) -> None:
+def test_domain_that_dmarc_judged(one: Gateway) -> None:
     """DMARC judges the From header, which a bulk mailer's envelope does not show."""
     fails = "DMARC: Message from domain {}, DMARC fail, (SPF aligned False, DKIM aligned False)"
     sdr = "SDR: Domains for which SDR is requested: header-from: bank.test, reply-to: Not Present"
@@ -551,7 +570,7 @@ def domain_that_dmarc_judged(one: Gateway) -> None:
         "case.show", {"case": case["id"]})["observables"]], [("domain", "shop.test")])
 
 
-def from_domain_not_stored(one: Gateway) -> None:
+def test_from_domain_not_stored(one: Gateway) -> None:
     """DMARC rejects 3 after its headers have arrived. 4 ends before that."""
     one.feed(at(0, *arrives(1, "Known", ANN), "MID 1 DMARC: Message from domain known.test, DMARC pass", *leaves(1)[1:],
                 *arrives(2, "Unknown", BOB), *leaves(2)))
@@ -574,7 +593,8 @@ def from_domain_not_stored(one: Gateway) -> None:
     one.same("the hint", one.on_terminal("report", "top", "from").count("from_domain"), 1)
 
 
-def from_domain_withheld(one: Gateway) -> None:
+@pytest.mark.alone
+def test_from_domain_withheld(one: Gateway) -> None:
     """The cloud learns of a domain that only DMARC logged, but not of the mail's subject and recipient."""
     one.site.node.call("export.omit", {"omitted": "subjects,recipients"})
     one.site.cloud.post("/transcript", {})
@@ -585,14 +605,14 @@ def from_domain_withheld(one: Gateway) -> None:
     one.finds("from_domain:bank.test", 1)
 
 
-def dropped_after_a_split(one: Gateway) -> None:
+def test_dropped_after_a_split(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN, BOB), "MID 1 was split creating MID 2 due to per-recipient policy Sales "
                 "in the inbound table", f"MID 2 ICID 0 RID 0 To: <{BOB}>", *leaves(2),
                 "Message aborted MID 1 Dropped by amp", finishes(1)))
     one.has("", (1, "Order", {ANN: "dropped", BOB: "split"}), (2, "Order", {BOB: "delivered"}))
 
 
-def many_files_in_one_batch(one: Gateway) -> None:
+def test_many_files_in_one_batch(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN), *leaves(1)))
     harmless = [scanned(1, f"z{number}.txt").replace("MALICIOUS, Malware = W32.Test", "FILE UNKNOWN, Malware = None")
                 for number in range(70)]
@@ -600,7 +620,7 @@ def many_files_in_one_batch(one: Gateway) -> None:
     one.finds("verdict:malware", 1)
 
 
-def released_twice_by_one(one: Gateway) -> None:
+def test_released_twice_by_one(one: Gateway) -> None:
     """The feed has forgotten the original by the third release, and the leader has not stored it yet."""
     others = [line for step in range(60) for line in at(100 + 170 * step, connects(900 + step))]
     one.feed(at(0, *arrives(1, "Offer", ANN, BOB), *held_as_spam(1)) + at(60, *released_by(1, 2, ANN)) +
@@ -608,13 +628,13 @@ def released_twice_by_one(one: Gateway) -> None:
     one.finds("subject:Offer class:spam result:delivered", 2, 3, 4)
 
 
-def reset_after_the_last_release(one: Gateway) -> None:
+def test_reset_after_the_last_release(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Offer", ANN), *held_as_spam(1)) + at(60, *released_by(1, 2, ANN)) +
              at(10 * DAY, *leaves(1)))
     one.has("mid:1 subject:Offer", (1, "Offer", {ANN: "split"}))
 
 
-def counted_as_listed(one: Gateway) -> None:
+def test_counted_as_listed(one: Gateway) -> None:
     """Parts that seem to be of two messages if only neighbours are compared."""
     head = arrives(1, "Order", ANN)
     skewed = [at(10, *head), at(12, *leaves(1)), at(13, *head, *leaves(1))]
@@ -627,7 +647,7 @@ def counted_as_listed(one: Gateway) -> None:
         gateway.has("", (1, "Order", {ANN: "delivered"}))
 
 
-def spam_to_many_released_by_some(one: Gateway) -> None:
+def test_spam_to_many_released_by_some(one: Gateway) -> None:
     """Hours apart, in other letter case, and by recipients whom only the roster names."""
     people = [f"u{number}@corp.example" for number in range(300)]
     for name, releasers in (("few", people[250:0:-100]), ("most", people[80:])):
@@ -651,7 +671,7 @@ def spam_to_many_released_by_some(one: Gateway) -> None:
             gateway.same("the results", told, {"split": len(releasers), "quarantined": 300 - len(releasers)})
 
 
-def spam_released_by_some(one: Gateway) -> None:
+def test_spam_released_by_some(one: Gateway) -> None:
     files = [at(0, *arrives(1, "Offer", ANN, BOB, CARLA), *held_as_spam(1)), at(3600, *released_by(1, 2, BOB)),
              at(7200, *released_by(1, 3, ANN))]
     one.feed(sum(files, []))
@@ -678,7 +698,7 @@ def spam_released_by_some(one: Gateway) -> None:
         gateway.same("the top list", gateway.top("quarantine"), {"spam": 3})
 
 
-def two_quarantines(one: Gateway) -> None:
+def test_two_quarantines(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Contract", ANN), 'MID 1 quarantined to "Policy" (content filter:Macros)',
                 'MID 1 quarantined to "Legal" (content filter:Legal)'))
     one.feed(at(DAY, 'MID 1 released from quarantine "Legal" (manual) t=86400'))
@@ -689,7 +709,7 @@ def two_quarantines(one: Gateway) -> None:
     one.has("", (1, "Contract", {ANN: "pending"}))
 
 
-def cef_says_less(one: Gateway) -> None:
+def test_cef_says_less(one: Gateway) -> None:
     one.feed(["CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID=1 ESAICID=101 "
               f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 duser={ANN} act=DROPPED"])
     one.feed(at(0, *arrives(1, "Setup", ANN), "Message aborted MID 1 Dropped by content filter 'Exe' in the inbound "
@@ -698,14 +718,14 @@ def cef_says_less(one: Gateway) -> None:
     one.same("why", [result.get("name") for result in one.rows()[0]["results"]], ["Exe"])
 
 
-def host_after_new_year(one: Gateway) -> None:
+def test_host_after_new_year(one: Gateway) -> None:
     lines = [*arrives(1, "Order", ANN), *leaves(1)]
     one.feed([f"{stamp} mail_logs: Info: {line}" for stamp in ("Dec 31 23:59:58 esa1", "Jan  1 00:00:01 esa2")
               for line in lines], "--year", "2025", "--serial", "esa1=first", "--serial", f"esa2={one.serial}")
     one.finds("since:2026-01-01 until:2026-01-01 mid:1", 1)
 
 
-def pause_in_repeated_hour(one: Gateway) -> None:
+def test_pause_in_repeated_hour(one: Gateway) -> None:
     times = ("01:50", "02:55", "02:05", "02:50")
     one.feed([f"Sun Oct 26 {time}:00 2025 Info: {line}" for mid, time in enumerate(times, 1)
               for line in (*arrives(mid, "Order", ANN), *leaves(mid))],
@@ -714,7 +734,7 @@ def pause_in_repeated_hour(one: Gateway) -> None:
              [1430, 55, 65, 110])
 
 
-def refused_in_one_second(one: Gateway) -> None:
+def test_refused_in_one_second(one: Gateway) -> None:
     for _ in range(2):
         one.feed(at(0, *(line for address in ("203.0.113.7", "203.0.113.8", "203.0.113.7") for line in (
             connects(0, address), "ICID 0 TCPREFUSE SG BLOCKED_LIST match sbrs[-10.0:-3.0] SBRS -9.9"))))
@@ -722,7 +742,7 @@ def refused_in_one_second(one: Gateway) -> None:
         one.same("the hosts", one.top("ip"), {"203.0.113.7": 2, "203.0.113.8": 1})
 
 
-def file_and_syslog(one: Gateway) -> None:
+def test_file_and_syslog(one: Gateway) -> None:
     lines = [*arrives(1, "Order", ANN), *leaves(1)]
     one.feed(at(0, *lines))
     one.feed([f"Jun  3 10:00:01 esa1 mail_logs: Info: {line}" for line in lines], "--year", "2025", "--serial",
@@ -730,7 +750,7 @@ def file_and_syslog(one: Gateway) -> None:
     one.finds("", 1)
 
 
-def rewritten_with_unknown_recipient(one: Gateway) -> None:
+def test_rewritten_with_unknown_recipient(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN), "MID 1 ICID 101 To: <gone@corp.example> Rejected by LDAPACCEPT",
                 *rewritten(1, 2), *leaves(2)))
     one.same("the rows", [(row["record"]["disposition"], row["class"]) for row in one.rows()],
@@ -749,7 +769,7 @@ def rewritten_with_unknown_recipient(one: Gateway) -> None:
     one.same("a copy that may have arrived", (copy["record"]["disposition"], copy["class"]), ("finished", "clean"))
 
 
-def rejected_recipient_counts_once(one: Gateway) -> None:
+def test_rejected_recipient_counts_once(one: Gateway) -> None:
     """Whichever message counts in the end has the rejected recipient."""
     def comes(mid: int, *recipients: str) -> list[str]:
         return [*arrives(mid, "Order", *recipients),
@@ -819,7 +839,7 @@ def rejected_recipient_counts_once(one: Gateway) -> None:
     gateway.finds("to:gone90 result:partial", 92)
 
 
-def result_of_another_recipient(one: Gateway) -> None:
+def test_result_of_another_recipient(one: Gateway) -> None:
     """Criteria match a message, not one of its recipients, and the terminal says so."""
     one.feed(at(0, *arrives(1, "Order", ANN, BOB),
                 "Bounced: DCID 1 MID 1 to RID 1 - 5.1.0 - Unknown address error ('550', ['no such user'])", *leaves(1)))
@@ -834,7 +854,7 @@ def result_of_another_recipient(one: Gateway) -> None:
                                                                  "--until", "2025-06-05"), has_note)
 
 
-def one_wave(one: Gateway) -> None:
+def test_one_wave(one: Gateway) -> None:
     """Four messages reach somebody; two originals do not."""
     sender = "hr@one-wave.test"
     split = [line for copy, to in ((5, ANN), (6, BOB)) for line in (
@@ -857,7 +877,7 @@ def case_of(one: Gateway, kind: str, value: str) -> Row:
     return one.site.node.call("case.new", {"title": value, "observables": [{"type": kind, "value": value}]})["case"]
 
 
-def reply_to_in_a_case(one: Gateway) -> None:
+def test_reply_to_in_a_case(one: Gateway) -> None:
     """A triage puts that address into its case. A mail log has only the domain, which the case says."""
     one.feed([f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID=101 "
               f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 duser={ANN} act=DELIVERED "
@@ -876,7 +896,8 @@ def reply_to_in_a_case(one: Gateway) -> None:
              lambda: one.site.node.call("case.show", {"case": case})["observables"][0]["messages"] == 1)
 
 
-def reply_to_in_a_watch(one: Gateway) -> None:
+@pytest.mark.alone
+def test_reply_to_in_a_watch(one: Gateway) -> None:
     """The mail with another address is stored first, so the alerter has passed it."""
     node, now = one.site.node, datetime.datetime.now(datetime.timezone.utc).ctime()
     node.call("watch.add", {"name": "listed", "indicators": "pay@replies.test"})
@@ -890,7 +911,7 @@ def reply_to_in_a_watch(one: Gateway) -> None:
              == [("case", 1, [ANN]), ("listed", 1, [ANN])])
 
 
-def alias_after_rotation(one: Gateway) -> None:
+def test_alias_after_rotation(one: Gateway) -> None:
     files = [at(0, *arrives(1, "Help", "support@corp.example")[:4]),
              at(1, f"Alias match: MID 1 RID 0 recipient support@corp.example mapped to {[ANN, BOB]}",
                 "MID 1 Subject 'Help'", *leaves(1, 2))]
@@ -930,7 +951,7 @@ def mailing(mid: int, truth: dict[str, str]) -> list[str]:
                     for rid, result in enumerate(truth.values()) if result == "bounced"]
 
 
-def large_mailing(one: Gateway) -> None:
+def test_large_mailing(one: Gateway) -> None:
     for count in (300, 5000):
         truth = {f"person.number{rid}@{'far.test' if rid == count - 1 else 'corp.example'}":
                  "pending" if rid == count - 9 else "bounced" if rid % 250 == 200 else "delivered"
@@ -948,7 +969,7 @@ def large_mailing(one: Gateway) -> None:
             check_mailing(gateway, mid, truth)
 
 
-def file_to_all_staff(one: Gateway) -> None:
+def test_file_to_all_staff(one: Gateway) -> None:
     staff = [f"{''.join(letters)}.lee@corp.example" for letters in itertools.product("abcdefg", repeat=3)]
     one.feed(at(0, *arrives(1, "Plan", *staff), "MID 1 attachment 'plan.pdf'", *leaves(1, len(staff))))
     one.same("the files", (one.top("file"), one.is_proven("file")), ({"plan.pdf": 1}, True))
@@ -969,7 +990,7 @@ def lacks_recipients(one: Gateway, text: str) -> bool:
     return told.pop()
 
 
-def cut_cef_line(one: Gateway) -> None:
+def test_cut_cef_line(one: Gateway) -> None:
     head = ("CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID=1 ESAICID=101 "
             "start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025")
     everyone = people(3000)
@@ -991,7 +1012,7 @@ def cut_cef_line(one: Gateway) -> None:
         check(not lacks_recipients(gateway, f"to:{ANN}"), "the mail log has named everyone")
 
 
-def rotated_within_a_second(one: Gateway) -> None:
+def test_rotated_within_a_second(one: Gateway) -> None:
     """The head of the message and all of it have one revision, and its CEF line has a higher one."""
     cef = ["CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID=1 ESAICID=101 "
            f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:00 2025 act=DELIVERED duser={ANN}"]
@@ -1013,7 +1034,7 @@ def one_by_one(count: int) -> list[str]:
         f"MID 1 RID [{rid}] Response 'ok'")]
 
 
-def bounces_come_last(one: Gateway) -> None:
+def test_bounces_come_last(one: Gateway) -> None:
     ways = {"two": (["5.1.1", "5.2.2"], {"recipient": 1, "full": 1}, True),
             "many": (["5.2.2"] * 150, {"full": 1}, False)}
     for name, (codes, reasons, is_exact) in ways.items():
@@ -1026,7 +1047,7 @@ def bounces_come_last(one: Gateway) -> None:
         gateway.finds("reason:other")
 
 
-def capped_by_earlier_release(one: Gateway) -> None:
+def test_capped_by_earlier_release(one: Gateway) -> None:
     start_ms = round(JUNE) * 1000
     one.site.node.call("records.submit", {"feed": "earlier", "records": [
         {"serial": one.serial, "mid": count, "revision": 1, "start_ms": start_ms, "last_ms": start_ms, "complete": True,
@@ -1035,7 +1056,7 @@ def capped_by_earlier_release(one: Gateway) -> None:
     one.same("the notes", [lacks_recipients(one, f"to:{ANN} mid:{mid}") for mid in (100, 300)], [False, True])
 
 
-def wave_with_cut_recipients(one: Gateway) -> None:
+def test_wave_with_cut_recipients(one: Gateway) -> None:
     """Ann and Bob may be among the 200 recipients who are not stored."""
     start_ms, note, site = round(JUNE + 40 * DAY) * 1000, "more recipients than are stored", one.site
     site.node.call("records.submit", {"feed": "earlier", "records": [
@@ -1058,7 +1079,7 @@ def wave_with_cut_recipients(one: Gateway) -> None:
     one.same("the answers without a note", [name for name in told if not told[name]], ["mid:2", "triage after 9 days"])
 
 
-def removed_for_many(one: Gateway) -> None:
+def test_removed_for_many(one: Gateway) -> None:
     everyone = people(300)
     removals = [f"Message 1 was processed with 'Delete' remedial action for recipient '{to}' in batch 'june'. "
                 "Remediation status: Remediated." for to in everyone]
@@ -1077,7 +1098,7 @@ def removed_for_many(one: Gateway) -> None:
     one.same("one removal", [result.get("cause") for result in one.rows()[0]["results"]], ["removed", None])
 
 
-def beyond_the_roster(one: Gateway) -> None:
+def test_beyond_the_roster(one: Gateway) -> None:
     everyone = people(9000)
     one.feed(at(0, *arrives(1, "News", *everyone), *mailing(1, dict.fromkeys(everyone, "delivered")), finishes(1)) +
              at(2 * DAY, *arrives(2, "Order", ANN, sender="kim@other.test"), *leaves(2)))
@@ -1105,7 +1126,7 @@ def beyond_the_roster(one: Gateway) -> None:
 
 # ---- Keys ----
 
-def the_way_of_mail(one: Gateway) -> None:
+def test_the_way_of_mail(one: Gateway) -> None:
     secure = arrives(1, "Offer", "kim@safe.test")
     secure[1:1] = ["ICID 101 TLS success protocol TLSv1.3 cipher TLS_AES_256_GCM_SHA384"]
     start, *rest = leaves(1)
@@ -1134,7 +1155,7 @@ def the_way_of_mail(one: Gateway) -> None:
     one.same("surely without TLS", one.top("recipient_domain", sure), {"plain.test": 1})
 
 
-def at_a_domain(one: Gateway) -> None:
+def test_at_a_domain(one: Gateway) -> None:
     """Keys prove the domain itself. A subdomain matches too, and the other party's domain does not."""
     for mid, (sender, to) in enumerate((("x.test", "y.test"), ("a.x.test", "b.y.test"), ("y.test", "x.test")), 1):
         one.feed(at(0, *arrives(mid, "Order", f"ann@{to}", sender=f"mia@{sender}"), *leaves(mid)))
@@ -1142,7 +1163,7 @@ def at_a_domain(one: Gateway) -> None:
         one.finds(text, 1, 2)
 
 
-def wrapped_links(one: Gateway) -> None:
+def test_wrapped_links(one: Gateway) -> None:
     link = "https://login.pay.test/sso?a=1"
     cisco = f"https://secure-web.cisco.com/1aBc/{urllib.parse.quote(link, '')}"
     both = f"https://eur01.safelinks.protection.outlook.com/?url={urllib.parse.quote(cisco, '')}&data=05"
@@ -1158,14 +1179,14 @@ def request(seconds: int, user: str, url: str) -> str:
             "DEFAULT_CASE_12-Staff-Office-NONE-NONE-NONE-DefaultGroup <IW_news,5.0> -")
 
 
-def one_row_for_a_user(one: Gateway) -> None:
+def test_one_row_for_a_user(one: Gateway) -> None:
     one.feed([request(0, "ann", "http://news.test/")])
     top = one.site.node.call("report.top", {"kind": "user_name", "direction": "web", "serial": one.serial,
                                             "from_ms": 1, "until_ms": round(JUNE + DAY) * 1000})
     one.same("the users", [(row["value"], row["messages"]) for row in top["values"]], [("corp\\ann@ad", 1)])
 
 
-def decrypted_tunnel(one: Gateway) -> None:
+def test_decrypted_tunnel(one: Gateway) -> None:
     """A proxy that decrypts logs the connection, and then each page."""
     link = "https://login.tunnel.test/sso"
     one.feed(at(0, *arrives(1, "Pay", ANN, BOB), f"MID 1 URL {link} has reputation -9.0 matched Condition: URL "
@@ -1182,7 +1203,7 @@ def decrypted_tunnel(one: Gateway) -> None:
 
 # ---- Why did it not arrive? ----
 
-def a_name(one: Gateway) -> None:
+def test_a_name(one: Gateway) -> None:
     one.feed(at(0, *(line for mid, to in enumerate(("lena.fischer", "lena.fischer", "lfischer", "lena.fischerova"), 1)
                      for line in (*arrives(mid, "Order", f"{to}@corp.example"), *leaves(mid)))))
     one.feed([request(60, "lena.fischer", "http://news.test/")])
@@ -1205,7 +1226,7 @@ def a_name(one: Gateway) -> None:
     one.finds("Lena Fischer class:web", 0)
 
 
-def no_dead_end(one: Gateway) -> None:
+def test_no_dead_end(one: Gateway) -> None:
     one.feed(at(0, connects(7, name="mx.pearlbay.test"), "ICID 7 TLS failed: (336109761, 'no shared cipher')",
                 "ICID 7 close", *arrives(1, "Bill", ANN, sender="billing@quillpark-legal.test"),
                 "MID 1 ICID 101 To: <calra@corp.example> Rejected by LDAPACCEPT", *leaves(1)))
@@ -1221,7 +1242,7 @@ def no_dead_end(one: Gateway) -> None:
         check(words in seen, seen)
 
 
-def another_command(one: Gateway) -> None:
+def test_another_command(one: Gateway) -> None:
     for command, advice in (("report top address", "group by sender, from or recipient"),
                             ("report top category", "muster report web category"),
                             ("report top domain class:web", "muster report web domain"),
@@ -1240,7 +1261,7 @@ def another_command(one: Gateway) -> None:
         one.site.run("muster", "report", "top", key)
 
 
-def delivered_then_removed(one: Gateway) -> None:
+def test_delivered_then_removed(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Pay", ANN, BOB, CARLA), *leaves(1, 3)) + at(600, *(
         f"Message 1 was processed with 'Delete' remedial action for recipient '{recipient}' in batch 'june'. "
         f"Remediation status: {status}." for recipient, status in ((ANN, "Remediated"), (BOB, "Failed")))))
@@ -1249,7 +1270,7 @@ def delivered_then_removed(one: Gateway) -> None:
         check(sentence in seen, seen)
 
 
-def end_of_period(one: Gateway) -> None:
+def test_end_of_period(one: Gateway) -> None:
     """Each message is in one of two periods that adjoin, whichever way is asked."""
     one.feed([f"Tue Jun  3 15:00:00 2025 Info: {line}" for line in (*arrives(1, "Order", ANN), *leaves(1))])
     for text, mids in (("since:2025-06-01 until:2025-06-03T15:00:00Z", ()),
@@ -1261,7 +1282,7 @@ def end_of_period(one: Gateway) -> None:
     one.same("the default period", "the 24 hours from" in one.on_terminal("report", "top", "sender"), True)
 
 
-def not_delivered(one: Gateway) -> None:
+def test_not_delivered(one: Gateway) -> None:
     """Originals are listed, and the search without them is offered."""
     one.feed(at(0, *arrives(1, "Order", ANN), *rewritten(1, 2), *rewritten(2, 3), *leaves(3),
                 *arrives(4, "Prize", BOB), *rewritten(4, 5), *held_as_spam(5),
@@ -1279,7 +1300,7 @@ def not_delivered(one: Gateway) -> None:
     one.same("not of its sibling", f"Held for {BOB}" in one.on_terminal("records", "show", "7"), False)
 
 
-def rewritten_campaign(one: Gateway) -> None:
+def test_rewritten_campaign(one: Gateway) -> None:
     """The link is as old as the campaign, whose first mail is an original without a class."""
     link = "https://campaign.test/a"
     logged = f"URL {link} has reputation 0.0 matched Condition: URL Reputation Rule"
@@ -1293,7 +1314,7 @@ def rewritten_campaign(one: Gateway) -> None:
     one.same("the offer keeps the click", one.offers("campaign.test -result:blocked", "counted"), {"": 4})
 
 
-def campaign_before_the_period(one: Gateway) -> None:
+def test_campaign_before_the_period(one: Gateway) -> None:
     """Its earlier mail makes neither its link familiar, nor its site a known sender's."""
     def mail(mid: int, subject: str, *hosts: str) -> list[str]:
         return [*arrives(mid, subject, ANN, sender=f"a@{subject}.test"),
@@ -1318,7 +1339,7 @@ def campaign_before_the_period(one: Gateway) -> None:
         one.same(f"the clicks of {subject}", (told["requests"], told["complete"]), (int(subject != "older"), True))
 
 
-def part_in_japanese(one: Gateway) -> None:
+def test_part_in_japanese(one: Gateway) -> None:
     subjects = ("ガス料金12月分", "ガス料金12日分", "定例第３回会議", "A社様の03月分", "山田 花子です")
     one.feed(at(0, *(line for mid, subject in enumerate(subjects, 1)
                      for line in (*arrives(mid, subject, ANN), *leaves(mid)))))
@@ -1328,7 +1349,7 @@ def part_in_japanese(one: Gateway) -> None:
     one.same("a name", one.offers("山田花子", "near_miss"), {"山田 花子": 1})
 
 
-def known_from_sdr(one: Gateway) -> None:
+def test_known_from_sdr(one: Gateway) -> None:
     """A mail log has the From header only at a delivery."""
     one.feed(at(0, connects(7, name="mx.brand.test"), "ICID 7 TLS failed: (336109761, 'no shared cipher')",
                 "ICID 7 close", *arrives(1, "News", ANN), "MID 1 SDR: Domains for which SDR is requested: "
@@ -1343,32 +1364,15 @@ def known_from_sdr(one: Gateway) -> None:
     one.same("the connections", one.offers("from:brand.test", "connections"), {"brand.test": 1})
 
 
-SITUATIONS: tuple[Callable[[Gateway], None], ...] = (
-    reset_then_copy, copy_then_reset, reset_and_end_first, spam_released_by_some, two_quarantines, cef_says_less,
-    host_after_new_year, pause_in_repeated_hour, refused_in_one_second, file_and_syslog,
-    rewritten_with_unknown_recipient, one_wave, alias_after_rotation, large_mailing, cut_cef_line, bounces_come_last,
-    removed_for_many, beyond_the_roster, the_way_of_mail, wrapped_links, a_name, no_dead_end, delivered_then_removed,
-    capped_by_earlier_release, at_a_domain, rotated_within_a_second, wave_with_cut_recipients, decrypted_tunnel,
-    result_of_another_recipient, rejected_recipient_counts_once, end_of_period, not_delivered, rewritten_campaign,
-    campaign_before_the_period, reset_after_a_cut_message, reset_in_every_order, part_in_japanese,
-    known_from_sdr, reset_within_a_scanner_log, reset_after_the_last_release,
-    counted_as_listed, spam_to_many_released_by_some, scanned_again_days_later, released_twice_by_one,
-    scanned_before_it_was_copied, scanned_after_it_was_copied, many_files_in_one_batch, dropped_after_a_split,
-    scanned_with_many_copies, relatives_after_a_reset, another_command, idle_scanner_lines,
-    scanned_in_another_zone, file_to_all_staff, one_row_for_a_user, scanned_in_any_zone_and_order,
-    scanned_without_a_message, facts_not_stored, reply_to_in_a_case, gaps_by_role, rejected_before_a_policy,
-    domain_that_dmarc_judged, from_domain_not_stored)
-
-
-def wrappers_and_tags_while_held(world: World, previous: str) -> None:
-    """At the level of the previous release no record has the keys of a link's target, or of an untagged sender."""
+def test_wrappers_and_tags_while_held(world: World) -> None:
+    """At the level of 0.3.0 no record has the keys of a link's target, or of an untagged sender."""
     link = "https://login.pay.test/sso"
     cloud = Cloud(world)
-    current, world.build = world.build, previous
+    current, world.build = world.build, release_build("0.3.0")
     cluster = Cluster(world, 1, cloud)
     cluster.form()
     node, log = cluster.nodes[0], pathlib.Path(world.directory, "wrapped.log")
-    wait_for("the previous release has its level", lambda: node.status()["level"] == 3, 30, PASSING)
+    wait_for("0.3.0 has its level", lambda: node.status()["level"] == 3, 30, PASSING)
     tags = {"al": "prvs=0123abcdef=", "bo": "msprvs1=19aBcD=", "cy": "btv1==8a1b2c3d4e5=="}
     reported = dict(enumerate([*tags, "stranger", "prvs=0124fedcba=bo"], 20))
     partners = [line for mid, (name, tag) in enumerate(tags.items(), 10) for line in at(
@@ -1432,10 +1436,10 @@ def wrappers_and_tags_while_held(world: World, previous: str) -> None:
     check_senders()
 
 
-def scanned_before_the_upgrade(world: World, previous: str) -> None:
+def test_scanned_before_the_upgrade(world: World) -> None:
     """0.3.0 gave a copy no scan. It gets one when the scanner's log is read again."""
     cloud = Cloud(world)
-    current, world.build = world.build, previous
+    current, world.build = world.build, release_build("0.3.0")
     cluster = Cluster(world, 1, cloud)
     cluster.form()
     node = cluster.nodes[0]
@@ -1446,7 +1450,7 @@ def scanned_before_the_upgrade(world: World, previous: str) -> None:
         found = node.call("records.search", {"key": "query", "value": "file:請求書.exe verdict:malware"})
         return sorted(row["record"]["mid"] for row in found.get("records", []))
 
-    wait_for("the previous release has its level", lambda: node.status()["level"] == 3, 30, PASSING)
+    wait_for("0.3.0 has its level", lambda: node.status()["level"] == 3, 30, PASSING)
     scan = at(1, scanned(1, "請求書.exe"))
     threats_after(at(0, *arrives(1, "Order", ANN)) + at(3, *rewritten(1, 2), *leaves(2)), "mail_logs")
     check(threats_after(scan, "scanner") == [1], "at first only the original has the scan")
@@ -1466,24 +1470,3 @@ def scanned_before_the_upgrade(world: World, previous: str) -> None:
     counts = {key: node.call("report.count", {"key": "query", "value": f"{key}:bank.test"})["count"]
               for key in ("from_domain", "from", "domain", "exact_domain")}
     check(counts == {"from_domain": 1, "from": 1, "domain": 1, "exact_domain": 0}, f"DMARC's domain: {counts}")
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__.partition("SPDX")[0], allow_abbrev=False)
-    parser.add_argument("--previous", type=os.path.abspath, metavar="BUILD", help="a build of 0.3.0")
-    options = parser.parse_args()
-    with World("situations") as world:
-        site = Installation(world)
-        for situation in SITUATIONS:
-            situation(Gateway(site, situation.__name__))
-    for alone in (reset_while_held, reset_with_scanner_ahead, withheld_in_a_scan, scanned_before_retention,
-                  scanned_as_if_yesterday, reply_to_in_a_watch, from_domain_withheld):
-        with World("situations") as world:
-            alone(Gateway(Installation(world), alone.__name__))
-    for upgrading in (wrappers_and_tags_while_held, scanned_before_the_upgrade) if options.previous else ():
-        with World("situations") as world:
-            upgrading(world, options.previous)
-
-
-if __name__ == "__main__":
-    main()

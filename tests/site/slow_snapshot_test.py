@@ -48,16 +48,11 @@ def save(cluster: Cluster, clock: Clock, has_progress: bool) -> tuple[int, bool,
     return steps, process.returncode == 0 and path.exists(), errors
 
 
-def main() -> None:
-    with World("slow-snapshot") as world:
-        cluster = Cluster(world, 1, **STEADY)
-        cluster.form()
-        clock = Clock(world, time.time())  # The node runs already, and keeps the true clock.
-        steps, is_saved, errors = save(cluster, clock, True)
-        check(steps == STEPS and is_saved, f"with progress, after {steps} steps: {errors}")
-        steps, is_saved, errors = save(cluster, clock, False)
-        check(steps < STEPS and not is_saved and "no progress" in errors, f"without, after {steps} steps: {errors}")
-
-
-if __name__ == "__main__":
-    main()
+def test_saving_waits_while_there_is_progress(world: World) -> None:
+    cluster = Cluster(world, 1, **STEADY)
+    cluster.form()
+    clock = Clock(world, time.time())  # The node runs already, and keeps the true clock.
+    steps, is_saved, errors = save(cluster, clock, True)
+    check(steps == STEPS and is_saved, f"with progress, after {steps} steps: {errors}")
+    steps, is_saved, errors = save(cluster, clock, False)
+    check(steps < STEPS and not is_saved and "no progress" in errors, f"without, after {steps} steps: {errors}")

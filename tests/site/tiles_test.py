@@ -4,86 +4,16 @@ relay and the page's files say once retention has shortened a period.
 SPDX-License-Identifier: Apache-2.0
 """
 import json
-import sqlite3
 import urllib.parse
 from datetime import datetime, timezone
-from typing import Any
 
 from answers import parse_ms
 from chromium import new_tab, shown_at
 from compare import Comparison
-from expected import CLASSES, REACHED, Expected, is_private, report_condition
 from fates import DAY, HOUR
 from installation import Clock, Installation, World, check, wait_for
-from make_site import UNTIL, moment
-from questions import Top
 from stories import PAYROLL_LINK
-from traffic import Plan
-
-PLAN = Plan(seed=1, start=moment(UNTIL) - 35 * DAY, days=35, mails=300, requests=300)
-NOW = PLAN.end + 60  # No test lasts until the next hour.
-PERIODS = {"last_24_hours": 1, "last_7_days": 7, "last_30_days": 30, "last_60_days": 60, "last_90_days": 90}
-LISTS = {"top-threats": ("threat", "messages", ""), "top-senders": ("sender", "messages", ""),
-         "top-threat-domains": ("sender_domain", "threats", ""), "web-hosts": ("domain", "messages", "web"),
-         "web-categories": ("category", "blocked", "web")}
-TILES = ("mail-flow", "mail-threats", *LISTS)
-Rows = list[tuple[Any, ...]]
-
-
-def edges_ms(days: int, now: int) -> list[int]:
-    """As docs/relay.md says: 24 hours or calendar days in UTC, up to the end of the present hour."""
-    step, count = (HOUR, 24) if days == 1 else (DAY, days)
-    return [*((now // step - before) * step * 1000 for before in range(count - 1, -1, -1)),
-            (now // HOUR + 1) * HOUR * 1000]
-
-
-def true_rows(truth: sqlite3.Connection, tile: str, edges: list[int]) -> Rows:
-    def count(where: str, begin: int = edges[0], end: int = edges[-1]) -> int:
-        return truth.execute(f"SELECT count(*) FROM records WHERE {where} AND {report_condition(begin, end, '')}"
-                             ).fetchone()[0]
-    if tile == "mail-flow":
-        return [(begin, count("1", begin, end), {name: count(f"class = '{name}'", begin, end) for name in CLASSES})
-                for begin, end in zip(edges, edges[1:])]
-    if tile == "mail-threats":
-        return [("Messages", count("1")), ("Spam", count("class = 'spam'")), ("Threats", count("class = 'threat'")),
-                ("Threats delivered", count(f"class = 'threat' AND {REACHED}"))]
-    kind, by, direction = LISTS[tile]
-    columns = ("messages", "blocked") if direction else ("messages", "threats", "delivered")
-    return [("(withheld)" if is_private(row["value"]) else row["label"] or row["value"], *map(row.get, columns))
-            for row in Expected(truth).top(Top(kind, by, edges[0], edges[-1], 10, direction))]
-
-
-def shown_rows(tile: str, data: list[Any]) -> Rows:
-    if tile == "mail-flow":
-        return [(parse_ms(bar["key"]), bar["value"], {part["key"]: part["value"] for part in bar["values"]})
-                for bar in data]
-    if tile == "mail-threats":
-        return [(metric["label"], metric["value"]) for metric in data]
-    cells = [line.strip("| ").split(" | ") for line in data[2:]]
-    return [(value.strip("`"), *map(int, numbers)) for value, *numbers in cells]
-
-
-def ask(site: Installation, route: str, body: object) -> dict[str, Any]:
-    headers = {"Authorization": site.relay_secret, "Origin": None, "Sec-Fetch-Site": None}
-    return site.relay.ask("POST", route, body, headers)[2]
-
-
-def differs(comparison: Comparison, tile: str, period: str, now: int) -> str:
-    def answered() -> dict[str, Any] | None:
-        """A busy machine may miss the relay's time limit, and the tile then says so."""
-        content = ask(comparison.answers.installation, "/tiles/tile-data", {"tile_id": tile, "period": period})
-        return None if "data" not in content or "not proven" in str(content) else content["data"]
-    content, edges = wait_for(f"the relay serves {tile}", answered, 120), edges_ms(PERIODS[period], now)
-    observed = [parse_ms(content["observed_time"][name]) for name in ("start_time", "end_time")]
-    check(observed == [edges[0], edges[-1]], f"{tile}, {period}: the period is {content['observed_time']}")
-    shown, true = shown_rows(tile, content["data"]), true_rows(comparison.truth, tile, edges)
-    return "" if shown == true else f"{tile}, {period}:\n  truth:  {true}\n  muster: {shown}"
-
-
-def check_tiles(comparison: Comparison, now: int, periods: tuple[str, ...] = tuple(PERIODS)) -> None:
-    comparison.answers.installation.omit(())
-    lines = [line for tile in TILES for period in periods if (line := differs(comparison, tile, period, now))]
-    check(not lines, "\n".join(lines))
+from tiles import LISTS, NOW, PERIODS, PLAN, TILES, ask, check_tiles, differs
 
 
 def text_of(at_ms: int) -> str:
@@ -163,18 +93,13 @@ def check_long_list(site: Installation, since: str) -> None:
         shown_at(command, f"{address}#/cases/1", "Observables", "Mail from before")
 
 
-def main() -> None:
-    with World("tiles") as world:
-        Clock(world, NOW)
-        comparison = Comparison(world, PLAN)
-        listed = {one["id"]: one["periods"] for one in ask(comparison.answers.installation, "/tiles", {})["data"]}
-        check(listed == dict.fromkeys(TILES, list(PERIODS)), f"not every tile is compared: {listed}")
-        check_tiles(comparison, NOW)
-        check_shortened(comparison)
-        comparison.truth.execute("DELETE FROM records WHERE id % 2 = 0")
-        for tile in TILES:
-            check(differs(comparison, tile, "last_7_days", NOW), f"{tile} does not notice a false truth")
-
-
-if __name__ == "__main__":
-    main()
+def test_tiles(world: World) -> None:
+    Clock(world, NOW)
+    comparison = Comparison(world, PLAN)
+    listed = {one["id"]: one["periods"] for one in ask(comparison.answers.installation, "/tiles", {})["data"]}
+    check(listed == dict.fromkeys(TILES, list(PERIODS)), f"not every tile is compared: {listed}")
+    check_tiles(comparison, NOW)
+    check_shortened(comparison)
+    comparison.truth.execute("DELETE FROM records WHERE id % 2 = 0")
+    for tile in TILES:
+        check(differs(comparison, tile, "last_7_days", NOW), f"{tile} does not notice a false truth")

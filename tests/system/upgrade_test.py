@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""A rolling upgrade: nodes of this version and of one that pretends to be the next, in one cluster.
+"""Rolling upgrades: from the previous release to this version, and on to one that pretends to be the next.
 
 The next version is this tree built with MUSTER_NEXT: one more command, the next level, a higher
 version of the peer protocol. One node after the other is upgraded while records are fed and exported;
@@ -13,6 +12,7 @@ import subprocess
 
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import Ledger, check_replicas, wait_delivered
+from testenv.releases import PREVIOUS, release_build
 from testenv.rpc import RpcError
 from testenv.wait import Failure, check, check_equal, wait_for
 
@@ -49,6 +49,10 @@ def probe(node, text):
 
 def level_of(cluster):
     return cluster.leader().status(stale=False)["level"]
+
+
+def versions(cluster: Cluster) -> set[str]:
+    return {member["version"] for member in cluster.leader().status(stale=False)["members"]}
 
 
 def lead(cluster, node):
@@ -139,52 +143,74 @@ def hold_and_go_back(cluster, old, new):
     holder.environment.clear()
 
 
-def main():
+def test_to_the_next_version(world: World) -> None:
     new = build_next()
-    with World("upgrade") as world:
-        cluster = Cluster(world)
-        old = world.program("musterd")
-        cluster.form()
-        cluster.register()
-        cluster.add_credentials()
-        ledger = Ledger(cluster)
-        cluster_id = cluster.call("cluster.status")["cluster_id"]
-        feed = ledger.feed(3000, "upgrade")
-        check_equal("the level of this version", level_of(cluster), LEVEL)
-        join_and_leave(cluster, world, new)
-        hold_and_go_back(cluster, old, new)
-        leader = cluster.leader()
-        order = [*(node for node in cluster.nodes if node is not leader), leader]
-        upgrade(order[0], new)
-        upgrade(order[1], new)
-        check_mixed(cluster, order[0], order[2])
-        joiner = Node(world, "d", cluster.cloud)  # Of this version, while the next one leads.
-        lead(cluster, order[1])
-        joiner.start()
-        wait_for("d leads itself", lambda: joiner.status()["leader"] == "d", 30, PASSING)
-        cluster.join(joiner, through=order[1])
-        cluster.nodes.append(joiner)  # Not sooner: what it is fed while it stands alone is not the cluster's.
-        upgrade(order[2], new)
-        upgrade(joiner, new)
-        wait_for("the level is raised when the last one is upgraded",
-                 lambda: level_of(cluster) == LEVEL + 1, 60, PASSING)
+    cluster = Cluster(world)
+    old = world.program("musterd")
+    cluster.form()
+    cluster.register()
+    cluster.add_credentials()
+    ledger = Ledger(cluster)
+    cluster_id = cluster.call("cluster.status")["cluster_id"]
+    feed = ledger.feed(3000, "upgrade")
+    check_equal("the level of this version", level_of(cluster), LEVEL)
+    join_and_leave(cluster, world, new)
+    hold_and_go_back(cluster, old, new)
+    leader = cluster.leader()
+    order = [*(node for node in cluster.nodes if node is not leader), leader]
+    upgrade(order[0], new)
+    upgrade(order[1], new)
+    check_mixed(cluster, order[0], order[2])
+    joiner = Node(world, "d", cluster.cloud)  # Of this version, while the next one leads.
+    lead(cluster, order[1])
+    joiner.start()
+    wait_for("d leads itself", lambda: joiner.status()["leader"] == "d", 30, PASSING)
+    cluster.join(joiner, through=order[1])
+    cluster.nodes.append(joiner)  # Not sooner: what it is fed while it stands alone is not the cluster's.
+    upgrade(order[2], new)
+    upgrade(joiner, new)
+    wait_for("the level is raised when the last one is upgraded",
+             lambda: level_of(cluster) == LEVEL + 1, 60, PASSING)
 
-        def probed():
-            problem = probe(cluster.leader(), "now")
-            check(problem is None or problem.code < 1000, f"the new command, known to all: {problem}")
-            return problem is None
-        wait_for("the new command is carried out", probed, 30, PASSING)
-        check_old_one_is_kept_out(cluster, world, old)
+    def probed():
+        problem = probe(cluster.leader(), "now")
+        check(problem is None or problem.code < 1000, f"the new command, known to all: {problem}")
+        return problem is None
+    wait_for("the new command is carried out", probed, 30, PASSING)
+    check_old_one_is_kept_out(cluster, world, old)
+    feed.join()
+    wait_delivered(cluster)
+    index = check_replicas(cluster)
+    count = ledger.check_cloud(cluster_id)
+    lines = [line["command"] for line in cluster.call("audit.list", {"limit": 1000})["lines"]]
+    check_equal("lines of the new command in the audit", lines.count("next_probe"), 1)
+    check("level_raise" in lines, f"the audit does not say that the level was raised: {lines}")
+    print(f"upgraded under load: {count} records, each once; replicas agree at {index}")
+
+
+def test_from_the_previous_release(world: World) -> None:
+    """The old programs form the cluster. Each version then leads the other, under load."""
+    current, world.build = world.build, release_build(PREVIOUS)
+    cluster = Cluster(world)
+    cluster.form()
+    cluster.register()
+    cluster.add_credentials()
+    ledger = Ledger(cluster)
+    cluster_id = cluster.call("cluster.status")["cluster_id"]
+    ledger.feed(500, "before").join()
+    check_equal("the versions at first", versions(cluster), {PREVIOUS})
+    world.build = current
+    for number, node in enumerate(cluster.nodes):
+        feed = ledger.feed(500, f"upgrade {number}")
+        upgrade(node, world.program("musterd"))
+        for leader in (node, cluster.nodes[-1]):
+            lead(cluster, leader)
         feed.join()
-        wait_delivered(cluster)
-        index = check_replicas(cluster)
-        count = ledger.check_cloud(cluster_id)
-        lines = [line["command"] for line in cluster.call("audit.list", {"limit": 1000})["lines"]]
-        check_equal("lines of the new command in the audit", lines.count("next_probe"), 1)
-        check("level_raise" in lines, f"the audit does not say that the level was raised: {lines}")
-        print(f"upgraded under load: {count} records, each once; replicas agree at {index}")
-        print("upgrade_test: passed")
-
-
-if __name__ == "__main__":
-    main()
+    version = cluster.nodes[0].call("node.version")["version"]
+    check(version != PREVIOUS, "this tree has the version of the previous release")
+    wait_for("all members run this version", lambda: versions(cluster) == {version}, 60, PASSING)
+    wait_for("the cluster has this version's level", lambda: level_of(cluster) == LEVEL, 60, PASSING)
+    wait_delivered(cluster)
+    check_replicas(cluster)
+    check_equal("the records in the cloud", ledger.check_cloud(cluster_id), 2000)
+    cluster.wait_registration("registered")

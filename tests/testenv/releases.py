@@ -1,0 +1,53 @@
+"""The programs of earlier releases, built from this repository's history, for tests of upgrades.
+
+    python3 tests/testenv/releases.py      builds them all; tests/run does so before its tests
+
+A test that finds one missing builds it. Each stays in build/releases/VERSION.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import fcntl
+import os
+import pathlib
+import shutil
+import subprocess
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+# 0.3.0 is the last release with a lower feature level.
+COMMITS = {"0.3.0": "019c078b", "0.4.0": "19db8911"}
+PREVIOUS = "0.4.0"
+# Without optimisation, which compiles much sooner. A newer compiler may warn of more.
+OPTIONS = ("-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_C_FLAGS_DEBUG=-O0", "-DFAULTS=OFF", "-DWERROR=OFF", "-DWEB_PAGE=OFF")
+TARGETS = ("musterd", "muster", "muster-feed", "muster-web", "muster-cloudsim", "shifted_clock")
+
+
+def run(*argv: object) -> None:
+    # A test may have shifted the clock of all that it starts, which would confuse the build.
+    environment = {name: value for name, value in os.environ.items() if name != "LD_PRELOAD"}
+    done = subprocess.run(list(map(str, argv)), cwd=ROOT, env=environment, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT, text=True, check=False)
+    if done.returncode != 0:
+        raise RuntimeError(f"{' '.join(map(str, argv))}:\n{done.stdout[-4000:]}")
+
+
+def release_build(version: str) -> str:
+    """The build folder of that release. It needs a clone with the whole history."""
+    folder = ROOT / "build/releases" / version
+    source, build, done = folder / "source", folder / "build", folder / "done"
+    folder.mkdir(parents=True, exist_ok=True)
+    with open(folder / "lock", "wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not done.exists():
+            shutil.rmtree(source, ignore_errors=True)
+            source.mkdir()
+            run("git", "archive", f"--output={folder}/source.tar", COMMITS[version])
+            run("tar", "-C", source, "-xf", folder / "source.tar")
+            run("cmake", "-S", source, "-B", build, "-G", "Ninja", *OPTIONS)
+            run("cmake", "--build", build, "-j", os.environ.get("JOBS", os.cpu_count()), "--target", *TARGETS)
+            done.touch()
+    return str(build)
+
+
+if __name__ == "__main__":
+    for one in COMMITS:
+        release_build(one)
