@@ -54,6 +54,7 @@ add_room(server
         node/address_book.c
         node/ask.c
         node/call.c
+        node/chore.c
         node/config.c
         node/daemon.c
         node/daemon_no_leader.c

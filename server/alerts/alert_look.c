@@ -616,7 +616,7 @@ static struct status look_at_page(struct looker *looker)
     return status;
 }
 
-void alert_look_run(struct alert_look *look)
+struct status alert_look_run(struct alert_look *look)
 {
     struct looker looker = {.look = look, .end_ms = clock_monotonic_ms() + LOOK_MS};
     struct status status = OK;
@@ -626,5 +626,5 @@ void alert_look_run(struct alert_look *look)
     for (size_t i = 0; !failed(status) && i < looker.account_count; i++) {
         status = judge_account(&looker, &looker.accounts[i]);
     }
-    look->status = status;
+    return status;
 }

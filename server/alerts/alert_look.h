@@ -23,7 +23,6 @@ struct alert_look {
     uint64_t through;
     uint64_t last;
 
-    struct status status;
     /* It ended before `last`, at a limit. */
     bool has_more;
     struct alert_finding findings[STORE_FINDINGS_MAX];
@@ -32,6 +31,6 @@ struct alert_look {
     struct arena arena;
 };
 
-void alert_look_run(struct alert_look *look);
+MUST_USE struct status alert_look_run(struct alert_look *look);
 
 #endif

@@ -31,19 +31,11 @@
 #ifndef SERVER_ALERTER_H
 #define SERVER_ALERTER_H
 
-#include <uv.h>
-
 #include "alert_look.h"
+#include "node/chore.h"
 
-struct daemon;
-
-enum alerter_state { ALERTER_IDLE, ALERTER_LOOKING, ALERTER_PROPOSING, ALERTER_STATE_COUNT };
-
-/* Zero-initialised is ready. It holds memory only during a look, for which the loop waits when it ends. */
 struct alerter {
-    enum alerter_state state;
-    struct daemon *daemon;
-    uv_work_t work;
+    struct chore chore;
     struct alert_look look;
 
     /* In this term, and with this mark, the records up to `position` have no findings. */
@@ -51,13 +43,11 @@ struct alerter {
     uint64_t mark;
     uint64_t position;
 
-    /* Monotonic: of the next look, and from when on the mark follows without findings. */
-    uint64_t look_at_ms;
+    /* Monotonic: from then on the mark follows without findings. */
     uint64_t mark_at_ms;
 };
 
-/* With every tick. `now_ms` is monotonic. */
-void alerter_step(struct alerter *alerter, struct daemon *daemon, uint64_t now_ms);
+void alerter_init(struct alerter *alerter, struct chore_runner *runner);
 
 /* How many records are not known to have been looked at. */
 uint64_t alerter_waiting(const struct alerter *alerter, struct daemon *daemon,

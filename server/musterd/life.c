@@ -77,9 +77,9 @@ static void review_callers(struct life *life)
 static void step_founding(struct life *life)
 {
     struct daemon *daemon = &life->daemon;
-    if (daemon->founding_since_ms != 0 && daemon->phase == DAEMON_RUNNING) {
-        upkeep_step_chore(&life->upkeep, daemon, CHORE_CONVERT);
-        upkeep_step_chore(&life->upkeep, daemon, CHORE_REKEY);
+    if (daemon->founding_since_ms != 0) {
+        chore_step(&life->upkeep.chores[UPKEEP_CONVERT], clock_monotonic_ms());
+        chore_step(&life->upkeep.chores[UPKEEP_REKEY], clock_monotonic_ms());
     }
     dispatch_early(daemon);
 }
@@ -100,9 +100,9 @@ static void on_check(uv_check_t *check)
     arrivals_step(&life->arrivals, daemon, clock_monotonic_ms());
     /* Nothing is deleted for space that compressing would free. */
     const bool may_delete = clock_monotonic_ms() >= life->deleter.next_at_ms;
-    upkeep_compress(&life->upkeep, daemon, may_delete);
+    upkeep_compress(&life->upkeep, clock_monotonic_ms(), may_delete);
     if (may_delete) {
-        deleter_step(&life->deleter, daemon, life->upkeep.chores[CHORE_COMPRESS].is_proposing);
+        deleter_step(&life->deleter, daemon, !chore_is_idle(&life->upkeep.chores[UPKEEP_COMPRESS]));
     }
     review_callers(life);
     step_founding(life);
@@ -160,17 +160,15 @@ static void on_tick(uv_timer_t *timer)
             life_initialise(life);
         }
         membership_step(daemon->membership);
-        upkeep_step(&life->upkeep, daemon);
-        deleter_step(&life->deleter, daemon, life->upkeep.chores[CHORE_COMPRESS].is_proposing);
+        chore_runner_step(&life->chores);
+        deleter_step(&life->deleter, daemon, !chore_is_idle(&life->upkeep.chores[UPKEEP_COMPRESS]));
         step_outside(life);
-        alerter_step(&life->alerter, daemon, now_ms);
         arrivals_step(&life->arrivals, daemon, now_ms);
         file_verdicts_step(daemon->file_verdicts, daemon->store,
                            daemon_leads(daemon) ? daemon->event.term : 0, now_ms);
         audit_journal_step(&life->audit_journal, daemon);
         directory_sessions_step(&life->directory, daemon, now_ms);
         renewal_step(&life->renewal, daemon);
-        reporter_step(&life->reporter, daemon, now_ms);
         key_step(&life->key, now_ms);
         doubt_on_tick(daemon->doubt);
         ask_members(life, now_ms);
@@ -180,9 +178,6 @@ static void on_tick(uv_timer_t *timer)
         snapshotter_sweep(daemon->snapshotter, now_ms);
         rebuild_on_tick(daemon->rebuild, now_ms);
         comparer_on_tick(daemon->comparer, now_ms);
-        scrubber_step(&life->scrubber, daemon, now_ms);
-        filter_maker_step(&life->filter_maker, daemon);
-        summary_maker_step(&life->summary_maker, daemon, now_ms);
         inspector_step(&life->inspector, daemon);
         look_for_damage(daemon);
     } else if (daemon->phase == DAEMON_SUSPENDED) {
@@ -501,17 +496,26 @@ static const struct daemon_ops daemon_ops = {
     .dispatch = dispatch,
 };
 
+/* In the order in which each tick steps them. */
+static void init_chores(struct life *life)
+{
+    struct chore_runner *runner = &life->chores;
+    runner->daemon = &life->daemon;
+    upkeep_init(&life->upkeep, runner);
+    alerter_init(&life->alerter, runner);
+    reporter_init(&life->reporter, runner);
+    scrubber_init(&life->scrubber, runner);
+    filter_maker_init(&life->filter_maker, runner);
+    summary_maker_init(&life->summary_maker, runner);
+}
+
 int life_run(const struct config *config, struct life_next *next)
 {
     uv_loop_t loop;
     if (uv_loop_init(&loop) != 0) {
         return 1;
     }
-    struct life *life = alloc_try_zeroed(1, sizeof *life);
-    if (life == NULL) {
-        (void)uv_loop_close(&loop);
-        return 1;
-    }
+    struct life *life = alloc_zeroed(1, sizeof *life);
     struct daemon *daemon = &life->daemon;
     daemon->ops = &daemon_ops;
     daemon->key = &life->key;
@@ -533,6 +537,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->directory = &life->directory;
     daemon->access_log = &life->access_log;
     access_log_init(&life->access_log, daemon);
+    init_chores(life);
     daemon->suspension = &next->suspension;
     (void)snprintf(daemon->setback, sizeof daemon->setback, "%s", next->setback);
     next->restart = false;
@@ -552,6 +557,7 @@ int life_run(const struct config *config, struct life_next *next)
         (void)close(life->signal_fd);
     }
     assert(daemon->calls == NULL && life->parts_open + life->workers_open == 0);
+    assert(chore_runner_is_idle(&life->chores));
     release(daemon);
     int busy = uv_loop_close(&loop);
     assert(busy == 0); /* A handle left open would be one more at every restart. */

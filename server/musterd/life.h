@@ -20,6 +20,7 @@
 #include "health/arrivals.h"
 #include "merge/file_verdicts.h"
 #include "merge/ingest.h"
+#include "node/chore.h"
 #include "node/daemon.h"
 #include "node/filter_maker.h"
 #include "node/inspector.h"
@@ -39,6 +40,7 @@ struct probe;
 struct life {
     struct daemon daemon; /* First: see life_of(). */
 
+    struct chore_runner chores;
     struct upkeep upkeep;
     struct alerter alerter;
     struct audit_journal audit_journal;

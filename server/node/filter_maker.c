@@ -1,6 +1,5 @@
 /*
- * A turn that is under way when the daemon closes ends first: the loop waits for it, and the store is closed
- * after the loop.
+ * Making filters, for a tenth of each tick.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,33 +10,35 @@
 
 #define TURN_MS (DAEMON_TICK_MS / 10)
 
-static void run(uv_work_t *work)
+static struct status begin(struct chore *chore, uint64_t now_ms)
 {
-    struct filter_maker *maker = work->data;
-    uint64_t end_ms = clock_monotonic_ms() + TURN_MS;
+    struct filter_maker *maker = chore->owner;
+    struct store *store = chore->daemon->store;
+    const uint64_t index = store_flushed_index(store);
+    (void)now_ms;
+    if ((index == maker->index && !maker->more) || !store_needs_filters(store)) {
+        return OK;
+    }
+    maker->index = index;
+    maker->more = false;
+    return chore_work(chore);
+}
+
+static struct status make_filters(struct chore *chore)
+{
+    struct filter_maker *maker = chore->owner;
+    const uint64_t end_ms = clock_monotonic_ms() + TURN_MS;
+    struct status status;
     do {
-        maker->status = store_filter_step(maker->store, &maker->more);
-    } while (!failed(maker->status) && maker->more && clock_monotonic_ms() < end_ms);
+        status = store_filter_step(chore->daemon->store, &maker->more);
+    } while (!failed(status) && maker->more && clock_monotonic_ms() < end_ms);
+    return failed(status) ? wrap(status, "read the search index") : OK;
 }
 
-static void on_done(uv_work_t *work, int status)
-{
-    struct filter_maker *maker = work->data;
-    (void)status;
-    maker->working = false;
-    if (maker->daemon->phase == DAEMON_RUNNING && maker->status.code == STATUS_CORRUPT) {
-        daemon_fail(maker->daemon, wrap(maker->status, "read the search index"));
-    }
-}
+static const struct chore_row row = {.name = "filters", .begin = begin, .work = make_filters};
 
-void filter_maker_step(struct filter_maker *maker, struct daemon *daemon)
+void filter_maker_init(struct filter_maker *maker, struct chore_runner *runner)
 {
-    uint64_t index = store_flushed_index(daemon->store);
-    if (maker->working || (index == maker->index && !maker->more) ||
-        !store_needs_filters(daemon->store)) {
-        return;
-    }
-    *maker = (struct filter_maker){
-        .work.data = maker, .daemon = daemon, .store = daemon->store, .index = index};
-    maker->working = uv_queue_work(daemon->loop, &maker->work, run, on_done) == 0;
+    *maker = (struct filter_maker){0};
+    chore_init(&maker->chore, &row, maker, runner);
 }

@@ -6,24 +6,14 @@
 #ifndef SERVER_FILTER_MAKER_H
 #define SERVER_FILTER_MAKER_H
 
-#include <uv.h>
+#include "chore.h"
 
-#include "store/store.h"
-
-struct daemon;
-
-/* Zero-initialised is ready. */
 struct filter_maker {
-    uv_work_t work;
-    struct daemon *daemon;
-    struct store *store;
+    struct chore chore;
     uint64_t index; /* That was flushed when the last turn began. */
-    bool working;
-    bool more;            /* The last turn did not finish. */
-    struct status status; /* Of the last turn. */
+    bool more;      /* The last turn did not finish. */
 };
 
-/* At every tick. */
-void filter_maker_step(struct filter_maker *maker, struct daemon *daemon);
+void filter_maker_init(struct filter_maker *maker, struct chore_runner *runner);
 
 #endif

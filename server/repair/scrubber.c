@@ -1,43 +1,39 @@
 /*
- * Scrubbing, step by step. A step that is under way when the daemon closes ends first: the loop waits
- * for it, and the store is closed after the loop.
+ * Scrubbing, step by step.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "scrubber.h"
 
-#include "base/log.h"
 #include "node/daemon.h"
 
 #define STEP_EVERY_MS 1000U
 #define MIB ((size_t)1 << 20U)
 
-static void run(uv_work_t *work)
+static struct status begin(struct chore *chore, uint64_t now_ms)
 {
-    struct scrubber *scrubber = work->data;
-    scrubber->status = store_scrub(scrubber->store, &scrubber->scrub, scrubber->size);
+    (void)now_ms;
+    return chore->daemon->config.scrub_mib_per_s == 0 ? OK : chore_work(chore);
 }
 
-static void on_done(uv_work_t *work, int status)
+static struct status scrub(struct chore *chore)
 {
-    struct scrubber *scrubber = work->data;
-    struct daemon *daemon = scrubber->daemon;
-    (void)status;
-    scrubber->working = false;
-    if (daemon->phase == DAEMON_RUNNING && scrubber->status.code == STATUS_CORRUPT) {
-        daemon_fail(daemon, wrap(scrubber->status, "scrub"));
-    }
+    struct scrubber *scrubber = chore->owner;
+    const struct daemon *daemon = chore->daemon;
+    const struct status status =
+        store_scrub(daemon->store, &scrubber->scrub, daemon->config.scrub_mib_per_s * MIB);
+    return failed(status) ? wrap(status, "scrub") : OK;
 }
 
-void scrubber_step(struct scrubber *scrubber, struct daemon *daemon, uint64_t now_ms)
+static const struct chore_row row = {
+    .name = "scrub",
+    .interval_ms = STEP_EVERY_MS,
+    .begin = begin,
+    .work = scrub,
+};
+
+void scrubber_init(struct scrubber *scrubber, struct chore_runner *runner)
 {
-    if (scrubber->working || now_ms < scrubber->next_ms || daemon->config.scrub_mib_per_s == 0) {
-        return;
-    }
-    scrubber->next_ms = now_ms + STEP_EVERY_MS;
-    scrubber->work.data = scrubber;
-    scrubber->daemon = daemon;
-    scrubber->store = daemon->store;
-    scrubber->size = daemon->config.scrub_mib_per_s * MIB;
-    scrubber->working = uv_queue_work(daemon->loop, &scrubber->work, run, on_done) == 0;
+    *scrubber = (struct scrubber){0};
+    chore_init(&scrubber->chore, &row, scrubber, runner);
 }

@@ -7,26 +7,13 @@
 #ifndef SERVER_SCRUBBER_H
 #define SERVER_SCRUBBER_H
 
-#include <stdbool.h>
-#include <stdint.h>
-#include <uv.h>
+#include "node/chore.h"
 
-#include "store/store.h"
-
-struct daemon;
-
-/* Zero-initialised is ready. */
 struct scrubber {
-    uv_work_t work;
-    bool working;
-    uint64_t next_ms; /* Monotonic. */
-    struct daemon *daemon;
-    struct store *store;
-    size_t size;
+    struct chore chore;
     struct store_scrub scrub;
-    struct status status; /* Of the last step. */
 };
 
-void scrubber_step(struct scrubber *scrubber, struct daemon *daemon, uint64_t now_ms);
+void scrubber_init(struct scrubber *scrubber, struct chore_runner *runner);
 
 #endif

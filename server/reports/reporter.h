@@ -13,10 +13,8 @@
 #ifndef SERVER_REPORTER_H
 #define SERVER_REPORTER_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
-struct daemon;
+#include "node/chore.h"
+#include "protocol/ctim_report.h"
 
 #define REPORTER_HOURS 168U
 
@@ -26,14 +24,15 @@ struct reporter_hour {
     bool settled;      /* Exported, or skipped for good. */
 };
 
-/* Zero-initialised is ready. */
 struct reporter {
-    bool busy;           /* A round is counting or sending, and `hours` belongs to it. */
-    uint64_t next_at_ms; /* Monotonic. */
+    struct chore chore;
     struct reporter_hour hours[REPORTER_HOURS]; /* A ring, by the hour's number since 1970. */
+    /* Of the present round: what all its reports have in common, and those to be sent. */
+    struct ctim_report blank;
+    struct ctim_report due[REPORTER_HOURS];
+    size_t due_count;
 };
 
-/* `now_ms` is monotonic. */
-void reporter_step(struct reporter *reporter, struct daemon *daemon, uint64_t now_ms);
+void reporter_init(struct reporter *reporter, struct chore_runner *runner);
 
 #endif

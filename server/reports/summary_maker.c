@@ -1,6 +1,5 @@
 /*
- * Turns on a worker thread, one after another until nothing is left. A turn that is under way when the daemon
- * closes ends first: the loop waits for it, and the store is closed after the loop.
+ * Turns on a worker thread, one after another until nothing is left.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -78,9 +77,9 @@ static void save_lists(struct selection *selection, uint64_t thousand_size_max)
 }
 
 /* STATUS_BUSY if there may be more to save. */
-static struct status save(const struct summary_maker *maker)
+static struct status save(const struct summary_maker *maker, struct store *store)
 {
-    struct report report = {.store = maker->store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
+    struct report report = {.store = store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
     struct arena arena = {0};
     struct selection selection = report_selection_begin(&report, &arena, (struct period){0});
     const struct sequence_range due = selection_sweep(&selection, SAVED_AT_ONCE);
@@ -131,31 +130,28 @@ static struct status prepare_month(struct store *store)
 /* ---- Turns ---- */
 
 /* Reports need no files, so a disk that takes none is no reason to stop. */
-static void run(uv_work_t *work)
+static struct status make_summaries(struct chore *chore)
 {
-    struct summary_maker *maker = work->data;
-    maker->status = save(maker);
-    if (maker->summarises && maker->status.code != STATUS_BUSY &&
-        maker->status.code != STATUS_CORRUPT) {
-        maker->status = prepare_month(maker->store);
+    const struct summary_maker *maker = chore->owner;
+    struct status status = save(maker, chore->daemon->store);
+    if (maker->summarises && status.code != STATUS_BUSY && status.code != STATUS_CORRUPT) {
+        status = prepare_month(chore->daemon->store);
     }
+    return failed(status) ? wrap(status, "prepare reports") : OK;
 }
 
-static void on_done(uv_work_t *work, int code)
+static struct status on_made(struct chore *chore, struct status status)
 {
-    struct summary_maker *maker = work->data;
-    (void)code;
-    maker->is_working = false;
-    maker->turns = maker->status.code == STATUS_BUSY ? maker->turns + 1 : 0;
+    struct summary_maker *maker = chore->owner;
     const uint64_t now_ms = clock_monotonic_ms();
-    maker->next_at_ms = now_ms + (maker->turns == 0 ? REST_MS : 0);
+    maker->is_unfinished = status.code == STATUS_BUSY;
+    maker->turns = maker->is_unfinished ? maker->turns + 1 : 0;
+    chore->next_at_ms = now_ms + (maker->is_unfinished ? 0 : REST_MS);
     if (maker->turns == TURNS_MAX) {
         maker->turns = 0;
         maker->paused_until_ms = now_ms + REPORT_HOUR_MS;
     }
-    if (maker->daemon->phase == DAEMON_RUNNING && maker->status.code == STATUS_CORRUPT) {
-        daemon_fail(maker->daemon, wrap(maker->status, "prepare reports"));
-    }
+    return OK;
 }
 
 /* True if the records take fewer bytes than before, as after compression, which leaves less room for the files. */
@@ -199,7 +195,7 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
     maker->looked_at_ms = now_ms;
     maker->looked_sequence = export.last_sequence;
     const bool has_keys = !store_keys_outdated(store) && !store_is_reindexing(store);
-    if (maker->status.code == STATUS_BUSY || !has_keys) {
+    if (maker->is_unfinished || !has_keys) {
         maker->remake_at_ms = now_ms;
     }
     maker->summarises = !is_importing && has_keys &&
@@ -214,20 +210,26 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
         store_takes(store, COMMAND_RECORDS_DELETE) && disk_watch_state(&daemon->disk) == DISK_OK;
     const bool has_less_room =
         measure_records(maker, store) && export.last_sequence > NEW_RECORDS_MAX;
-    /* The sweep sees only the deletions that were flushed. */
-    return maker->summarises || ((has_deleted || has_less_room) && !failed(store_flush(store)));
+    return maker->summarises || has_deleted || has_less_room;
 }
 
-void summary_maker_step(struct summary_maker *maker, struct daemon *daemon, uint64_t now_ms)
+static struct status begin(struct chore *chore, uint64_t now_ms)
 {
-    if (maker->is_working || now_ms < maker->next_at_ms) {
-        return;
-    }
-    maker->next_at_ms = now_ms + REST_MS;
-    if (has_work(maker, daemon, now_ms)) {
-        maker->work.data = maker;
-        maker->daemon = daemon;
-        maker->store = daemon->store;
-        maker->is_working = uv_queue_work(daemon->loop, &maker->work, run, on_done) == 0;
-    }
+    return has_work(chore->owner, chore->daemon, now_ms) ? chore_work(chore) : OK;
+}
+
+static const struct chore_row row = {
+    .name = "summaries",
+    /* The sweep sees only the deletions that were flushed. */
+    .needs_flush = true,
+    .interval_ms = REST_MS,
+    .begin = begin,
+    .work = make_summaries,
+    .on_worked = on_made,
+};
+
+void summary_maker_init(struct summary_maker *maker, struct chore_runner *runner)
+{
+    *maker = (struct summary_maker){0};
+    chore_init(&maker->chore, &row, maker, runner);
 }

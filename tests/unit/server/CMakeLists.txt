@@ -42,6 +42,10 @@ add_unit_test(server inspector_test NEEDS store_fixture PkgConfig::LMDB)
 target_include_directories(inspector_test PRIVATE $<TARGET_PROPERTY:store,ROOM_FOLDERS>)
 target_link_options(inspector_test PRIVATE LINKER:--wrap=setpriority)
 add_unit_test(server views_test NEEDS store_fixture)
+add_unit_test(server chore_test NEEDS PkgConfig::UV)
+target_link_options(chore_test PRIVATE LINKER:--wrap=daemon_propose LINKER:--wrap=store_flush
+                    LINKER:--wrap=store_takes LINKER:--wrap=store_is_paused LINKER:--wrap=clock_monotonic_ms
+                    LINKER:--wrap=log_write)
 add_unit_test(server upkeep_test NEEDS store_fixture)
 target_link_options(upkeep_test PRIVATE LINKER:--wrap=daemon_propose)
 add_unit_test(server deleter_test LONG NEEDS store_fixture PkgConfig::UV)

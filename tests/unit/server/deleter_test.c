@@ -874,7 +874,7 @@ static void test_archive_comes_first(void **state)
 
 static void test_unflushed_deletion_removes_summaries(void **state)
 {
-    struct summary_maker maker = {0};
+    struct summary_maker maker;
     char path[2 * SCRATCH_PATH_SIZE];
     (void)state;
     begin((struct config){0});
@@ -884,29 +884,30 @@ static void test_unflushed_deletion_removes_summaries(void **state)
     CHECK_OK(store_flush(fixture.store));
 
     check_row("the 300th unfinished turn pauses summarising, and nothing else");
+    summary_maker_init(&maker, &(struct chore_runner){.daemon = &node});
     maker.turns = 299;
-    summary_maker_step(&maker, &node, 1);
+    chore_step(&maker.chore, 1);
     CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
     CHECK(access(path, F_OK) == 0);
-    CHECK_U64(maker.paused_until_ms, maker.next_at_ms + HOUR_MS);
+    CHECK_U64(maker.paused_until_ms, maker.chore.next_at_ms + HOUR_MS);
 
     check_row("compression leaves less room, so the files are looked at, once");
     CHECK(fixture_compress(&fixture) > 0);
-    summary_maker_step(&maker, &node, maker.next_at_ms);
-    CHECK(maker.is_working && uv_run(&loop, UV_RUN_DEFAULT) == 0);
-    summary_maker_step(&maker, &node, maker.next_at_ms);
-    CHECK(!maker.is_working && access(path, F_OK) == 0);
+    chore_step(&maker.chore, maker.chore.next_at_ms);
+    CHECK(!chore_is_idle(&maker.chore) && uv_run(&loop, UV_RUN_DEFAULT) == 0);
+    chore_step(&maker.chore, maker.chore.next_at_ms);
+    CHECK(chore_is_idle(&maker.chore) && access(path, F_OK) == 0);
 
     check_row("a deletion");
     apply(advance_command(0, 1));
     APPLY(RECORDS_TRIM, .records_trim = {.sequence = 2});
     CHECK_U64(export_now().retained, 16999);
-    summary_maker_step(&maker, &node, maker.next_at_ms);
+    chore_step(&maker.chore, maker.chore.next_at_ms);
     CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
     CHECK(access(path, F_OK) != 0 && !maker.summarises);
 
     check_row("after the pause");
-    summary_maker_step(&maker, &node, maker.paused_until_ms);
+    chore_step(&maker.chore, maker.paused_until_ms);
     CHECK(maker.summarises && uv_run(&loop, UV_RUN_DEFAULT) == 0);
     end();
 }

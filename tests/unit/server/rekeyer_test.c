@@ -196,25 +196,28 @@ static void check_reading_after_stall(void)
     CHECK_OK(report.status);
 }
 
-/* False if the leader had nothing to propose. */
-static bool step(void)
+/* False if a new leader had nothing to propose. */
+static bool step_chore(enum upkeep_kind kind)
 {
     struct daemon daemon = {.store = fixture.store,
+                            .phase = DAEMON_RUNNING,
                             .event = {.role = CONSENSUS_LEADER, .ready = true}};
+    struct upkeep upkeep;
     proposed = 0;
-    upkeep_step_chore(&(struct upkeep){0}, &daemon, CHORE_REKEY);
+    upkeep_init(&upkeep, &(struct chore_runner){.daemon = &daemon});
+    chore_step(&upkeep.chores[kind], 1);
     return proposed > 0;
+}
+
+static bool step(void)
+{
+    return step_chore(UPKEEP_REKEY);
 }
 
 /* How many records a new leader compresses with its first command. */
 static uint64_t compress(void)
 {
-    struct daemon daemon = {.store = fixture.store,
-                            .phase = DAEMON_RUNNING,
-                            .event = {.role = CONSENSUS_LEADER, .ready = true}};
-    proposed = 0;
-    upkeep_step_chore(&(struct upkeep){0}, &daemon, CHORE_COMPRESS);
-    return proposed > 0 ? fixture.outcome.value : 0;
+    return step_chore(UPKEEP_COMPRESS) ? fixture.outcome.value : 0;
 }
 
 static void raise_level(uint64_t level)

@@ -28,7 +28,7 @@ struct status __wrap_daemon_propose(struct daemon *daemon, const struct command 
 static void test_conversion_catches_up(void **state)
 {
     struct command init = cluster_init_command();
-    struct upkeep upkeep = {0};
+    struct upkeep upkeep;
     uint64_t number = 0;
     (void)state;
     fixture_open(&fixture);
@@ -38,15 +38,17 @@ static void test_conversion_catches_up(void **state)
     CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
     struct daemon daemon = {
         .store = fixture.store,
+        .phase = DAEMON_RUNNING,
         .event = {.role = CONSENSUS_LEADER, .ready = true},
         .config = {.records_max = UINT64_MAX, .audit_max = UINT64_MAX},
     };
+    upkeep_init(&upkeep, &(struct chore_runner){.daemon = &daemon});
     for (uint64_t step = 1; step <= 2; step++) {
         while (number < step * 5000) {
             CHECK_U64(fixture_apply(&fixture, record_command(++number)), REFUSAL_NONE);
         }
-        upkeep.chores[CHORE_CONVERT] = (struct chore){0};
-        upkeep_step_chore(&upkeep, &daemon, CHORE_CONVERT);
+        chore_step(&upkeep.chores[UPKEEP_CONVERT], 1);
+        chore_on_answer(&upkeep.chores[UPKEEP_CONVERT], OK);
         CHECK(store_convert_due(fixture.store) == (step == 1));
     }
     fixture_close(&fixture);
