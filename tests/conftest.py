@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 pytest.register_assert_rewrite("testenv")
-pytest_plugins = ["testenv.fixtures"]
+pytest_plugins = ["testenv.fixtures", "testenv.feed"]
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -15,7 +15,8 @@ from front import Answer, Request
 from opensearch import ask
 from writing import message, submit
 from alert_test import alerts, close_all
-from testenv.feed import DELIVERED, HELD, feed, lines, scan_lines, verdict_line
+from testenv.feed import Feed
+from testenv.log_lines import DELIVERED, HELD, lines, scan_lines, verdict_line
 from testenv.cluster import Cluster, Node, World
 from testenv.wait import check, check_equal, wait_for
 from testenv.appliance import Appliance
@@ -61,8 +62,9 @@ def write_logs(cluster: Cluster) -> None:
                      *(mail(at_ms, LURE, FOOTER, subject="Campaign") for at_ms in (OLD_MS - 3 * DAY_MS, OLD_MS))])
     submit(cluster, [mail(NOW_MS - 2 * DAY_MS, EARLY_LURE), visit("hal", EARLY_LURE),
                      *(mail(at_ms, EARLY_LURE, subject="Early") for at_ms in (NOW_MS - 6 * DAY_MS, NOW_MS))])
-    feed(cluster.world, cluster.leader(), "MX", lines(1, "dan", scan_lines(DIGEST) + DELIVERED, INFECTED)
-         + lines(2, "eve", "MID {mid} antivirus positive 'Troj/A'\n" + HELD, INFECTED), OLD_MS // 1000)
+    Feed(cluster.leader()).mail(
+        "MX", lines(1, "dan", scan_lines(DIGEST) + DELIVERED, INFECTED)
+        + lines(2, "eve", "MID {mid} antivirus positive 'Troj/A'\n" + HELD, INFECTED), OLD_MS // 1000)
     for state in STATES:
         submit(cluster, sent(f"news-{state}", 60, OLD_MS))
     submit(cluster, sent("news-whole", 1, NOW_MS - 2 * DAY_MS) + sent("steady", 60, OLD_MS, 60_000))
@@ -161,7 +163,7 @@ def check_archived_malware(cluster: Cluster) -> None:
                f"{DELIVERED.format(mid=2)}\nMessage finished MID 2 done")
     node.muster("watch", "add", "infected", f"sender:{INFECTED}")
     for text, name, kinds in ((verdict_line(DIGEST, now_s), "dan", ["malware"]), (release, "eve", ["mail", "malware"])):
-        feed(cluster.world, node, "MX", text, now_s)
+        Feed(node).mail("MX", text, now_s)
         found = wait_for("an alert", lambda: alerts(cluster), 60)
         check_equal(text, sorted((one["kind"], one["count"], one["people"]) for one in found),
                     [(kind, 1, [f"{name}@corp.example"]) for kind in kinds])

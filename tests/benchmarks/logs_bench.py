@@ -20,8 +20,8 @@ import tempfile
 from bench_common import BUILD, OUT, ROOT, spread, table
 from clusters import BenchError
 
-sys.path.insert(0, str(ROOT / "tests/system"))
-from make_line_logs import access_line, cef_line  # noqa: E402
+sys.path.insert(0, str(ROOT / "tests"))
+from testenv.log_lines import access_line, cef_line  # noqa: E402
 
 MESSAGES = 20_000
 TOOLS = ("muster-feed", "lognormalizer", "grep -c")

@@ -11,8 +11,9 @@ import time
 from typing import Any
 
 from testenv.cluster import PASSING, Cluster, Node, World
-from testenv.feed import DELIVERED, HELD, feed, lines, request
+from testenv.feed import Feed
 from testenv.ledger import check_replicas
+from testenv.log_lines import DELIVERED, HELD, lines, request
 from testenv.page import begin, password_of
 from testenv.wait import check, check_equal, wait_for
 
@@ -153,14 +154,16 @@ def test_one_threat(cluster: Cluster) -> None:
 def test_campaign(cluster: Cluster) -> None:
     """It began two days ago. Today's message is held, rewritten at its release, and clicked."""
     node, sender, link, now_s = cluster.leader(), "a@gift.example", "https://gift.example/a", NOW_MS // 1000
-    feed(cluster.world, node, "MX", lines(1, "ann", DELIVERED, sender, link), now_s - 2 * 86400)
+    feed = Feed(node)
+    feed.mail("MX", lines(1, "ann", DELIVERED, sender, link), now_s - 2 * 86400)
     node.muster("watch", "add", "gift", f"sender:{sender}")
-    feed(cluster.world, node, "MX", lines(2, "fay", HELD, sender, link), now_s - 600)
-    feed(cluster.world, node, "MX", "MID 2 released from all quarantines\n"
-         "MID 2 rewritten to MID 3 by url-threat-protection filter 'Threat Protection'\nMessage finished MID 2 done\n"
-         "MID 3 rewritten to MID 4 by add-footer filter 'Footer Stamping'\nMessage finished MID 3 done\n"
-         f"{DELIVERED.format(mid=4)}\nMessage finished MID 4 done", now_s - 300)
-    feed(cluster.world, node, "WEB", request(link, "fay", now_s), now_s)
+    feed.mail("MX", lines(2, "fay", HELD, sender, link), now_s - 600)
+    feed.mail("MX", "MID 2 released from all quarantines\n"
+              "MID 2 rewritten to MID 3 by url-threat-protection filter 'Threat Protection'\n"
+              "Message finished MID 2 done\n"
+              "MID 3 rewritten to MID 4 by add-footer filter 'Footer Stamping'\nMessage finished MID 3 done\n"
+              f"{DELIVERED.format(mid=4)}\nMessage finished MID 4 done", now_s - 300)
+    feed.read("WEB", request(link, "fay", now_s))
     (alert,) = alerts(cluster)
     check_equal("one message", (alert["count"], alert["reached"]), (1, True))
     command = node.muster("alert", "show", str(alert["number"])).splitlines()[-1]
@@ -169,7 +172,7 @@ def test_campaign(cluster: Cluster) -> None:
     node.muster("watch", "remove", "gift")
     close_all(cluster)
     node.muster("watch", "add", "gift", "--indicators", "-", secret=link)
-    feed(cluster.world, node, "WEB", request(link, "ann", now_s), now_s)
+    feed.read("WEB", request(link, "ann", now_s))
     command = node.muster("alert", "show", str(alerts(cluster)[0]["number"])).splitlines()[-1]
     check("Received it: 2" in node.muster(*shlex.split(command)[2:]), f"{command} leads from a click to its mail")
     node.muster("watch", "remove", "gift")

@@ -6,9 +6,9 @@ SPDX-License-Identifier: Apache-2.0
 import os
 import subprocess
 
-from make_line_logs import access_line
 from testenv.cluster import PASSING, Cluster, World
 from testenv.ledger import Ledger, check_replicas
+from testenv.log_lines import access_line
 from testenv.wait import check_equal, wait_for
 
 MESSAGES = 2500

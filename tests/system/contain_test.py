@@ -13,8 +13,9 @@ import time
 
 from testenv.appliance import Appliance
 from testenv.cluster import PASSING, Cluster, Node, World
-from testenv.feed import DELIVERED, HELD, LINK, SENDER, START_S, SUBJECT, feed, lines, request, scan_lines, verdict_line
+from testenv.feed import Feed
 from testenv.ledger import record
+from testenv.log_lines import DELIVERED, HELD, LINK, SENDER, START_S, SUBJECT, lines, request, scan_lines, verdict_line
 from testenv.tls import operator_files
 from testenv.wait import check, check_equal, wait_for
 
@@ -48,7 +49,10 @@ class Test:
         self.report = ""
 
     def feed(self, serial: str, text: str, at_s: int = START_S) -> None:
-        feed(self.world, self.node, serial, text, at_s)
+        Feed(self.node).mail(serial, text, at_s)
+
+    def read(self, serial: str, text: str) -> None:
+        Feed(self.node).read(serial, text)
 
     def contain(self, *arguments: str, expect: int = 0) -> dict:
         code, out, err = self.world.muster(self.node, "-o", "json", "case", "contain", *arguments)
@@ -68,7 +72,7 @@ class Test:
                   + lines(15, "dan", "ISQ: Quarantined MID {mid}") + lines(16, "eve", HELD)
                   + lines(17, "fay", HELD, "friend@good.example", "https://good.example/"))
         self.feed("MX2", lines(11, "gus", DELIVERED) + lines(12, "hal", HELD))
-        self.feed("WEB", request(LINK, "ann"))
+        self.read("WEB", request(LINK, "ann"))
         self.one.state(requests=[], quarantined=[
             held(101, 12, "ben"), held(102, 14, "cat"), held(103, 0, "dan", quarantine=""),
             held(104, 17, "fay", sender="friend@good.example"), held(105, 0, "dan", quarantine="", subject="Other"),
@@ -155,7 +159,7 @@ class Test:
     def unlogged_link(self) -> None:
         """A triage knows it from the file, and passes it on."""
         self.feed("MX1", lines(50, "kim", DELIVERED, "quiet@quiet.example", "https://good.example/"))
-        self.feed("WEB", request("https://hidden.example/a", "kim") + request("https://hidden.example/b", "lee"))
+        self.read("WEB", request("https://hidden.example/a", "kim") + request("https://hidden.example/b", "lee"))
         query = {"search": {"key": "query", "value": "sender:quiet@quiet.example class:mail"},
                  "observables": [{"type": "domain", "value": "hidden.example"}]}
         self.feed("MX1", lines(2, "old", DELIVERED, "a@good.example", "https://good.example/"), START_S - 2 * 86400)
@@ -213,7 +217,7 @@ class Test:
         self.contain(search, "--guessed", "--block", "none", *ACT)
         check_equal("deleted by choice", sorted(self.two.state()["deleted"]), [170, 171, 172, 173])
 
-        self.feed("WEB", request(bait, "ned") + request(bank, "oda"))
+        self.read("WEB", request(bait, "ned") + request(bank, "oda"))
         for told in ({"type": "domain", "value": "bait.example"}, {"type": "url", "value": bait}):
             wave = self.node.call("case.plan", {"search": {"key": "query", "value": search + " class:mail"},
                                                 "observables": [told]}, 60)["wave"]
@@ -296,7 +300,7 @@ class Test:
             # All are copies. The mailbox has added a banner, whose link no log has.
             8150: [(f"x@8150-{n}.example", "https://net.example/", "Parcel") for n in range(4)],
             8100: [(abused, "https://hook.example/", "RE: Plan")] * 2 + [(abused, own, "RE: Plan")] * 2}
-        self.feed("WEB", request(own, "ned") + request(banner, "oda"))
+        self.read("WEB", request(own, "ned") + request(banner, "oda"))
         self.feed("MX2", lines(7001, "old", DELIVERED, abused, known, "Hello")
                   + lines(7002, "old", DELIVERED, customer, known, "Hello"), START_S - 2 * 86400)
         states, warned, suggested = [], [], {}
@@ -440,7 +444,7 @@ class Test:
         """Two customers of a mailer differ only in Reply-To, and one writes its name before the address."""
         sender, stamp = "bounce@mailer5.example", time.strftime("%a %b %e %T %Y", time.gmtime(START_S))
         wave = {6140: "pay@rogue.example", 6141: "pay@rogue.example", 6142: "(Shop) help@kiosk.example"}
-        self.feed("MX2", "".join(
+        self.read("MX2", "".join(
             f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID={mid} "
             f"start={stamp} end={stamp} suser={sender} duser=ned@corp.example act=QUARANTINED msg='Dues' "
             f"cs4Label=ExternalMsgID cs4='<{mid}@mail.example>' ESAFriendlyFrom=no@mailer5.example "
@@ -462,7 +466,7 @@ class Test:
         copies = "".join(lines(mid, "ned", end, f"a@{mid}.example", link, "Sign") for mid, (link, _) in waves.items())
         self.feed("MX2", copies + lines(8884, "soc", end, "cert@isac.example", f"{bait} {advice}", "Warning")
                   + lines(8885, "ben", end, "a@r2.example", f"{rotated} {kit}", "Sign now"))
-        self.feed("WEB", request(app, "zoe", START_S - 9 * 86400) + request(f"{app}login", "oda", START_S - 2 * 86400)
+        self.read("WEB", request(app, "zoe", START_S - 9 * 86400) + request(f"{app}login", "oda", START_S - 2 * 86400)
                   + request(app, "zoe") + request(advice, "soc") + request(f"{app}login", "ned")
                   + request(rotated, "ben"))
         for mid, (link, clicks) in waves.items():
@@ -556,7 +560,7 @@ class Test:
     def click_before_the_mail(self) -> None:
         """The proxy's clock is behind, and it has logged nothing since."""
         self.feed("MX1", lines(80, "pam", DELIVERED, "a@soon.example", "https://soon.example/"), START_S + 320)
-        self.feed("WEB", request("https://soon.example/", "pam"))
+        self.read("WEB", request("https://soon.example/", "pam"))
         case = self.contain("sender:a@soon.example", "--block", "none", *ACT)["case"]
         contains(self.node.muster("case", "report", case), "1 user clicked")
 
@@ -816,7 +820,7 @@ def change_of_leader(world: World) -> None:
     for first, is_killed in ((100, False), (200, True)):
         leader, node, mids = cluster.leader(), cluster.followers()[0], range(first, first + 30)
         sender = f"bulk{first}@many.example"
-        feed(world, node, "MX9", "".join(lines(mid, f"user{mid}", HELD, sender) for mid in mids), START_S)
+        Feed(node).mail("MX9", "".join(lines(mid, f"user{mid}", HELD, sender) for mid in mids))
         gateway.state(deleted=[], requests=[],
                       quarantined=[held(mid, mid, f"user{mid}", sender=sender) for mid in mids])
         with concurrent.futures.ThreadPoolExecutor() as pool:

@@ -25,8 +25,8 @@ import tempfile
 import threading
 import time
 
-from make_line_logs import access_line, cef_line
 from testenv.cluster import Share
+from testenv.log_lines import access_line, cef_line
 
 DEADLINE_S = 90
 INVALID_MID = 666666666  # The node refuses a record with it.

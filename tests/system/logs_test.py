@@ -18,8 +18,9 @@ import sys
 import time
 
 import make_mail_log
-from make_line_logs import START, access_line, amp_line, cef_line, digest
+
 from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.log_lines import START, access_line, amp_line, cef_line, digest, stamp
 from testenv.wait import check, check_equal, wait_for
 
 MESSAGES = int(os.environ.get("MUSTER_LOGS_MESSAGES", "20"))
@@ -134,7 +135,7 @@ def applied_everywhere(cluster: Cluster) -> None:
 
 def joined(cluster: Cluster, node: Node) -> None:
     """Whichever log is read first, there is one message, found by what either says, and counted once."""
-    mail = "".join(f"{make_mail_log.stamp(START)} Info: {line}\n" for line in (
+    mail = "".join(f"{stamp(START)} Info: {line}\n" for line in (
         "New SMTP ICID 7 interface Data (192.0.2.1) address 203.0.113.9 reverse dns host unknown verified no",
         "Start MID 5 ICID 7", "MID 5 ICID 7 From: <eve@bad.test>", "MID 5 ICID 7 RID 0 To: <bob@corp.test>",
         "MID 5 Subject 'Your invoice'", "MID 5 AMP file reputation verdict : MALWARE",
@@ -185,7 +186,7 @@ def unnamed(cluster: Cluster, node: Node) -> None:
         with wait_for("syslog is heard", lambda: socket.create_connection(("127.0.0.1", port)),
                       ignore=(ConnectionError,)) as link:
             for host, text in ([] if run else lines) + [(f"last{run}", "Start MID 9 ICID 9")]:
-                link.sendall(f"<13>{make_mail_log.stamp(START)} {host} mail_logs: Info: {text}\n".encode())
+                link.sendall(f"<13>{stamp(START)} {host} mail_logs: Info: {text}\n".encode())
         wait_for("the last host is named", lambda: f"--serial last{run}=" in feed.log.read_text())
         wait_for("the cluster lists the problem", is_problem)
         feed.stop()
@@ -213,7 +214,7 @@ Message finished MID {0} done""".splitlines()
 
 
 def stamped(at: int, lines: list[str]) -> str:
-    return "".join(f"{make_mail_log.stamp(at)} Info: {line}\n" for line in lines)
+    return "".join(f"{stamp(at)} Info: {line}\n" for line in lines)
 
 
 def cut(cluster: Cluster, node: Node) -> None:

@@ -12,24 +12,19 @@ import calendar
 import hashlib
 import heapq
 import json
+import pathlib
 import random
 import sys
 import time
 
-DAYS = "Mon Tue Wed Thu Fri Sat Sun".split()
-MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split()
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+from testenv.log_lines import stamped  # noqa: E402
+
 SENDERS = ["ann", "bob", "carol", "dave", "erin", "no-reply", "billing", "news"]
 SENDER_DOMAINS = ["example.com", "mail.example.com", "shop.test", "bank.test", "news.test", "example.org"]
 RECIPIENTS = ["frank", "grace", "heidi", "ivan", "judy", "mallory", "oscar", "peggy"]
 SUBJECTS = ["Your invoice", "Meeting on Monday", "It\\'s \"urgent\"", "caf\\xc3\\xa9 menu", "Re: order, again", ""]
 FILES = ["invoice.pdf", "photo, holiday.jpg", "report: final.docx", "archive.zip"]
-
-
-def stamp(at):
-    """The appliance's own form; strftime would follow the locale."""
-    t = time.gmtime(at)
-    return (f"{DAYS[t.tm_wday]} {MONTHS[t.tm_mon - 1]} {t.tm_mday:2d} "
-            f"{t.tm_hour:02d}:{t.tm_min:02d}:{t.tm_sec:02d} {t.tm_year}")
 
 
 class Log:
@@ -52,7 +47,7 @@ class Log:
                 out.write(bad_line(rng))
                 spots.pop(0)
             at, _, text = heapq.heappop(self.lines)
-            out.write(f"{stamp(at)} Info: {text}\n".encode())
+            out.write(stamped(at, [text]).encode())
             written += 1
         for _ in spots:
             out.write(bad_line(rng))

@@ -10,10 +10,9 @@ import pathlib
 import socket
 import subprocess
 
-from make_line_logs import START, access_line, cef_line
-from make_mail_log import stamp
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import record
+from testenv.log_lines import START, access_line, cef_line, stamp
 from testenv.wait import check, check_equal, wait_for
 
 COUNT = 12  # Messages or requests in each log.

@@ -1,53 +1,104 @@
-"""Logs that a test writes, and muster-feed that reads them into a node.
+"""muster-feed as the tests run it, on what log_lines.py writes.
+
+    def test_a_message_is_stored(node, feed):
+        feed.mail("MX1", lines(7, "ann", DELIVERED))
+        feed.read("WEB", request(LINK, "ann"))
 
 SPDX-License-Identifier: Apache-2.0
 """
+import json
+import os
 import pathlib
+import socket
 import subprocess
-import time
+import sys
+from collections.abc import Iterable
+
+import pytest
 
 from testenv.cluster import Node, World
+from testenv.log_lines import START_S, stamped
+from testenv.wait import PATIENCE, check, wait_for
 
-SENDER, LINK, SUBJECT = "bounce@evil.example", "https://login.evil.example/sso", "Confirm | <b>your</b> `pay`"
-START_S = int(time.time()) // 60 * 60 - 5 * 86400
-HELD = 'MID {mid} quarantined to "Policy" (content filter:Review)'
-DELIVERED = "Delivery start DCID {mid} MID {mid} to RID [0]\nMessage done DCID {mid} MID {mid} to RID [0]"
-
-
-def lines(mid: int, name: str, end: str, sender: str = SENDER, link: str = LINK, subject: str = SUBJECT) -> str:
-    urls = "\n".join(f"MID {mid} URL {one} has reputation 0.0 matched Condition: URL Reputation Rule"
-                     for one in link.split(" "))
-    return f"""Start MID {mid} ICID {mid}
-MID {mid} ICID {mid} From: <{sender}>
-MID {mid} ICID {mid} RID 0 To: <{name}@corp.example>
-MID {mid} Subject '{subject}'
-{urls}
-{end.format(mid=mid)}
-Message finished MID {mid} done
-"""
+MAKE_MAIL_LOG = pathlib.Path(__file__).parents[1] / "system" / "make_mail_log.py"
 
 
-def scan_lines(sha256: str) -> str:
-    """To stand before the `end` of lines(): a Message-ID, and a file that passes."""
-    return ("MID {mid} Message-ID '<{mid}@mail.example>'\nResponse received for file reputation query from Cloud. "
-            "File Name = 'a.doc', MID = {mid}, Disposition = FILE UNKNOWN, Malware = None, Analysis Score = 0, "
-            f"sha256 = {sha256}, upload_action = 1\n")
+def make_mail_log(path: str | pathlib.Path, *options: str) -> dict:
+    """Writes a log with that program, and returns the counts that a reader must arrive at."""
+    expect = pathlib.Path(f"{path}.expect")
+    subprocess.run([sys.executable, "-B", MAKE_MAIL_LOG, "--output", path, "--expect", expect, *options], check=True)
+    return json.loads(expect.read_text())
 
 
-def verdict_line(sha256: str, at_s: int) -> str:
-    return (f"Retrospective verdict received. SHA256: {sha256}, Timestamp: {at_s}.1, Verdict: MALICIOUS, "
-            "Reputation Score: 1, Spyname: W32.Late")
+def write(path: pathlib.Path, data: bytes | str, age: int = 1) -> pathlib.Path:
+    """A whole file, old enough to be read at once. The files of a folder are read in the order of `age`."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    part = path.with_name(".part")
+    part.write_bytes(data.encode() if isinstance(data, str) else data)
+    os.utime(part, (age, age))
+    return part.rename(path)
 
 
-def request(link: str, name: str, at_s: int = START_S + 300) -> str:
-    return (f'{at_s}.000 97 10.0.0.7 TCP_MISS/200 8187 GET {link} "CORP\\{name}@AD" DIRECT/192.0.2.9 '
-            'text/plain DEFAULT_CASE_12-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,"-",-,-,-,-> -\n')
+def run(world: World, program: str, *arguments: object, text: str = "") -> subprocess.CompletedProcess:
+    """One run of muster-feed or of the tool, with `text` as its standard input. The caller judges the exit code."""
+    return subprocess.run([world.program(program), *map(str, arguments)], input=text, env=world.environment(),
+                          capture_output=True, encoding="utf-8", timeout=60 * PATIENCE, check=False)
 
 
-def feed(world: World, node: Node, serial: str, text: str, at_s: int) -> None:
-    stamp = time.strftime("%a %b %e %T %Y Info: ", time.gmtime(at_s))
-    log = pathlib.Path(world.directory, f"{serial}-{time.monotonic_ns()}")
-    has_times = serial == "WEB" or text.startswith("CEF:")
-    log.write_text(text if has_times else "".join(f"{stamp}{line}\n" for line in text.splitlines()))
-    subprocess.run([world.program("muster-feed"), "--socket", node.socket, "--serial", serial, "--timezone", "UTC",
-                    log], check=True, capture_output=True, timeout=120, env=world.environment())
+def connect(port: int) -> socket.socket:
+    """To a syslog receiver that has just been started."""
+    return wait_for("the port is open", lambda: socket.create_connection(("127.0.0.1", port)),
+                    ignore=(ConnectionError,))
+
+
+class Service:
+    """A muster-feed in the background. What it prints is in `log`."""
+
+    def __init__(self, world: World, name: str, *arguments: object) -> None:
+        self.name = name
+        self.log = pathlib.Path(world.directory, f"feed-{name}.log")
+        self.process = world.spawn([world.program("muster-feed"), "-o", "json", *map(str, arguments)], self.log)
+
+    def says(self, words: str) -> None:
+        wait_for(f"the feed of {self.name} says '{words}'", lambda: words in self.log.read_text())
+
+    def wait(self) -> int:
+        """Its exit code."""
+        wait_for(f"the feed of {self.name} ends", lambda: self.process.poll() is not None)
+        return self.process.returncode
+
+    def stop(self) -> dict:
+        """Its summary."""
+        self.process.terminate()
+        self.wait()
+        text = self.log.read_text()
+        return json.JSONDecoder().raw_decode(text, text.index("{\n"))[0]
+
+
+class Feed:
+    """muster-feed on the socket of a node."""
+
+    def __init__(self, node: Node) -> None:
+        self.node = node
+
+    def run(self, *arguments: object, text: str = "") -> subprocess.CompletedProcess:
+        """The caller judges the exit code."""
+        return run(self.node.world, "muster-feed", "--socket", self.node.socket, *arguments, text=text)
+
+    def read(self, serial: str, text: str, *options: str) -> None:
+        """Stores a log whose times are in UTC. Each call is a new run, which knows nothing of earlier ones."""
+        done = self.run("--serial", serial, "--timezone", "UTC", *options, "-", text=text)
+        check(done.returncode == 0, f"muster-feed ended with {done.returncode}: {done.stdout}{done.stderr}")
+
+    def mail(self, serial: str, texts: str | Iterable[str], at_s: float = START_S) -> None:
+        """Stores lines of mail_logs that have no times yet."""
+        self.read(serial, stamped(at_s, texts))
+
+    def start(self, name: str, *arguments: object) -> Service:
+        return Service(self.node.world, name, "--socket", self.node.socket, *arguments)
+
+
+@pytest.fixture
+def feed(node: Node) -> Feed:
+    """muster-feed on the socket of `node`."""
+    return Feed(node)
