@@ -7,10 +7,12 @@ import os
 import urllib.request
 
 from testenv.cluster import Node, World
-from testenv.wait import wait_for
+from testenv.wait import check_equal, wait_for
 
 PROGRAM = os.path.join(os.path.dirname(__file__), "..", "appliancesim", "appliancesim.py")
 PASSWORD = "simulated-passphrase"
+# The exit code of `muster appliance check`, by what it has seen.
+EXITS = {"not_registered": 0, "off": 0, "registered": 3, "unknown": 3, "unreachable": 4}
 
 
 class Appliance:
@@ -36,3 +38,22 @@ class Appliance:
         pin = [] if {"--yes", "--rest-ca"} & set(options) else ["--rest-pin", self.endpoint("certificate")]
         return node.muster("appliance", "add", self.name, "--serial", self.serial, "--rest-url", self.endpoint("rest"),
                            *pin, "--password-file", "-", *options, secret=password, expect=expect)
+
+
+class NodeAppliance(Appliance):
+    """The simulated appliance that a node stands for."""
+
+    def __init__(self, world: World, node: Node) -> None:
+        super().__init__(world, "esa-" + node.name, node.serial)
+        # The appliance and the node's setting spell it otherwise.
+        self.typed_serial = node.serial.swapcase()
+
+    def add(self, node: Node, *options: str, expect: int = 0) -> str:
+        return node.muster("appliance", "add", self.name, "--host", self.endpoint("ssh"), "--serial", self.typed_serial,
+                           "--machine", "esa.example", *options, expect=expect)
+
+    def check(self, node: Node, expected: str, *options: str) -> dict:
+        text = node.muster("appliance", "check", self.name, "-o", "json", *options, expect=EXITS[expected])
+        answer = json.JSONDecoder().raw_decode(text)[0]
+        check_equal(f"the sight of {self.name}: {answer}", answer["entry"]["registration"], expected)
+        return answer

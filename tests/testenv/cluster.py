@@ -130,7 +130,7 @@ class World(Share):
         self.nodes = []
         self.cleanups = []  # Called, last first, when everything is stopped.
         self.cli_outputs = []  # (arguments, stdout, stderr)
-        self.allowed_words = []  # Sanitizer words that a test provokes on purpose: none so far.
+        self.final_checks = []  # The fixture calls them after the last test, while everything still runs.
 
     def program(self, name):
         folder = {"musterd": "server", "muster-cloudsim": "tests/cloudsim"}.get(name, "client")
@@ -218,7 +218,8 @@ class World(Share):
         """Stops everything, and returns what was wrong with that. After a failure the logs are printed and kept."""
         signal.alarm(0)
         problems = self.stop_all()
-        self.claim.close()
+        for held in (self.claim, *self.mute):
+            held.close()
         problems += [f"left over: {line}" for line in self.leftovers()]
         problems += self.sanitizer_reports()
         for cleanup in reversed(self.cleanups):
@@ -299,6 +300,12 @@ class Node:
     def start(self):
         self.spawn()
         self.wait_ready()
+
+    def start_alone(self) -> None:
+        """Start a node that is in no cluster, and wait until it leads itself."""
+        self.start()
+        name = self.settings["name"]
+        wait_for(f"{self.name} leads itself", lambda: self.status()["leader"] == name, 30, PASSING)
 
     def wait_ready(self, deadline_s=30):
         def answers():

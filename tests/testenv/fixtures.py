@@ -8,6 +8,7 @@ A test that needs other settings makes its nodes itself, from `world`.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import signal
 from collections.abc import Iterator
 
 import pytest
@@ -15,7 +16,7 @@ import pytest
 from testenv import page as web
 from testenv.appliance import Appliance
 from testenv.cloud import Cloud
-from testenv.cluster import Cluster, Node, World
+from testenv.cluster import Cluster, Node, World, fail_in_time
 from testenv.disk import enter_own_mounts
 
 
@@ -24,9 +25,25 @@ def world_for(request: pytest.FixtureRequest) -> Iterator[World]:
     failures = request.session.testsfailed
     made = World(request.path.stem.removesuffix("_test"))
     yield made
-    problems = made.close(has_failed=request.session.testsfailed > failures)
+    has_passed = False
+    try:
+        if request.session.testsfailed == failures:
+            fail_in_time()
+            for final_check in made.final_checks:
+                final_check()
+            has_passed = True
+    finally:
+        problems = made.close(has_failed=not has_passed)
     if problems:
         pytest.fail("\n".join(problems), pytrace=False)
+
+
+@pytest.fixture(autouse=True)
+def time_limit() -> Iterator[None]:
+    """MUSTER_TIMEOUT_S also holds for a test that makes no world of its own."""
+    fail_in_time()
+    yield
+    signal.alarm(0)
 
 
 @pytest.fixture
@@ -39,6 +56,15 @@ def world(request: pytest.FixtureRequest) -> Iterator[World]:
 def module_world(request: pytest.FixtureRequest) -> Iterator[World]:
     """For a setup that is slow to make, and that the tests of a file only read."""
     yield from world_for(request)
+
+
+@pytest.fixture
+def stop_at_failure(request: pytest.FixtureRequest) -> Iterator[None]:
+    """For tests that each break and mend a shared cluster: after a failure, the next would only wait in vain."""
+    failures = request.session.testsfailed
+    yield
+    if request.session.testsfailed > failures:
+        request.session.shouldfail = f"{request.node.name} may have left the shared cluster broken"
 
 
 @pytest.fixture

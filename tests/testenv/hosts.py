@@ -13,7 +13,7 @@ import socket
 import subprocess
 import time
 
-from testenv.cluster import PASSING, World
+from testenv.cluster import PASSING, SANITIZER_WORDS, World
 from testenv.wait import PATIENCE, check, wait_for
 from testenv.network import Network
 from testenv.page import Browser
@@ -22,7 +22,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 DEPLOY = HERE.parent.parent / "deploy"
 PROGRAMS = ("muster", "musterd", "muster-feed", "muster-web")
 PRELOADED = os.environ.get("LD_PRELOAD", "")  # By tests/jitter.
-ENVIRONMENT = {**{name: value for name, value in os.environ.items() if name.startswith(("JITTER", "LD_PRELOAD"))},
+INHERITED = ("JITTER", "LD_PRELOAD", "ASAN_OPTIONS", "UBSAN_OPTIONS")
+ENVIRONMENT = {**{name: value for name, value in os.environ.items() if name.startswith(INHERITED)},
                "PATH": "/opt:/usr/sbin:/usr/bin", "TERM": "dumb"}
 # The mounts end with the namespace, so nothing of this machine lies in the root folder when that is removed.
 BOOT = """hostname "$1"; shift
@@ -72,8 +73,11 @@ class Host:
         wait_for(f"{self.name} is off", lambda: not os.path.exists(f"/proc/{self.init}/root"))
 
     def attempt(self, command: str, stdin: str = "") -> subprocess.CompletedProcess:
-        return subprocess.run([*self.enter, "sh", "-ec", command], input=stdin, capture_output=True, text=True,
-                              env=ENVIRONMENT, start_new_session=True, timeout=120 * PATIENCE, check=False)
+        """It may end with any code, but not with the report of a sanitizer. Those of services are in their logs."""
+        ran = subprocess.run([*self.enter, "sh", "-ec", command], input=stdin, capture_output=True, text=True,
+                             env=ENVIRONMENT, start_new_session=True, timeout=120 * PATIENCE, check=False)
+        check(not any(word.decode() in ran.stderr for word in SANITIZER_WORDS), f"{self.name}# {command}: {ran.stderr}")
+        return ran
 
     def run(self, command: str, stdin: str = "", expect: int = 0) -> str:
         """Its standard output, and then its standard error."""

@@ -20,7 +20,7 @@ class Network:
     """A bridge of our own, and a namespace for each node."""
 
     def __init__(self, world, names):
-        self.tag = f"mt{os.getpid() % 100000}"
+        self.tag = f"mt{os.getpid() % 100000}-{world.share}"
         self.subnet = f"198.18.{world.share + 1}"
         self.names = names
         world.cleanups.append(self.remove)
@@ -66,5 +66,7 @@ class Network:
 
     def remove(self):
         for name in self.names:
+            # The kernel would remove the link with its namespace, but later, when the next test may need its name.
+            subprocess.run(["ip", "link", "del", f"{self.space(name)}v"], capture_output=True, check=False)
             subprocess.run(["ip", "netns", "del", self.space(name)], capture_output=True, check=False)
         subprocess.run(["ip", "link", "del", self.tag], capture_output=True, check=False)

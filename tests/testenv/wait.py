@@ -3,6 +3,7 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import time
+from collections.abc import Callable
 
 POLL_S = 0.02
 POLL_S_MAX = 0.1  # A long wait asks less often, and leaves the processor to what it waits for.
@@ -21,6 +22,22 @@ def check(condition, what):
 def check_equal(what, left, right):
     if left != right:
         raise Failure(f"{what}: {left!r} is not {right!r}")
+
+
+def contains(text: str, *parts: str) -> None:
+    """Fails unless each of the parts is in the text."""
+    for part in parts:
+        check(part in text, f"{part!r} is not in: {text}")
+
+
+def must_fail(what: str, action: Callable[[], object], word: str) -> None:
+    """For tests of checkers: the action raises a Failure that says the word."""
+    try:
+        action()
+    except Failure as problem:
+        check(word in str(problem), f"{what}: failed with other words: {problem}")
+        return
+    raise Failure(f"{what}: was not noticed")
 
 
 def wait_for(what, condition, deadline_s=30, ignore=(), poll_s=None):
