@@ -12,7 +12,7 @@ import socket
 import urllib.request
 
 from installation import SCOPES, Cloud, Cluster, Failure, World, check, wait_for
-from appliance_test import Appliance
+from testenv.appliance import NodeAppliance
 from testenv.connector import Connector
 from testenv.cluster import Node
 from testenv.wait import check_equal
@@ -47,7 +47,7 @@ class Machine(Node):
 
     def __init__(self, world: World, name: str, cloud: Cloud, equipment: Equipment, **settings: object) -> None:
         super().__init__(world, name, cloud, sse_url="", **settings)
-        self.appliance = Appliance(world, self) if equipment is Equipment.WATCHED else UnwatchedAppliance(name)
+        self.appliance = NodeAppliance(world, self) if equipment is Equipment.WATCHED else UnwatchedAppliance(name)
         self.connector = Connector(world, name) if equipment else None
         if self.connector:
             self.settings.update(connector_url=self.connector.url, device_heartbeat_s=1)

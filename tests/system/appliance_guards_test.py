@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """What must not reach a gateway: a deletion that was meant for the one that had its name before, a call after its
 removal, and a second login after a refusal that a full disk keeps out of the state. And what must: SSH, at the second
 address of its name.
@@ -14,9 +13,11 @@ import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from testenv.appliance import PASSWORD, Appliance
 from testenv.cluster import PASSING, PATIENTLY, Cluster, Node, World
-from testenv.disk import RESERVE_MIB, Disk, enter_own_mounts, run
+from testenv.disk import RESERVE_MIB, Disk, run
 from testenv.rpc import RpcError
 from testenv.wait import check, check_equal, wait_for
 
@@ -25,6 +26,16 @@ SEARCH = {"quarantine": "spam", "appliance": "esa"}
 DELETE = ("quarantine", "delete", "spam", "esa", str(MID), "--reason", "why")
 LISTING = {"observable": {"type": "domain", "value": "late.example"}, "reason": "why"}
 EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 2, 3, 4
+
+
+@pytest.fixture
+def gateway(world: World) -> Appliance:
+    return Appliance(world, "esa", "S1")
+
+
+@pytest.fixture
+def other(world: World) -> Appliance:
+    return Appliance(world, "other", "S2")
 
 
 def add(node: Node, appliance: Appliance, name: str, *options: str) -> None:
@@ -127,7 +138,17 @@ def removed_while_listing(node: Node, gateway: Appliance) -> None:
     check(answer["state"] == "failed" and "removed meanwhile" in answer["error"], f"the answer: {answer}")
 
 
-def blank_reasons(node: Node, gateway: Appliance) -> None:
+def test_nothing_reaches_a_replaced_gateway(world: World, gateway: Appliance, other: Appliance, node: Node) -> None:
+    quarantine_at(gateway, other)
+    replaced_while_asking(world, node, gateway, other)
+    replaced_in_a_script(node, gateway, other)
+    replaced_while_searching(node, gateway, other)
+    replaced_while_waiting(node, gateway, other)
+    removed_while_listing(node, gateway)
+
+
+def test_blank_reasons_are_refused(gateway: Appliance, node: Node) -> None:
+    quarantine_at(gateway)
     add(node, gateway, "esa")
     gateway.state(registration="registered")
     node.muster("appliance", "check", "esa", expect=EXIT_REFUSED)
@@ -138,31 +159,30 @@ def blank_reasons(node: Node, gateway: Appliance) -> None:
         check("reason" in said, f"{command}: {said}")
 
 
-def echoed_password(node: Node, gateway: Appliance) -> None:
+def test_an_echoed_password_is_not_stored(gateway: Appliance, node: Node) -> None:
     """JSON spells it otherwise than it was typed."""
     password = 'a "long" \N{POUND SIGN} one'
-    gateway.add_rest(node, "--replace", "--yes", password=password)
+    gateway.add_rest(node, "--yes", password=password)
     gateway.state(rest_fault="403", rest_body=json.dumps({"error": {"message": f"Not for {password}"}}))
     node.muster("appliance", "check", gateway.name, "--rest", expect=EXIT_UNREACHABLE)
     check_equal("the stored error", node.call("appliance.access")["entries"][0]["rest_error"], "it answered HTTP 403")
-    gateway.state(rest_fault="", rest_body="")
 
 
-def changed_pins(node: Node, gateway: Appliance) -> None:
+def test_changed_pins_are_told(gateway: Appliance, node: Node) -> None:
     """An administrator who replaces an entry is told if that pins another key."""
     def replace() -> str:
         return node.world.muster(node, "appliance", "add", gateway.name, "--serial", gateway.serial, "--replace",
                                  "--host", gateway.endpoint("ssh"), "--rest-url", gateway.endpoint("rest"), "--yes",
                                  "--password-file", "-", secret=PASSWORD)[2]
+    add(node, gateway, "esa")
     check_equal("warnings of the same keys", replace(), "")
     gateway.state(host_key="second", rest_certificate="second")
     said = replace()
     check(gateway.endpoint("host_key") in said and gateway.endpoint("certificate") in said, f"the warning: {said}")
-    gateway.state(host_key="first", rest_certificate="first")
 
 
 def refused_on_a_full_disk(node: Node, disk: Disk, refusing: Appliance, clock: Appliance) -> None:
-    add(node, refusing, "esa", "--replace")
+    add(node, refusing, "esa")
     add(node, clock, "peer")
     node.stop()
     node.settings["appliance_look_s"] = 1
@@ -198,7 +218,8 @@ def new_leader_on_a_full_disk(node: Node, disk: Disk, gateway: Appliance) -> Non
     gateway.state(hold_at="after GET", held=0)
     with ThreadPoolExecutor(1) as pool:
         pool.submit(node.call_once, "dictionary.add", LISTING, 60)
-        wait_for("the listing is stored", lambda: node.call("pivot.actions")["actions"][0]["state"] == "asked")
+        wait_for("the listing is stored", lambda: node.call("pivot.actions")["actions"][0]["state"] == "asked",
+                 ignore=(KeyError,))
         wait_for("a visit is under way", lambda: gateway.state()["held"])
         node.kill()
     gateway.state(hold_at="", requests=[])
@@ -215,8 +236,19 @@ def new_leader_on_a_full_disk(node: Node, disk: Disk, gateway: Appliance) -> Non
     wait_for("a round", lambda: "GET health" in gateway.state()["requests"], 60)
 
 
-def second_address(world: World, node: Node, appliance: Appliance) -> None:
+def test_no_second_login_on_a_full_disk(own_mounts: None, world: World, gateway: Appliance, other: Appliance) -> None:
+    cluster = Cluster(world, 1, disk_reserve_mib=RESERVE_MIB)
+    (node,) = cluster.nodes
+    disk = Disk(world, node)
+    cluster.form()
+    gateway.state(dictionaries={"machine": {"muster_senders": []}})
+    refused_on_a_full_disk(node, disk, gateway, other)
+    new_leader_on_a_full_disk(node, disk, gateway)
+
+
+def test_ssh_tries_the_second_address(own_mounts: None, world: World, appliance: Appliance, node: Node) -> None:
     """The resolver puts ::1 first, where the appliance does not listen."""
+    add(node, appliance, "esa")
     hosts = os.path.join(world.directory, "hosts")
     with open(hosts, "w", encoding="utf-8") as file:
         file.write("::1 localhost\n127.0.0.1 localhost\n")
@@ -225,29 +257,3 @@ def second_address(world: World, node: Node, appliance: Appliance) -> None:
     node.muster("appliance", "add", appliance.name, "--serial", appliance.serial, "--replace", "--yes",
                 "--host", appliance.endpoint("ssh").replace("127.0.0.1", "localhost"))
     node.muster("appliance", "check", appliance.name)
-
-
-def main() -> None:
-    enter_own_mounts()
-    with World("appliance_guards") as world:
-        first, second = Appliance(world, "first", "S1"), Appliance(world, "second", "S2")
-        cluster = Cluster(world, 1, disk_reserve_mib=RESERVE_MIB)
-        (node,) = cluster.nodes
-        disk = Disk(world, node)
-        cluster.form()
-        quarantine_at(first, second)
-        replaced_while_asking(world, node, first, second)
-        replaced_in_a_script(node, first, second)
-        replaced_while_searching(node, first, second)
-        replaced_while_waiting(node, first, second)
-        removed_while_listing(node, first)
-        blank_reasons(node, first)
-        echoed_password(node, first)
-        changed_pins(node, first)
-        refused_on_a_full_disk(node, disk, first, second)
-        new_leader_on_a_full_disk(node, disk, first)
-        second_address(world, node, second)
-
-
-if __name__ == "__main__":
-    main()

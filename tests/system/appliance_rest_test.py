@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """muster and the REST API of a simulated appliance: each call against each variant and fault (through gateway_call),
 then adding, checking, the regular calls and the password in a cluster.
 
@@ -8,12 +7,15 @@ import base64
 import json
 import os
 import subprocess
+from collections.abc import Iterator
 from typing import Any
+
+import pytest
 
 from testenv.appliance import PASSWORD, Appliance
 from testenv.canary import Search
 from testenv.cluster import Cluster, World
-from testenv.wait import check, check_equal, wait_for
+from testenv.wait import check, check_equal, contains, wait_for
 
 EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 2, 3, 4
 NOON = 1714737600  # 2024-05-03T12:00:00Z
@@ -51,10 +53,6 @@ def message(mid: int, quarantine: str = "", **fields: Any) -> dict[str, Any]:
             "sender": "mallory@example.org", "recipients": ["bob@example.com"], "received": NOON + 60 * mid, **fields}
 
 
-def contains(text: str, *parts: str) -> None:
-    check(all(part in text for part in parts), f"{parts} are not all in: {text}")
-
-
 class Calls:
     def __init__(self, program: subprocess.Popen, appliance: Appliance) -> None:
         self.program = program
@@ -72,119 +70,6 @@ class Calls:
 
     def mids(self, **query: Any) -> list[int]:
         return [row["mid"] for row in self.ask("search", **query)["rows"]]
-
-    def dictionaries(self) -> None:
-        self.state(dictionaries={"machine": {"d": ["old"]}}, weights={"old": 3})
-        for code in (200, 201):
-            self.state(added_code=code)
-            self.ask("add", term=ODD)
-        check_equal("terms", self.ask("read")["terms"], ["old", ODD, ODD])
-        self.ask("remove", term=ODD)
-        self.state(duplicates="refuse", case_sensitive=["d"], whole_words=["d"])
-        contains(self.ask("add", "refused", term="old")["message"], "HTTP 400: The word already exists")
-        self.ask("remove", "refused", term="missing")
-        check_equal("what is stored", self.state()["dictionaries"]["machine"], {"d": ["old"]})
-        check_equal("settings", self.ask("read")["settings"], [False, True])
-        self.ask("read", "not_found", dictionary="d/words?")
-        self.ask("read", "refused", cluster="superfluous")
-
-        self.state(mode="Cluster", dictionaries={"cluster": {"d": []}, "machine": {}})
-        self.ask("add", "refused", term="without a mode")
-        self.ask("add", term="shared", cluster="c")
-        self.ask("read", "not_found", cluster="c", level="machine")
-        self.state(dictionaries={**self.state()["dictionaries"], "machine": {"d": ["own"]}})
-        check_equal("levels", [self.ask("read", cluster="c", level=level)["terms"] for level in ("cluster", "machine")],
-                    [["shared"], ["own"]])
-        self.state(mode="standalone", release="14.2.0-620")
-        contains(self.ask("read", "refused")["message"], "HTTP 404: Not found", "AsyncOS 15.0")
-        self.state(release="15.0.0-416")
-        for body, terms in DICTIONARIES:
-            self.state(rest_body=body)
-            check_equal(body, self.ask("read", "corrupt" if terms is None else "ok")["terms"], terms or [])
-        self.state(rest_body="")
-
-    def searches(self) -> None:
-        for quarantine in ("", "File Analysis"):
-            odd = message(2, quarantine, sender=ODD, recipients=["bob@example.com", ODD])
-            self.state(quarantined=[message(1, quarantine), odd, message(3, quarantine), message(4, "Virus")])
-            for zone in ("", "+00:00", "+01:00", "-03:30"):
-                self.state(zone=zone)
-                check_equal(f"the row in the zone {zone}", self.ask("search", quarantine=quarantine)["rows"][1],
-                            {**odd, "recipient_total": 2})
-            check_equal("by sender", self.mids(quarantine=quarantine, sender=ODD), [2])
-            check_equal("by recipient", self.mids(quarantine=quarantine, recipient=ODD), [2])
-            check_equal("odd times are widened", self.mids(
-                quarantine=quarantine, from_ms=(NOON + 150) * 1000, to_ms=(NOON + 151) * 1000), [3, 2])
-        check(not self.ask("search", quarantine="Virus")["cut"], "one row is all")
-
-        hostile = message(101, subject="\0\ud83d \U0001f600\\u0000" + "é" * 200, recipients=["a"] * 17,
-                          name='"<boss@example.com>' + " " * 300 + '"')
-        self.state(quarantined=[*map(message, range(1, 101)), hostile])
-        found = self.ask("search")
-        check_equal("a cut list", (len(found["rows"]), found["cut"]), (100, True))
-        row = found["rows"][0]
-        check_equal("a hostile row", (row["subject"], len(row["recipients"]), row["recipient_total"]),
-                    ("\ufffd\ufffd \U0001f600\\u0000" + "é" * 119, 16, 17))
-        check_equal("the address behind a name", row["sender"], hostile["sender"])
-        self.state(rest_body='{"data": [{"mid": 5, "attributes": {"subject": "\xff", "date": "noon"}}]}')
-        check_equal("bytes", [(row["subject"], row["received"]) for row in self.ask("search")["rows"]], [("?", 0)])
-        for body in ('{"data": [{"attributes": {}}]}', '{"message": "Busy"}', "[]"):
-            self.state(rest_body=body)
-            self.ask("search", "corrupt")
-        self.state(rest_body="{}")
-        check_equal("empty braces", self.mids(), [])
-        self.state(rest_body="")
-
-    def actions(self) -> None:
-        self.state(quarantined=[message(1), message(2), message(3, "Policy"), message(4, "Policy")])
-        self.ask("release", "not_found", quarantine="Policy", mid=1003)
-        self.ask("delete", "not_found", mid=3)
-        for call, quarantine, mid in (("release", "", 1), ("delete", "", 2), ("release", "Policy", 3),
-                                      ("delete", "Policy", 4)):
-            self.ask(call, quarantine=quarantine, mid=mid)
-        state = self.state(rest_fault="ignored")
-        check_equal("released and deleted", (state["released"], state["deleted"]), ([1, 3], [2, 4]))
-        self.ask("release", "unknown", mid=1)
-
-    def faults(self) -> None:
-        for fault, has_effect, of_change, of_read in FAULTS:
-            self.state(rest_fault=fault, requests=[], released=[], deleted=[], quarantined=[message(1), message(2)],
-                       dictionaries={"machine": {"d": ["remove"]}})
-            for call in CHANGES:
-                self.ask(call, of_change, term=call, mid=1 + (call == "delete"))
-            self.ask("read", of_read)
-            self.ask("search", of_read)
-            state = self.state()
-            check_equal(f"requests with {fault}", len(state["requests"]),
-                        (len(CHANGES) + 2) * (2 if fault == "401" else 1))
-            check_equal(f"effects with {fault}",
-                        (state["dictionaries"]["machine"]["d"], state["released"], state["deleted"]),
-                        (["add"], [1], [2]) if has_effect else (["remove"], [], []))
-        self.state(rest_fault="silence")
-        contains(self.ask("release", "unknown", mid=1, timeout_ms=3000)["message"], "no answer in time")
-        for echo in (PASSWORD, *(base64.b64encode(one.encode()).decode() for one in (PASSWORD, f"muster:{PASSWORD}"))):
-            self.state(rest_fault="403", rest_body=json.dumps({"error": {"message": f"Not for {echo}"}}))
-            check_equal("an error that quotes the login", self.ask("read", "refused")["message"],
-                        "it answered HTTP 403")
-        self.state(rest_fault="", rest_body="")
-        self.ask("add", "unauthorized", term="a", password="wrong")
-
-    def trust(self) -> None:
-        with open(self.appliance.endpoint("ca"), encoding="utf-8") as file:
-            by_ca = {"pin": "", "ca": file.read()}
-        self.state(rest_certificate="renewed")
-        self.ask("read", **by_ca)
-        self.state(requests=[])
-        contains(self.ask("add", "unreachable", term="a")["message"], "not the pinned one")
-        for name in ("second", "misnamed"):
-            self.state(rest_certificate=name)
-            contains(self.ask("add", "unreachable", term="a", **by_ca)["message"], "not from the given CA")
-        self.state(rest_certificate="first")
-        self.ask("add", "unreachable", term="a", pin="")
-        for name in ("anonymous_rest", "plain_rest"):
-            self.ask("add", "unreachable", term="a", url=self.appliance.endpoint(name) + "/esa/api/v2.0")
-        self.ask("add", "timeout", term="a", timeout_ms=0)
-        check_equal("requests to strangers", self.state()["requests"], [])
 
 
 class Access:
@@ -273,27 +158,144 @@ class Access:
         check("appliance_rest:esa" not in self.problems(), "the problem ends")
 
 
-def main() -> None:
-    with World("appliance_rest") as world:
-        appliance = Appliance(world, "esa", "S1")
-        settings = os.path.join(world.directory, "openssl.cnf")
-        with open(settings, "w", encoding="utf-8") as file:
-            file.write(LAX_OPENSSL)
-        with subprocess.Popen([os.path.join(world.build, "tests", "system", "gateway_call")],
-                              env={**os.environ, "OPENSSL_CONF": settings},
-                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as program:
-            calls = Calls(program, appliance)
-            calls.dictionaries()
-            calls.searches()
-            calls.actions()
-            calls.faults()
-            calls.trust()
-        check_equal("the exit code of gateway_call", program.returncode, 0)
-        access = Access(world, appliance)
-        access.adding()
-        access.password()
-        access.watching()
+@pytest.fixture
+def appliance(world: World) -> Appliance:
+    return Appliance(world, "esa", "S1")
 
 
-if __name__ == "__main__":
-    main()
+@pytest.fixture
+def site(world: World, appliance: Appliance) -> Iterator[Calls]:
+    settings = os.path.join(world.directory, "openssl.cnf")
+    with open(settings, "w", encoding="utf-8") as file:
+        file.write(LAX_OPENSSL)
+    with subprocess.Popen([os.path.join(world.build, "tests", "system", "gateway_call")],
+                          env={**os.environ, "OPENSSL_CONF": settings},
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as program:
+        yield Calls(program, appliance)
+    check_equal("the exit code of gateway_call", program.returncode, 0)
+
+
+def test_dictionaries_are_read_and_changed(site: Calls) -> None:
+    site.state(dictionaries={"machine": {"d": ["old"]}}, weights={"old": 3})
+    for code in (200, 201):
+        site.state(added_code=code)
+        site.ask("add", term=ODD)
+    check_equal("terms", site.ask("read")["terms"], ["old", ODD, ODD])
+    site.ask("remove", term=ODD)
+    site.state(duplicates="refuse", case_sensitive=["d"], whole_words=["d"])
+    contains(site.ask("add", "refused", term="old")["message"], "HTTP 400: The word already exists")
+    site.ask("remove", "refused", term="missing")
+    check_equal("what is stored", site.state()["dictionaries"]["machine"], {"d": ["old"]})
+    check_equal("settings", site.ask("read")["settings"], [False, True])
+    site.ask("read", "not_found", dictionary="d/words?")
+    site.ask("read", "refused", cluster="superfluous")
+
+    site.state(mode="Cluster", dictionaries={"cluster": {"d": []}, "machine": {}})
+    site.ask("add", "refused", term="without a mode")
+    site.ask("add", term="shared", cluster="c")
+    site.ask("read", "not_found", cluster="c", level="machine")
+    site.state(dictionaries={**site.state()["dictionaries"], "machine": {"d": ["own"]}})
+    check_equal("levels", [site.ask("read", cluster="c", level=level)["terms"] for level in ("cluster", "machine")],
+                [["shared"], ["own"]])
+    site.state(mode="standalone", release="14.2.0-620")
+    contains(site.ask("read", "refused")["message"], "HTTP 404: Not found", "AsyncOS 15.0")
+    site.state(release="15.0.0-416")
+    for body, terms in DICTIONARIES:
+        site.state(rest_body=body)
+        check_equal(body, site.ask("read", "corrupt" if terms is None else "ok")["terms"], terms or [])
+    site.state(rest_body="")
+
+
+def test_quarantines_are_searched(site: Calls) -> None:
+    for quarantine in ("", "File Analysis"):
+        odd = message(2, quarantine, sender=ODD, recipients=["bob@example.com", ODD])
+        site.state(quarantined=[message(1, quarantine), odd, message(3, quarantine), message(4, "Virus")])
+        for zone in ("", "+00:00", "+01:00", "-03:30"):
+            site.state(zone=zone)
+            check_equal(f"the row in the zone {zone}", site.ask("search", quarantine=quarantine)["rows"][1],
+                        {**odd, "recipient_total": 2})
+        check_equal("by sender", site.mids(quarantine=quarantine, sender=ODD), [2])
+        check_equal("by recipient", site.mids(quarantine=quarantine, recipient=ODD), [2])
+        check_equal("odd times are widened", site.mids(
+            quarantine=quarantine, from_ms=(NOON + 150) * 1000, to_ms=(NOON + 151) * 1000), [3, 2])
+    check(not site.ask("search", quarantine="Virus")["cut"], "one row is all")
+
+    hostile = message(101, subject="\0\ud83d \U0001f600\\u0000" + "é" * 200, recipients=["a"] * 17,
+                      name='"<boss@example.com>' + " " * 300 + '"')
+    site.state(quarantined=[*map(message, range(1, 101)), hostile])
+    found = site.ask("search")
+    check_equal("a cut list", (len(found["rows"]), found["cut"]), (100, True))
+    row = found["rows"][0]
+    check_equal("a hostile row", (row["subject"], len(row["recipients"]), row["recipient_total"]),
+                ("\ufffd\ufffd \U0001f600\\u0000" + "é" * 119, 16, 17))
+    check_equal("the address behind a name", row["sender"], hostile["sender"])
+    site.state(rest_body='{"data": [{"mid": 5, "attributes": {"subject": "\xff", "date": "noon"}}]}')
+    check_equal("bytes", [(row["subject"], row["received"]) for row in site.ask("search")["rows"]], [("?", 0)])
+    for body in ('{"data": [{"attributes": {}}]}', '{"message": "Busy"}', "[]"):
+        site.state(rest_body=body)
+        site.ask("search", "corrupt")
+    site.state(rest_body="{}")
+    check_equal("empty braces", site.mids(), [])
+    site.state(rest_body="")
+
+
+def test_messages_are_released_and_deleted(site: Calls) -> None:
+    site.state(quarantined=[message(1), message(2), message(3, "Policy"), message(4, "Policy")])
+    site.ask("release", "not_found", quarantine="Policy", mid=1003)
+    site.ask("delete", "not_found", mid=3)
+    for call, quarantine, mid in (("release", "", 1), ("delete", "", 2), ("release", "Policy", 3),
+                                  ("delete", "Policy", 4)):
+        site.ask(call, quarantine=quarantine, mid=mid)
+    state = site.state(rest_fault="ignored")
+    check_equal("released and deleted", (state["released"], state["deleted"]), ([1, 3], [2, 4]))
+    site.ask("release", "unknown", mid=1)
+
+
+def test_each_fault_has_its_status(site: Calls) -> None:
+    for fault, has_effect, of_change, of_read in FAULTS:
+        site.state(rest_fault=fault, requests=[], released=[], deleted=[], quarantined=[message(1), message(2)],
+                   dictionaries={"machine": {"d": ["remove"]}})
+        for call in CHANGES:
+            site.ask(call, of_change, term=call, mid=1 + (call == "delete"))
+        site.ask("read", of_read)
+        site.ask("search", of_read)
+        state = site.state()
+        check_equal(f"requests with {fault}", len(state["requests"]),
+                    (len(CHANGES) + 2) * (2 if fault == "401" else 1))
+        check_equal(f"effects with {fault}",
+                    (state["dictionaries"]["machine"]["d"], state["released"], state["deleted"]),
+                    (["add"], [1], [2]) if has_effect else (["remove"], [], []))
+    site.state(rest_fault="silence")
+    contains(site.ask("release", "unknown", mid=1, timeout_ms=3000)["message"], "no answer in time")
+    for echo in (PASSWORD, *(base64.b64encode(one.encode()).decode() for one in (PASSWORD, f"muster:{PASSWORD}"))):
+        site.state(rest_fault="403", rest_body=json.dumps({"error": {"message": f"Not for {echo}"}}))
+        check_equal("an error that quotes the login", site.ask("read", "refused")["message"],
+                    "it answered HTTP 403")
+    site.state(rest_fault="", rest_body="")
+    site.ask("add", "unauthorized", term="a", password="wrong")
+
+
+def test_strangers_get_no_request(site: Calls) -> None:
+    site.state(dictionaries={"machine": {"d": []}})
+    with open(site.appliance.endpoint("ca"), encoding="utf-8") as file:
+        by_ca = {"pin": "", "ca": file.read()}
+    site.state(rest_certificate="renewed")
+    site.ask("read", **by_ca)
+    site.state(requests=[])
+    contains(site.ask("add", "unreachable", term="a")["message"], "not the pinned one")
+    for name in ("second", "misnamed"):
+        site.state(rest_certificate=name)
+        contains(site.ask("add", "unreachable", term="a", **by_ca)["message"], "not from the given CA")
+    site.state(rest_certificate="first")
+    site.ask("add", "unreachable", term="a", pin="")
+    for name in ("anonymous_rest", "plain_rest"):
+        site.ask("add", "unreachable", term="a", url=site.appliance.endpoint(name) + "/esa/api/v2.0")
+    site.ask("add", "timeout", term="a", timeout_ms=0)
+    check_equal("requests to strangers", site.state()["requests"], [])
+
+
+def test_a_cluster_keeps_and_watches_its_login(world: World, appliance: Appliance) -> None:
+    access = Access(world, appliance)
+    access.adding()
+    access.password()
+    access.watching()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """muster looks at simulated appliances over SSH: every menu and fault, the pins, joins, registering, the regular
 looks, who connects, and a leader that is killed at each step of a look. The simulator lists all that was typed.
 
@@ -6,19 +5,20 @@ Only as root does it check who connects: nobody else may see the sockets of a mu
 
 SPDX-License-Identifier: Apache-2.0
 """
-import json
 import os
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from testenv import appliance as simulated_appliance
+import pytest
+
+from testenv.appliance import EXITS, NodeAppliance
 from testenv.canary import Search
 from testenv.cluster import Cluster, Node, World
 from testenv.fault import Mortal
 from testenv.tls import operator_files
-from testenv.wait import Failure, check, check_equal, wait_for
+from testenv.wait import Failure, check, check_equal, contains, wait_for
 
-EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE, EXIT_NOT_AUTHORISED = 2, 3, 4, 5
+EXIT_USAGE, EXIT_REFUSED, EXIT_NOT_AUTHORISED = 2, 3, 5
 LOOK = ["version", "cloudserviceconfig", "", "exit"]
 NO_ANSWER = LOOK[:2]
 PLAIN = {"registration": "not_registered", "command": "cloudserviceconfig", "mode": "standalone", "page_lines": 0,
@@ -50,39 +50,14 @@ MENUS = [
 LONGEST = {"mode": "Cluster", "command": "threatresponseconfig", "page_lines": 4}
 LONGEST_TYPED = ["clustermode machine esa.example", "version", "cloudserviceconfig", "threatresponseconfig"]
 STEPS: list[str | int] = ["login", "shell", *LONGEST_TYPED, "pager", "empty line", 0, 1]
-EXITS = {"not_registered": 0, "off": 0, "registered": EXIT_REFUSED, "unknown": EXIT_REFUSED,
-         "unreachable": EXIT_UNREACHABLE}
 
 
-class Appliance(simulated_appliance.Appliance):
-    """The simulated appliance that a node stands for."""
-
-    def __init__(self, world: World, node: Node) -> None:
-        super().__init__(world, "esa-" + node.name, node.serial)
-        # The appliance and the node's setting spell it otherwise.
-        self.typed_serial = node.serial.swapcase()
-
-    def add(self, node: Node, *options: str, expect: int = 0) -> str:
-        return node.muster("appliance", "add", self.name, "--host", self.endpoint("ssh"), "--serial", self.typed_serial,
-                           "--machine", "esa.example", *options, expect=expect)
-
-    def check(self, node: Node, expected: str, *options: str) -> dict:
-        text = node.muster("appliance", "check", self.name, "-o", "json", *options, expect=EXITS[expected])
-        answer = json.JSONDecoder().raw_decode(text)[0]
-        check_equal(f"the sight of {self.name}: {answer}", answer["entry"]["registration"], expected)
-        return answer
-
-
-def contains(text: str, *parts: str) -> None:
-    check(all(part in text for part in parts), f"{parts} are not all in: {text}")
-
-
-class Test:
+class Site:
     def __init__(self, world: World) -> None:
         self.world = world
         self.cluster = Cluster(world, 4, kind=Mortal, sse_url="")
         self.a, self.b, self.c, self.d = self.cluster.nodes
-        self.first, self.second = Appliance(world, self.a), Appliance(world, self.d)
+        self.first, self.second = NodeAppliance(world, self.a), NodeAppliance(world, self.d)
         self.cluster.nodes.remove(self.d)
         self.a.start()
         self.a.muster("cluster", "init", "office")
@@ -90,9 +65,15 @@ class Test:
     def problems(self) -> dict:
         return {one.get("topic"): one for one in self.cluster.call("cluster.status").get("problems", [])}
 
-    def install_key(self, *appliances: Appliance) -> None:
+    def install_key(self, *appliances: NodeAppliance) -> None:
         for appliance in appliances:
             appliance.state(user_key=self.cluster.call("appliance.access")["public_key"])
+
+    def add_first(self) -> None:
+        """The cluster is to register through the appliance of a, and muster can log in there."""
+        self.a.muster("registration", "enable", "EUROPE", "--through", "appliance")
+        self.first.add(self.a, "--yes")
+        self.install_key(self.first)
 
     def join(self, *options: str, expect: int = EXIT_REFUSED) -> str:
         token = self.cluster.call("cluster.token.create")["token"]
@@ -227,18 +208,6 @@ class Test:
         callers = set(map(tuple, self.first.state(notes_callers=False)["callers"]))
         return (leader.process.pid, callers) if self.cluster.leader().status()["term"] == term else None
 
-    def leader_alone(self) -> None:
-        """At first, when the leader has handed over and stays a member, and when it has died and come back."""
-        if os.geteuid() != 0:
-            print("not root: who connects is not checked")
-            return
-        for change in (lambda node: None, lambda node: node.muster("cluster", "transfer"), Node.kill):
-            change(self.cluster.leader())
-            self.cluster.leader()
-            self.cluster.restart_dead()
-            leader, callers = wait_for("one node leads for a while", self.callers, 120)
-            check_equal("who connects", callers, {("ssh", leader), ("rest", leader)})
-
     def role_to_respond(self) -> None:
         """`respond_role` holds for actions at gateways, at whichever node they are asked for."""
         certificate, key = operator_files(self.cluster, "desk", "operator")
@@ -252,7 +221,7 @@ class Test:
             contains(node.muster(*far, *action, "--reason", "why", "--yes", expect=EXIT_NOT_AUTHORISED), "respond_role")
         check_equal("changes", [one for one in self.first.state()["requests"] if not one.startswith("GET")], [])
 
-    def kill_leader_at(self, step: str | int, appliance: Appliance, node: Node, *arguments: str) -> None:
+    def kill_leader_at(self, step: str | int, appliance: NodeAppliance, node: Node, *arguments: str) -> None:
         """The appliance was last seen unregistered, so a decision without a finished look would be a yes."""
         appliance.state(**LONGEST, registration="off")
         leader = self.cluster.leader()
@@ -340,22 +309,38 @@ class Test:
         check("public_key" not in self.cluster.call("appliance.access"), "the key goes with the last appliance")
 
 
-def main() -> None:
-    with World("appliance") as world:
-        test = Test(world)
-        test.without_entries()
-        test.access()
-        test.menus()
-        test.registering()
-        test.watching()
-        test.three_members()
-        test.leader_alone()
-        test.role_to_respond()
-        test.killed_leaders()
-        test.refusals_are_audited()
-        test.joining()
-        test.keys()
+@pytest.fixture
+def site(world: World) -> Site:
+    return Site(world)
 
 
-if __name__ == "__main__":
-    main()
+def test_adding_an_appliance_and_logging_in(site: Site) -> None:
+    site.without_entries()
+    site.access()
+
+
+def test_looks_decide_on_registering_and_joining(site: Site) -> None:
+    site.add_first()
+    site.menus()
+    site.registering()
+    site.watching()
+    site.three_members()
+    site.role_to_respond()
+    site.killed_leaders()
+    site.refusals_are_audited()
+    site.joining()
+    site.keys()
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root may see the sockets of a musterd")
+def test_only_the_leader_connects(site: Site) -> None:
+    """At first, when the leader has handed over and stays a member, and when it has died and come back."""
+    site.add_first()
+    site.first.state(registration="off")
+    site.three_members()
+    for change in (lambda node: None, lambda node: node.muster("cluster", "transfer"), Node.kill):
+        change(site.cluster.leader())
+        site.cluster.leader()
+        site.cluster.restart_dead()
+        leader, callers = wait_for("one node leads for a while", site.callers, 120)
+        check_equal("who connects", callers, {("ssh", leader), ("rest", leader)})

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """What the cloud sees of a cluster besides sightings, and `muster cloud check`: an Asia-Pacific account, tiles and
 links of the relay, and the check against a simulated cloud that behaves, deviates and fails.
 
@@ -8,6 +7,8 @@ import json
 import os
 import time
 from typing import Any
+
+import pytest
 
 from testenv.cloud import SCOPES
 from testenv.cluster import PASSING, Cluster, World
@@ -180,56 +181,59 @@ class Check:
         check_equal("runs in the audit log", sorted(one["target"] for one in lines),
                     ["check", "clean", "clean", "leave", "leave"])
 
-    def deviating_and_failing(self) -> None:
-        """The answers to two calls that make something are lost, so only the mark leads to what they made."""
-        self.cloud.post("/modules", {"refs": [{"module": "m", "module_instance_id": "i", "id": "1", "title": "t"}]})
-        self.cloud.fault(path="/iroh/iroh-inspect", action="html_200")
-        self.cloud.fault(path="/ctia/email/", action="status", status=404)
-        self.cloud.fault(method="POST", path="/ctia/casebook", action="close_after_apply")
-        self.cloud.fault(method="POST", path="/iroh/iroh-int/module-instance", action="close_after_apply")
-        self.cloud.fault(method="DELETE", path="/ctia/sighting", action="status", status=503)
-        report, _ = self.run(EXIT_ERROR)
-        check_equal("noticed", {name: outcome for name, outcome in self.not_ok(report).items() if outcome != "skipped"},
-                    {"find observables in a text": "differs", "ask for links": "differs",
-                     "find it by its recipient": "differs", "create a casebook": "failed",
-                     "create a disabled module": "failed"})
-        check("lacks `url`" in str(report) and not report.get("data_left"), report)
-        check_equal("left", self.left(), [0, 0, 0])
 
-    def leader_stops(self) -> None:
-        self.cloud.clear_faults()
-        self.cloud.fault(method="PATCH", path="/ctia/casebook", action="delay", delay_ms=60000)
-        self.cluster.call("cloud.check", {"begin": "check"})
-        wait_for("the check waits for an answer", self.cloud.fired, 60)
-        self.a.stop()
-        self.a.start()
-        check_equal("left", self.left(), [1, 1, 0])
-        check(not self.cluster.call("cloud.check", {}).get("started_ms"), "the next leader knows of no run")
-        self.run(0, "clean")
-        check_equal("left", self.left(), [0, 0, 0])
-
-    def few_scopes(self) -> None:
-        self.cloud.add_client("apjc", Cluster.PASSWORD, scopes="inspect:read private-intel:write")
-        self.a.muster("credentials", "verify")
-        report, _ = self.run(0)
-        check_equal("tried", [one["name"] for one in report["calls"] if one["outcome"] != "skipped"],
-                    ["find observables in a text", "list the dashboard's tiles"])
+@pytest.fixture
+def site(world: World) -> Check:
+    """One node that is registered as a relay."""
+    made = Check(world)
+    made.register()
+    return made
 
 
-def main() -> None:
-    with World("cloud-check") as world:
-        test = Check(world)
-        test.register()
-        test.module_of_an_older_release()
-        test.tiles()
-        test.as_assumed()
-        test.cleaning_is_refused()
-        test.audited()
-        test.deviating_and_failing()
-        test.leader_stops()
-        test.few_scopes()
-        test.unproven()
+def test_tiles_and_links(site: Check) -> None:
+    site.module_of_an_older_release()
+    site.tiles()
+    site.unproven()
 
 
-if __name__ == "__main__":
-    main()
+def test_a_check_leaves_only_what_it_is_told_to(site: Check) -> None:
+    site.as_assumed()
+    site.cleaning_is_refused()
+    site.audited()
+
+
+def test_a_cloud_that_deviates_and_fails(site: Check) -> None:
+    """The answers to two calls that make something are lost, so only the mark leads to what they made."""
+    site.cloud.post("/modules", {"refs": [{"module": "m", "module_instance_id": "i", "id": "1", "title": "t"}]})
+    site.cloud.fault(path="/iroh/iroh-inspect", action="html_200")
+    site.cloud.fault(path="/ctia/email/", action="status", status=404)
+    site.cloud.fault(method="POST", path="/ctia/casebook", action="close_after_apply")
+    site.cloud.fault(method="POST", path="/iroh/iroh-int/module-instance", action="close_after_apply")
+    site.cloud.fault(method="DELETE", path="/ctia/sighting", action="status", status=503)
+    report, _ = site.run(EXIT_ERROR)
+    check_equal("noticed", {name: outcome for name, outcome in site.not_ok(report).items() if outcome != "skipped"},
+                {"find observables in a text": "differs", "ask for links": "differs",
+                 "find it by its recipient": "differs", "create a casebook": "failed",
+                 "create a disabled module": "failed"})
+    check("lacks `url`" in str(report) and not report.get("data_left"), report)
+    check_equal("left", site.left(), [0, 0, 0])
+
+
+def test_the_leader_stops_during_a_check(site: Check) -> None:
+    site.cloud.fault(method="PATCH", path="/ctia/casebook", action="delay", delay_ms=60000)
+    site.cluster.call("cloud.check", {"begin": "check"})
+    wait_for("the check waits for an answer", site.cloud.fired, 60)
+    site.a.stop()
+    site.a.start()
+    check_equal("left", site.left(), [1, 1, 0])
+    check(not site.cluster.call("cloud.check", {}).get("started_ms"), "the next leader knows of no run")
+    site.run(0, "clean")
+    check_equal("left", site.left(), [0, 0, 0])
+
+
+def test_a_client_with_few_scopes(site: Check) -> None:
+    site.cloud.add_client("apjc", Cluster.PASSWORD, scopes="inspect:read private-intel:write")
+    site.a.muster("credentials", "verify")
+    report, _ = site.run(0)
+    check_equal("tried", [one["name"] for one in report["calls"] if one["outcome"] != "skipped"],
+                ["find observables in a text", "list the dashboard's tiles"])

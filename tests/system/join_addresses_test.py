@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Joins with wrong addresses: `join --check` and `join` name the address and the cause, and nothing is spent.
 
 The nodes live in network namespaces, so that loopback leads to another place on each. One token serves all attempts
@@ -8,6 +7,8 @@ SPDX-License-Identifier: Apache-2.0
 """
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
+
+import pytest
 
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
@@ -27,7 +28,6 @@ class Joining:
         self.right = {node: dict(node.settings) for node in (self.a, self.b)}
         self.cluster.nodes = [self.a]
         self.cluster.form()
-        self.configure(self.b)
         self.token = self.create_token(warning=None)
 
     def configure(self, node: Node, **changes: str | None) -> None:
@@ -71,86 +71,6 @@ class Joining:
             check_equal("what is spent", self.spent(), (["a"], {"usable"}, [], "standalone"))
         print(text, flush=True)
 
-    def no_peer_listen(self) -> None:
-        self.configure(self.b, peer_listen=None)
-        self.fails(REFUSED, "peer_address of the joining node is 127.0.0.1:7671, a loopback address", "set peer_listen")
-
-    def wildcards(self) -> None:
-        self.configure(self.b, peer_listen="0.0.0.0:7671", rpc_listen="0.0.0.0:7670")
-        self.fails(REFUSED, "0.0.0.0:7671, a wildcard address", "set peer_address",
-                   "0.0.0.0:7670, a wildcard address", "set rpc_address")
-
-    def address_of_another(self) -> None:
-        """The configuration was copied from a member."""
-        copied = self.a.settings["peer_listen"]
-        self.configure(self.b, peer_address=copied)
-        self.fails(REFUSED, f"peer_address, {copied}: another node or program answers there")
-
-    def blocked_ports(self) -> None:
-        self.configure(self.b)
-        for kind, verdict, cause in (("peer", "drop", "no connection within"),
-                                     ("rpc", "reject with tcp reset", "connection refused")):
-            self.block(self.b, f"{kind}_listen", verdict)
-            address = self.b.settings[f"{kind}_listen"]
-            self.fails(REFUSED, "The leader a cannot reach", f"{kind}_address, {address}: {cause}")
-            self.unblock(self.b)
-
-    def stranger(self) -> None:
-        """Without a good token, nobody can make the leader connect."""
-        created = self.a.call("cluster.token.create")
-        self.a.call("cluster.token.revoke", {"token_id": created["token_id"]})
-        self.block(self.b, "peer_listen", "counter drop")
-        for options in (["--check"], []):
-            text = self.b.muster(*JOIN, *options, secret=created["token"], expect=REFUSED)
-            check("[token_revoked]" in text and not self.was_tried(self.b),
-                  f"join {options} with a revoked token: {text}")
-        self.unblock(self.b)
-
-    def leader_stops_meanwhile(self) -> None:
-        """It ends in order while it waits for a blocked port."""
-        self.block(self.b, "peer_listen", "counter drop")
-        with ThreadPoolExecutor() as pool:
-            join = pool.submit(self.b.world.muster, self.b, *JOIN, "--check", secret=self.token)
-            wait_for("the leader connects", lambda: self.was_tried(self.b))
-            self.configure(self.a)
-            check(join.result()[0] != 0, f"the check passed: {join.result()}")
-        self.unblock(self.b)
-
-    def cluster_blocked(self) -> None:
-        self.configure(self.b)
-        self.block(self.a, "rpc_listen", "reject with tcp reset")
-        self.fails(UNREACHABLE, f"cannot reach {self.a.settings['rpc_listen']}, the address in the token: "
-                                "connection refused", "firewalls")
-        self.unblock(self.a)
-
-    def leaders_peer_port_blocked(self) -> None:
-        for verdict, cause in (("drop", "no connection within"), ("reject with tcp reset", "connection refused")):
-            self.block(self.a, "peer_listen", verdict)
-            self.fails(REFUSED, f"cannot reach the leader at its peer_address, {self.a.settings['peer_listen']}: "
-                                f"{cause}", "firewalls")
-            self.unblock(self.a)
-
-    def joiner_stops_meanwhile(self) -> None:
-        """It ends in order while it waits for the leader's blocked port."""
-        self.block(self.a, "peer_listen", "counter drop")
-        with ThreadPoolExecutor() as pool:
-            join = pool.submit(self.b.world.muster, self.b, *JOIN, "--check", secret=self.token)
-            wait_for("the node connects", lambda: self.was_tried(self.a))
-            self.configure(self.b)
-            check(join.result()[0] != 0, f"the check passed: {join.result()}")
-        self.unblock(self.a)
-
-    def cluster_on_loopback(self) -> None:
-        self.configure(self.a, peer_listen=None)
-        self.fails(REFUSED, "peer_address of a is 127.0.0.1:7671, a loopback address", "On a, set peer_listen")
-        self.configure(self.a, peer_listen=None, rpc_listen=None)
-        token = self.create_token(warning="the token names 127.0.0.1:7670, a loopback address")
-        self.fails(UNREACHABLE, "cannot reach 127.0.0.1:7670, the address in the token: connection refused",
-                   "is a loopback address", token=token)
-        self.configure(self.b, rpc_listen=None)  # It now reaches itself.
-        self.fails(UNREACHABLE, "nothing secret was sent", "127.0.0.1:7670 is a loopback address", token=token)
-        self.configure(self.a)
-
     def joins_at_last(self) -> None:
         """It may listen on all addresses, if it names one."""
         address = self.network.address("b")
@@ -159,27 +79,114 @@ class Joining:
         self.b.muster(*JOIN, secret=self.token)
         self.cluster.wait_member(self.b)
 
-    STEPS = (no_peer_listen, wildcards, address_of_another, blocked_ports, stranger, leader_stops_meanwhile,
-             cluster_blocked, leaders_peer_port_blocked, joiner_stops_meanwhile, cluster_on_loopback, joins_at_last)
+
+@pytest.fixture(scope="module")
+def joining(module_world: World) -> Joining:
+    made = Joining(module_world)
+    module_world.final_checks.append(made.joins_at_last)
+    return made
 
 
-def on_one_host(joining: Joining) -> None:
+@pytest.fixture
+def site(joining: Joining, stop_at_failure: None) -> Joining:
+    """One cluster and one token for all tests, and a joiner whose settings are right."""
+    joining.configure(joining.b)
+    return joining
+
+
+def test_no_peer_listen(site: Joining) -> None:
+    site.configure(site.b, peer_listen=None)
+    site.fails(REFUSED, "peer_address of the joining node is 127.0.0.1:7671, a loopback address", "set peer_listen")
+
+
+def test_wildcards(site: Joining) -> None:
+    site.configure(site.b, peer_listen="0.0.0.0:7671", rpc_listen="0.0.0.0:7670")
+    site.fails(REFUSED, "0.0.0.0:7671, a wildcard address", "set peer_address",
+               "0.0.0.0:7670, a wildcard address", "set rpc_address")
+
+
+def test_the_address_of_another(site: Joining) -> None:
+    """The configuration was copied from a member."""
+    copied = site.a.settings["peer_listen"]
+    site.configure(site.b, peer_address=copied)
+    site.fails(REFUSED, f"peer_address, {copied}: another node or program answers there")
+
+
+def test_the_joiners_ports_are_blocked(site: Joining) -> None:
+    for kind, verdict, cause in (("peer", "drop", "no connection within"),
+                                 ("rpc", "reject with tcp reset", "connection refused")):
+        site.block(site.b, f"{kind}_listen", verdict)
+        address = site.b.settings[f"{kind}_listen"]
+        site.fails(REFUSED, "The leader a cannot reach", f"{kind}_address, {address}: {cause}")
+        site.unblock(site.b)
+
+
+def test_a_stranger_causes_no_connection(site: Joining) -> None:
+    """Without a good token, nobody can make the leader connect."""
+    created = site.a.call("cluster.token.create")
+    site.a.call("cluster.token.revoke", {"token_id": created["token_id"]})
+    site.block(site.b, "peer_listen", "counter drop")
+    for options in (["--check"], []):
+        text = site.b.muster(*JOIN, *options, secret=created["token"], expect=REFUSED)
+        check("[token_revoked]" in text and not site.was_tried(site.b),
+              f"join {options} with a revoked token: {text}")
+    site.unblock(site.b)
+
+
+def test_the_leader_stops_meanwhile(site: Joining) -> None:
+    """It ends in order while it waits for a blocked port."""
+    site.block(site.b, "peer_listen", "counter drop")
+    with ThreadPoolExecutor() as pool:
+        join = pool.submit(site.b.world.muster, site.b, *JOIN, "--check", secret=site.token)
+        wait_for("the leader connects", lambda: site.was_tried(site.b))
+        site.configure(site.a)
+        check(join.result()[0] != 0, f"the check passed: {join.result()}")
+    site.unblock(site.b)
+
+
+def test_the_cluster_is_blocked(site: Joining) -> None:
+    site.block(site.a, "rpc_listen", "reject with tcp reset")
+    site.fails(UNREACHABLE, f"cannot reach {site.a.settings['rpc_listen']}, the address in the token: "
+                            "connection refused", "firewalls")
+    site.unblock(site.a)
+
+
+def test_the_leaders_peer_port_is_blocked(site: Joining) -> None:
+    for verdict, cause in (("drop", "no connection within"), ("reject with tcp reset", "connection refused")):
+        site.block(site.a, "peer_listen", verdict)
+        site.fails(REFUSED, f"cannot reach the leader at its peer_address, {site.a.settings['peer_listen']}: "
+                            f"{cause}", "firewalls")
+        site.unblock(site.a)
+
+
+def test_the_joiner_stops_meanwhile(site: Joining) -> None:
+    """It ends in order while it waits for the leader's blocked port."""
+    site.block(site.a, "peer_listen", "counter drop")
+    with ThreadPoolExecutor() as pool:
+        join = pool.submit(site.b.world.muster, site.b, *JOIN, "--check", secret=site.token)
+        wait_for("the node connects", lambda: site.was_tried(site.a))
+        site.configure(site.b)
+        check(join.result()[0] != 0, f"the check passed: {join.result()}")
+    site.unblock(site.a)
+
+
+def test_the_cluster_is_on_loopback(site: Joining) -> None:
+    site.configure(site.a, peer_listen=None)
+    site.fails(REFUSED, "peer_address of a is 127.0.0.1:7671, a loopback address", "On a, set peer_listen")
+    site.configure(site.a, peer_listen=None, rpc_listen=None)
+    token = site.create_token(warning="the token names 127.0.0.1:7670, a loopback address")
+    site.fails(UNREACHABLE, "cannot reach 127.0.0.1:7670, the address in the token: connection refused",
+               "is a loopback address", token=token)
+    site.configure(site.b, rpc_listen=None)  # It now reaches itself.
+    site.fails(UNREACHABLE, "nothing secret was sent", "127.0.0.1:7670 is a loopback address", token=token)
+    site.configure(site.a)
+
+
+def test_all_nodes_on_one_host(world: World) -> None:
     """Loopback and wildcard addresses work where all nodes share a host, whichever address the cluster has there."""
-    world, cloud, network = joining.a.world, joining.cluster.cloud, joining.network
+    network = Network(world, ["a"])
+    cloud = Cloud(world, network.address(None))
     cluster = Cluster(world, 0, cloud)
     cluster.nodes = [Node(world, name, cloud, address, network.inside("a"))
                      for name, address in (("x", network.address("a")), ("y", "127.0.0.1"), ("z", "0.0.0.0"))]
     cluster.form()
-
-
-def main() -> None:
-    with World("join-addresses") as world:
-        joining = Joining(world)
-        for step in Joining.STEPS:
-            step(joining)
-        on_one_host(joining)
-        print("join_addresses_test: passed")
-
-
-if __name__ == "__main__":
-    main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """What a thief gets: the rows of docs/security.md, each played against a real cluster.
 
     disk       a node's data folder without its root secret, and with it after the node was removed
@@ -31,15 +30,25 @@ from testenv.wait import check, check_equal, wait_for
 REFUSED, UNREACHABLE, NOT_AUTHORISED = 3, 4, 5
 
 
+def form_office(world: World, count: int) -> Cluster:
+    """A cluster that has secrets to lose."""
+    cluster = Cluster(world, count)
+    cluster.form()
+    cluster.register()
+    cluster.add_credentials()
+    world.final_checks.append(lambda: check_replicas(cluster))
+    return cluster
+
+
 def sealed_search(cluster):
     search = Search()
     search.plant("the client password", cluster.PASSWORD.encode())
     return search
 
 
-def steal(node, name, root_secret):
+def steal(cluster, node, name, root_secret):
     """A thief's machine with a copy of the node's data folder."""
-    thief = Node(node.world, name, node.world.cluster.cloud, serial=node.serial)
+    thief = Node(node.world, name, cluster.cloud, serial=node.serial)
     shutil.rmtree(thief.data)
     shutil.copytree(node.data, thief.data)
     thief.settings["name"] = node.name
@@ -50,7 +59,7 @@ def steal(node, name, root_secret):
 
 def disk_without_root_secret(cluster, victim):
     """Nothing stands in clear, and the daemon does not start on it."""
-    thief = steal(victim, "t", root_secret=False)
+    thief = steal(cluster, victim, "t", root_secret=False)
     found = sealed_search(cluster).of_tree(thief.data)
     check(not found, f"in clear on a stolen disk: {found}")
     thief.spawn()
@@ -120,7 +129,7 @@ def address_after_removal(cluster: Cluster, victim: Node, files: tuple[str, str]
 
 def disk_after_removal(cluster, victim, made):
     """The whole machine was stolen, root secret and all. Once it is removed it is nobody."""
-    thief = steal(victim, "u", root_secret=True)
+    thief = steal(cluster, victim, "u", root_secret=True)
     cluster.nodes.remove(victim)
     told = cluster.leader().muster("cluster", "remove", victim.name, "--force", "--yes")
     check_equal(f"what the removal names: {told}", [word for word in made[0] + made[1] if word in told], made[0])
@@ -140,6 +149,17 @@ def disk_after_removal(cluster, victim, made):
     thief.stop()
 
 
+def test_a_stolen_machine(world: World) -> None:
+    cluster = form_office(world, 3)
+    files = operator_files(cluster, "o-early", "viewer")
+    victim, bystander = cluster.followers()
+    made = make_through(victim, bystander)
+    victim.kill()
+    disk_without_root_secret(cluster, victim)
+    disk_after_removal(cluster, victim, made)
+    address_after_removal(cluster, victim, files)
+
+
 def answer_to(stream, method, params=None):
     """0, or the error's code."""
     try:
@@ -153,8 +173,9 @@ def dial(node, certificate):
     return RpcClient(stream=tls_to(node.settings["rpc_listen"], certificate))
 
 
-def operators(cluster):
+def test_the_roles_of_operators(world: World) -> None:
     """Each role may do what its name says, at every node, until it is removed."""
+    cluster = form_office(world, 3)
     calls = (("cluster.status", None), ("export.pause", {"reason": "a test"}), ("operator.list", None),
              ("cluster.token.create", {"ttl_s": 60}))
     may = {"viewer": (True, False, True, False), "operator": (True, True, True, False), "admin": (True,) * 4}
@@ -183,8 +204,9 @@ def operators(cluster):
     cluster.leader().muster("export", "resume")
 
 
-def from_elsewhere(cluster):
+def test_an_operator_far_away(world: World) -> None:
     """The tool with the two files that `user add` wrote, and nothing else."""
+    cluster = form_office(world, 1)
     node = cluster.leader()
     certificate, key = operator_files(cluster, "o-far", "viewer")
     far = ("--address", node.settings["rpc_listen"], "--certificate", certificate, "--key")
@@ -231,7 +253,18 @@ def tokens(cluster, other):
     check("no such join token" in told or "revoked" in told, f"a revoked token: {told}")
 
 
-def snapshot(cluster):
+def test_tokens_and_admins_of_others(world: World) -> None:
+    cluster = form_office(world, 1)
+    other = Cluster(world, 0, cloud=cluster.cloud)
+    other.nodes = [Node(world, "x", cluster.cloud)]
+    other.nodes[0].start_alone()
+    tokens(cluster, other)
+    other.nodes[0].muster("cluster", "init", "elsewhere")
+    strangers(cluster, other)
+
+
+def test_a_stolen_snapshot(world: World) -> None:
+    cluster = form_office(world, 1)
     path = os.path.join(cluster.world.directory, "stolen.snapshot")
     cluster.leader().muster("snapshot", "save", path)
     found = sealed_search(cluster).of_file(path)
@@ -240,8 +273,9 @@ def snapshot(cluster):
         check(b"BEGIN CERTIFICATE" not in file.read(), "a snapshot shows certificates")
 
 
-def local_user(cluster):
+def test_a_local_user(world: World) -> None:
     """Neither the socket, nor the data, nor the process's memory."""
+    cluster = form_office(world, 1)
     node = cluster.leader()
     os.chmod(node.directory, 0o755)  # As /run/muster is: the socket itself must say no.
     nobody = pwd.getpwnam("nobody")
@@ -263,35 +297,3 @@ def local_user(cluster):
     with open(f"/proc/{node.process.pid}/limits") as file:
         core = next(line for line in file if line.startswith("Max core file size"))
     check_equal("size of a core", core.split()[4:6], ["0", "0"])
-
-
-def main():
-    with World("security") as world:
-        world.cluster = cluster = Cluster(world, 3)
-        cluster.form()
-        cluster.register()
-        cluster.add_credentials()
-        other = Cluster(world, 0, cloud=cluster.cloud)
-        other.nodes = [Node(world, "x", cluster.cloud)]
-        other.start()
-        wait_for("x leads itself", lambda: other.nodes[0].status()["leader"] == "x", 30, PASSING)
-        snapshot(cluster)
-        local_user(cluster)
-        operators(cluster)
-        from_elsewhere(cluster)
-        tokens(cluster, other)
-        other.nodes[0].muster("cluster", "init", "elsewhere")
-        strangers(cluster, other)
-        files = operator_files(cluster, "o-early", "viewer")
-        victim, bystander = cluster.followers()
-        made = make_through(victim, bystander)
-        victim.kill()
-        disk_without_root_secret(cluster, victim)
-        disk_after_removal(cluster, victim, made)
-        address_after_removal(cluster, victim, files)
-        check_replicas(cluster)
-    print("security_test passed", flush=True)
-
-
-if __name__ == "__main__":
-    main()

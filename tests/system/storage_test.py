@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """What the disk under the state can do besides running full and refusing calls (disk_test.py): the file
 that LMDB has mapped is cut short, a file system turns read-only under a running node, space is refused
 by fallocate, and the state reaches its largest size.
@@ -6,23 +5,23 @@ by fallocate, and the state reaches its largest size.
 Each time: the node says what happened and what helps, the others go on, it comes back (by itself, or as
 the remedy says), and all that was acknowledged is there.
 
-    storage_test.py [--only NAME]    one scenario
-    storage_test.py --all            also filling a state of 64 MiB, which takes a minute
+MUSTER_ALL=1 adds the test that fills a state of 64 MiB, which takes a minute.
 
 Needs root for the read-only scenario (a loop mount of ext4, in a mount namespace of its own) and for
-strace; where they are not permitted that scenario is left out, and said so.
+strace; where they are not permitted that test is skipped.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
 import os
 import signal
 import subprocess
 import time
 
-from damage_test import is_damaged, lineage, node_status
+import pytest
+
 from testenv.cluster import PASSING, Cluster, World
-from testenv.disk import Strace, enter_own_mounts
+from testenv.data_folder import is_damaged, lineage, node_status
+from testenv.disk import Strace
 from testenv.ledger import Ledger, check_replicas
 from testenv.wait import check, check_equal, wait_for
 
@@ -128,68 +127,7 @@ class Storage:
 
     def settle(self, feed):
         feed.join()
-        return check_replicas(self.cluster)
-
-    # ---- Scenarios ----
-
-    def cut_short(self):
-        """The state's file is truncated under the map of a running node, which ends by the signal that a look
-        behind its end brings; or finds the damage, where a write of its own has given the file its size back, with
-        holes in it."""
-        node = self.cluster.followers()[0]
-        path = os.path.join(lineage(node), "store", "data.mdb")
-        node.must_live = False
-        os.truncate(path, 2 * 4096)
-        feed = self.feed()
-        wait_for(f"{node.name} ends or finds it", lambda: not node.is_running() or is_damaged(node), 60, PASSING)
-        feed.join()
-        if not node.is_running():
-            check_equal("how it ended", node.process.wait(), -signal.SIGBUS)
-            words = node.tail(3)
-            check("the state's file cannot be read" in words and "cluster rebuild" in words, f"no last words: {words}")
-            node.start()
-        node.must_live = True
-        wait_for(f"{node.name} says that it is damaged", lambda: is_damaged(node), 60, PASSING)
-        wait_for("it can be rebuilt",
-                 lambda: node.muster("cluster", "rebuild", "--yes", expect=0) is not None, 60, (Exception,))
-        self.wait_well(node)
-        return self.settle(self.feed())
-
-    def turned_read_only(self):
-        """A file system that finds an error of its own turns read-only; repaired, the node goes on."""
-        node = self.cluster.followers()[0]
-        node.stop()
-        try:
-            disk = LoopDisk(self.world, node)
-            node.start()
-            self.wait_well(node)
-            disk.fail()
-        finally:
-            if not node.is_running():
-                node.start()
-        feed = self.feed()
-        view = self.wait_suspended(node, ("read-only", "disk-error"))
-        feed.join()
-        node.stop()
-        disk.repair()
-        node.start()
-        self.wait_well(node)
-        return f"{view['kind']}; {self.settle(self.feed())}"
-
-    def no_space_given(self):
-        """fallocate is refused, while the disk says that it has room."""
-        node = self.cluster.leader()
-        strace = Strace(self.world, node, "fallocate", "ENOSPC", "1+")
-        try:
-            end = time.monotonic() + 60
-            while strace.injected() == 0:
-                self.feed().join()
-                check(time.monotonic() < end, "fallocate is not called")
-            node.check_alive()
-        finally:
-            strace.end()
-        self.wait_well(node)
-        return self.settle(self.feed())
+        check_replicas(self.cluster)
 
     def restart(self, node, **settings):
         node.stop()
@@ -197,44 +135,90 @@ class Storage:
         node.start()
         self.wait_well(node)
 
-    def state_full(self):
-        """The state of one node, which is allowed less than the others, reaches its largest size."""
-        node = self.cluster.followers()[0]
-        self.restart(node, store_size_max_mib=64)
-        feeds = []
-        end = time.monotonic() + 120
-        while not self.is_suspended(node):
-            check(time.monotonic() < end, "the state does not run full")
-            feeds.append(self.ledger.feed(FILL, f"full/{len(feeds)}"))
-            feeds[-1].join()
-        view = self.wait_suspended(node, ("store-full",))
-        check("store_size_max_mib" in view["remedy"], f"no remedy: {view}")
-        self.restart(node, store_size_max_mib=256)
-        return f"{len(feeds) * FILL} records; {self.settle(self.feed())}"
 
-    SCENARIOS = (cut_short, no_space_given, turned_read_only)
-    LONG = (state_full,)
+@pytest.fixture
+def site(own_mounts: None, world: World) -> Storage:
+    return Storage(world)
 
 
-def main():
-    enter_own_mounts()
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--only")
-    parser.add_argument("--all", action="store_true")
-    options = parser.parse_args()
-    with World("storage") as world:
-        storage = Storage(world)
-        for scenario in Storage.SCENARIOS + (Storage.LONG if options.all or options.only else ()):
-            if options.only not in (None, scenario.__name__):
-                continue
-            begun = time.monotonic()
-            try:
-                result = scenario(storage)
-            except NotPermitted as reason:
-                print(f"{scenario.__name__}: left out, not permitted here: {reason}", flush=True)
-                continue
-            print(f"{scenario.__name__}: {result} ({time.monotonic() - begun:.1f} s)", flush=True)
+def test_the_state_is_cut_short(site: Storage) -> None:
+    """The state's file is truncated under the map of a running node, which ends by the signal that a look
+    behind its end brings; or finds the damage, where a write of its own has given the file its size back, with
+    holes in it."""
+    node = site.cluster.followers()[0]
+    path = os.path.join(lineage(node), "store", "data.mdb")
+    node.must_live = False
+    os.truncate(path, 2 * 4096)
+    feed = site.feed()
+    wait_for(f"{node.name} ends or finds it", lambda: not node.is_running() or is_damaged(node), 60, PASSING)
+    feed.join()
+    if not node.is_running():
+        check_equal("how it ended", node.process.wait(), -signal.SIGBUS)
+        words = node.tail(3)
+        check("the state's file cannot be read" in words and "cluster rebuild" in words, f"no last words: {words}")
+        node.start()
+    node.must_live = True
+    wait_for(f"{node.name} says that it is damaged", lambda: is_damaged(node), 60, PASSING)
+    wait_for("it can be rebuilt",
+             lambda: node.muster("cluster", "rebuild", "--yes", expect=0) is not None, 60, (Exception,))
+    site.wait_well(node)
+    site.settle(site.feed())
 
 
-if __name__ == "__main__":
-    main()
+def test_no_space_is_given(site: Storage) -> None:
+    """fallocate is refused, while the disk says that it has room."""
+    node = site.cluster.leader()
+    strace = Strace(site.world, node, "fallocate", "ENOSPC", "1+")
+    try:
+        end = time.monotonic() + 60
+        while strace.injected() == 0:
+            site.feed().join()
+            check(time.monotonic() < end, "fallocate is not called")
+        node.check_alive()
+    finally:
+        strace.end()
+    site.wait_well(node)
+    site.settle(site.feed())
+
+
+def test_the_file_system_turns_read_only(site: Storage) -> None:
+    """A file system that finds an error of its own turns read-only; repaired, the node goes on."""
+    node = site.cluster.followers()[0]
+    node.stop()
+    try:
+        disk = LoopDisk(site.world, node)
+        node.start()
+        site.wait_well(node)
+        disk.fail()
+    except NotPermitted as reason:
+        pytest.skip(f"not permitted here: {reason}")
+    finally:
+        if not node.is_running():
+            node.start()
+    feed = site.feed()
+    site.wait_suspended(node, ("read-only", "disk-error"))
+    feed.join()
+    node.stop()
+    disk.repair()
+    node.start()
+    site.wait_well(node)
+    site.settle(site.feed())
+
+
+def test_the_state_runs_full(site: Storage) -> None:
+    """The state of one node, which is allowed less than the others, reaches its largest size."""
+    node = site.cluster.followers()[0]
+    site.restart(node, store_size_max_mib=64)
+    feeds = []
+    end = time.monotonic() + 120
+    while not site.is_suspended(node):
+        check(time.monotonic() < end, "the state does not run full")
+        feeds.append(site.ledger.feed(FILL, f"full/{len(feeds)}"))
+        feeds[-1].join()
+    view = site.wait_suspended(node, ("store-full",))
+    check("store_size_max_mib" in view["remedy"], f"no remedy: {view}")
+    site.restart(node, store_size_max_mib=256)
+    site.settle(site.feed())
+
+
+test_the_state_runs_full.__test__ = "MUSTER_ALL" in os.environ  # Not collected: CI would fail a skip.
