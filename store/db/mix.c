@@ -17,18 +17,12 @@
 #define MIX_D UINT64_C(0xa54ff53a5f1d36f1)
 #define MIX_E UINT64_C(0x510e527fade682d1)
 
-/* The halves of the product, combined by xor. gcc passes a product that is kept whole through memory, so
- * the portable form multiplies twice. */
+/* The halves of the product, combined by xor. gcc passes a product that is kept whole through memory, so each half
+ * has its own multiplication. */
 static uint64_t fold(uint64_t left, uint64_t right)
 {
-#if defined(__x86_64__)
-    uint64_t high;
-    __asm__("mulq %2" : "+a"(left), "=d"(high) : "r"(right) : "cc");
-    return left ^ high;
-#else
     __extension__ typedef unsigned __int128 wide;
     return left * right ^ (uint64_t)((wide)left * right >> 64U);
-#endif
 }
 
 static void mix_pair(struct mix *mix, uint64_t first, uint64_t second)
