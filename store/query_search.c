@@ -345,3 +345,22 @@ struct status store_find(struct store *store, struct arena *arena, const struct 
     *next = finding.next;
     return flushed_end(&txn, store);
 }
+
+struct status store_find_record(struct store *store, struct arena *arena, uint64_t sequence,
+                                const struct record_view **out)
+{
+    struct txn txn;
+    struct head head;
+    struct record_row row;
+    struct codec_list page = {0};
+    flushed_begin(&txn, store, arena, &head);
+    if (record_row_get(&txn, sequence, &row) &&
+        page_begin(&txn, 1, sizeof(struct record_view), &page)) {
+        struct record_view *view = page.items;
+        record_view_fill(&txn, sequence, &row, view);
+        view->fits = true;
+    }
+    const struct status status = flushed_end(&txn, store);
+    *out = failed(status) ? NULL : page.items;
+    return status;
+}

@@ -115,13 +115,12 @@ static struct status add_step(const struct held *held, size_t *at)
     for (; *at < held->sequences.size && list.count < ARCHIVE_OVERLAP_STEP && !failed(status);
          *at += sizeof sequence) {
         memcpy(&sequence, held->sequences.data + *at, sizeof sequence);
-        struct record_query query = {.before_sequence = sequence + 1};
-        struct codec_list found = {0};
+        const struct record_view *record = NULL;
         if (!archive_overlap_has(overlap, sequence)) {
-            status = store_find(overlap->store, &arena, &query, 1, &found, &query.before_sequence);
+            status = store_find_record(overlap->store, &arena, sequence, &record);
         }
-        if (!failed(status) && found.count > 0) {
-            records[list.count++] = *(const struct record_view *)found.items;
+        if (record != NULL) {
+            records[list.count++] = *record;
         }
     }
     if (!failed(status)) {

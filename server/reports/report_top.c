@@ -80,18 +80,15 @@ struct slice report_top_label(const struct message_record *record, enum record_k
 static struct slice read_label(struct report *report, uint64_t sequence,
                                const struct index_key *key)
 {
-    const struct record_query query = {.before_sequence = sequence + 1};
     struct arena arena = {0};
-    struct codec_list found = {0};
+    const struct record_view *view;
     struct message_record record;
     struct slice label = {0};
-    uint64_t next = 0;
-    report->status = store_find(report->store, &arena, &query, 1, &found, &next);
-    const struct record_view *view = found.items;
-    if (!failed(report->status) && found.count > 0 &&
+    report->status = store_find_record(report->store, &arena, sequence, &view);
+    if (view != NULL &&
         !failed(codec_decode(&message_record_codec, CODEC_SHORT, view->body, &arena, &record))) {
-        label = arena_try_copy(
-            &report->arena, report_top_label(&record, (enum record_key_kind)key->kind, key->value));
+        label = arena_copy(&report->arena,
+                           report_top_label(&record, (enum record_key_kind)key->kind, key->value));
     }
     arena_release(&arena);
     return label;

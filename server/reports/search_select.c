@@ -296,13 +296,10 @@ static struct status read_message(const struct selecting *selecting, uint64_t se
 {
     const struct search_plan *plan = selecting->plan;
     struct store *store = selecting->selection->store;
-    const struct record_query at = {.before_sequence = sequence + 1};
+    const struct record_view *record;
     struct codec_list list = {0};
-    uint64_t next = 0;
-    struct status status = store_find(store, arena, &at, 1, &list, &next);
-    const struct record_view *record = list.items;
-    if (failed(status) || list.count == 0 || record->sequence != sequence ||
-        (plan->serial.size > 0 && !slice_equal(record->serial, plan->serial))) {
+    struct status status = store_find_record(store, arena, sequence, &record);
+    if (record == NULL || (plan->serial.size > 0 && !slice_equal(record->serial, plan->serial))) {
         return status;
     }
     const struct story_query query = {.kind = record->kind,

@@ -551,6 +551,10 @@ MUST_USE struct status store_find(struct store *store, struct arena *arena,
                                   const struct record_query *query, size_t count_max,
                                   struct codec_list *out, uint64_t *next);
 
+/* The record with this sequence, in `arena`. `*out` is NULL if there is none, as after its deletion. */
+MUST_USE struct status store_find_record(struct store *store, struct arena *arena,
+                                         uint64_t sequence, const struct record_view **out);
+
 /* Where a record stands in the order of time. Of two with one time, the later stored is newer. */
 struct record_position {
     uint64_t time_ms;

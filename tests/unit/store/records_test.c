@@ -293,6 +293,38 @@ static void test_trim(void **state)
     fixture_close(&fixture);
 }
 
+/* The sequence of the record that a look-up yields; 0 for none. */
+static uint64_t look_up(struct fixture *fixture, uint64_t sequence)
+{
+    struct arena arena = {0};
+    const struct record_view *view;
+    CHECK_OK(store_find_record(fixture->store, &arena, sequence, &view));
+    const uint64_t found = view == NULL ? 0 : view->sequence;
+    CHECK(view == NULL || view->observed_at_ms == sequence);
+    arena_release(&arena);
+    return found;
+}
+
+/* The dead letter 5 outlasts the trim, so the records after it have a neighbour on both sides. */
+static void test_deleted_record_yields_no_neighbour(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    fixture_open(&fixture);
+    CHECK_U64(fixture_apply(&fixture, cluster_init_command()), REFUSAL_NONE);
+    put_bulk(&fixture, 1, 10);
+    CHECK_OK(store_flush(fixture.store));
+    CHECK_U64(look_up(&fixture, 6), 6);
+    CHECK_U64(fixture_apply(&fixture, rejection(0, 8, 5)), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, letter(COMMAND_RECORDS_TRIM, 11)), REFUSAL_NONE);
+    CHECK_OK(store_flush(fixture.store));
+    for (uint64_t sequence = 0; sequence <= 11; sequence++) {
+        const bool is_left = sequence == 5 || sequence == 9 || sequence == 10;
+        CHECK_U64(look_up(&fixture, sequence), is_left ? sequence : 0);
+    }
+    fixture_close(&fixture);
+}
+
 static void test_retry_below_the_trimmed(void **state)
 {
     struct fixture fixture;
@@ -506,6 +538,7 @@ int main(void)
         cmocka_unit_test(test_outbox_limits),
         cmocka_unit_test(test_search_across_blocks),
         cmocka_unit_test(test_trim),
+        cmocka_unit_test(test_deleted_record_yields_no_neighbour),
         cmocka_unit_test(test_retry_below_the_trimmed),
         cmocka_unit_test(test_pauses),
         cmocka_unit_test(test_calls),
