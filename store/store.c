@@ -331,7 +331,8 @@ static void writer_begin(struct store *store)
     txn->block_cache = &store->blocks;
     txn->write_buffer = &store->write_buffer;
     txn->hints = &store->hints;
-    store->hints = (struct txn_hints){0};
+    store->hints = (struct txn_hints){.group_ends = &store->group_ends};
+    store->group_ends.count = 0;
     txn->written = 0;
     txn->status = OK;
     int rv = mdb_txn_begin(store->env, NULL, 0, &txn->mdb);

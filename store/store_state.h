@@ -13,6 +13,7 @@
 #include "db/head.h"
 #include "db/txn.h"
 #include "rows/block_cache.h"
+#include "rows/identity_pages.h"
 #include "search/run_filter.h"
 #include "search/search_tail.h"
 #include "search/summary_cache.h"
@@ -40,6 +41,7 @@ struct store {
     bool dirty;             /* The head is not committed as it stands. */
     struct txn writer;      /* Open from the first change after a flush to the flush. */
     struct txn_hints hints;
+    struct group_ends group_ends;
     struct write_buffer write_buffer;
     struct arena arena;   /* Of the entry that is being applied. */
     struct status broken; /* What every call fails with, once one change has failed. */

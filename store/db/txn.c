@@ -52,6 +52,11 @@ static bool has_buffered(const struct txn *txn)
     return txn->write_buffer != NULL && txn->write_buffer->first != 0;
 }
 
+bool txn_has_buffered_rows(const struct txn *txn, enum table table)
+{
+    return (table == TABLE_RECORD || table == TABLE_IDENTITY) && has_buffered(txn);
+}
+
 struct status txn_commit(struct txn *txn)
 {
     txn_drain(txn);
@@ -221,10 +226,16 @@ static bool get(struct txn *txn, enum table table, struct slice key, bool confir
 
 bool txn_get(struct txn *txn, enum table table, struct slice key, struct slice *out)
 {
+    assert(!txn_has_buffered_rows(txn, table));
     return get(txn, table, key, true, out);
 }
 
-bool txn_try(struct txn *txn, enum table table, struct slice key, struct slice *out)
+bool txn_get_unbuffered(struct txn *txn, enum table table, struct slice key, struct slice *out)
+{
+    return get(txn, table, key, true, out);
+}
+
+bool txn_try_unbuffered(struct txn *txn, enum table table, struct slice key, struct slice *out)
 {
     return get(txn, table, key, false, out);
 }
@@ -241,7 +252,7 @@ bool txn_has_old_format(struct txn *txn)
 
 static void drain_before_change(struct txn *txn, enum table table)
 {
-    if (table == TABLE_RECORD || table == TABLE_IDENTITY) {
+    if (txn_has_buffered_rows(txn, table)) {
         txn_drain(txn);
     }
 }

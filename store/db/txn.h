@@ -11,6 +11,10 @@
  * read, so that what a disk changed is STATUS_CORRUPT, naming table and key, and never taken for true.
  * So is a row that damaged pages hide (txn_scan.c).
  *
+ * The newest rows of TABLE_RECORD and TABLE_IDENTITY may wait in the write buffer (write_buffer.h) instead of LMDB. So
+ * these two tables are read through record_store.h, which looks in both places. txn_get() and scan_open() assert that
+ * no row of their table is waiting.
+ *
  * Slices from reads borrow from the map or the write buffer: valid until the next write in this transaction or its end.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -55,15 +59,6 @@ enum table {
 
 #define TXN_KEY_SIZE_MAX 511 /* Bytes; LMDB's limit. No key is empty. */
 
-#define TXN_GROUP_ENDS_MAX 8U
-
-/* Of identity_pages.c: no entry of the group with this key has a first number above `highest`. */
-struct group_end {
-    uint8_t key[TXN_KEY_SIZE_MAX];
-    size_t key_size;
-    uint64_t highest;
-};
-
 /* Walking a table in key order. Each step returns false at the end or after a failure. Writing
  * to the table between two steps is not allowed. */
 struct scan {
@@ -75,7 +70,7 @@ struct scan {
     bool has_stepped; /* To this row, which checked it against both neighbours. */
 };
 
-/* Of record_store.c: a scan of TABLE_IDENTITY. While it is open, no row lies between `key` and the scan's row.
+/* A scan of TABLE_IDENTITY that is kept between look-ups. While it is open, no row lies between `key` and the scan's row.
  * Any change of that table closes it, and so does LMDB with the transaction. */
 struct identity_scan {
     struct scan scan;
@@ -91,8 +86,8 @@ struct txn_hints {
     MDB_cursor *records;
     MDB_cursor *identities;
     struct identity_scan identity_scan;
-    struct group_end ends[TXN_GROUP_ENDS_MAX];
-    size_t end_count;
+    /* What identity_pages.c remembers. */
+    struct group_ends *group_ends;
 };
 
 struct txn {
@@ -141,8 +136,11 @@ void txn_abort(struct txn *txn);
 bool txn_get(struct txn *txn, enum table table, struct slice key, struct slice *out);
 void txn_put(struct txn *txn, enum table table, struct slice key, struct slice value);
 
-/* Faster than txn_get() if the key is absent, but false may also mean that damage hides the row. */
-bool txn_try(struct txn *txn, enum table table, struct slice key, struct slice *out);
+/* As txn_get(), for a caller that looks into the write buffer itself. */
+bool txn_get_unbuffered(struct txn *txn, enum table table, struct slice key, struct slice *out);
+
+/* The same, and faster if the key is absent, but false may also mean that damage hides the row. */
+bool txn_try_unbuffered(struct txn *txn, enum table table, struct slice key, struct slice *out);
 
 /* Put a key that is above all others of its table. */
 void txn_append(struct txn *txn, enum table table, struct slice key, struct slice value);
@@ -151,7 +149,7 @@ void txn_append(struct txn *txn, enum table table, struct slice key, struct slic
 void txn_delete(struct txn *txn, enum table table, struct slice key);
 
 /* Put both rows of a record whose sequence is above all others. False, with nothing changed, if the identity is
- * there, or after a failure. The rows may stay in the write buffer, where txn_get() and scans do NOT see them. */
+ * there, or after a failure. The rows may wait in the write buffer. */
 bool txn_append_record(struct txn *txn, uint64_t sequence, struct slice identity, struct slice row);
 
 /* Delete both rows of a record. */
@@ -178,6 +176,10 @@ struct slice u64_key(uint64_t number, uint64_t *storage);
 uint64_t u64_of_key(struct txn *txn, struct slice key);
 
 void scan_open(struct scan *scan, struct txn *txn, enum table table);
+
+/* As scan_open(), for a caller that looks into the write buffer itself. */
+void scan_open_unbuffered(struct scan *scan, struct txn *txn, enum table table);
+
 bool scan_first(struct scan *scan);
 bool scan_last(struct scan *scan);
 bool scan_seek(struct scan *scan, struct slice key); /* At or above the key. */

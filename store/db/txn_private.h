@@ -28,6 +28,9 @@ static inline struct slice slice_of_val(MDB_val val)
 /* Take the checksum off a stored value; false, latched, if it does not match. */
 bool txn_unseal(struct txn *txn, enum table table, struct slice key, struct slice *value);
 
+/* Whether rows of the table wait in the write buffer, so that a read of LMDB alone would miss them. */
+bool txn_has_buffered_rows(const struct txn *txn, enum table table);
+
 /* LMDB did not find this key. Latches STATUS_CORRUPT unless the rows around its place agree. */
 void scan_confirm_absent(struct txn *txn, enum table table, struct slice key);
 

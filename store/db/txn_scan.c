@@ -7,13 +7,15 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <assert.h>
+
 #include "txn_private.h"
 
 #define PAGE_SIZE_MIN 4096U
 
 static const struct slice none = {0};
 
-void scan_open(struct scan *scan, struct txn *txn, enum table table)
+void scan_open_unbuffered(struct scan *scan, struct txn *txn, enum table table)
 {
     *scan = (struct scan){.txn = txn, .table = table};
     if (failed(txn->status) || txn->tables[table] == TABLE_ABSENT) {
@@ -24,6 +26,12 @@ void scan_open(struct scan *scan, struct txn *txn, enum table table)
         scan->cursor = NULL;
         txn->status = status_of_lmdb(rv, "open cursor");
     }
+}
+
+void scan_open(struct scan *scan, struct txn *txn, enum table table)
+{
+    assert(!txn_has_buffered_rows(txn, table));
+    scan_open_unbuffered(scan, txn, table);
 }
 
 void scan_close(struct scan *scan)
@@ -89,7 +97,7 @@ static bool is_found_beside(const struct scan *scan, struct slice key, MDB_curso
                             struct slice neighbour)
 {
     struct scan fresh;
-    scan_open(&fresh, scan->txn, scan->table);
+    scan_open_unbuffered(&fresh, scan->txn, scan->table);
     bool is_found = move(&fresh, key, MDB_SET_KEY) && fresh.key.data == key.data &&
                     (move(&fresh, none, direction) ? fresh.key.data : NULL) == neighbour.data;
     scan_close(&fresh);
@@ -211,7 +219,7 @@ bool scan_peek(struct scan *scan, struct slice key)
 void scan_confirm_absent(struct txn *txn, enum table table, struct slice key)
 {
     struct scan scan;
-    scan_open(&scan, txn, table);
+    scan_open_unbuffered(&scan, txn, table);
     (void)expect(&scan, !scan_seek(&scan, key) || !slice_equal(scan.key, key));
     scan_close(&scan);
 }

@@ -201,18 +201,18 @@ static bool open_at(struct cursor *cursor, struct txn *txn, const struct group *
 }
 
 /* The end of this key's group, with UINT64_MAX until it is read; NULL if there is no room. */
-static struct group_end *find_end(struct txn_hints *hints, struct slice key)
+static struct group_end *find_end(struct group_ends *ends, struct slice key)
 {
     key.size -= BOUND_SIZE;
-    for (size_t i = 0; i < hints->end_count; i++) {
-        if (slice_equal(key, (struct slice){hints->ends[i].key, hints->ends[i].key_size})) {
-            return &hints->ends[i];
+    for (size_t i = 0; i < ends->count; i++) {
+        if (slice_equal(key, (struct slice){ends->items[i].key, ends->items[i].key_size})) {
+            return &ends->items[i];
         }
     }
-    if (hints->end_count == TXN_GROUP_ENDS_MAX) {
+    if (ends->count == GROUP_ENDS_MAX) {
         return NULL;
     }
-    struct group_end *end = &hints->ends[hints->end_count++];
+    struct group_end *end = &ends->items[ends->count++];
     memcpy(end->key, key.data, key.size);
     end->key_size = key.size;
     end->highest = UINT64_MAX;
@@ -225,7 +225,8 @@ static bool is_beyond(struct txn *txn, const struct group *group, uint64_t major
 {
     uint8_t storage[KEY_SIZE_MAX];
     struct group_end *end =
-        txn->hints == NULL ? NULL : find_end(txn->hints, key_of(group, last_bound, storage));
+        txn->hints == NULL ? NULL
+                           : find_end(txn->hints->group_ends, key_of(group, last_bound, storage));
     if (end != NULL && end->highest == UINT64_MAX) {
         struct cursor cursor;
         const bool has_page = open_at(&cursor, txn, group, last_bound, true);
@@ -539,7 +540,7 @@ static void change_pages(struct txn *txn, struct buffer *list, bool adds)
         done += change_page(txn, changes + done, count - done, adds);
     }
     if (txn->hints != NULL) {
-        txn->hints->end_count = 0;
+        txn->hints->group_ends->count = 0;
     }
     buffer_release(list);
 }

@@ -24,6 +24,21 @@
 
 #include "record_block.h"
 
+#define GROUP_ENDS_MAX 8U
+
+/* No entry of the group with this key has a first number above `highest`. */
+struct group_end {
+    uint8_t key[TXN_KEY_SIZE_MAX];
+    size_t key_size;
+    uint64_t highest;
+};
+
+/* Of the groups that the write transaction has looked at, which spares most new records a search. Begins empty. */
+struct group_ends {
+    struct group_end items[GROUP_ENDS_MAX];
+    size_t count;
+};
+
 struct revision {
     uint64_t revision;
     uint64_t sequence;

@@ -45,7 +45,7 @@ bool record_row_get_plain(struct txn *txn, uint64_t sequence, struct record_row 
     uint64_t key;
     struct slice stored;
     return (get_buffered(txn, sequence, &stored) ||
-            txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &stored)) &&
+            txn_get_unbuffered(txn, TABLE_RECORD, u64_key(sequence, &key), &stored)) &&
            parse_plain(txn, sequence, stored, out);
 }
 
@@ -71,7 +71,7 @@ static bool read_row(struct txn *txn, uint64_t sequence, bool briefly, uint64_t 
     struct slice stored;
     *block = 0;
     if (get_buffered(txn, sequence, &stored) ||
-        txn_try(txn, TABLE_RECORD, u64_key(sequence, &key), &stored)) {
+        txn_try_unbuffered(txn, TABLE_RECORD, u64_key(sequence, &key), &stored)) {
         return parse_plain(txn, sequence, stored, out);
     }
     const struct block_place place = block_table_place(txn, sequence);
@@ -90,7 +90,7 @@ uint64_t record_next_plain(struct txn *txn, uint64_t from)
 {
     uint64_t key;
     struct scan scan;
-    scan_open(&scan, txn, TABLE_RECORD);
+    scan_open_unbuffered(&scan, txn, TABLE_RECORD);
     uint64_t found = scan_seek(&scan, u64_key(from, &key)) ? u64_of_key(txn, scan.key) : 0;
     scan_close(&scan);
     return found != 0 ? found : write_buffer_next(buffer_of(txn), from);
@@ -111,7 +111,7 @@ static uint64_t previous_plain(struct txn *txn, uint64_t from)
     }
     uint64_t key;
     struct scan scan;
-    scan_open(&scan, txn, TABLE_RECORD);
+    scan_open_unbuffered(&scan, txn, TABLE_RECORD);
     bool exists = from < UINT64_MAX && scan_seek(&scan, u64_key(from + 1, &key))
                       ? scan_previous(&scan)
                       : scan_last(&scan);
@@ -446,7 +446,7 @@ bool record_is_known(struct txn *txn, const struct record_put *put)
     const struct slice identity = identity_of_put(put, storage);
     struct slice found;
     return write_buffer_has(buffer_of(txn), write_buffer_bucket(identity), identity) ||
-           txn_get(txn, TABLE_IDENTITY, identity, &found) || is_known_in_block(txn, put);
+           txn_get_unbuffered(txn, TABLE_IDENTITY, identity, &found) || is_known_in_block(txn, put);
 }
 
 /* The first revisions in the direction of a query, from all places that have some. */
@@ -503,7 +503,7 @@ static void add_plain(struct story *story, const struct story_query *query)
         record_identity(query->kind, query->serial, query->id,
                         story->down ? query->below : query->from_revision, storage);
     struct scan scan;
-    scan_open(&scan, story->txn, TABLE_IDENTITY);
+    scan_open_unbuffered(&scan, story->txn, TABLE_IDENTITY);
     bool more = story->down ? scan_below(&scan, from) : scan_seek(&scan, from);
     while (more && record_is_message(from, scan.key) && add_scanned(story, &scan)) {
         more = story->down ? scan_previous(&scan) : scan_next(&scan);
@@ -527,7 +527,7 @@ static void seek_kept(struct txn *txn, struct identity_scan *kept, struct slice 
         return;
     }
     scan_close(&kept->scan);
-    scan_open(&kept->scan, txn, TABLE_IDENTITY);
+    scan_open_unbuffered(&kept->scan, txn, TABLE_IDENTITY);
     kept->has_row = scan_seek(&kept->scan, key);
     set_scan_key(kept, key);
 }

@@ -5,8 +5,11 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/fault.h"
@@ -502,6 +505,42 @@ static void test_write_buffer(void **state)
     check_verifies();
 }
 
+/* In a child, because the assertion ends the process. */
+static bool does_reading_abort(enum table table, bool scans)
+{
+    int status;
+    const pid_t child = fork();
+    CHECK(child >= 0);
+    if (child == 0) {
+        struct txn *txn = &world.store.store->writer;
+        struct scan scan;
+        struct slice value;
+        (void)signal(SIGABRT, SIG_DFL);
+        (void)prctl(PR_SET_DUMPABLE, 0);
+        (void)close(STDERR_FILENO);
+        if (scans) {
+            scan_open(&scan, txn, table);
+        } else {
+            (void)txn_get(txn, table, slice_of("absent"), &value);
+        }
+        _exit(0);
+    }
+    CHECK(waitpid(child, &status, 0) == child);
+    return WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT;
+}
+
+static void test_buffered_rows_are_not_missed(void **state)
+{
+    (void)state;
+    submit_new(3);
+    CHECK(world.store.store->write_buffer.size > 0);
+    CHECK(does_reading_abort(TABLE_RECORD, false));
+    CHECK(does_reading_abort(TABLE_IDENTITY, true));
+    CHECK(!does_reading_abort(TABLE_META, true));
+    txn_drain(&world.store.store->writer);
+    CHECK(!does_reading_abort(TABLE_RECORD, true));
+}
+
 static void test_duplicates(void **state)
 {
     (void)state;
@@ -838,6 +877,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_twins, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_write_buffer, open_world, close_world),
+        cmocka_unit_test_setup_teardown(test_buffered_rows_are_not_missed, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_duplicates, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_wrong_blocks, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_deleted_leave_nothing, open_world, close_world),
