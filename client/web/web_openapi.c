@@ -144,16 +144,16 @@ static json_t *operation_of(struct description *description, enum rpc_method met
     for (char *dot = strchr(id, '.'); dot != NULL; dot = strchr(dot, '.')) {
         *dot = '_';
     }
-    return json_pack(
-        "{s:s,s:[s%],s:s,s:s++,s:{s:b,s:o},s:{s:{s:s,s:o},s:{s:s}}}", "operationId", id, "tags",
-        row->name, group_size, "summary", row->summary, "description",
-        "Role: ", rpc_role_name(row->role),
-        rpc_wants_password(method) ? ". It needs a password, so a token cannot call it." : ".",
-        "requestBody", "required", true, "content",
-        content_of(request_reference(description, row->params, options)), "responses", "200",
-        "description", "The result.", "content",
-        content_of(message_reference(description, row->result, false)), "default", "$ref",
-        "#/components/responses/error");
+    return json_pack("{s:s,s:[s%],s:s,s:s++,s:{s:b,s:o},s:{s:{s:s,s:o},s:{s:s}}}", "operationId",
+                     id, "tags", row->name, group_size, "summary", row->summary, "description",
+                     "Role: ", rpc_role_name(row->role),
+                     row->needs_password ? ". It needs a password, so a token cannot call it."
+                                         : ".",
+                     "requestBody", "required", true, "content",
+                     content_of(request_reference(description, row->params, options)), "responses",
+                     "200", "description", "The result.", "content",
+                     content_of(message_reference(description, row->result, false)), "default",
+                     "$ref", "#/components/responses/error");
 }
 
 static json_t *triage_operation(struct description *description)

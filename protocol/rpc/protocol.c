@@ -32,9 +32,11 @@
 #include "protocol/wave.h"
 #include "protocol/web_messages.h"
 
-/* The words of the table's columns `web` and `secrets`. */
+/* The words of the table's columns `web`, `password` and `secrets`. */
 #define OFFERED_WEB true
 #define OFFERED_NO false
+#define ASKS_PASSWORD true
+#define ASKS_NO false
 #define SECRET_NONE .secret_params = false, .secret_result = false
 #define SECRET_PARAMS .secret_params = true, .secret_result = false
 #define SECRET_RESULT .secret_params = false, .secret_result = true
@@ -53,16 +55,17 @@ const struct rpc_method_row rpc_methods[RPC_METHOD_COUNT] = {
             .summary = "Called by a member to forward a call, with the original caller. Returns "
                        "the forwarded method's result.",
         },
-#define ROW(method, handler, name_, params_, result_, role_, routing_, web_, secrets, when,        \
-            access, summary_)                                                                      \
+#define ROW(method, handler, name_, params_, result_, role_, routing_, web_, password, secrets,    \
+            when, access, summary_)                                                                \
     [method] = {                                                                                   \
         .name = (name_),                                                                           \
-        .params = &(params_),                                                                      \
-        .result = &(result_),                                                                      \
+        .params = &params_##_codec,                                                                \
+        .result = &result_##_codec,                                                                \
         .role = RPC_ROLE_##role_,                                                                  \
         .routing = RPC_##routing_,                                                                 \
         .suspended = RPC_WHEN_##when,                                                              \
         .web = OFFERED_##web_,                                                                     \
+        .needs_password = ASKS_##password,                                                         \
         .summary = (summary_),                                                                     \
         SECRET_##secrets,                                                                          \
     },

@@ -262,7 +262,8 @@ struct access_row {
 #define ACCESS_REVIEW "review", describe_review
 
 static const struct access_row rows[RPC_METHOD_COUNT] = {
-#define ROW(method, handler, name, params, result, role, routing, web, secrets, when, access, ...) \
+#define ROW(method, handler, name, params, result, role, routing, web, password, secrets, when,    \
+            access, ...)                                                                           \
     [method] = {ACCESS_##access},
     RPC_METHODS(ROW)
 #undef ROW

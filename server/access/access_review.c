@@ -237,14 +237,10 @@ static struct status make_parts(struct access_review *review, bool asks_others)
     return OK;
 }
 
-void access_review_begin(struct call *call, bool asks_others)
+void access_review_begin(struct call *call, struct rpc_access_query query, bool asks_others)
 {
     struct access_log *log = call->daemon->access_log;
     struct access_review *review = arena_try_alloc(&call->arena, 1, sizeof *review);
-    struct rpc_access_query query;
-    if (!call_params(call, &query)) {
-        return;
-    }
     if (review == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "read the access log"));
         return;

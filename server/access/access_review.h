@@ -12,7 +12,7 @@
 struct call;
 
 /* Answer a call whose params are a struct rpc_access_query: from all members, or from this one. */
-void access_review_begin(struct call *call, bool asks_others);
+void access_review_begin(struct call *call, struct rpc_access_query query, bool asks_others);
 
 /* Give up on members that have not answered by `now_ms`; UINT64_MAX: on all. */
 void access_reviews_step(struct access_log *log, uint64_t now_ms);

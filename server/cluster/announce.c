@@ -147,20 +147,13 @@ static bool is_news(const struct member *member, const struct member_set *set)
            differs(member->version, set->version) || member->level != set->level;
 }
 
-static void reply(struct call *call)
+static struct status reply(struct call *call)
 {
     struct rpc_announce answer;
     if (tell(call->daemon, &call->arena, &answer)) {
-        call_reply(call, &answer);
-    } else {
-        call_fail(call, fail(STATUS_NO_MEMORY, "announce the members' addresses"));
+        return call_reply(call, &answer);
     }
-}
-
-static void on_written(struct call *call, struct apply_outcome outcome)
-{
-    (void)outcome;
-    reply(call);
+    return fail(STATUS_NO_MEMORY, "announce the members' addresses");
 }
 
 /* Does the member hold the new cluster key, and the state does not say so yet? */
@@ -174,42 +167,35 @@ static bool is_key_news(struct call *call, const struct rpc_announce *said, uint
            key_holder_find(&rotation.holders, node_id, &holder) && !holder.held;
 }
 
-void handle_announce(struct call *call)
+struct status handle_announce(struct call *call, const struct rpc_announce *in)
 {
-    struct rpc_announce said;
     struct member member;
-    if (!call_params(call, &said)) {
-        return;
+    const struct rpc_address_news *own = in->news.items;
+    if (in->news.count == 0 || own->node_id != call->caller.peer_id) {
+        return fail(STATUS_INVALID, "a member must list its own address first");
     }
-    const struct rpc_address_news *own = said.news.items;
-    if (said.news.count == 0 || own->node_id != call->caller.peer_id) {
-        call_fail(call, fail(STATUS_INVALID, "a member must list its own address first"));
-        return;
-    }
-    take_news(call->daemon, &said);
-    if (daemon_leads(call->daemon) && is_key_news(call, &said, own->node_id)) {
+    take_news(call->daemon, in);
+    if (daemon_leads(call->daemon) && is_key_news(call, in, own->node_id)) {
         struct command hold = {
             .type = COMMAND_KEY_HOLD,
-            .body.key_hold = {said.key_epoch, said.key_check, own->node_id},
+            .body.key_hold = {in->key_epoch, in->key_check, own->node_id},
         };
-        call_propose(call, &hold, on_written); /* Anything else comes with the next one. */
-        return;
+        return call_propose(call, &hold, reply); /* Anything else comes with the next one. */
     }
     struct command command = {
         .type = COMMAND_MEMBER_SET,
         .body.member_set = {.node_id = own->node_id,
-                            .version = said.version,
-                            .level = said.level == 0 ? 1 : said.level, /* Before there were any. */
+                            .version = in->version,
+                            .level = in->level == 0 ? 1 : in->level, /* Before there were any. */
                             .peer_address = own->peer_address,
                             .rpc_address = own->rpc_address},
     };
     if (daemon_leads(call->daemon) &&
         !failed(store_member(call->daemon->store, &call->arena, own->node_id, &member)) &&
         is_news(&member, &command.body.member_set)) {
-        call_propose(call, &command, on_written);
-    } else {
-        reply(call);
+        return call_propose(call, &command, reply);
     }
+    return reply(call);
 }
 
 /* ---- Telling ---- */

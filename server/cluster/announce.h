@@ -20,6 +20,7 @@ struct announcer;
 struct call;
 struct config;
 struct daemon;
+struct rpc_announce;
 struct store;
 
 /* The level that this node says it knows. With `hold_level` that is the cluster's, which no leader of any
@@ -36,6 +37,6 @@ void announcer_destroy(struct announcer *announcer);
 void announcer_on_tick(struct announcer *announcer);
 
 /* peer.announce, from another member. */
-void handle_announce(struct call *call);
+MUST_USE struct status handle_announce(struct call *call, const struct rpc_announce *in);
 
 #endif

@@ -519,12 +519,8 @@ static void begin_call(struct joiner *joiner, struct call *call, const struct rp
     }
 }
 
-void joiner_begin(struct joiner *joiner, struct call *call)
+void joiner_begin(struct joiner *joiner, struct call *call, const struct rpc_join *in)
 {
-    struct rpc_join join;
-    if (!call_params(call, &join)) {
-        return;
-    }
     struct status status = admission_of_self(joiner->daemon->store, &joiner->own);
     if (joiner->daemon->identity.previous[0] != '\0') {
         /* Though its entries may not be here yet. */
@@ -533,7 +529,7 @@ void joiner_begin(struct joiner *joiner, struct call *call)
     } else if (saved_is_full(joiner->daemon->saved)) {
         admission_add(&joiner->own, REFUSAL_SAVED_FULL);
     }
-    if (!failed(status) && joiner->own.count > 0 && !join.check) {
+    if (!failed(status) && joiner->own.count > 0 && !in->check) {
         admission_refuse(&joiner->own, call); /* Before any question is asked of anyone. */
         return;
     }
@@ -544,7 +540,7 @@ void joiner_begin(struct joiner *joiner, struct call *call)
         status = daemon_no_leader(joiner->daemon);
     }
     if (!failed(status)) {
-        status = join_token_parse(join.token, &joiner->token);
+        status = join_token_parse(in->token, &joiner->token);
     }
     if (failed(status)) {
         call_fail(call, status);
@@ -552,12 +548,12 @@ void joiner_begin(struct joiner *joiner, struct call *call)
     }
     joiner->obstacles.count = 0;
     join_obstacles_of_self(&joiner->obstacles, &joiner->daemon->config, &joiner->token);
-    if (joiner->obstacles.count > 0 && !join.check) {
+    if (joiner->obstacles.count > 0 && !in->check) {
         drop_connection(joiner);
         join_obstacles_refuse(&joiner->obstacles, call);
         return;
     }
-    begin_call(joiner, call, &join);
+    begin_call(joiner, call, in);
 }
 
 /* Left over from a join that a crash cut short: nothing was staged, so nothing was joined. */

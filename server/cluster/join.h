@@ -21,6 +21,7 @@ struct call;
 struct daemon;
 struct identity;
 struct joiner;
+struct rpc_join;
 
 MUST_USE struct status joiner_create(struct daemon *daemon, struct joiner **out);
 
@@ -30,7 +31,7 @@ void joiner_stop(struct joiner *joiner);
 void joiner_destroy(struct joiner *joiner);
 
 /* cluster.join: answers the call. */
-void joiner_begin(struct joiner *joiner, struct call *call);
+void joiner_begin(struct joiner *joiner, struct call *call, const struct rpc_join *in);
 
 /* Called once a turn when something was applied. */
 void joiner_on_applied(struct joiner *joiner);

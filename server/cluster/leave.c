@@ -361,9 +361,8 @@ static bool take_call(struct leaver *leaver, struct call *call, size_t *others)
 
 void leaver_begin(struct leaver *leaver, struct call *call)
 {
-    struct rpc_empty params;
     size_t others = 0;
-    if (!call_params(call, &params) || !take_call(leaver, call, &others)) {
+    if (!take_call(leaver, call, &others)) {
         return;
     }
     leaver->unknown = false;
@@ -382,21 +381,19 @@ void leaver_begin(struct leaver *leaver, struct call *call)
 
 /* ---- Reset ---- */
 
-void leaver_reset(struct leaver *leaver, struct call *call)
+void leaver_reset(struct leaver *leaver, struct call *call, const struct rpc_reset *in)
 {
-    struct rpc_reset params;
     size_t others = 0;
-    if (!call_params(call, &params) || !take_call(leaver, call, &others)) {
+    if (!take_call(leaver, call, &others)) {
         return;
     }
-    leaver->check = params.check;
-    leaver->has_token = params.token.size > 0;
+    leaver->check = in->check;
+    leaver->has_token = in->token.size > 0;
     leaver->not_before_ms = clock_monotonic_ms() + RESET_PATIENCE_MS;
     become(leaver, LEAVER_DOUBTING);
     doubt_hurry(leaver->daemon->doubt);
     struct status status =
-        leaver->has_token ? doubt_hurry_by_token(leaver->daemon->doubt, params.token, params.check)
-                          : OK;
+        leaver->has_token ? doubt_hurry_by_token(leaver->daemon->doubt, in->token, in->check) : OK;
     if (failed(status)) {
         give_up_status(leaver, status);
     } else {

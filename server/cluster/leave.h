@@ -12,6 +12,7 @@
 struct call;
 struct daemon;
 struct leaver;
+struct rpc_reset;
 
 MUST_USE struct status leaver_create(struct daemon *daemon, struct leaver **out);
 
@@ -26,7 +27,7 @@ void leaver_begin(struct leaver *leaver, struct call *call);
 /* cluster.reset: the same end without the cluster, for a node that it removed or left behind. A node
  * that has a leader is refused; one that has none asks the members first, and is refused unless one
  * of them says that it is gone. Answers the call. */
-void leaver_reset(struct leaver *leaver, struct call *call);
+void leaver_reset(struct leaver *leaver, struct call *call, const struct rpc_reset *in);
 
 void leaver_on_tick(struct leaver *leaver);
 

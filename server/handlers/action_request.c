@@ -24,20 +24,16 @@ static struct slice state_name(uint64_t state)
     return slice_of(state <= ACTION_UNKNOWN ? names[state] : "unknown");
 }
 
-struct status action_show(struct arena *arena, const struct action_view *action,
-                          struct rpc_pivot_answer *out)
+struct rpc_pivot_answer action_show(struct arena *arena, const struct action_view *action)
 {
     const struct remedy_outcome *stored = action->outcomes.items;
     struct rpc_action_outcome *outcomes =
-        arena_try_alloc(arena, action->outcomes.count, sizeof *outcomes);
-    if (outcomes == NULL) {
-        return fail(STATUS_NO_MEMORY, "show a response action");
-    }
+        arena_alloc(arena, action->outcomes.count, sizeof *outcomes);
     for (size_t i = 0; i < action->outcomes.count; i++) {
         outcomes[i] = (struct rpc_action_outcome){stored[i].appliance, state_name(stored[i].state),
                                                   stored[i].error};
     }
-    *out = (struct rpc_pivot_answer){
+    return (struct rpc_pivot_answer){
         .id = view_text(arena, "%llu", (unsigned long long)action->number),
         .state = state_name(action->state),
         .at_ms = action->at_ms,
@@ -51,7 +47,6 @@ struct status action_show(struct arena *arena, const struct action_view *action,
         .error = action->error,
         .outcomes = {outcomes, action->outcomes.count},
     };
-    return OK;
 }
 
 static struct slice id_of(const struct call *call)
@@ -60,39 +55,25 @@ static struct slice id_of(const struct call *call)
     return (struct slice){request->id, sizeof request->id};
 }
 
-/* False if the state has nothing of the request; otherwise the call is answered. */
-static bool reply_known(struct call *call)
+/* STATUS_NOT_FOUND if the state has nothing of the request. */
+static struct status reply_known(struct call *call)
 {
     struct action_view action;
-    struct rpc_pivot_answer view;
-    struct status status =
+    const struct status status =
         store_action_of_request(call->daemon->store, &call->arena, id_of(call), &action);
-    if (status.code == STATUS_NOT_FOUND) {
-        return false;
-    }
-    status = failed(status) ? status : action_show(&call->arena, &action, &view);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &view);
+        return status;
     }
-    return true;
+    const struct rpc_pivot_answer view = action_show(&call->arena, &action);
+    return call_reply(call, &view);
 }
 
-void action_request_reply(struct call *call)
+struct status action_request_reply(struct call *call)
 {
-    if (!reply_known(call)) {
-        call_fail(call, fail(STATUS_UNKNOWN, "the cluster no longer has a record of this action"));
-    }
-}
-
-void *action_request_create(struct call *call, size_t size)
-{
-    call->state = arena_try_alloc(&call->arena, 1, size);
-    if (call->state == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "ask for a response action"));
-    }
-    return call->state;
+    const struct status status = reply_known(call);
+    return status.code == STATUS_NOT_FOUND
+               ? fail(STATUS_UNKNOWN, "the cluster no longer has a record of this action")
+               : status;
 }
 
 struct status action_check_role(const struct call *call)
@@ -124,21 +105,21 @@ static struct status check_request(const struct call *call, struct slice reason,
     return OK;
 }
 
-bool action_request_begin(struct call *call, struct slice reason, struct slice id)
+struct status action_request_begin(struct call *call, struct slice reason, struct slice id)
 {
     struct action_request *request = call->state;
-    const struct status status = check_request(call, reason, id);
+    struct status status = check_request(call, reason, id);
     if (failed(status)) {
-        call_fail(call, status);
-        return false;
+        return status;
     }
     request->reason = reason;
     if (id.size == 0) {
         random_bytes(request->id, sizeof request->id);
-        return true;
+        return OK;
     }
     memcpy(request->id, id.data, sizeof request->id);
-    return !reply_known(call);
+    status = reply_known(call);
+    return status.code == STATUS_NOT_FOUND ? OK : status;
 }
 
 void action_request_fill(struct call *call, struct action_ask *ask)
@@ -151,11 +132,17 @@ void action_request_fill(struct call *call, struct action_ask *ask)
 
 /* ---- Remedies ---- */
 
-static void on_remedy_asked(struct call *call, struct apply_outcome outcome)
+static void on_remedy_settled(struct call *call)
+{
+    call_fail_if(call, action_request_reply(call));
+}
+
+static struct status on_remedy_asked(struct call *call)
 {
     struct action_request *request = call->state;
-    request->wait = (struct remedy_wait){call, outcome.value, action_request_reply, NULL};
+    request->wait = (struct remedy_wait){call, call->applied_value, on_remedy_settled, NULL};
     remedies_wait(&request->wait);
+    return OK;
 }
 
 static struct status find_case(struct call *call, uint64_t *out)
@@ -173,7 +160,7 @@ static struct status find_case(struct call *call, uint64_t *out)
     return failed(status) ? status : store_case(call->daemon->store, &call->arena, *out, &view);
 }
 
-void action_request_remedy(struct call *call, const struct remedy_ask *remedy)
+struct status action_request_remedy(struct call *call, const struct remedy_ask *remedy)
 {
     struct command command = {.type = COMMAND_REMEDY_ASK, .body.remedy_ask = *remedy};
     struct status status = find_case(call, &command.body.remedy_ask.casebook);
@@ -181,15 +168,14 @@ void action_request_remedy(struct call *call, const struct remedy_ask *remedy)
         status = remedies_admit(call->daemon);
     }
     if (failed(status)) {
-        call_fail_unchanged(call, status);
-        return;
+        return call_fail_unchanged(call, status);
     }
     action_request_fill(call, &command.body.remedy_ask.ask);
-    call_propose(call, &command, on_remedy_asked);
+    return call_propose(call, &command, on_remedy_asked);
 }
 
-static struct status find_gateways(struct call *call, enum action_target target, struct slice name,
-                                   struct codec_list *out)
+struct status action_gateways(struct call *call, enum action_target target, struct slice name,
+                              struct codec_list *out)
 {
     struct entries_view view;
     const struct status status = store_entries(call->daemon->store, &call->arena, &view);
@@ -197,10 +183,7 @@ static struct status find_gateways(struct call *call, enum action_target target,
         return status;
     }
     const struct appliance_entry *all = view.entries.items;
-    struct slice *names = arena_try_alloc(&call->arena, view.entries.count, sizeof *names);
-    if (names == NULL) {
-        return fail(STATUS_NO_MEMORY, "list the gateways");
-    }
+    struct slice *names = arena_alloc(&call->arena, view.entries.count, sizeof *names);
     *out = (struct codec_list){.items = names};
     bool has_manager = false;
     for (size_t i = 0; i < view.entries.count; i++) {
@@ -225,14 +208,4 @@ static struct status find_gateways(struct call *call, enum action_target target,
                          : fail_as("no_rest_access", STATUS_NOT_FOUND,
                                    "no appliance has REST access\nGive it with "
                                    "`muster appliance login add NAME --rest-url URL`.");
-}
-
-bool action_gateways(struct call *call, enum action_target target, struct slice name,
-                     struct codec_list *out)
-{
-    const struct status status = find_gateways(call, target, name, out);
-    if (failed(status)) {
-        call_fail(call, status);
-    }
-    return !failed(status);
 }

@@ -20,30 +20,28 @@ struct action_request {
     struct remedy_wait wait;
 };
 
-/* A zeroed state of this size for the call. NULL if the call is answered. */
-void *action_request_create(struct call *call, size_t size);
-
 /* STATUS_UNAUTHORIZED if `respond_role` keeps the caller from acting. */
 MUST_USE struct status action_check_role(const struct call *call);
 
-/* False if the call is answered: refused, or with the action that has this id already. */
-bool action_request_begin(struct call *call, struct slice reason, struct slice id);
+/* Check the request. If an action has this id already, the call is answered with it. */
+MUST_USE struct status action_request_begin(struct call *call, struct slice reason,
+                                            struct slice id);
 
 /* Gives `ask` the id and the reason, and the audit's line the reason. */
 void action_request_fill(struct call *call, struct action_ask *ask);
 
 /* Answer with what the state has of the request. */
-void action_request_reply(struct call *call);
+MUST_USE struct status action_request_reply(struct call *call);
 
 /* Store a remedy, and answer when the gateways have had it. */
-void action_request_remedy(struct call *call, const struct remedy_ask *remedy);
+MUST_USE struct status action_request_remedy(struct call *call, const struct remedy_ask *remedy);
 
 enum action_target { ACTION_ON_DICTIONARIES, ACTION_ON_QUARANTINES };
 
 /* The names of the entries with REST access that have the target, as texts; only `name`, unless that is
- * empty. False if the call is answered, as it is when there are none. */
-bool action_gateways(struct call *call, enum action_target target, struct slice name,
-                     struct codec_list *out);
+ * empty. STATUS_NOT_FOUND if there are none. */
+MUST_USE struct status action_gateways(struct call *call, enum action_target target,
+                                       struct slice name, struct codec_list *out);
 
 struct term;
 struct rpc_own_domains;
@@ -56,7 +54,6 @@ MUST_USE struct status action_check_listing(const struct term *term, struct slic
 MUST_USE struct status action_history(struct call *call, struct rpc_pivot_history params,
                                       struct rpc_pivot_answers *out);
 
-MUST_USE struct status action_show(struct arena *arena, const struct action_view *action,
-                                   struct rpc_pivot_answer *out);
+struct rpc_pivot_answer action_show(struct arena *arena, const struct action_view *action);
 
 #endif

@@ -91,13 +91,12 @@ static const char *deed_name(uint64_t deed)
     return "changed";
 }
 
-static bool view_observables(struct arena *arena, uint64_t omitted, const struct case_view *view,
-                             struct codec_list *out)
+static struct codec_list view_observables(struct arena *arena, uint64_t omitted,
+                                          const struct case_view *view)
 {
     const struct case_observable *items = view->observables.items;
-    struct rpc_case_observable *rows =
-        arena_try_alloc(arena, view->observables.count, sizeof *rows);
-    for (size_t i = 0; rows != NULL && i < view->observables.count; i++) {
+    struct rpc_case_observable *rows = arena_alloc(arena, view->observables.count, sizeof *rows);
+    for (size_t i = 0; i < view->observables.count; i++) {
         const struct observable *observable = &items[i].observable;
         bool address = slice_equal(observable->type, slice_of("ip")) ||
                        slice_equal(observable->type, slice_of("ipv6"));
@@ -111,15 +110,14 @@ static bool view_observables(struct arena *arena, uint64_t omitted, const struct
             .withheld = withheld_view(omitted, observable->type, observable->value, arena),
         };
     }
-    *out = (struct codec_list){.items = rows, .count = view->observables.count};
-    return rows != NULL;
+    return (struct codec_list){.items = rows, .count = view->observables.count};
 }
 
-static bool view_notes(struct arena *arena, const struct case_view *view, struct codec_list *out)
+static struct codec_list view_notes(struct arena *arena, const struct case_view *view)
 {
     const struct case_note_view *items = view->notes.items;
-    struct rpc_case_remark *rows = arena_try_alloc(arena, view->notes.count, sizeof *rows);
-    for (size_t i = 0; rows != NULL && i < view->notes.count; i++) {
+    struct rpc_case_remark *rows = arena_alloc(arena, view->notes.count, sizeof *rows);
+    for (size_t i = 0; i < view->notes.count; i++) {
         rows[i] = (struct rpc_case_remark){
             .id = view_text(arena, "%llu", (unsigned long long)items[i].id),
             .by = case_view_name(items[i].by),
@@ -127,15 +125,14 @@ static bool view_notes(struct arena *arena, const struct case_view *view, struct
             .text = items[i].text.text,
         };
     }
-    *out = (struct codec_list){.items = rows, .count = view->notes.count};
-    return rows != NULL;
+    return (struct codec_list){.items = rows, .count = view->notes.count};
 }
 
-static bool view_activity(struct arena *arena, const struct case_view *view, struct codec_list *out)
+static struct codec_list view_activity(struct arena *arena, const struct case_view *view)
 {
     const struct case_activity *items = view->activity.items;
-    struct rpc_case_activity *rows = arena_try_alloc(arena, view->activity.count, sizeof *rows);
-    for (size_t i = 0; rows != NULL && i < view->activity.count; i++) {
+    struct rpc_case_activity *rows = arena_alloc(arena, view->activity.count, sizeof *rows);
+    for (size_t i = 0; i < view->activity.count; i++) {
         rows[i] = (struct rpc_case_activity){
             .at_ms = items[i].at_ms,
             .by = case_view_name(items[i].by),
@@ -144,8 +141,7 @@ static bool view_activity(struct arena *arena, const struct case_view *view, str
             .detail = items[i].owner,
         };
     }
-    *out = (struct codec_list){.items = rows, .count = view->activity.count};
-    return rows != NULL;
+    return (struct codec_list){.items = rows, .count = view->activity.count};
 }
 
 static struct status view_related(struct call *call, const struct case_view *view,
@@ -155,11 +151,10 @@ static struct status view_related(struct call *call, const struct case_view *vie
     struct status status =
         store_case_related(call->daemon->store, &call->arena, view, RPC_CASE_RELATED_MAX, &related);
     const struct case_relative *items = related.items;
-    struct rpc_case_relative *rows =
-        failed(status) ? NULL : arena_try_alloc(&call->arena, related.count, sizeof *rows);
-    if (rows == NULL) {
-        return failed(status) ? status : fail(STATUS_NO_MEMORY, "show a case");
+    if (failed(status)) {
+        return status;
     }
+    struct rpc_case_relative *rows = arena_alloc(&call->arena, related.count, sizeof *rows);
     for (size_t i = 0; i < related.count; i++) {
         rows[i] = (struct rpc_case_relative){
             .id = view_text(&call->arena, "%llu", (unsigned long long)items[i].id),
@@ -178,13 +173,13 @@ static struct slice view_investigation(struct call *call, const struct case_view
                                        enum region region)
 {
     const struct case_observable *items = view->observables.items;
-    struct investigated *all = arena_try_alloc(&call->arena, view->observables.count, sizeof *all);
+    struct investigated *all = arena_alloc(&call->arena, view->observables.count, sizeof *all);
     const char *portal = region_portal(region, call->daemon->config.portal_url);
     struct slice url = {0};
     if (view->saved_revision == view->revision && view->fault == CASE_FAULT_NONE) {
         url = investigate_casebook(portal, view->cloud_id, &call->arena);
     }
-    if (url.size > 0 || all == NULL) {
+    if (url.size > 0) {
         return url;
     }
     const struct withheld withheld = {.omitted = withheld_view_omitted(call)};
@@ -231,7 +226,7 @@ static struct status view_cloud(struct call *call, const struct case_view *view,
         view->saved_revision != view->revision) {
         char reason[STATUS_MESSAGE_SIZE];
         cloud_case_explain(call->daemon->cloud, reason);
-        out->error = arena_try_copy(&call->arena, slice_of(reason));
+        out->error = arena_copy(&call->arena, slice_of(reason));
     }
     const struct slice name = has_client ? credential.region : registration.region;
     if (name.size > 0 && failed(region_parse(name, &region))) {
@@ -266,13 +261,11 @@ struct status case_view(struct call *call, uint64_t id, struct rpc_case *out)
         .current = current == id,
         .closed_ms = view.closed_ms,
         .owner = view.owner,
+        .observables = view_observables(&call->arena, withheld_view_omitted(call), &view),
+        .notes = view_notes(&call->arena, &view),
+        .activity = view_activity(&call->arena, &view),
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    if (!view_observables(&call->arena, withheld_view_omitted(call), &view, &out->observables) ||
-        !view_notes(&call->arena, &view, &out->notes) ||
-        !view_activity(&call->arena, &view, &out->activity)) {
-        return fail(STATUS_NO_MEMORY, "show a case");
-    }
     status = view_related(call, &view, &out->related);
     return failed(status) ? status : view_cloud(call, &view, out);
 }

@@ -26,7 +26,8 @@ MUST_USE struct status case_view(struct call *call, uint64_t id, struct rpc_case
  * struct observable. The second answers with struct rpc_case_change; `wave` may be empty. */
 MUST_USE struct status case_check(struct call *call, const struct rpc_case_new *params,
                                   struct codec_list *out);
-void case_create(struct call *call, struct rpc_case_new params, struct slice wave);
+MUST_USE struct status case_create(struct call *call, struct rpc_case_new params,
+                                   struct slice wave);
 
 const char *case_view_tlp(uint64_t tlp);
 bool case_view_tlp_parse(struct slice name, uint64_t *out);

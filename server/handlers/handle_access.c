@@ -6,12 +6,14 @@
 #include "access/access_review.h"
 #include "handlers.h"
 
-void handle_access_list(struct call *call)
+struct status handle_access_list(struct call *call, const struct rpc_access_query *in)
 {
-    access_review_begin(call, true);
+    access_review_begin(call, *in, true);
+    return OK;
 }
 
-void handle_peer_access(struct call *call)
+struct status handle_peer_access(struct call *call, const struct rpc_access_query *in)
 {
-    access_review_begin(call, false);
+    access_review_begin(call, *in, false);
+    return OK;
 }

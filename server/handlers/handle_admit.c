@@ -37,24 +37,6 @@ _Static_assert(ASK_ADMIT_EXTRA_MS >= VISIT_MS_MAX, "a silent appliance leaves ti
 
 /* ---- Tokens ---- */
 
-struct token_state {
-    struct slice token;
-    struct slice token_id;
-    uint64_t expires_at_ms;
-};
-
-static void on_token_created(struct call *call, struct apply_outcome outcome)
-{
-    const struct token_state *state = call->state;
-    const struct rpc_token_created created = {
-        .token = state->token,
-        .token_id = state->token_id,
-        .expires_at_ms = state->expires_at_ms,
-    };
-    (void)outcome;
-    call_reply(call, &created);
-}
-
 static void add_member(struct join_token *token, struct slice address, struct slice certificate)
 {
     size_t at = token->address_count;
@@ -101,7 +83,8 @@ static struct status format_token(struct join_token *token, struct buffer *out)
 }
 
 /* `hash` is what the state keeps of the secret: see admission_of_token(). */
-static struct status make_token(struct call *call, struct token_state *state, uint8_t hash[32])
+static struct status make_token(struct call *call, struct rpc_token_created *state,
+                                uint8_t hash[32])
 {
     struct join_token token = {0};
     struct slice cluster_id = slice_of(call->daemon->identity.cluster_id);
@@ -109,7 +92,7 @@ static struct status make_token(struct call *call, struct token_state *state, ui
     random_bytes(token.id, sizeof token.id);
     random_bytes(token.secret, sizeof token.secret);
     hex_encode((struct slice){.data = token.id, .size = sizeof token.id}, id);
-    state->token_id = arena_try_copy(&call->arena, slice_of(id));
+    state->token_id = arena_copy(&call->arena, slice_of(id));
     struct status status = x509_fingerprint(buffer_slice(&call->daemon->identity.ca_certificate),
                                             token.ca_fingerprint);
     if (!failed(status) && !hex_decode(cluster_id, token.cluster_id, sizeof token.cluster_id)) {
@@ -128,8 +111,7 @@ static struct status make_token(struct call *call, struct token_state *state, ui
         status = format_token(&token, &text);
     }
     if (!failed(status)) {
-        state->token = arena_try_copy(&call->arena, buffer_slice(&text));
-        status = state->token.data == NULL ? fail(STATUS_NO_MEMORY, "make a join token") : OK;
+        state->token = arena_copy(&call->arena, buffer_slice(&text));
     }
     if (text.data != NULL) {
         secret_wipe(text.data, text.capacity);
@@ -139,28 +121,20 @@ static struct status make_token(struct call *call, struct token_state *state, ui
     return status;
 }
 
-void handle_token_create(struct call *call)
+struct status handle_token_create(struct call *call, const struct rpc_token_create *in)
 {
-    struct rpc_token_create params;
     uint8_t hash[STORE_HASH_SIZE];
-    struct token_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
-    if (!call_params(call, &params)) {
-        return;
-    }
-    uint64_t ttl_s = params.ttl_s == 0 ? TOKEN_TTL_DEFAULT_S : params.ttl_s;
+    struct rpc_token_created *state = arena_alloc(&call->arena, 1, sizeof *state);
+    uint64_t ttl_s = in->ttl_s == 0 ? TOKEN_TTL_DEFAULT_S : in->ttl_s;
     if (ttl_s < TOKEN_TTL_MIN_S) {
-        call_fail(call, fail(STATUS_INVALID, "a join token must be valid for at least %d s",
-                             TOKEN_TTL_MIN_S));
-        return;
+        return fail(STATUS_INVALID, "a join token must be valid for at least %d s",
+                    TOKEN_TTL_MIN_S);
     }
-    struct status status =
-        state == NULL ? fail(STATUS_NO_MEMORY, "make a join token") : make_token(call, state, hash);
+    struct status status = make_token(call, state, hash);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     state->expires_at_ms = clock_now_ms() + ttl_s * 1000;
-    call->state = state;
     struct command command = {
         .type = COMMAND_JOIN_TOKEN_CREATE,
         .body.join_token_create =
@@ -168,10 +142,10 @@ void handle_token_create(struct call *call)
                 .token_id = state->token_id,
                 .secret_hash = {.data = hash, .size = sizeof hash},
                 .expires_at_ms = state->expires_at_ms,
-                .for_name = params.for_name,
+                .for_name = in->for_name,
             },
     };
-    call_propose(call, &command, on_token_created);
+    return call_change_reply(call, &command, state);
 }
 
 static const char *token_state_name(const struct join_token_view *token, uint64_t now_ms)
@@ -185,16 +159,15 @@ static const char *token_state_name(const struct join_token_view *token, uint64_
     return now_ms >= token->expires_at_ms ? "expired" : "usable";
 }
 
-void handle_token_list(struct call *call)
+struct status handle_token_list(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct codec_list tokens;
     struct status status = store_join_tokens(call->daemon->store, &call->arena, &tokens);
-    struct rpc_token *rows =
-        failed(status) ? NULL : arena_try_alloc(&call->arena, tokens.count, sizeof *rows);
-    if (failed(status) || rows == NULL) {
-        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list join tokens"));
-        return;
+    if (failed(status)) {
+        return status;
     }
+    struct rpc_token *rows = arena_alloc(&call->arena, tokens.count, sizeof *rows);
     const struct join_token_view *all = tokens.items;
     for (size_t i = 0; i < tokens.count; i++) {
         rows[i] = (struct rpc_token){
@@ -212,26 +185,16 @@ void handle_token_list(struct call *call)
         .tokens = {.items = rows, .count = tokens.count},
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
-static void on_revoked(struct call *call, struct apply_outcome outcome)
+struct status handle_token_revoke(struct call *call, const struct rpc_token_id *in)
 {
-    (void)outcome;
-    call_done(call, "revoked");
-}
-
-void handle_token_revoke(struct call *call)
-{
-    struct rpc_token_id params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct command command = {
         .type = COMMAND_JOIN_TOKEN_REVOKE,
-        .body.join_token_revoke = {.token_id = params.token_id},
+        .body.join_token_revoke = {.token_id = in->token_id},
     };
-    call_propose(call, &command, on_revoked);
+    return call_change(call, &command, "revoked");
 }
 
 /* ---- Admission ---- */
@@ -262,8 +225,7 @@ static struct status verify_statement(struct call *call, struct admit_state *sta
     }
     if (!failed(status)) {
         state->node_id = node_id_of_key_hash(hash);
-        state->statement = arena_try_copy(&call->arena, buffer_slice(&statement));
-        status = state->statement.data == NULL ? fail(STATUS_NO_MEMORY, "admit") : OK;
+        state->statement = arena_copy(&call->arena, buffer_slice(&statement));
     }
     buffer_release(&statement);
     if (!failed(status) && (state->admit.stated_at_ms > now_ms + STATEMENT_AGE_MAX_MS ||
@@ -296,18 +258,15 @@ static bool is_cloud_unused(struct call *call)
            !failed(store_credentials(store, &call->arena, &clients)) && clients.count == 0;
 }
 
-static void reply_admitted(struct call *call, bool with_secrets)
+static struct status reply_admitted(struct call *call, bool with_secrets)
 {
     struct daemon *daemon = call->daemon;
     const struct admit_state *state = call->state;
     const struct identity *identity = &daemon->identity;
-    struct consensus_status *raft = arena_try_alloc(&call->arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
     struct cluster_view cluster = {0};
     struct rpc_admitted admitted = {0};
-    struct status status = raft == NULL ? fail(STATUS_NO_MEMORY, "admit") : OK;
-    if (!failed(status)) {
-        status = store_cluster(daemon->store, &call->arena, &cluster);
-    }
+    struct status status = store_cluster(daemon->store, &call->arena, &cluster);
     if (!failed(status) &&
         (!admission_problems(&state->admission, &call->arena, &admitted.problems) ||
          !join_obstacles_append(&state->obstacles, &call->arena, &admitted.problems))) {
@@ -318,16 +277,14 @@ static void reply_admitted(struct call *call, bool with_secrets)
         status = view_members(daemon, &call->arena, raft, &admitted.members);
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     admitted.cluster_name = cluster.name;
     admitted.appliance_check = state->look.words;
     admitted.cloud_check =
         slice_of(is_cloud_unused(call) ? "unused" : cloud_check_name(state->cloud));
     if (with_secrets && keyring_find(&identity->keys, cluster.key_epoch).size == 0) {
-        call_fail(call, fail(STATUS_UNREACHABLE, "this node does not have the cluster key yet"));
-        return;
+        return fail(STATUS_UNREACHABLE, "this node does not have the cluster key yet");
     }
     if (with_secrets) {
         admitted.cluster_id = slice_of(identity->cluster_id);
@@ -336,21 +293,20 @@ static void reply_admitted(struct call *call, bool with_secrets)
         admitted.cluster_key = keyring_find(&identity->keys, cluster.key_epoch);
         admitted.key_epoch = cluster.key_epoch;
     }
-    call_reply(call, &admitted);
+    return call_reply(call, &admitted);
 }
 
-static void on_admitted(struct call *call, struct apply_outcome outcome)
+static struct status on_admitted(struct call *call)
 {
     const struct admit_state *state = call->state;
-    (void)outcome;
     fault_step(FAULT_ADMIT_APPLIED);
     log_event(LOG_LEVEL_NOTICE, "admitted a node", log_slice("node", state->admit.name),
               log_slice("serial", state->admit.serial),
               log_text("cloud_check", cloud_check_name(state->cloud)));
-    reply_admitted(call, true);
+    return reply_admitted(call, true);
 }
 
-static void propose_admission(struct call *call, struct admit_state *state)
+static struct status propose_admission(struct call *call, struct admit_state *state)
 {
     enum registration_state registration = REGISTRATION_REGISTERED;
     fault_step(FAULT_ADMIT_ISSUED);
@@ -383,24 +339,20 @@ static void propose_admission(struct call *call, struct admit_state *state)
     call->options.comment = state->look.words.size > 0
                                 ? state->look.words
                                 : slice_of("not registered, on the administrator's word");
-    call_propose(call, &command, on_admitted);
+    return call_propose(call, &command, on_admitted);
 }
 
-static void certify_and_propose(struct call *call, struct admit_state *state)
+static struct status certify_and_propose(struct call *call, struct admit_state *state)
 {
     struct buffer certificate = {0};
     struct status status = issue_certificate(call->daemon, ISSUE_NODE, state->admit.request,
                                              state->admit.name, ISSUE_NODE_DAYS, &certificate);
     if (!failed(status)) {
-        state->issued = arena_try_copy(&call->arena, buffer_slice(&certificate));
-        status = state->issued.data == NULL ? fail(STATUS_NO_MEMORY, "admit") : OK;
-    }
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        propose_admission(call, state);
+        state->issued = arena_copy(&call->arena, buffer_slice(&certificate));
+        status = propose_admission(call, state);
     }
     buffer_release(&certificate);
+    return status;
 }
 
 static void on_refusal_recorded(void *argument, struct status status, struct apply_outcome outcome)
@@ -454,13 +406,13 @@ static void on_looked_up(void *argument, enum cloud_check answer, const char *re
                   log_slice("node", state->admit.name), log_text("reason", reason));
     }
     if (state->admit.check) {
-        reply_admitted(call, false);
+        call_fail_if(call, reply_admitted(call, false));
     } else if (state->admission.count > 0) {
         refuse_join(call, state);
     } else if (state->obstacles.count > 0) {
         join_obstacles_refuse(&state->obstacles, call);
     } else {
-        certify_and_propose(call, state);
+        call_fail_if(call, certify_and_propose(call, state));
     }
     call_release(call);
 }
@@ -491,30 +443,22 @@ static void on_probed(struct call *call)
     }
 }
 
-void handle_cluster_admit(struct call *call)
+struct status handle_cluster_admit(struct call *call, const struct rpc_admit *in)
 {
-    struct admit_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
-    if (state == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "admit"));
-        return;
-    }
+    struct admit_state *state = arena_alloc(&call->arena, 1, sizeof *state);
     call->state = state;
-    if (!call_params(call, &state->admit)) {
-        return;
-    }
+    state->admit = *in;
     /* A node without a good token learns nothing else, and costs no look at a key and no call to the cloud. */
     const struct slice binding = {.data = call->caller.binding,
                                   .size = sizeof call->caller.binding};
     enum refusal reason =
         admission_of_token(call->daemon->store, &state->admit, binding, clock_now_ms());
     if (reason != REFUSAL_NONE) {
-        call_refuse(call, reason);
-        return;
+        return call_refuse(call, reason);
     }
     if (state->admit.route) {
-        call_reply(call, &(struct rpc_admitted){.peer_address =
-                                                    slice_of(call->daemon->config.peer_address)});
-        return;
+        return call_reply(call, &(struct rpc_admitted){
+                                    .peer_address = slice_of(call->daemon->config.peer_address)});
     }
     struct status status = verify_statement(call, state);
     if (!failed(status)) {
@@ -523,8 +467,8 @@ void handle_cluster_admit(struct call *call)
     }
     call->deadline_at_ms += ASK_ADMIT_EXTRA_MS;
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        join_probe_start(call, &state->admit, &state->obstacles, on_probed);
+        return status;
     }
+    join_probe_start(call, &state->admit, &state->obstacles, on_probed);
+    return OK;
 }

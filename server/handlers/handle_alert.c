@@ -15,20 +15,16 @@ _Static_assert(RPC_WATCHES_MAX == STORE_WATCHES_MAX &&
                    RPC_WATCH_SEARCH_SIZE_MAX == STORE_WATCH_SEARCH_SIZE_MAX,
                "the state takes what a caller may give");
 
-/* False if the call was answered: below their level, no alerts must not look like a quiet day. */
-static bool has_alerts(struct call *call)
+/* Below their level, no alerts must not look like a quiet day. */
+static bool has_alerts(const struct call *call)
 {
-    if (store_takes(call->daemon->store, COMMAND_ALERTS_RAISE)) {
-        return true;
-    }
-    call_refuse(call, REFUSAL_LEVEL);
-    return false;
+    return store_takes(call->daemon->store, COMMAND_ALERTS_RAISE);
 }
 
 /* ---- Alerts ---- */
 
-static void reply_alerts(struct call *call, const struct alert_view *const *alerts, size_t count,
-                         uint64_t next)
+static struct status reply_alerts(struct call *call, const struct alert_view *const *alerts,
+                                  size_t count, uint64_t next)
 {
     struct daemon *daemon = call->daemon;
     struct rpc_alert rows[RPC_ALERTS_MAX];
@@ -40,8 +36,7 @@ static void reply_alerts(struct call *call, const struct alert_view *const *aler
         }
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     const struct rpc_alerts answer = {
         .alerts = {rows, count},
@@ -51,28 +46,25 @@ static void reply_alerts(struct call *call, const struct alert_view *const *aler
         .waiting = alerter_waiting(daemon->alerter, daemon, &counters),
         .freshness = daemon_freshness(daemon, call->options.stale),
     };
-    call_reply(call, &answer);
+    return call_reply(call, &answer);
 }
 
-void handle_alert_list(struct call *call)
+struct status handle_alert_list(struct call *call, const struct rpc_alert_query *in)
 {
-    struct rpc_alert_query query;
     struct codec_list all;
-    if (!call_params(call, &query) || !has_alerts(call)) {
-        return;
+    if (!has_alerts(call)) {
+        return call_refuse(call, REFUSAL_LEVEL);
     }
     const struct status status = store_alerts(call->daemon->store, &call->arena, &all);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     const struct alert_view *chosen[RPC_ALERTS_MAX];
     size_t count = 0;
     uint64_t next = 0;
     for (size_t at = all.count; at-- > 0 && next == 0;) {
         const struct alert_view *alert = (const struct alert_view *)all.items + at;
-        if ((alert->done_ms != 0) != query.done ||
-            (query.before != 0 && alert->number >= query.before)) {
+        if ((alert->done_ms != 0) != in->done || (in->before != 0 && alert->number >= in->before)) {
             continue;
         }
         if (count == RPC_ALERTS_MAX) {
@@ -81,65 +73,43 @@ void handle_alert_list(struct call *call)
             chosen[count++] = alert;
         }
     }
-    reply_alerts(call, chosen, count, next);
+    return reply_alerts(call, chosen, count, next);
 }
 
-/* False if the call was answered. */
-static bool find_alert(struct call *call, struct alert_view *out)
+static struct status find_alert(struct call *call, uint64_t number, struct alert_view *out)
 {
-    struct rpc_alert_number params;
-    if (!call_params(call, &params) || !has_alerts(call)) {
-        return false;
+    if (!has_alerts(call)) {
+        return call_refuse(call, REFUSAL_LEVEL);
     }
-    struct status status = store_alert(call->daemon->store, &call->arena, params.number, out);
+    const struct status status = store_alert(call->daemon->store, &call->arena, number, out);
     if (status.code == STATUS_NOT_FOUND) {
-        status = fail(STATUS_NOT_FOUND, "there is no alert %llu\nList them: muster alert list.",
-                      (unsigned long long)params.number);
+        return fail(STATUS_NOT_FOUND, "there is no alert %llu\nList them: muster alert list.",
+                    (unsigned long long)number);
     }
+    return status;
+}
+
+struct status handle_alert_show(struct call *call, const struct rpc_alert_number *in)
+{
+    struct alert_view alert = {0};
+    const struct status status = find_alert(call, in->number, &alert);
+    return failed(status) ? status : reply_alerts(call, &(const struct alert_view *){&alert}, 1, 0);
+}
+
+struct status handle_alert_done(struct call *call, const struct rpc_alert_number *in)
+{
+    struct alert_view alert = {0};
+    const struct status status = find_alert(call, in->number, &alert);
     if (failed(status)) {
-        call_fail(call, status);
-    }
-    return !failed(status);
-}
-
-void handle_alert_show(struct call *call)
-{
-    struct alert_view alert;
-    if (find_alert(call, &alert)) {
-        reply_alerts(call, &(const struct alert_view *){&alert}, 1, 0);
-    }
-}
-
-static void on_applied(struct call *call, struct apply_outcome outcome)
-{
-    (void)outcome;
-    call_reply(call, call->state);
-}
-
-static void propose(struct call *call, struct command *command, struct slice message)
-{
-    struct rpc_done *done = call->state = arena_try_alloc(&call->arena, 1, sizeof *done);
-    if (done == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "change alerts"));
-        return;
-    }
-    done->message = message;
-    call_propose(call, command, on_applied);
-}
-
-void handle_alert_done(struct call *call)
-{
-    struct alert_view alert;
-    if (!find_alert(call, &alert)) {
-        return;
+        return status;
     }
     const unsigned long long number = alert.number;
     if (alert.done_ms != 0) {
-        call_done(call, "alert %llu was done already, by %.*s", number, SLICE_ARG(alert.done_by));
-        return;
+        return call_done(call, "alert %llu was done already, by %.*s", number,
+                         SLICE_ARG(alert.done_by));
     }
     struct command command = {.type = COMMAND_ALERT_CLOSE, .body.alert_close = {alert.number}};
-    propose(call, &command, view_text(&call->arena, "alert %llu is done", number));
+    return call_change(call, &command, "alert %llu is done", number);
 }
 
 /* ---- Watches ---- */
@@ -222,21 +192,19 @@ static struct status read_watch(struct call *call, const struct rpc_watch_add *p
                : watch_read_indicators(params->indicators, &call->arena, &out->indicators, skipped);
 }
 
-void handle_watch_add(struct call *call)
+struct status handle_watch_add(struct call *call, const struct rpc_watch_add *in)
 {
-    struct rpc_watch_add params;
     struct command command = {.type = COMMAND_WATCH_ADD};
     struct watch_skipped skipped = {0};
-    if (!call_params(call, &params) || !has_alerts(call)) {
-        return;
+    if (!has_alerts(call)) {
+        return call_refuse(call, REFUSAL_LEVEL);
     }
-    struct status status = read_watch(call, &params, &command.body.watch_add, &skipped);
+    struct status status = read_watch(call, in, &command.body.watch_add, &skipped);
     if (!failed(status)) {
         status = check_space(call, &command.body.watch_add);
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     const size_t count = command.body.watch_add.indicators.count;
     struct slice message = slice_of("added; new mail and web requests that match raise an alert");
@@ -249,20 +217,22 @@ void handle_watch_add(struct call *call)
                             SLICE_ARG(message), skipped.count, skipped.count == 1 ? "" : "s",
                             SLICE_ARG(skipped.first));
     }
-    propose(call, &command, message);
+    struct rpc_done *done = arena_alloc(&call->arena, 1, sizeof *done);
+    done->message = message;
+    return call_change_reply(call, &command, done);
 }
 
-void handle_watch_list(struct call *call)
+struct status handle_watch_list(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct rpc_watch rows[RPC_WATCHES_MAX];
     struct codec_list watches;
     if (!has_alerts(call)) {
-        return;
+        return call_refuse(call, REFUSAL_LEVEL);
     }
     const struct status status = store_watches(call->daemon->store, &call->arena, &watches);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     const struct watch_view *all = watches.items;
     for (size_t i = 0; i < watches.count; i++) {
@@ -279,25 +249,23 @@ void handle_watch_list(struct call *call)
     }
     const struct rpc_watches answer = {{rows, watches.count},
                                        daemon_freshness(call->daemon, call->options.stale)};
-    call_reply(call, &answer);
+    return call_reply(call, &answer);
 }
 
-void handle_watch_remove(struct call *call)
+struct status handle_watch_remove(struct call *call, const struct rpc_name *in)
 {
-    struct rpc_name params;
     struct codec_list watches;
-    if (!call_params(call, &params) || !has_alerts(call)) {
-        return;
+    if (!has_alerts(call)) {
+        return call_refuse(call, REFUSAL_LEVEL);
     }
     struct status status = store_watches(call->daemon->store, &call->arena, &watches);
-    if (!failed(status) && !has_watch(watches, params.name)) {
+    if (!failed(status) && !has_watch(watches, in->name)) {
         status =
             fail(STATUS_NOT_FOUND, "there is no watch of that name\nList them: muster watch list.");
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
-    struct command command = {.type = COMMAND_WATCH_REMOVE, .body.watch_remove = {params.name}};
-    propose(call, &command, slice_of("removed; its alerts stay"));
+    struct command command = {.type = COMMAND_WATCH_REMOVE, .body.watch_remove = {in->name}};
+    return call_change(call, &command, "removed; its alerts stay");
 }

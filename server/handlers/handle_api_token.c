@@ -75,69 +75,54 @@ static struct status make_token(struct call *call, struct slice *token,
     struct buffer text = {0};
     random_bytes(bytes, sizeof bytes);
     (void)SHA256(bytes, sizeof bytes, hash);
-    const bool is_written = buffer_try_reserve(&text, 2 * (size_t)RPC_API_TOKEN_SIZE_MAX) &&
-                            buffer_try_print(&text, RPC_API_TOKEN_PREFIX) &&
-                            base64url_encode((struct slice){bytes, sizeof bytes}, &text);
-    *token = is_written ? arena_try_copy(&call->arena, buffer_slice(&text)) : (struct slice){0};
+    buffer_reserve(&text, 2 * (size_t)RPC_API_TOKEN_SIZE_MAX);
+    buffer_print(&text, RPC_API_TOKEN_PREFIX);
+    const bool is_written = base64url_encode((struct slice){bytes, sizeof bytes}, &text);
+    *token = is_written ? arena_copy(&call->arena, buffer_slice(&text)) : (struct slice){0};
     secret_wipe(bytes, sizeof bytes);
     secret_wipe_buffer(&text);
     return token->data != NULL ? OK : fail(STATUS_NO_MEMORY, "create a token");
 }
 
-static void on_created(struct call *call, struct apply_outcome outcome)
+struct status handle_api_token_create(struct call *call, const struct rpc_api_token_create *in)
 {
-    (void)outcome;
-    call_reply(call, call->state);
-}
-
-void handle_api_token_create(struct call *call)
-{
-    struct rpc_api_token_create params;
     uint8_t hash[STORE_HASH_SIZE];
     uint64_t role = ROLE_NONE;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct rpc_api_token *created = call->state = arena_try_alloc(&call->arena, 1, sizeof *created);
-    if (created == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "create a token"));
-        return;
-    }
+    struct rpc_api_token *created = arena_alloc(&call->arena, 1, sizeof *created);
     const uint64_t now_ms = clock_now_ms();
     *created = (struct rpc_api_token){
-        .name = params.name,
-        .role = params.role,
+        .name = in->name,
+        .role = in->role,
         .created_at_ms = now_ms,
         .created_by = slice_of(call->caller.actor),
-        .expires_at_ms = now_ms + (params.days > 0 ? params.days : RPC_API_TOKEN_DAYS) * DAY_MS,
+        .expires_at_ms = now_ms + (in->days > 0 ? in->days : RPC_API_TOKEN_DAYS) * DAY_MS,
     };
-    struct status status = parse_role(params.role, &role);
+    struct status status = parse_role(in->role, &role);
     if (!failed(status)) {
-        status = check_name(call, params.name);
+        status = check_name(call, in->name);
     }
     if (!failed(status)) {
         status = make_token(call, &created->token, hash);
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     struct command command = {
         .type = COMMAND_API_TOKEN_CREATE,
-        .body.api_token_create = {params.name, role, {hash, sizeof hash}, created->expires_at_ms},
+        .body.api_token_create = {in->name, role, {hash, sizeof hash}, created->expires_at_ms},
     };
-    call_propose(call, &command, on_created);
+    return call_change_reply(call, &command, created);
 }
 
-void handle_api_token_list(struct call *call)
+struct status handle_api_token_list(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct codec_list tokens = {0};
     const struct status status = store_api_tokens(call->daemon->store, &call->arena, &tokens);
-    struct rpc_api_token *rows = arena_try_alloc(&call->arena, tokens.count, sizeof *rows);
-    if (failed(status) || rows == NULL) {
-        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list tokens"));
-        return;
+    if (failed(status)) {
+        return status;
     }
+    struct rpc_api_token *rows = arena_alloc(&call->arena, tokens.count, sizeof *rows);
     const struct api_token_view *all = tokens.items;
     for (size_t i = 0; i < tokens.count; i++) {
         rows[i] = (struct rpc_api_token){
@@ -153,32 +138,22 @@ void handle_api_token_list(struct call *call)
         .tokens = {rows, tokens.count},
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
-static void on_revoked(struct call *call, struct apply_outcome outcome)
+struct status handle_api_token_revoke(struct call *call, const struct rpc_name *in)
 {
-    (void)outcome;
-    call_done(call, "revoked; each member refuses the token as soon as the change reaches it");
-}
-
-void handle_api_token_revoke(struct call *call)
-{
-    struct rpc_name params;
     struct codec_list tokens;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct status status = store_api_tokens(call->daemon->store, &call->arena, &tokens);
-    if (!failed(status) && !has_token(tokens, params.name)) {
+    if (!failed(status) && !has_token(tokens, in->name)) {
         status = fail(STATUS_NOT_FOUND,
                       "there is no API token of that name\nList them: muster api token list.");
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     struct command command = {.type = COMMAND_API_TOKEN_REVOKE,
-                              .body.api_token_revoke = {params.name}};
-    call_propose(call, &command, on_revoked);
+                              .body.api_token_revoke = {in->name}};
+    return call_change(call, &command,
+                       "revoked; each member refuses the token as soon as the change reaches it");
 }

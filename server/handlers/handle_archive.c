@@ -4,12 +4,10 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <stdlib.h>
 
 #include "archive/archive_claim.h"
 #include "archive/archive_origin.h"
 #include "archive/archiver.h"
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "handlers.h"
 #include "node/call.h"
@@ -28,7 +26,7 @@ static struct slice sum_text(struct call *call, struct archive_sum sum)
                           : view_text(&call->arena, "%s", archive_sum_format(sum, text));
 }
 
-static void reply_status(struct call *call, struct slice question)
+static struct status reply_status(struct call *call, struct slice question)
 {
     struct archive_view view = {0};
     struct export_view export = {0};
@@ -36,8 +34,7 @@ static void reply_status(struct call *call, struct slice question)
     const bool is_enabled = !failed(status);
     status = is_enabled ? store_export(call->daemon->store, &call->arena, &export) : status;
     if (failed(status) && status.code != STATUS_NOT_FOUND) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     if (!is_enabled) {
         view = (struct archive_view){0};
@@ -62,33 +59,29 @@ static void reply_status(struct call *call, struct slice question)
         .retention_days = view.retention_days,
         .question = question,
     };
-    call_reply(call, &answer);
+    return call_reply(call, &answer);
 }
 
-void handle_archive_status(struct call *call)
+struct status handle_archive_status(struct call *call, const struct rpc_empty *in)
 {
-    reply_status(call, (struct slice){0});
+    (void)in;
+    return reply_status(call, (struct slice){0});
 }
 
-static void on_disabled(struct call *call, struct apply_outcome outcome)
+struct status handle_archive_disable(struct call *call, const struct rpc_empty *in)
 {
-    (void)outcome;
-    call_done(call, "disabled; the indices stay in OpenSearch");
-}
-
-void handle_archive_disable(struct call *call)
-{
+    (void)in;
     struct archive_view view;
     struct status status = store_archive(call->daemon->store, &call->arena, &view);
     if (status.code == STATUS_NOT_FOUND) {
-        call_done(call, "no archive is enabled");
-    } else if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        struct command command = {.type = COMMAND_ARCHIVE_DISABLE,
-                                  .body.archive_disable = {view.generation}};
-        call_propose(call, &command, on_disabled);
+        return call_done(call, "no archive is enabled");
     }
+    if (failed(status)) {
+        return status;
+    }
+    struct command command = {.type = COMMAND_ARCHIVE_DISABLE,
+                              .body.archive_disable = {view.generation}};
+    return call_change(call, &command, "disabled; the indices stay in OpenSearch");
 }
 
 /* ---- Checking ---- */
@@ -99,9 +92,7 @@ void handle_archive_disable(struct call *call)
 struct trial {
     struct read_job job; /* First. */
     struct archive_link *link;
-    struct store *store;
     /* The archive's row when the trial began, and what a census made of its ledger. */
-    struct arena arena;
     struct archive_view view;
     struct codec_list months;
     char instance[STORE_ID_SIZE_MAX + 1];
@@ -109,69 +100,60 @@ struct trial {
     struct archive_origin origin;
 };
 
-static void destroy_trial(struct trial *trial)
+static void release_trial(struct read_job *job)
 {
-    if (trial != NULL) {
-        archive_link_destroy(trial->link);
-        arena_release(&trial->arena);
-        free(trial);
-    }
+    archive_link_destroy(((struct trial *)job)->link);
 }
 
 /* It does what every search begins with, and every write. */
-static void check_archive(struct read_job *job)
+static struct status check_archive(struct read_job *job)
 {
     struct trial *trial = (struct trial *)job;
-    job->status = archive_link_identify(trial->link, trial->instance);
-    if (!failed(job->status)) {
-        job->status = archive_claim_check(trial->link, trial->view.version_base);
+    struct status status = archive_link_identify(trial->link, trial->instance);
+    if (!failed(status)) {
+        status = archive_claim_check(trial->link, trial->view.version_base);
     }
-    if (!failed(job->status)) {
-        job->status =
-            archive_ledger_count(trial->link, &trial->view.months, &trial->arena, &trial->months);
+    if (!failed(status)) {
+        status = archive_ledger_count(trial->link, &trial->view.months, job->arena, &trial->months);
     }
+    return status;
 }
 
-static void on_checked(struct read_job *job)
+static struct status on_checked(struct read_job *job)
 {
     struct trial *trial = (struct trial *)job;
     const struct archive_sum absent = archive_sum_absent(&trial->months);
     if (absent.count != archive_sum_absent(&trial->view.months).count) {
         archive_checker_wake(&job->call->daemon->archiver->checker);
     }
-    if (job->call->answered) {
-        /* Its deadline passed meanwhile. */
-    } else if (failed(job->status)) {
-        call_fail(job->call, fail(STATUS_REFUSED, "%.200s", job->status.message));
-    } else if (absent.count > 0) {
-        call_fail(job->call,
-                  fail(STATUS_REFUSED, "it has lost %.*s", SLICE_ARG(sum_text(job->call, absent))));
-    } else {
-        call_done(job->call, "the archive answers");
+    if (failed(job->status)) {
+        return fail(STATUS_REFUSED, "%.200s", job->status.message);
     }
-    destroy_trial(trial);
+    if (absent.count > 0) {
+        return fail(STATUS_REFUSED, "it has lost %.*s", SLICE_ARG(sum_text(job->call, absent)));
+    }
+    return call_done(job->call, "the archive answers");
 }
 
-void handle_archive_check(struct call *call)
+struct status handle_archive_check(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
+    static const struct read_kind kind = {.run = check_archive,
+                                          .done = on_checked,
+                                          .release = release_trial,
+                                          .asks_archive = true,
+                                          .is_always_done = true};
     struct daemon *daemon = call->daemon;
-    struct trial *trial = alloc_try_zeroed(1, sizeof *trial);
-    struct status status = trial == NULL
-                               ? fail(STATUS_NO_MEMORY, "check the archive")
-                               : store_archive(daemon->store, &trial->arena, &trial->view);
+    struct trial *trial = reads_create(call, &kind, sizeof *trial);
+    struct status status = store_archive(daemon->store, trial->job.arena, &trial->view);
     if (!failed(status)) {
         status = archive_link_unseal(&daemon->archiver->shared, &trial->view.place,
                                      &daemon->identity.keys, &trial->link);
     }
-    if (failed(status)) {
-        destroy_trial(trial);
-        call_fail(call, status);
-        return;
+    if (!failed(status)) {
+        archive_link_set_deadline(trial->link, clock_monotonic_ms() + CHECK_MS);
     }
-    archive_link_set_deadline(trial->link, clock_monotonic_ms() + CHECK_MS);
-    trial->job = (struct read_job){
-        .call = call, .run = check_archive, .done = on_checked, .reach.may_wait = true};
-    reads_begin(&trial->job);
+    return reads_begin(&trial->job, status);
 }
 
 /* ---- Enabling ---- */
@@ -211,26 +193,23 @@ static bool needs_claim(const struct trial *trial)
     return is_adoption(trial) || is_claimed_by_other(trial);
 }
 
-static void try_archive(struct read_job *job)
+static struct status try_archive(struct read_job *job)
 {
     struct trial *trial = (struct trial *)job;
-    job->status = archive_link_identify(trial->link, trial->instance);
-    if (!failed(job->status)) {
-        job->status = archive_claim_read(trial->link, &trial->claim);
+    struct status status = archive_link_identify(trial->link, trial->instance);
+    if (!failed(status)) {
+        status = archive_claim_read(trial->link, &trial->claim);
     }
-    if (!failed(job->status) && (!is_same_place(trial) || is_claimed_by_other(trial))) {
-        job->status = archive_origin_find(trial->link, trial->store, trial->claim, &trial->origin);
+    if (!failed(status) && (!is_same_place(trial) || is_claimed_by_other(trial))) {
+        status = archive_origin_find(trial->link, job->store, trial->claim, &trial->origin);
     }
-    if (!failed(job->status)) {
-        job->status = archive_template_install(trial->link);
-    }
+    return failed(status) ? status : archive_template_install(trial->link);
 }
 
-static void on_enabled(struct call *call, struct apply_outcome outcome)
+static struct status on_enabled(struct call *call)
 {
-    (void)outcome;
     call->daemon->archiver->shared.silent_until_ms = 0;
-    handle_archive_status(call);
+    return reply_status(call, (struct slice){0});
 }
 
 /* Empty if the administrator need not be asked. */
@@ -267,30 +246,25 @@ static struct slice question_of(struct call *call, const struct trial *trial)
                      clock_format(trial->origin.newest_ms, newest), SLICE_ARG(expiry));
 }
 
-static void store_place(struct call *call, const struct trial *trial)
+static struct status store_place(struct call *call, const struct trial *trial)
 {
     const struct keyring *keys = &call->daemon->identity.keys;
-    struct rpc_archive_enable params;
+    const struct rpc_archive_enable *in = call->in;
     struct buffer sealed = {0};
-    if (!call_params(call, &params)) {
-        return;
-    }
     const struct slice question = question_of(call, trial);
     if (needs_claim(trial) && !store_takes(call->daemon->store, COMMAND_ARCHIVE_COUNT)) {
-        call_fail_unchanged(call,
-                            fail(STATUS_REFUSED,
-                                 "the archive has another cluster's documents\n"
+        return call_fail_unchanged(
+            call,
+            fail(STATUS_REFUSED, "the archive has another cluster's documents\n"
                                  "Upgrade all nodes to adopt them, or choose another prefix."));
-        return;
     }
-    if (question.size > 0 && !params.confirmed) {
-        reply_status(call, question);
-        return;
+    if (question.size > 0 && !in->confirmed) {
+        return reply_status(call, question);
     }
-    struct status status = call_seal(call, archive_seal_purpose(), params.password, &sealed);
-    struct command command = {.type = COMMAND_ARCHIVE_ENABLE,
-                              .body.archive_enable = {.place = place_of(&params, &trial->view),
-                                                      .key_epoch = keys->epoch}};
+    struct status status = call_seal(call, archive_seal_purpose(), in->password, &sealed);
+    struct command command = {
+        .type = COMMAND_ARCHIVE_ENABLE,
+        .body.archive_enable = {.place = place_of(in, &trial->view), .key_epoch = keys->epoch}};
     command.body.archive_enable.version_base = needs_claim(trial) ? trial->origin.version_base : 0;
     if (is_adoption(trial)) {
         /* A message with a date in the future must not send all searches to the archive. */
@@ -300,102 +274,82 @@ static void store_place(struct call *call, const struct trial *trial)
     }
     command.body.archive_enable.place.instance = slice_of(trial->instance);
     command.body.archive_enable.place.sealed_password = buffer_slice(&sealed);
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_propose(call, &command, on_enabled);
+    if (!failed(status)) {
+        status = call_propose(call, &command, on_enabled);
     }
     buffer_release(&sealed);
+    return status;
 }
 
-static void on_tried(struct read_job *job)
+static struct status on_tried(struct read_job *job)
 {
-    struct trial *trial = (struct trial *)job;
     struct call *call = job->call;
     if (call->answered) {
-        /* Its deadline passed meanwhile. */
-    } else if (failed(job->status)) {
-        call_fail_unchanged(call, fail(STATUS_REFUSED, "the archive cannot be used: %.170s\n%s",
-                                       job->status.message, "Check URL, CA, user and password."));
-    } else if (call->daemon->phase != DAEMON_RUNNING) {
-        call_fail_unchanged(call, fail(STATUS_BUSY, "the node is stopping"));
-    } else {
-        store_place(call, trial);
+        return OK; /* Its deadline passed meanwhile. */
     }
-    destroy_trial(trial);
+    if (failed(job->status)) {
+        return call_fail_unchanged(call,
+                                   fail(STATUS_REFUSED, "the archive cannot be used: %.170s\n%s",
+                                        job->status.message, "Check URL, CA, user and password."));
+    }
+    if (call->daemon->phase != DAEMON_RUNNING) {
+        return call_fail_unchanged(call, fail(STATUS_BUSY, "the node is stopping"));
+    }
+    return store_place(call, (struct trial *)job);
 }
 
-void handle_archive_enable(struct call *call)
+struct status handle_archive_enable(struct call *call, const struct rpc_archive_enable *in)
 {
-    struct rpc_archive_enable params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     if (!store_takes(call->daemon->store, COMMAND_ARCHIVE_ENABLE)) {
-        call_refuse(call, REFUSAL_LEVEL);
-        return;
+        return call_refuse(call, REFUSAL_LEVEL);
     }
-    if ((params.user.size == 0) != (params.password.size == 0)) {
-        call_fail(call, fail(STATUS_INVALID, "give both a user and a password, or neither"));
-        return;
+    if ((in->user.size == 0) != (in->password.size == 0)) {
+        return fail(STATUS_INVALID, "give both a user and a password, or neither");
     }
-    struct trial *trial = alloc_try_zeroed(1, sizeof *trial);
-    if (trial == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "enable the archive"));
-        return;
-    }
-    trial->store = call->daemon->store;
-    struct status status = store_archive(trial->store, &trial->arena, &trial->view);
+    static const struct read_kind kind = {.run = try_archive,
+                                          .done = on_tried,
+                                          .release = release_trial,
+                                          .asks_archive = true,
+                                          .is_always_done = true};
+    struct trial *trial = reads_create(call, &kind, sizeof *trial);
+    struct status status = store_archive(call->daemon->store, trial->job.arena, &trial->view);
     if (!failed(status) || status.code == STATUS_NOT_FOUND) {
-        const struct archive_place place = place_of(&params, &trial->view);
-        status = archive_link_create(&call->daemon->archiver->shared, &place, params.password,
+        const struct archive_place place = place_of(in, &trial->view);
+        status = archive_link_create(&call->daemon->archiver->shared, &place, in->password,
                                      &trial->link);
     }
-    if (failed(status)) {
-        destroy_trial(trial);
-        call_fail(call, status);
-        return;
+    if (!failed(status)) {
+        archive_link_set_deadline(trial->link, reads_end_at_ms(call));
     }
-    archive_link_set_deadline(trial->link, reads_end_at_ms(call));
-    trial->job = (struct read_job){
-        .call = call, .run = try_archive, .done = on_tried, .reach.may_wait = true};
-    reads_begin(&trial->job);
+    return reads_begin(&trial->job, status);
 }
 
 /* ---- Verifying, expiring and forgetting ---- */
 
-/* False after answering. */
-static bool read_view(struct call *call, struct archive_view *out)
+static struct status read_view(struct call *call, struct archive_view *out)
 {
     if (!store_takes(call->daemon->store, COMMAND_ARCHIVE_COUNT)) {
-        call_refuse(call, REFUSAL_LEVEL);
-        return false;
+        return call_refuse(call, REFUSAL_LEVEL);
     }
     const struct status status = store_archive(call->daemon->store, &call->arena, out);
-    if (status.code == STATUS_NOT_FOUND) {
-        call_fail(call, fail(STATUS_REFUSED, "no archive is enabled"));
-    } else if (failed(status)) {
-        call_fail(call, status);
-    }
-    return !failed(status);
+    return status.code == STATUS_NOT_FOUND ? fail(STATUS_REFUSED, "no archive is enabled") : status;
 }
 
-void handle_archive_verify(struct call *call)
+struct status handle_archive_verify(struct call *call, const struct rpc_archive_verify *in)
 {
     struct archive_checker *checker = &call->daemon->archiver->checker;
-    struct rpc_archive_verify params;
-    struct archive_view view;
-    if (!call_params(call, &params) || !read_view(call, &view)) {
-        return;
+    struct archive_view view = {0};
+    const struct status status = read_view(call, &view);
+    if (failed(status)) {
+        return status;
     }
-    if (params.begins || !checker->is_verify_known) {
+    if (in->begins || !checker->is_verify_known) {
         archive_checker_verify(checker);
     }
     if (failed(checker->own_trouble.status)) {
-        call_fail(call, fail(STATUS_UNREACHABLE,
-                             "the archive is not verified: %.150s\nSee `muster archive status`.",
-                             checker->own_trouble.status.message));
-        return;
+        return fail(STATUS_UNREACHABLE,
+                    "the archive is not verified: %.150s\nSee `muster archive status`.",
+                    checker->own_trouble.status.message);
     }
     const struct archive_sum absent = archive_sum_absent(&view.months);
     const struct rpc_archive_verified answer = {
@@ -405,7 +359,7 @@ void handle_archive_verify(struct call *call)
         .repaired = checker->is_verify_due ? 0 : checker->walk.repaired.count,
         .lost = absent.count,
         .loss = sum_text(call, absent)};
-    call_reply(call, &answer);
+    return call_reply(call, &answer);
 }
 
 struct retention_change {
@@ -413,74 +367,64 @@ struct retention_change {
     struct rpc_archive_expiry answer;
 };
 
-static void on_expired(struct call *call, struct apply_outcome outcome)
+static struct status on_expired(struct call *call)
 {
     const struct retention_change *change = call->state;
-    (void)outcome;
     archive_checker_wake(&call->daemon->archiver->checker);
-    call_reply(call, &change->answer);
+    return call_reply(call, &change->answer);
 }
 
-static void on_retained(struct call *call, struct apply_outcome outcome)
+static struct status on_retained(struct call *call)
 {
     const struct retention_change *change = call->state;
     if (change->command.count == 0) {
-        on_expired(call, outcome);
-        return;
+        return on_expired(call);
     }
     struct command command = {.type = COMMAND_ARCHIVE_EXPIRE,
                               .body.archive_expire = change->command};
     call->part_done = true;
-    call_propose(call, &command, on_expired);
+    return call_propose(call, &command, on_expired);
 }
 
-void handle_archive_retention(struct call *call)
+struct status handle_archive_retention(struct call *call, const struct rpc_archive_retention *in)
 {
-    struct rpc_archive_retention params;
-    struct archive_view view;
-    if (!call_params(call, &params) || !read_view(call, &view)) {
-        return;
+    struct archive_view view = {0};
+    const struct status status = read_view(call, &view);
+    if (failed(status)) {
+        return status;
     }
-    struct retention_change *change = arena_try_alloc(&call->arena, 1, sizeof *change);
-    if (change == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "set the archive's retention"));
-        return;
-    }
+    struct retention_change *change = arena_alloc(&call->arena, 1, sizeof *change);
     const uint64_t now_ms = clock_now_ms();
     const struct archive_expiry expiry =
-        archive_expiry_plan(call->daemon->store, &view, params.days, now_ms);
+        archive_expiry_plan(call->daemon->store, &view, in->days, now_ms);
     *change = (struct retention_change){expiry.command,
                                         {expiry.sum.count, sum_text(call, expiry.sum), now_ms}};
     call->state = change;
-    if (params.days != 0 && !view.is_counted) {
-        call_fail(call, fail(STATUS_BUSY, "the archive has not been counted yet\nAsk again."));
-    } else if (params.trial) {
-        call_reply(call, &change->answer);
-    } else if (params.documents != expiry.sum.count) {
-        call_fail_unchanged(call, fail(STATUS_REFUSED, "this would delete %llu documents, not %llu",
-                                       (unsigned long long)expiry.sum.count,
-                                       (unsigned long long)params.documents));
-    } else {
-        struct command command = {.type = COMMAND_ARCHIVE_RETAIN,
-                                  .body.archive_retain = {params.days}};
-        call_propose(call, &command, on_retained);
+    if (in->days != 0 && !view.is_counted) {
+        return fail(STATUS_BUSY, "the archive has not been counted yet\nAsk again.");
     }
+    if (in->trial) {
+        return call_reply(call, &change->answer);
+    }
+    if (in->documents != expiry.sum.count) {
+        return call_fail_unchanged(
+            call, fail(STATUS_REFUSED, "this would delete %llu documents, not %llu",
+                       (unsigned long long)expiry.sum.count, (unsigned long long)in->documents));
+    }
+    struct command command = {.type = COMMAND_ARCHIVE_RETAIN, .body.archive_retain = {in->days}};
+    return call_propose(call, &command, on_retained);
 }
 
-static void on_forgotten(struct call *call, struct apply_outcome outcome)
+static struct status on_forgotten(struct call *call)
 {
-    (void)outcome;
     archive_checker_wake(&call->daemon->archiver->checker);
-    call_done(call, "forgotten");
+    return call_done(call, "forgotten");
 }
 
-void handle_archive_forget(struct call *call)
+struct status handle_archive_forget(struct call *call, const struct rpc_archive_forget *in)
 {
-    struct rpc_archive_forget params;
     struct archive_view view;
-    if (call_params(call, &params) && read_view(call, &view)) {
-        struct command command = {.type = COMMAND_ARCHIVE_FORGET,
-                                  .body.archive_forget = {params.lost}};
-        call_propose(call, &command, on_forgotten);
-    }
+    const struct status status = read_view(call, &view);
+    struct command command = {.type = COMMAND_ARCHIVE_FORGET, .body.archive_forget = {in->lost}};
+    return failed(status) ? status : call_propose(call, &command, on_forgotten);
 }

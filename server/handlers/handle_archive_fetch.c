@@ -4,11 +4,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <stdlib.h>
 
 #include "archive/archive_query.h"
 #include "archive/archiver.h"
-#include "base/alloc.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -28,17 +26,12 @@ struct fetch {
     /* Monotonic. */
     uint64_t end_at_ms;
     struct archive_link *link;
-    struct arena arena;
     struct rpc_archive_fetched page;
 };
 
-static void destroy_fetch(struct fetch *fetch)
+static void release_fetch(struct read_job *job)
 {
-    if (fetch != NULL) {
-        archive_link_destroy(fetch->link);
-        arena_release(&fetch->arena);
-        free(fetch);
-    }
+    archive_link_destroy(((struct fetch *)job)->link);
 }
 
 static size_t size_of(const struct archive_hit *hit)
@@ -56,11 +49,11 @@ static struct status add_revisions(struct fetch *fetch, const struct archive_hit
     struct codec_list *records = &fetch->page.records;
     struct status status = OK;
     for (size_t i = 0; i < hit->revisions.count && !failed(status); i++) {
-        status =
-            records->count == RPC_RECORDS_MAX
-                ? fail(STATUS_IO, "a document has too many revisions")
-                : codec_decode(&message_record_codec, CODEC_SHORT, revisions[i].body, &fetch->arena,
-                               (struct message_record *)records->items + records->count++);
+        status = records->count == RPC_RECORDS_MAX
+                     ? fail(STATUS_IO, "a document has too many revisions")
+                     : codec_decode(&message_record_codec, CODEC_SHORT, revisions[i].body,
+                                    fetch->job.arena,
+                                    (struct message_record *)records->items + records->count++);
     }
     /* Damage in the archive is none of this node. */
     return status.code == STATUS_CORRUPT ? fail(STATUS_IO, "a document does not parse") : status;
@@ -73,9 +66,8 @@ static struct status fill_page(struct fetch *fetch, const struct codec_list *fou
     struct rpc_archive_fetched *page = &fetch->page;
     size_t size = 0;
     page->records.items =
-        arena_try_alloc(&fetch->arena, RPC_RECORDS_MAX, sizeof(struct message_record));
-    struct status status =
-        page->records.items == NULL ? fail(STATUS_NO_MEMORY, "read the archive") : OK;
+        arena_alloc(fetch->job.arena, RPC_RECORDS_MAX, sizeof(struct message_record));
+    struct status status = OK;
     for (size_t i = 0; i < found->count && !failed(status); i++) {
         size += size_of(&hits[i]);
         if (i > 0 && (size > PAGE_SIZE_MAX ||
@@ -89,62 +81,49 @@ static struct status fill_page(struct fetch *fetch, const struct codec_list *fou
     return status;
 }
 
-static void read_page(struct read_job *job)
+static struct status read_page(struct read_job *job)
 {
     struct fetch *fetch = (struct fetch *)job;
     const struct record_position after = {.time_ms = fetch->asked.before_time_ms,
                                           .sequence = fetch->asked.before_sequence};
     struct codec_list found = {0};
-    job->status = archive_link_reach(fetch->link, fetch->end_at_ms);
-    if (!failed(job->status)) {
-        json_t *query = json_pack("{s:{s:{s:I,s:s}}}", "range", "event.end", "gte",
-                                  (json_int_t)fetch->asked.since_ms, "format", "epoch_millis");
-        job->status =
-            archive_query_find(fetch->link, query, after, PAGE_COUNT, &fetch->arena, &found);
+    struct status status = archive_link_reach(fetch->link, fetch->end_at_ms);
+    if (failed(status)) {
+        return status;
     }
-    if (!failed(job->status)) {
-        job->status = fill_page(fetch, &found);
-    }
+    json_t *query = json_pack("{s:{s:{s:I,s:s}}}", "range", "event.end", "gte",
+                              (json_int_t)fetch->asked.since_ms, "format", "epoch_millis");
+    status = archive_query_find(fetch->link, query, after, PAGE_COUNT, job->arena, &found);
+    return failed(status) ? status : fill_page(fetch, &found);
 }
 
-static void on_read(struct read_job *job)
+static struct status on_read(struct read_job *job)
 {
-    struct fetch *fetch = (struct fetch *)job;
-    if (job->call->answered) {
-        /* Its deadline passed meanwhile. */
-    } else if (failed(job->status)) {
-        call_fail(job->call, fail(STATUS_REFUSED, "the archive: %.200s", job->status.message));
-    } else {
-        call_reply(job->call, &fetch->page);
+    if (failed(job->status)) {
+        return fail(STATUS_REFUSED, "the archive: %.200s", job->status.message);
     }
-    destroy_fetch(fetch);
+    return call_reply(job->call, &((struct fetch *)job)->page);
 }
 
-void handle_archive_fetch(struct call *call)
+struct status handle_archive_fetch(struct call *call, const struct rpc_archive_fetch *in)
 {
+    static const struct read_kind kind = {.run = read_page,
+                                          .done = on_read,
+                                          .release = release_fetch,
+                                          .asks_archive = true,
+                                          .is_always_done = true};
     struct daemon *daemon = call->daemon;
-    struct rpc_archive_fetch params;
     struct archive_view view;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct fetch *fetch = alloc_try_zeroed(1, sizeof *fetch);
-    struct status status = fetch == NULL ? fail(STATUS_NO_MEMORY, "read the archive")
-                                         : store_archive(daemon->store, &fetch->arena, &view);
+    struct fetch *fetch = reads_create(call, &kind, sizeof *fetch);
+    struct status status = store_archive(daemon->store, fetch->job.arena, &view);
     if (!failed(status)) {
         status = archive_link_unseal(&daemon->archiver->shared, &view.place, &daemon->identity.keys,
                                      &fetch->link);
     }
-    if (failed(status)) {
-        destroy_fetch(fetch);
-        call_fail(call, status.code == STATUS_NOT_FOUND
-                            ? fail(STATUS_REFUSED, "no archive is enabled")
-                            : status);
-        return;
+    if (status.code == STATUS_NOT_FOUND) {
+        status = fail(STATUS_REFUSED, "no archive is enabled");
     }
-    fetch->asked = params;
+    fetch->asked = *in;
     fetch->end_at_ms = reads_end_at_ms(call);
-    fetch->job =
-        (struct read_job){.call = call, .run = read_page, .done = on_read, .reach.may_wait = true};
-    reads_begin(&fetch->job);
+    return reads_begin(&fetch->job, status);
 }

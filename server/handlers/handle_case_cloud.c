@@ -22,46 +22,42 @@
 
 /* ---- case.refresh ---- */
 
-static void reply_case(struct call *call, struct rpc_case *casebook)
+static struct status reply_case(struct call *call, struct rpc_case *casebook)
 {
-    call_reply(call, casebook);
+    return call_reply(call, casebook);
 }
 
 static void on_refreshed(void *argument, struct status status)
 {
     struct call *call = argument;
-    struct rpc_case *casebook = arena_try_alloc(&call->arena, 1, sizeof *casebook);
+    struct rpc_case *casebook = arena_alloc(&call->arena, 1, sizeof *casebook);
     if (!failed(status)) {
-        status = casebook == NULL ? fail(STATUS_NO_MEMORY, "show a case")
-                                  : case_view(call, *(const uint64_t *)call->state, casebook);
+        status = case_view(call, *(const uint64_t *)call->state, casebook);
     }
-    if (!call->answered && failed(status)) {
-        call_fail(call, status);
-    } else if (!call->answered) {
-        case_trend_begin(call, casebook, reply_case);
+    if (!failed(status) && !call->answered) {
+        status = case_trend_begin(call, casebook, reply_case);
     }
+    call_fail_if(call, status);
     call_release(call);
 }
 
-void handle_case_refresh(struct call *call)
+struct status handle_case_refresh(struct call *call, const struct rpc_case_id *in)
 {
-    struct rpc_case_id params;
-    uint64_t *id = arena_try_alloc(&call->arena, 1, sizeof *id);
-    if (!asks_leader(call) || !call_params(call, &params)) {
-        return;
+    uint64_t *id = arena_alloc(&call->arena, 1, sizeof *id);
+    struct status status = check_cloud_leader(call);
+    if (!failed(status)) {
+        status = case_find(call, in->casebook, id);
     }
-    struct status status = id == NULL ? fail(STATUS_NO_MEMORY, "refresh a case")
-                                      : case_find(call, params.casebook, id);
     if (!failed(status) && call->caller.role == RPC_ROLE_VIEWER) {
         status = cloud_open_to_viewers(call->daemon->cloud);
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     call->state = id;
     call_hold(call);
     cloud_case_refresh(call->daemon->cloud, *id, on_refreshed, call);
+    return OK;
 }
 
 /* ---- case.remove ---- */
@@ -82,15 +78,15 @@ struct status check_case_removal_in_cloud(struct call *call, uint64_t id)
 
 /* ---- case.find ---- */
 
-static struct status view_found(struct call *call, const json_t *found, struct rpc_cloud_cases *out)
+static struct status reply_found(struct call *call, const json_t *found)
 {
-    size_t count = json_array_size(found);
-    struct rpc_cloud_case *rows = arena_try_alloc(&call->arena, count, sizeof *rows);
-    if (rows == NULL) {
-        return fail(STATUS_NO_MEMORY, "list casebooks");
+    if (!json_is_array(found)) {
+        return fail(STATUS_UNREACHABLE, "the cloud's answer is incomplete");
     }
-    out->cases.items = rows;
-    for (size_t i = 0; i < count && out->cases.count < RPC_CLOUD_CASES_MAX; i++) {
+    size_t count = json_array_size(found);
+    struct rpc_cloud_case *rows = arena_alloc(&call->arena, RPC_CLOUD_CASES_MAX, sizeof *rows);
+    struct rpc_cloud_cases view = {.cases.items = rows};
+    for (size_t i = 0; i < count && view.cases.count < RPC_CLOUD_CASES_MAX; i++) {
         const json_t *one = json_array_get(found, i);
         struct case_content content;
         struct slice id;
@@ -99,83 +95,67 @@ static struct status view_found(struct call *call, const json_t *found, struct r
         }
         bool too_large = failed(casebook_read(one, &call->arena, &content));
         struct slice owner = json_text(one, "owner");
-        rows[out->cases.count++] = (struct rpc_cloud_case){
-            .cloud_id = arena_try_copy(&call->arena, id),
-            .title = arena_try_copy(&call->arena,
-                                    slice_cut(json_text(one, "title"), RPC_TITLE_SIZE_MAX)),
+        rows[view.cases.count++] = (struct rpc_cloud_case){
+            .cloud_id = arena_copy(&call->arena, id),
+            .title =
+                arena_copy(&call->arena, slice_cut(json_text(one, "title"), RPC_TITLE_SIZE_MAX)),
             .count = json_array_size(json_object_get(one, "observables")),
             .too_large = too_large,
             .by = owner.size > RPC_ACTOR_SIZE_MAX ? (struct slice){0}
-                                                  : arena_try_copy(&call->arena, owner),
+                                                  : arena_copy(&call->arena, owner),
         };
     }
-    return OK;
+    return call_reply(call, &view);
 }
 
 static void on_found(void *argument, struct status status, struct slice body)
 {
     struct call *call = argument;
-    struct rpc_cloud_cases view = {0};
     json_t *found = failed(status) ? NULL : json_read(body);
-    if (!failed(status)) {
-        status = json_is_array(found)
-                     ? view_found(call, found, &view)
-                     : fail(STATUS_UNREACHABLE, "the cloud's answer is incomplete");
-    }
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &view);
-    }
+    call_fail_if(call, failed(status) ? status : reply_found(call, found));
     json_decref(found);
     call_release(call);
 }
 
-void handle_case_find(struct call *call)
+struct status handle_case_find(struct call *call, const struct rpc_case_find *in)
 {
-    struct rpc_case_find params;
     char path[CTIA_PATH_SIZE] = "/ctia/casebook/search?limit=20&simple_query=";
-    if (!call_params(call, &params)) {
-        return;
-    }
-    if (params.text.size == 0 || params.text.size > FIND_TEXT_MAX) {
-        call_fail(call, fail(STATUS_INVALID, "text: expected 1 to %u bytes", FIND_TEXT_MAX));
-        return;
+    if (in->text.size == 0 || in->text.size > FIND_TEXT_MAX) {
+        return fail(STATUS_INVALID, "text: expected 1 to %u bytes", FIND_TEXT_MAX);
     }
     size_t size = strlen(path);
-    const unsigned char *bytes = params.text.data;
-    for (size_t i = 0; i < params.text.size; i++) {
+    const unsigned char *bytes = in->text.data;
+    for (size_t i = 0; i < in->text.size; i++) {
         size += (size_t)snprintf(path + size, sizeof path - size,
                                  isalnum(bytes[i]) ? "%c" : "%%%02X", bytes[i]);
     }
     call_hold(call);
     cloud_ask_casebooks(call->daemon->cloud, path, on_found, call);
+    return OK;
 }
 
 /* ---- case.mirror ---- */
 
-static void reply_change(struct call *call, struct rpc_case *casebook)
+static struct status reply_change(struct call *call, struct rpc_case *casebook)
 {
     const struct rpc_case_change change = {.casebook = *casebook};
-    call_reply(call, &change);
+    return call_reply(call, &change);
 }
 
-static void on_mirrored(struct call *call, struct apply_outcome outcome)
+static struct status on_mirrored(struct call *call)
 {
-    struct rpc_case *casebook = arena_try_alloc(&call->arena, 1, sizeof *casebook);
-    struct status status = casebook == NULL ? fail(STATUS_NO_MEMORY, "show a case")
-                                            : case_view(call, outcome.value, casebook);
+    struct rpc_case *casebook = arena_alloc(&call->arena, 1, sizeof *casebook);
+    struct status status = case_view(call, call->applied_value, casebook);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        case_trend_begin(call, casebook, reply_change);
+        return status;
     }
+    return case_trend_begin(call, casebook, reply_change);
 }
 
 static void on_read(void *argument, struct status status, struct slice body)
 {
     struct call *call = argument;
-    struct rpc_case_mirror params;
+    const struct rpc_case_mirror *in = call->in;
     uint8_t key[STORE_REQUEST_SIZE_MAX];
     struct command command = {.type = COMMAND_CASE_MIRROR};
     struct case_mirror *mirror = &command.body.case_mirror;
@@ -185,32 +165,25 @@ static void on_read(void *argument, struct status status, struct slice body)
         status = casebook_read(root, &call->arena, &mirror->content);
         casebook_supply_title(&mirror->content);
     }
-    if (call->answered) {
-        /* Its deadline passed meanwhile. */
-    } else if (failed(status)) {
-        call_fail(call, status);
-    } else if (call_params(call, &params)) {
-        mirror->request = params.request_id;
+    if (!failed(status) && !call->answered) {
+        mirror->request = in->request_id;
         mirror->key = (struct slice){.data = key, .size = sizeof key};
-        call_propose(call, &command, on_mirrored);
+        status = call_propose(call, &command, on_mirrored);
     }
+    call_fail_if(call, status);
     json_decref(root);
     call_release(call);
 }
 
-void handle_case_mirror(struct call *call)
+struct status handle_case_mirror(struct call *call, const struct rpc_case_mirror *in)
 {
-    struct rpc_case_mirror params;
     char path[CTIA_PATH_SIZE];
     struct slice id;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    if (!casebook_read_id(params.cloud_id, &id)) {
-        call_fail(call, fail(STATUS_INVALID, "cloud_id: expected an id returned by case.find"));
-        return;
+    if (!casebook_read_id(in->cloud_id, &id)) {
+        return fail(STATUS_INVALID, "cloud_id: expected an id returned by case.find");
     }
     (void)snprintf(path, sizeof path, "/ctia/casebook/%.*s", SLICE_ARG(id));
     call_hold(call);
     cloud_ask_casebooks(call->daemon->cloud, path, on_read, call);
+    return OK;
 }

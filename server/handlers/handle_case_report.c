@@ -152,13 +152,12 @@ static struct status add_unfiled(struct call *call, struct rpc_case_wave *view)
 {
     struct rpc_pivot_answer *rows = view->actions.items;
     struct codec_list recent = {0};
-    struct status status =
+    const struct status status =
         store_actions(call->daemon->store, &call->arena, 0, STORE_ACTIONS_MAX, &recent);
     for (size_t i = 0; i < recent.count && !failed(status); i++) {
         struct rpc_pivot_answer *row = &rows[view->actions.count];
-        status = action_show(&call->arena, (const struct action_view *)recent.items + i, row);
-        view->actions.count += !failed(status) && is_about_message(row) &&
-                               row->at_ms >= view->wave.at_ms &&
+        *row = action_show(&call->arena, (const struct action_view *)recent.items + i);
+        view->actions.count += is_about_message(row) && row->at_ms >= view->wave.at_ms &&
                                find_message(&view->wave, row) < MESSAGE_OTHER &&
                                !is_among(row, rows, view->actions.count);
     }
@@ -180,12 +179,9 @@ static struct status list_actions(struct call *call, struct slice name, uint64_t
     }
     const struct action_view *stored = filed.items;
     const size_t count = filed.count + history.actions.count + STORE_ACTIONS_MAX;
-    struct rpc_pivot_answer *rows = arena_try_alloc(&call->arena, count, sizeof *rows);
-    if (rows == NULL) {
-        return fail(STATUS_NO_MEMORY, "list the actions of a case");
-    }
-    for (size_t i = 0; i < filed.count && !failed(status); i++) {
-        status = action_show(&call->arena, &stored[i], &rows[i]);
+    struct rpc_pivot_answer *rows = arena_alloc(&call->arena, count, sizeof *rows);
+    for (size_t i = 0; i < filed.count; i++) {
+        rows[i] = action_show(&call->arena, &stored[i]);
     }
     const struct rpc_pivot_answer *found = history.actions.items;
     size_t shared_count = 0;
@@ -198,9 +194,7 @@ static struct status list_actions(struct call *call, struct slice name, uint64_t
             rows[view->actions.count++] = found[i];
         }
     }
-    if (!failed(status)) {
-        status = add_unfiled(call, view);
-    }
+    status = add_unfiled(call, view);
     /* Where the history ends among the case's own actions, those go on. */
     view->more_actions |= history.more && shared_count == filed.count;
     return status;
@@ -228,43 +222,33 @@ static struct status read_case(struct call *call, struct slice name, uint64_t *i
     return status;
 }
 
-void handle_case_wave(struct call *call)
+struct status handle_case_wave(struct call *call, const struct rpc_case_id *in)
 {
-    struct rpc_case_id params;
     struct rpc_case_wave view;
     uint64_t id = 0;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    const struct status status = read_case(call, params.casebook, &id, &view);
+    const struct status status = read_case(call, in->casebook, &id, &view);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &view);
+        return status;
     }
+    return call_reply(call, &view);
 }
 
-void handle_case_report(struct call *call)
+struct status handle_case_report(struct call *call, const struct rpc_case_id *in)
 {
-    struct rpc_case_id params;
     struct rpc_case_wave kept;
     struct rpc_case casebook;
     struct buffer text = {0};
     uint64_t id = 0;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct status status = read_case(call, params.casebook, &id, &kept);
+    struct status status = read_case(call, in->casebook, &id, &kept);
     if (!failed(status)) {
         status = case_view(call, id, &casebook);
     }
     if (!failed(status)) {
         status = case_markdown(&casebook, &kept, clock_now_ms(), &text);
     }
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &(struct rpc_case_report){buffer_slice(&text), kept.freshness});
+    if (!failed(status)) {
+        status = call_reply(call, &(struct rpc_case_report){buffer_slice(&text), kept.freshness});
     }
     buffer_release(&text);
+    return status;
 }

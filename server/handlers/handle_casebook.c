@@ -112,17 +112,17 @@ static struct status take_observable(struct arena *arena, const struct record_ob
     bool is_v6 = kind->key == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
     *out = (struct observable){
         .type = slice_of(kind->key == RECORD_KEY_IP ? (is_v6 ? "ipv6" : "ip") : kind->type),
-        .value = arena_try_copy(arena, value),
+        .value = arena_copy(arena, value),
     };
-    return out->value.data == NULL ? fail(STATUS_NO_MEMORY, "take an observable") : OK;
+    return OK;
 }
 
 static struct status take_observables(struct call *call, const struct codec_list *given,
                                       struct codec_list *out)
 {
     const struct record_observable *items = given->items;
-    struct observable *taken = arena_try_alloc(&call->arena, given->count, sizeof *taken);
-    struct status status = taken == NULL ? fail(STATUS_NO_MEMORY, "take observables") : OK;
+    struct observable *taken = arena_alloc(&call->arena, given->count, sizeof *taken);
+    struct status status = OK;
     for (size_t i = 0; i < given->count && !failed(status); i++) {
         status = take_observable(&call->arena, &items[i], &taken[i]);
     }
@@ -132,43 +132,37 @@ static struct status take_observables(struct call *call, const struct codec_list
 
 /* ---- Reads ---- */
 
-static void reply_case(struct call *call, struct rpc_case *casebook)
+static struct status reply_case(struct call *call, struct rpc_case *casebook)
 {
-    call_reply(call, casebook);
+    return call_reply(call, casebook);
 }
 
-void handle_case_show(struct call *call)
+struct status handle_case_show(struct call *call, const struct rpc_case_id *in)
 {
-    struct rpc_case_id params;
     uint64_t id;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct rpc_case *casebook = arena_try_alloc(&call->arena, 1, sizeof *casebook);
-    struct status status = casebook == NULL ? fail(STATUS_NO_MEMORY, "show a case")
-                                            : case_find(call, params.casebook, &id);
+    struct rpc_case *casebook = arena_alloc(&call->arena, 1, sizeof *casebook);
+    struct status status = case_find(call, in->casebook, &id);
     if (!failed(status)) {
         status = case_view(call, id, casebook);
     }
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        case_trend_begin(call, casebook, reply_case);
+        return status;
     }
+    return case_trend_begin(call, casebook, reply_case);
 }
 
-static struct status view_brief(struct call *call, const struct case_brief *brief,
-                                const struct codec_list *holders, struct rpc_case_brief *out)
+static struct rpc_case_brief view_brief(struct call *call, const struct case_brief *brief,
+                                        const struct codec_list *holders)
 {
     const struct case_holder *items = holders->items;
-    struct slice *names = arena_try_alloc(&call->arena, holders->count, sizeof *names);
+    struct slice *names = arena_alloc(&call->arena, holders->count, sizeof *names);
     size_t count = 0;
-    for (size_t i = 0; names != NULL && i < holders->count; i++) {
+    for (size_t i = 0; i < holders->count; i++) {
         if (items[i].casebook == brief->id) {
             names[count++] = case_view_name(items[i].actor);
         }
     }
-    *out = (struct rpc_case_brief){
+    return (struct rpc_case_brief){
         .id = view_text(&call->arena, "%llu", (unsigned long long)brief->id),
         .title = brief->title,
         .count = brief->count,
@@ -178,7 +172,6 @@ static struct status view_brief(struct call *call, const struct case_brief *brie
         .owner = brief->owner,
         .current_of = {.items = names, .count = count},
     };
-    return names == NULL ? fail(STATUS_NO_MEMORY, "list cases") : OK;
 }
 
 /* An observable has one form, however it was typed; other texts stay as they are. */
@@ -211,11 +204,11 @@ static void add_other_forms(struct arena *arena, struct slice text, struct case_
     bool is_known = record_key_as_logged(RECORD_KEY_URL, text, buffer, &value) ||
                     record_key_as_logged(RECORD_KEY_DOMAIN, text, buffer, &value) ||
                     record_key_normalise(RECORD_KEY_SENDER, text, buffer, &value);
-    filter->values[0] = is_known ? arena_try_copy(arena, value) : (struct slice){0};
-    filter->values[1] = record_domain_decode(text, buffer, &value) ? arena_try_copy(arena, value)
+    filter->values[0] = is_known ? arena_copy(arena, value) : (struct slice){0};
+    filter->values[1] = record_domain_decode(text, buffer, &value) ? arena_copy(arena, value)
                                                                    : older_link(arena, text);
     if (record_key_normalise(RECORD_KEY_MESSAGE_ID, text, buffer, &value)) {
-        filter->values[2] = arena_try_copy(arena, value);
+        filter->values[2] = arena_copy(arena, value);
     }
 }
 
@@ -240,73 +233,61 @@ static struct status list_cases(struct call *call, const struct rpc_case_query *
     if (failed(status)) {
         return status;
     }
-    struct rpc_case_brief *rows = arena_try_alloc(&call->arena, found.count, sizeof *rows);
-    if (rows == NULL) {
-        return fail(STATUS_NO_MEMORY, "list cases");
-    }
-    for (size_t i = 0; i < found.count && !failed(status); i++) {
-        status = view_brief(call, (const struct case_brief *)found.items + i, &holders, &rows[i]);
+    struct rpc_case_brief *rows = arena_alloc(&call->arena, found.count, sizeof *rows);
+    for (size_t i = 0; i < found.count; i++) {
+        rows[i] = view_brief(call, (const struct case_brief *)found.items + i, &holders);
     }
     out->cases = (struct codec_list){.items = rows, .count = found.count};
     return status;
 }
 
-void handle_case_list(struct call *call)
+struct status handle_case_list(struct call *call, const struct rpc_case_query *in)
 {
-    struct rpc_case_query query;
     struct rpc_cases view = {0};
-    if (!call_params(call, &query)) {
-        return;
-    }
-    struct status status = list_cases(call, &query, &view);
+    struct status status = list_cases(call, in, &view);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     view.freshness = daemon_freshness(call->daemon, call->options.stale);
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
 /* ---- Changes ---- */
 
-static void reply_change(struct call *call, struct rpc_case *casebook)
+static struct status reply_change(struct call *call, struct rpc_case *casebook)
 {
     struct change *change = call->state;
     change->answer.casebook = *casebook;
-    call_reply(call, &change->answer);
+    return call_reply(call, &change->answer);
 }
 
-static void on_changed(struct call *call, struct apply_outcome outcome)
+static struct status on_changed(struct call *call)
 {
     struct change *change = call->state;
-    struct status status =
-        case_view(call, change->id == 0 ? outcome.value : change->id, &change->answer.casebook);
+    struct status status = case_view(call, change->id == 0 ? call->applied_value : change->id,
+                                     &change->answer.casebook);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     if (change->id != 0 && change->asked != 0) {
-        change->answer.changed = outcome.value;
-        change->answer.known = change->asked > outcome.value ? change->asked - outcome.value : 0;
+        change->answer.changed = call->applied_value;
+        change->answer.known =
+            change->asked > call->applied_value ? change->asked - call->applied_value : 0;
     }
-    case_trend_begin(call, &change->answer.casebook, reply_change);
+    return case_trend_begin(call, &change->answer.casebook, reply_change);
 }
 
 /* Propose it, and answer with the case as it is then; or fail. */
-static void propose_change(struct call *call, struct status status, struct command *command,
-                           uint64_t id, uint64_t asked)
+static struct status propose_change(struct call *call, struct status status,
+                                    struct command *command, uint64_t id, uint64_t asked)
 {
-    struct change *change = arena_try_alloc(&call->arena, 1, sizeof *change);
-    if (!failed(status) && change == NULL) {
-        status = fail(STATUS_NO_MEMORY, "change a case");
-    }
+    struct change *change = arena_alloc(&call->arena, 1, sizeof *change);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     *change = (struct change){.id = id, .asked = asked};
     call->state = change;
-    call_propose(call, command, on_changed);
+    return call_propose(call, command, on_changed);
 }
 
 /* "Casebook 18 December 2026 09:12 UTC": the form that the cloud's own page uses. */
@@ -322,7 +303,7 @@ static struct slice default_title(struct arena *arena)
     return view_text(arena, "Casebook %d %s", parts.tm_mday, month_on);
 }
 
-void case_create(struct call *call, struct rpc_case_new params, struct slice wave)
+struct status case_create(struct call *call, struct rpc_case_new params, struct slice wave)
 {
     uint8_t key[STORE_REQUEST_SIZE_MAX];
     struct command command = {.type = COMMAND_CASE_NEW};
@@ -339,15 +320,12 @@ void case_create(struct call *call, struct rpc_case_new params, struct slice wav
         .tlp = TLP_AMBER,
         .current = params.current,
     };
-    propose_change(call, case_check(call, &params, &new->observables), &command, 0, 0);
+    return propose_change(call, case_check(call, &params, &new->observables), &command, 0, 0);
 }
 
-void handle_case_new(struct call *call)
+struct status handle_case_new(struct call *call, const struct rpc_case_new *in)
 {
-    struct rpc_case_new params;
-    if (call_params(call, &params)) {
-        case_create(call, params, (struct slice){0});
-    }
+    return case_create(call, *in, (struct slice){0});
 }
 
 struct status case_check(struct call *call, const struct rpc_case_new *params,
@@ -387,168 +365,126 @@ static struct status match_stored(struct call *call, uint64_t id, struct codec_l
 }
 
 /* case.add and case.drop: their commands are alike. */
-static void change_observables(struct call *call, enum command_type type)
+static struct status change_observables(struct call *call, const struct rpc_case_observables *in,
+                                        enum command_type type)
 {
-    struct rpc_case_observables params;
     struct codec_list observables = {0};
     uint64_t id = 0;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct status status = case_find(call, params.casebook, &id);
+    struct status status = case_find(call, in->casebook, &id);
     if (!failed(status)) {
-        status = params.observables.count == 0
+        status = in->observables.count == 0
                      ? fail(STATUS_INVALID, "observables: at least one is required")
-                     : take_observables(call, &params.observables, &observables);
+                     : take_observables(call, &in->observables, &observables);
     }
     if (!failed(status)) {
         status = match_stored(call, id, &observables);
     }
     struct command command = {.type = type};
     if (type == COMMAND_CASE_ADD) {
-        command.body.case_add = (struct case_add){params.request_id, id, observables};
+        command.body.case_add = (struct case_add){in->request_id, id, observables};
     } else {
-        command.body.case_drop = (struct case_drop){params.request_id, id, observables};
+        command.body.case_drop = (struct case_drop){in->request_id, id, observables};
     }
-    propose_change(call, status, &command, id, observables.count);
+    return propose_change(call, status, &command, id, observables.count);
 }
 
-void handle_case_add(struct call *call)
+struct status handle_case_add(struct call *call, const struct rpc_case_observables *in)
 {
-    change_observables(call, COMMAND_CASE_ADD);
+    return change_observables(call, in, COMMAND_CASE_ADD);
 }
 
-void handle_case_drop(struct call *call)
+struct status handle_case_drop(struct call *call, const struct rpc_case_observables *in)
 {
-    change_observables(call, COMMAND_CASE_DROP);
+    return change_observables(call, in, COMMAND_CASE_DROP);
 }
 
-void handle_case_edit(struct call *call)
+struct status handle_case_edit(struct call *call, const struct rpc_case_edit *in)
 {
-    struct rpc_case_edit params;
     struct command command = {.type = COMMAND_CASE_EDIT};
     struct case_edit *edit = &command.body.case_edit;
-    if (!call_params(call, &params)) {
-        return;
-    }
     *edit = (struct case_edit){
-        .request = params.request_id,
-        .revision = params.revision,
-        .title = params.title,
-        .description = params.description,
+        .request = in->request_id,
+        .revision = in->revision,
+        .title = in->title,
+        .description = in->description,
     };
-    struct status status = case_find(call, params.casebook, &edit->casebook);
+    struct status status = case_find(call, in->casebook, &edit->casebook);
     if (!failed(status)) {
-        status = check_text("the title", params.title, TITLE_UNITS_MAX);
+        status = check_text("the title", in->title, TITLE_UNITS_MAX);
     }
     if (!failed(status)) {
-        status = check_text("the description", params.description, MARKDOWN_UNITS_MAX);
+        status = check_text("the description", in->description, MARKDOWN_UNITS_MAX);
     }
-    if (!failed(status) && params.tlp.size > 0 && !case_view_tlp_parse(params.tlp, &edit->tlp)) {
+    if (!failed(status) && in->tlp.size > 0 && !case_view_tlp_parse(in->tlp, &edit->tlp)) {
         status = fail(STATUS_INVALID, "the TLP must be white, green, amber or red");
     }
-    propose_change(call, status, &command, edit->casebook, 0);
+    return propose_change(call, status, &command, edit->casebook, 0);
 }
 
-void handle_case_note(struct call *call)
+struct status handle_case_note(struct call *call, const struct rpc_case_note *in)
 {
-    struct rpc_case_note params;
     struct command command = {.type = COMMAND_CASE_NOTE};
     struct case_note *note = &command.body.case_note;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    *note = (struct case_note){.request = params.request_id, .text = params.text};
-    struct status status = case_find(call, params.casebook, &note->casebook);
+    *note = (struct case_note){.request = in->request_id, .text = in->text};
+    struct status status = case_find(call, in->casebook, &note->casebook);
     if (!failed(status)) {
-        status = check_text("the note", params.text, MARKDOWN_UNITS_MAX);
+        status = check_text("the note", in->text, MARKDOWN_UNITS_MAX);
     }
-    if (!failed(status) && params.remove.size > 0 &&
-        failed(case_parse_id(params.remove, &note->remove))) {
+    if (!failed(status) && in->remove.size > 0 &&
+        failed(case_parse_id(in->remove, &note->remove))) {
         status = fail(STATUS_INVALID, "remove: the id of a note must be a number");
     }
-    if (!failed(status) && params.text.size == 0 && note->remove == 0) {
+    if (!failed(status) && in->text.size == 0 && note->remove == 0) {
         status = fail(STATUS_INVALID, "the note is empty");
     }
-    propose_change(call, status, &command, note->casebook, 0);
+    return propose_change(call, status, &command, note->casebook, 0);
 }
 
-static void on_current(struct call *call, struct apply_outcome outcome)
+struct status handle_case_current(struct call *call, const struct rpc_case_id *in)
 {
-    (void)outcome;
-    call_done(call, "it is now the current case");
-}
-
-void handle_case_current(struct call *call)
-{
-    struct rpc_case_id params;
     uint64_t id;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct status status = case_parse_id(params.casebook, &id);
+    struct status status = case_parse_id(in->casebook, &id);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     struct command command = {.type = COMMAND_CASE_CURRENT,
-                              .body.case_current = {params.request_id, id}};
-    call_propose(call, &command, on_current);
+                              .body.case_current = {in->request_id, id}};
+    return call_change(call, &command, "it is now the current case");
 }
 
-static void on_removed(struct call *call, struct apply_outcome outcome)
+struct status handle_case_close(struct call *call, const struct rpc_case_id *in)
 {
-    (void)outcome;
-    call_done(call, "removed");
-}
-
-void handle_case_close(struct call *call)
-{
-    struct rpc_case_id params;
     struct command command = {.type = COMMAND_CASE_CLOSE};
-    if (call_params(call, &params)) {
-        struct status status = case_find(call, params.casebook, &command.body.case_close.casebook);
-        propose_change(call, status, &command, command.body.case_close.casebook, 0);
-    }
+    struct status status = case_find(call, in->casebook, &command.body.case_close.casebook);
+    return propose_change(call, status, &command, command.body.case_close.casebook, 0);
 }
 
-void handle_case_reopen(struct call *call)
+struct status handle_case_reopen(struct call *call, const struct rpc_case_id *in)
 {
-    struct rpc_case_id params;
     struct command command = {.type = COMMAND_CASE_REOPEN};
-    if (call_params(call, &params)) {
-        struct status status = case_find(call, params.casebook, &command.body.case_reopen.casebook);
-        propose_change(call, status, &command, command.body.case_reopen.casebook, 0);
-    }
+    struct status status = case_find(call, in->casebook, &command.body.case_reopen.casebook);
+    return propose_change(call, status, &command, command.body.case_reopen.casebook, 0);
 }
 
-void handle_case_assign(struct call *call)
+struct status handle_case_assign(struct call *call, const struct rpc_case_assign *in)
 {
-    struct rpc_case_assign params;
     struct command command = {.type = COMMAND_CASE_ASSIGN};
-    if (call_params(call, &params)) {
-        struct status status = case_find(call, params.casebook, &command.body.case_assign.casebook);
-        command.body.case_assign.owner = params.owner;
-        propose_change(call, status, &command, command.body.case_assign.casebook, 0);
-    }
+    struct status status = case_find(call, in->casebook, &command.body.case_assign.casebook);
+    command.body.case_assign.owner = in->owner;
+    return propose_change(call, status, &command, command.body.case_assign.casebook, 0);
 }
 
-void handle_case_remove(struct call *call)
+struct status handle_case_remove(struct call *call, const struct rpc_case_remove *in)
 {
-    struct rpc_case_remove params;
     uint64_t id;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct status status = case_parse_id(params.casebook, &id);
-    if (!failed(status) && params.in_cloud) {
+    struct status status = case_parse_id(in->casebook, &id);
+    if (!failed(status) && in->in_cloud) {
         status = check_case_removal_in_cloud(call, id);
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     struct command command = {.type = COMMAND_CASE_REMOVE,
-                              .body.case_remove = {params.request_id, id, params.in_cloud}};
-    call_propose(call, &command, on_removed);
+                              .body.case_remove = {in->request_id, id, in->in_cloud}};
+    return call_change(call, &command, "removed");
 }

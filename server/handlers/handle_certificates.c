@@ -26,7 +26,7 @@ static struct slice hex_text(struct arena *arena, struct slice bytes)
     if (bytes.size == X509_HASH_SIZE) {
         hex_encode(bytes, hex);
     }
-    return arena_try_copy(arena, slice_of(hex));
+    return arena_copy(arena, slice_of(hex));
 }
 
 static const char *state_name(uint64_t not_after_ms, uint64_t now_ms)
@@ -85,8 +85,9 @@ static void list_all(struct list *list, const struct cluster_view *cluster,
     }
 }
 
-void handle_cluster_certificates(struct call *call)
+struct status handle_cluster_certificates(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct store *store = call->daemon->store;
     struct cluster_view cluster;
     struct codec_list members = {0};
@@ -104,13 +105,12 @@ void handle_cluster_certificates(struct call *call)
         status = store_web_certificates(store, &call->arena, clock_now_ms(), &web);
     }
     if (!failed(status)) {
-        list.rows = arena_try_alloc(&call->arena, 1 + members.count + operators.count + web.count,
-                                    sizeof *list.rows);
-        status = list.rows == NULL ? fail(STATUS_NO_MEMORY, "list certificates") : OK;
+        list.rows = arena_alloc(&call->arena, 1 + members.count + operators.count + web.count,
+                                sizeof *list.rows);
+        status = OK;
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     list_all(&list, &cluster, &members, &operators);
     for (size_t i = 0; i < web.count; i++) {
@@ -123,5 +123,5 @@ void handle_cluster_certificates(struct call *call)
         .certificates = {.items = list.rows, .count = list.count},
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }

@@ -22,48 +22,39 @@
 #include "node/view_text.h"
 #include "repair/resetter.h"
 
-void handle_cluster_status(struct call *call)
+struct status handle_cluster_status(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct rpc_cluster_status view;
     struct status status = view_cluster(call->daemon, &call->arena, call->options.stale, &view);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     if (call->caller.role == RPC_ROLE_GATEWAY) {
         problems_withhold_words(view.problems);
     }
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
-void handle_cluster_members(struct call *call)
+struct status handle_cluster_members(struct call *call, const struct rpc_empty *in)
 {
-    struct consensus_status *raft = arena_try_alloc(&call->arena, 1, sizeof *raft);
+    (void)in;
+    struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
     struct rpc_members view = {.freshness = daemon_freshness(call->daemon, call->options.stale)};
-    struct status status = fail(STATUS_NO_MEMORY, "list members");
-    if (raft != NULL) {
-        consensus_status(call->daemon->consensus, raft);
-        status = view_members(call->daemon, &call->arena, raft, &view.members);
-    }
+    consensus_status(call->daemon->consensus, raft);
+    const struct status status = view_members(call->daemon, &call->arena, raft, &view.members);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &view);
+        return status;
     }
+    return call_reply(call, &view);
 }
 
-void handle_cluster_standing(struct call *call)
+struct status handle_cluster_standing(struct call *call, const struct rpc_node_id *in)
 {
-    struct rpc_node_id question;
     struct member member;
-    if (!call_params(call, &question)) {
-        return;
-    }
-    struct status status =
-        store_member(call->daemon->store, &call->arena, question.node_id, &member);
+    struct status status = store_member(call->daemon->store, &call->arena, in->node_id, &member);
     if (failed(status) && status.code != STATUS_NOT_FOUND) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     struct rpc_standing answer = {
         .standing = slice_of(failed(status) ? "none" : standing_name(member.standing)),
@@ -78,82 +69,69 @@ void handle_cluster_standing(struct call *call)
     if (gone && cluster.lineage > 1) {
         answer.reason = view_recovery(&cluster, &call->arena);
     }
-    call_reply(call, &answer);
+    return call_reply(call, &answer);
 }
 
-static void on_formed(struct call *call, struct apply_outcome outcome)
+struct status handle_cluster_init(struct call *call, const struct rpc_cluster_init *in)
 {
-    (void)outcome;
-    call_done(call, "the cluster is formed; `muster cluster token create` lets others join");
-}
-
-void handle_cluster_init(struct call *call)
-{
-    struct rpc_cluster_init params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct command command = {
         .type = COMMAND_CLUSTER_FORM,
-        .body.cluster_form = {.name = params.name, .voters = call->daemon->config.voters},
+        .body.cluster_form = {.name = in->name, .voters = call->daemon->config.voters},
     };
-    call_propose(call, &command, on_formed);
+    return call_change(call, &command,
+                       "the cluster is formed; `muster cluster token create` lets others join");
 }
 
-void handle_cluster_join(struct call *call)
+struct status handle_cluster_join(struct call *call, const struct rpc_join *in)
 {
-    joiner_begin(call->daemon->joiner, call);
+    joiner_begin(call->daemon->joiner, call, in);
+    return OK;
 }
 
-void handle_cluster_leave(struct call *call)
+struct status handle_cluster_leave(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     leaver_begin(call->daemon->leaver, call);
+    return OK;
 }
 
-void handle_cluster_reset(struct call *call)
+struct status handle_cluster_reset(struct call *call, const struct rpc_reset *in)
 {
     if (daemon_is_suspended(call->daemon)) {
-        resetter_begin(call->daemon->resetter, call);
+        resetter_begin(call->daemon->resetter, call, in);
     } else {
-        leaver_reset(call->daemon->leaver, call);
+        leaver_reset(call->daemon->leaver, call, in);
     }
+    return OK;
 }
 
 /* ---- Settings ---- */
 
-void handle_cluster_settings(struct call *call)
+struct status handle_cluster_settings(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct cluster_view cluster;
     struct status status = store_cluster(call->daemon->store, &call->arena, &cluster);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     const struct rpc_settings view = {
         .voters = daemon_voters(call->daemon, &cluster),
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
-static void on_set(struct call *call, struct apply_outcome outcome)
+struct status handle_cluster_set(struct call *call, const struct rpc_settings_set *in)
 {
-    (void)outcome;
-    call_done(call, "set; the change is applied one member at a time, and `muster cluster status` "
-                    "shows the progress");
-}
-
-void handle_cluster_set(struct call *call)
-{
-    struct rpc_settings_set params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct command command = {
         .type = COMMAND_SETTINGS_SET,
-        .body.settings_set = {.voters = params.voters},
+        .body.settings_set = {.voters = in->voters},
     };
-    call_propose(call, &command, on_set);
+    return call_change(
+        call, &command,
+        "set; the change is applied one member at a time, and `muster cluster status` "
+        "shows the progress");
 }
 
 /* ---- Removing ---- */
@@ -165,20 +143,15 @@ static struct status again_if_busy(struct status status)
                                       : status;
 }
 
-static void on_removed(struct call *call, struct apply_outcome outcome)
+static struct status on_removed(struct call *call)
 {
-    (void)outcome;
     struct store *store = call->daemon->store;
     struct codec_list credentials = {0};
-    struct rpc_remove params;
+    const struct rpc_remove *in = call->in;
     fault_step(FAULT_REMOVE_APPLIED);
-    if (!call_params(call, &params)) {
-        return;
-    }
     bool knew =
         !failed(store_credentials(store, &call->arena, &credentials)) && credentials.count > 0;
-    struct slice made =
-        params.force ? made_through(store, &call->arena, params.name) : slice_of("");
+    struct slice made = in->force ? made_through(store, &call->arena, in->name) : slice_of("");
     const struct rpc_done done = {
         .message =
             view_text(&call->arena, "removed; the cluster key is being rotated%s%.*s",
@@ -187,7 +160,7 @@ static void on_removed(struct call *call, struct apply_outcome outcome)
                            : "",
                       SLICE_ARG(made)),
     };
-    call_reply(call, &done);
+    return call_reply(call, &done);
 }
 
 struct removal {
@@ -195,13 +168,13 @@ struct removal {
     bool force;
 };
 
-static void propose_removal(struct call *call, uint64_t node_id, bool force)
+static struct status propose_removal(struct call *call, uint64_t node_id, bool force)
 {
     struct command command = {
         .type = COMMAND_MEMBER_REMOVE,
         .body.member_remove = {.node_id = node_id, .force = force},
     };
-    call_propose(call, &command, on_removed);
+    return call_propose(call, &command, on_removed);
 }
 
 static void on_demoted(struct membership_change *change, struct status status)
@@ -258,9 +231,8 @@ static const struct member *find_heir(struct call *call, uint64_t machine_id)
     return heir;
 }
 
-/* The state knows why the registered machine stays, but not who could take its place, nor what was typed.
- * True if the call was answered. */
-static bool refuse_machine(struct call *call, const struct member *machine)
+/* The state knows why the registered machine stays, but not who could take its place, nor what was typed. */
+static struct status check_not_machine(struct call *call, const struct member *machine)
 {
     struct registration_view view;
     char way[RPC_TEXT_SIZE_MAX];
@@ -268,7 +240,7 @@ static bool refuse_machine(struct call *call, const struct member *machine)
     if (heir == NULL || failed(store_registration(call->daemon->store, &call->arena, &view)) ||
         view.node_id != machine->node_id ||
         (view.state != REGISTRATION_REGISTERED && registration_is_movable(&view))) {
-        return false;
+        return OK;
     }
     if (!registration_is_movable(&view)) {
         (void)snprintf(way, sizeof way, "%s Then repeat this command.",
@@ -287,8 +259,7 @@ static bool refuse_machine(struct call *call, const struct member *machine)
     struct slice words =
         view_text(&call->arena, "[%s] %.*s is the registered machine; nothing was changed\n%s",
                   refusal_name(REFUSAL_REGISTERED_MACHINE), SLICE_ARG(machine->name), way);
-    call_error(call, RPC_REFUSED + (uint64_t)REFUSAL_REGISTERED_MACHINE, words);
-    return true;
+    return call_error(call, RPC_REFUSED + (uint64_t)REFUSAL_REGISTERED_MACHINE, words);
 }
 
 static bool is_voter(const struct call *call, uint64_t node_id)
@@ -307,7 +278,7 @@ static bool is_voter(const struct call *call, uint64_t node_id)
 static void remove_again(struct call *call)
 {
     if (daemon_leads(call->daemon)) {
-        handle_cluster_remove(call);
+        call_fail_if(call, handle_cluster_remove(call, call->in));
     } else {
         call_fail_unchanged(call,
                             fail(STATUS_UNREACHABLE, "another node is now the leader\nAsk again."));
@@ -316,34 +287,30 @@ static void remove_again(struct call *call)
 
 /* A voter loses its vote first: who leaves is gone as soon as the state says so, and must not be
  * missed by then. */
-static void remove_other(struct call *call, uint64_t node_id, bool force)
+static struct status remove_other(struct call *call, uint64_t node_id, bool force)
 {
     struct daemon *daemon = call->daemon;
     if (!is_voter(call, node_id) || is_kept(call, node_id, force)) {
-        propose_removal(call, node_id, force);
-        return;
+        return propose_removal(call, node_id, force);
     }
     if (!membership_lets_go(daemon->membership, node_id)) {
         if (!membership_wait(daemon->membership, node_id, call, remove_again)) {
-            call_refuse(call, REFUSAL_QUORUM_AT_RISK);
+            return call_refuse(call, REFUSAL_QUORUM_AT_RISK);
         }
-        return;
+        return OK;
     }
-    struct removal *removal = arena_try_alloc(&call->arena, 1, sizeof *removal);
-    struct status status = fail(STATUS_NO_MEMORY, "remove a node");
-    if (removal != NULL) {
-        *removal = (struct removal){.node_id = node_id, .force = force};
-        call->state = removal;
-        call->change.context = call;
-        status =
-            consensus_assign(daemon->consensus, node_id, MEMBER_STANDBY, &call->change, on_demoted);
-    }
+    struct removal *removal = arena_alloc(&call->arena, 1, sizeof *removal);
+    *removal = (struct removal){.node_id = node_id, .force = force};
+    call->state = removal;
+    call->change.context = call;
+    const struct status status =
+        consensus_assign(daemon->consensus, node_id, MEMBER_STANDBY, &call->change, on_demoted);
     if (failed(status)) {
-        call_fail_unchanged(call, again_if_busy(status));
-        return;
+        return call_fail_unchanged(call, again_if_busy(status));
     }
     call->changing = true;
     call_hold(call);
+    return OK;
 }
 
 /* A leader does not remove itself: it lets another lead, who is then asked. */
@@ -377,7 +344,7 @@ static bool has_other_members(struct call *call, uint64_t node_id)
     return false;
 }
 
-static void give_way(struct call *call)
+static struct status give_way(struct call *call)
 {
     struct daemon *daemon = call->daemon;
     call->change.context = call;
@@ -389,34 +356,29 @@ static void give_way(struct call *call)
                  "this node is the leader and is preparing a successor; nothing else was changed");
     }
     if (failed(status)) {
-        call_fail(call, again_if_busy(wrap(status, "transfer the leadership first")));
-        return;
+        return again_if_busy(wrap(status, "transfer the leadership first"));
     }
     call_hold(call);
+    return OK;
 }
 
-void handle_cluster_remove(struct call *call)
+struct status handle_cluster_remove(struct call *call, const struct rpc_remove *in)
 {
-    struct rpc_remove params;
     struct member member;
-    if (!call_params(call, &params)) {
-        return;
+    struct status status = view_member_named(call->daemon, &call->arena, in->name, &member);
+    if (!failed(status) && !in->force) {
+        status = check_not_machine(call, &member);
     }
-    struct status status = view_member_named(call->daemon, &call->arena, params.name, &member);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
-    }
-    if (!params.force && refuse_machine(call, &member)) {
-        return;
+        return status;
     }
     if (member.node_id != call->daemon->identity.node_id) {
-        remove_other(call, member.node_id, params.force);
-    } else if (!has_other_members(call, member.node_id)) {
-        propose_removal(call, member.node_id, params.force);
-    } else {
-        give_way(call);
+        return remove_other(call, member.node_id, in->force);
     }
+    if (!has_other_members(call, member.node_id)) {
+        return propose_removal(call, member.node_id, in->force);
+    }
+    return give_way(call);
 }
 
 /* ---- Handing over ---- */
@@ -455,19 +417,13 @@ static struct status may_lead(const struct call *call, const struct member *memb
     return OK;
 }
 
-void handle_cluster_transfer(struct call *call)
+struct status handle_cluster_transfer(struct call *call, const struct rpc_name *in)
 {
-    struct rpc_name params;
     struct member member = {0};
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct status status =
-        params.name.size == 0 ? OK
-                              : view_member_named(call->daemon, &call->arena, params.name, &member);
+        in->name.size == 0 ? OK : view_member_named(call->daemon, &call->arena, in->name, &member);
     if (!failed(status) && member.node_id == call->daemon->identity.node_id) {
-        call_done(call, "%s is already the leader", call->daemon->config.name);
-        return;
+        return call_done(call, "%s is already the leader", call->daemon->config.name);
     }
     if (!failed(status) && member.node_id != 0) {
         status = may_lead(call, &member);
@@ -479,9 +435,9 @@ void handle_cluster_transfer(struct call *call)
                                                   on_transferred));
     }
     if (failed(status)) {
-        call_fail_unchanged(call, status);
-        return;
+        return call_fail_unchanged(call, status);
     }
     call->changing = true;
     call_hold(call);
+    return OK;
 }

@@ -7,13 +7,11 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <ctype.h>
-#include <stdlib.h>
 
 #include "action_request.h"
 #include "appliance/gateway.h"
 #include "appliance/held_copies.h"
 #include "appliance/term.h"
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "case_view.h"
 #include "handlers.h"
@@ -23,6 +21,7 @@
 #include "protocol/answer_gaps.h"
 #include "protocol/record_result.h"
 #include "repair/restore_pause.h"
+#include "reports/report_read.h"
 #include "reports/search_gaps.h"
 #include "reports/wave_blocks.h"
 #include "reports/wave_likeness.h"
@@ -103,15 +102,14 @@ static void take_from_term(const struct search_term *term, struct codec_list *ou
     }
 }
 
-static struct status take_from_search(struct arena *arena, const struct search_terms *terms,
-                                      struct codec_list *out)
+static struct codec_list take_from_search(struct arena *arena, const struct search_terms *terms)
 {
-    *out = (struct codec_list){
-        .items = arena_try_alloc(arena, RPC_CASE_CHANGE_MAX, sizeof(struct record_observable))};
-    for (size_t i = 0; out->items != NULL && i < terms->count; i++) {
-        take_from_term(&terms->items[i], out);
+    struct codec_list taken = {
+        .items = arena_alloc(arena, RPC_CASE_CHANGE_MAX, sizeof(struct record_observable))};
+    for (size_t i = 0; i < terms->count; i++) {
+        take_from_term(&terms->items[i], &taken);
     }
-    return out->items != NULL ? OK : fail(STATUS_NO_MEMORY, "read a search");
+    return taken;
 }
 
 static bool asks_for_something(const struct search_terms *terms)
@@ -140,12 +138,9 @@ static struct status read_question(struct call *call, struct containing *contain
                                                 .current = true,
                                                 .request_id = query->request_id};
     if (query->observables.count == 0) {
-        status = take_from_search(&call->arena, &containing->search.terms,
-                                  &containing->opening.observables);
+        containing->opening.observables = take_from_search(&call->arena, &containing->search.terms);
     }
-    if (!failed(status)) {
-        status = case_check(call, &containing->opening, &containing->observables);
-    }
+    status = case_check(call, &containing->opening, &containing->observables);
     if (!failed(status)) {
         status = store_entries(call->daemon->store, &call->arena, &view);
         containing->entries = view.entries;
@@ -172,11 +167,12 @@ static bool print_criterion(struct buffer *out, struct slice key, struct slice v
     if (value.size == 0) {
         return true;
     }
-    if (out->size > 0 && !buffer_try_append(out, " ", 1)) {
-        return false;
+    if (out->size > 0) {
+        buffer_append(out, " ", 1);
     }
     if (slice_equal(key, slice_of(SEARCH_KEY_QUERY))) {
-        return buffer_try_append(out, value.data, value.size);
+        buffer_append(out, value.data, value.size);
+        return true;
     }
     return search_value_print(
         out, record_key_kind_parse(key, &kind) ? slice_of(key_row_get(kind)->text_name) : key,
@@ -193,7 +189,7 @@ static struct slice print_search(struct arena *arena, const struct rpc_search *s
     }
     done = done && print_criterion(&text, slice_of("serial"), search->serial);
     const struct slice copy =
-        done ? arena_try_copy(arena, slice_cut(buffer_slice(&text), WAVE_SEARCH_SIZE_MAX))
+        done ? arena_copy(arena, slice_cut(buffer_slice(&text), WAVE_SEARCH_SIZE_MAX))
              : (struct slice){0};
     buffer_release(&text);
     return copy;
@@ -211,7 +207,7 @@ static void name_gateway(const struct containing *containing, struct rpc_wave_me
 
 /* ---- case.contain ---- */
 
-static void open_case(struct call *call, struct rpc_wave *wave)
+static struct status open_case(struct call *call, struct rpc_wave *wave)
 {
     const struct containing *containing = call->state;
     struct rpc_case_new opening = containing->opening;
@@ -221,13 +217,12 @@ static void open_case(struct call *call, struct rpc_wave *wave)
     for (size_t i = 0; i < wave->messages.count; i++) {
         name_gateway(containing, (struct rpc_wave_message *)wave->messages.items + i);
     }
-    const struct status status = wave_encode(wave, STORE_WAVE_SIZE_MAX, &stored);
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        case_create(call, opening, buffer_slice(&stored));
+    struct status status = wave_encode(wave, STORE_WAVE_SIZE_MAX, &stored);
+    if (!failed(status)) {
+        status = case_create(call, opening, buffer_slice(&stored));
     }
     buffer_release(&stored);
+    return status;
 }
 
 /* ---- case.plan ---- */
@@ -239,7 +234,7 @@ static void on_copies(struct call *call, struct codec_list copies)
     call_reply(call, &containing->plan);
 }
 
-static void on_own_domains(struct call *call, const struct rpc_own_domains *own)
+static struct status on_own_domains(struct call *call, const struct rpc_own_domains *own)
 {
     struct containing *containing = call->state;
     struct rpc_wave_block *blocks = containing->plan.blocks.items;
@@ -256,31 +251,20 @@ static void on_own_domains(struct call *call, const struct rpc_own_domains *own)
         }
     }
     held_copies_find(call, containing->held, on_copies);
+    return OK;
 }
 
 struct holding {
     struct containing *containing;
     struct arena *arena;
     size_t size;
-    bool has_no_memory;
 };
-
-static struct slice copy_text(struct holding *holding, struct slice text)
-{
-    const struct slice copy = arena_try_copy(holding->arena, text);
-    holding->has_no_memory |= copy.data == NULL;
-    return copy;
-}
 
 static struct codec_list copy_texts(struct holding *holding, struct codec_list texts)
 {
-    struct slice *copies = arena_try_alloc(holding->arena, texts.count, sizeof *copies);
-    if (copies == NULL) {
-        holding->has_no_memory = true;
-        return (struct codec_list){0};
-    }
+    struct slice *copies = arena_alloc(holding->arena, texts.count, sizeof *copies);
     for (size_t i = 0; i < texts.count; i++) {
-        copies[i] = copy_text(holding, ((const struct slice *)texts.items)[i]);
+        copies[i] = arena_copy(holding->arena, ((const struct slice *)texts.items)[i]);
     }
     return (struct codec_list){copies, texts.count};
 }
@@ -305,7 +289,7 @@ static void respell(struct holding *holding, struct held_message *held)
         }
     }
     if (!slice_equal(held->quarantine, slice_of(name))) {
-        held->respelt = copy_text(holding, slice_of(name));
+        held->respelt = arena_copy(holding->arena, slice_of(name));
     }
 }
 
@@ -350,33 +334,31 @@ static struct slice name_quarantine(struct holding *holding, const struct record
     char marked[sizeof QUARANTINE_POLICY_MARK REMEDY_SPAM] = QUARANTINE_POLICY_MARK;
     if (!quarantine_is_called_spam(hold->quarantine) ||
         (!begins(hold->response, "quarantine") && !begins(hold->response, "enqueued"))) {
-        return copy_text(holding, hold->quarantine);
+        return arena_copy(holding->arena, hold->quarantine);
     }
     memcpy(marked + strlen(QUARANTINE_POLICY_MARK), hold->quarantine.data, hold->quarantine.size);
-    return copy_text(holding, slice_of(marked));
+    return arena_copy(holding->arena, slice_of(marked));
 }
 
 static void add_member(struct holding *holding, const struct wave_member *member)
 {
     const struct record_result *holds = member->holds.items;
-    struct rpc_wave_message *message = arena_try_alloc(holding->arena, 1, sizeof *message);
-    if (message == NULL) {
-        holding->has_no_memory = true;
-        return;
-    }
-    *message = (struct rpc_wave_message){.serial = copy_text(holding, member->message.serial),
-                                         .mid = member->message.mid,
-                                         .at_ms = member->message.at_ms,
-                                         .sender = copy_text(holding, member->message.sender),
-                                         .subject = copy_text(holding, member->message.subject)};
+    struct rpc_wave_message *message = arena_alloc(holding->arena, 1, sizeof *message);
+    *message =
+        (struct rpc_wave_message){.serial = arena_copy(holding->arena, member->message.serial),
+                                  .mid = member->message.mid,
+                                  .at_ms = member->message.at_ms,
+                                  .sender = arena_copy(holding->arena, member->message.sender),
+                                  .subject = arena_copy(holding->arena, member->message.subject)};
     message->appliance = message->serial;
     name_gateway(holding->containing, message);
     for (size_t i = 0; i < member->holds.count; i++) {
         struct held_message held = {.message = message,
                                     .last_ms = member->last_ms,
                                     .is_unlike = member->is_unlike,
-                                    .other_header = copy_text(holding, member->other_header),
-                                    .from = copy_text(holding, member->from),
+                                    .other_header =
+                                        arena_copy(holding->arena, member->other_header),
+                                    .from = arena_copy(holding->arena, member->from),
                                     .quarantine = name_quarantine(holding, &holds[i])};
         /* An external spam quarantine answers "ok: Message 7 accepted". */
         held.is_central = begins(holds[i].response, "enqueued") || begins(holds[i].response, "ok");
@@ -386,34 +368,30 @@ static void add_member(struct holding *holding, const struct wave_member *member
 }
 
 /* The newest first: each deletion then makes room for an older one among a search's newest. */
-static struct status list_held(struct call *call, const struct wave_reading *reading)
+static void list_held(struct call *call, const struct wave_reading *reading)
 {
     struct containing *containing = call->state;
     struct holding holding = {.containing = containing, .arena = &call->arena};
     containing->held.items =
-        arena_try_alloc(&call->arena, WAVE_COPIES_MAX, sizeof(struct held_message));
-    holding.has_no_memory = containing->held.items == NULL;
-    for (size_t i = reading->member_count;
-         i > 0 && !holding.has_no_memory && !containing->plan.more_copies; i--) {
+        arena_alloc(&call->arena, WAVE_COPIES_MAX, sizeof(struct held_message));
+    for (size_t i = reading->member_count; i > 0 && !containing->plan.more_copies; i--) {
         if (reading->members[i - 1].holds.count > 0) {
             add_member(&holding, &reading->members[i - 1]);
         }
     }
-    return holding.has_no_memory ? fail(STATUS_NO_MEMORY, "read a wave") : OK;
 }
 
-static struct status list_gateways(struct call *call, struct containing *containing)
+static void list_gateways(struct call *call, struct containing *containing)
 {
     const struct appliance_entry *entries = containing->entries.items;
     struct codec_list *out = &containing->plan.gateways;
-    struct slice *names = arena_try_alloc(&call->arena, containing->entries.count, sizeof *names);
+    struct slice *names = arena_alloc(&call->arena, containing->entries.count, sizeof *names);
     out->items = names;
-    for (size_t i = 0; names != NULL && i < containing->entries.count; i++) {
+    for (size_t i = 0; i < containing->entries.count; i++) {
         if (entry_has_rest(&entries[i]) && !entry_is_manager(&entries[i].access)) {
             names[out->count++] = entries[i].access.name;
         }
     }
-    return names != NULL ? OK : fail(STATUS_NO_MEMORY, "list the gateways");
 }
 
 static struct status check_actions(const struct call *call)
@@ -422,7 +400,7 @@ static struct status check_actions(const struct call *call)
     return failed(status) ? status : restore_pause_check(call->daemon->store, RPC_DICTIONARY_ADD);
 }
 
-static void make_plan(struct call *call, struct wave_job *job)
+static struct status make_plan(struct call *call, struct wave_job *job)
 {
     struct containing *containing = call->state;
     struct rpc_wave_plan *plan = &containing->plan;
@@ -441,25 +419,22 @@ static void make_plan(struct call *call, struct wave_job *job)
     for (size_t i = 0; i < wave->lists.count; i++) {
         ((struct rpc_wave_list *)plan->wave.lists.items)[i].rows.count = 0;
     }
-    struct status status = list_gateways(call, containing);
+    list_gateways(call, containing);
     if (failed(allowed)) {
         plan->no_actions = view_text(&call->arena, "%s", allowed.message);
-    } else if (!failed(status)) {
+    } else {
         if (plan->gateways.count > 0) {
             plan->blocks = job->offer.blocks;
             plan->more_blocks = job->offer.more_blocks;
             plan->more_telling = job->offer.more_telling;
         }
-        status = list_held(call, &job->reading);
+        list_held(call, &job->reading);
     }
-    if (!failed(status)) {
-        status = codec_keep(&rpc_wave_plan_codec, plan, &call->arena, &size);
-    }
+    const struct status status = codec_keep(&rpc_wave_plan_codec, plan, &call->arena, &size);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        learn_own_domains(call, on_own_domains);
+        return status;
     }
+    return learn_own_domains(call, on_own_domains);
 }
 
 /* ---- Reading ---- */
@@ -471,7 +446,7 @@ static bool is_triaged(const struct containing *containing)
            message->subject.size > 0 || message->sender.size > 0;
 }
 
-static void run_job(struct read_job *read)
+static struct status run_job(struct read_job *read)
 {
     struct wave_job *job = (struct wave_job *)read;
     arena_release(&job->report.arena);
@@ -495,7 +470,7 @@ static void run_job(struct read_job *read)
                            is_none_telling ? (struct codec_list){0} : containing->observables);
         job->offer = wave_blocks(&job->report, &job->reading, containing->observables);
     }
-    read->status = job->report.status;
+    return job->report.status;
 }
 
 static struct status explain_no_mail(const struct rpc_wave *wave)
@@ -514,8 +489,10 @@ static struct status explain_no_mail(const struct rpc_wave *wave)
     return fail(STATUS_NOT_FOUND, "the search finds no mail");
 }
 
-static void use_wave(struct call *call, struct wave_job *job)
+static struct status use_wave(struct read_job *read)
 {
+    struct wave_job *job = (struct wave_job *)read;
+    struct call *call = read->call;
     const struct containing *containing = job->containing;
     struct rpc_wave *wave = &job->reading.wave;
     wave->search = print_search(&call->arena, &containing->query.search);
@@ -526,63 +503,40 @@ static void use_wave(struct call *call, struct wave_job *job)
     wave->gaps = job->freshness;
     wave->gaps.deleted = job->deleted;
     if (wave->search.data == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "read a wave"));
-    } else if (job->read.is_reindexing && is_triaged(containing)) {
+        return fail(STATUS_NO_MEMORY, "read a wave");
+    }
+    if (job->read.is_reindexing && is_triaged(containing)) {
         /* A link known only in wrappers looks new, which would draw honest mail into the wave. */
-        call_refuse(call, REFUSAL_REINDEXING);
-    } else if (wave->message_count == 0) {
-        call_fail_unchanged(call, explain_no_mail(wave));
-    } else if (job->is_plan) {
-        make_plan(call, job);
-    } else {
-        open_case(call, wave);
+        return call_refuse(call, REFUSAL_REINDEXING);
     }
+    if (wave->message_count == 0) {
+        return call_fail_unchanged(call, explain_no_mail(wave));
+    }
+    if (job->is_plan) {
+        return make_plan(call, job);
+    }
+    return open_case(call, wave);
 }
 
-static void on_read(struct read_job *read)
+static struct status begin(struct call *call, const struct rpc_wave_query *in, bool is_plan)
 {
-    struct wave_job *job = (struct wave_job *)read;
-    struct call *call = read->call;
-    if (!call->answered && failed(read->status)) {
-        call_fail(call, read->status);
-    } else if (!call->answered) {
-        use_wave(call, job);
-    }
-    arena_release(&job->report.arena);
-    free(job);
-}
-
-static void begin(struct call *call, bool is_plan)
-{
-    struct containing *containing = arena_try_alloc(&call->arena, 1, sizeof *containing);
-    if (containing == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "read a wave"));
-        return;
-    }
-    if (!call_params(call, &containing->query)) {
-        return;
-    }
-    struct status status = read_question(call, containing);
-    struct wave_job *job = failed(status) ? NULL : alloc_try_zeroed(1, sizeof *job);
-    if (job == NULL) {
-        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "read a wave"));
-        return;
-    }
-    call->state = containing;
-    job->read = (struct read_job){.call = call, .run = run_job, .may_reach = true, .done = on_read};
+    static const struct read_kind kind = {.run = run_job, .done = use_wave, .may_reach = true};
+    struct containing *containing = call->state = arena_alloc(&call->arena, 1, sizeof *containing);
+    struct wave_job *job = reads_create(call, &kind, sizeof *job);
+    report_read_init(&job->report, &job->read);
+    containing->query = *in;
     job->containing = containing;
     job->is_plan = is_plan;
     job->end_at_ms = reads_end_at_ms(call);
-    job->report = (struct report){.store = call->daemon->store, .reach = &job->read.reach};
-    reads_begin(&job->read);
+    return reads_begin(&job->read, read_question(call, containing));
 }
 
-void handle_case_plan(struct call *call)
+struct status handle_case_plan(struct call *call, const struct rpc_wave_query *in)
 {
-    begin(call, true);
+    return begin(call, in, true);
 }
 
-void handle_case_contain(struct call *call)
+struct status handle_case_contain(struct call *call, const struct rpc_wave_query *in)
 {
-    begin(call, false);
+    return begin(call, in, false);
 }

@@ -14,13 +14,9 @@
 #include "node/view_text.h"
 #include "store/seal.h"
 
-static bool view_features(struct call *call, const struct credential_view *credential,
-                          struct codec_list *out)
+static struct codec_list view_features(struct call *call, const struct credential_view *credential)
 {
-    struct rpc_feature *features = arena_try_alloc(&call->arena, FEATURE_COUNT, sizeof *features);
-    if (features == NULL) {
-        return false;
-    }
+    struct rpc_feature *features = arena_alloc(&call->arena, FEATURE_COUNT, sizeof *features);
     for (int feature = 0; feature < FEATURE_COUNT; feature++) {
         char missing[FEATURE_MISSING_SIZE] = ""; /* Of those that are refused it is not known. */
         bool available = credential->verified &&
@@ -28,15 +24,14 @@ static bool view_features(struct call *call, const struct credential_view *crede
         features[feature] = (struct rpc_feature){
             .feature = slice_of(feature_name((enum feature)feature)),
             .available = available,
-            .missing = arena_try_copy(&call->arena, slice_of(missing)),
+            .missing = arena_copy(&call->arena, slice_of(missing)),
         };
     }
-    *out = (struct codec_list){.items = features, .count = FEATURE_COUNT};
-    return true;
+    return (struct codec_list){.items = features, .count = FEATURE_COUNT};
 }
 
-static struct status view_credential(struct call *call, const struct credential_view *view,
-                                     struct rpc_credential *out)
+static void view_credential(struct call *call, const struct credential_view *view,
+                            struct rpc_credential *out)
 {
     *out = (struct rpc_credential){
         .name = view->name,
@@ -52,64 +47,53 @@ static struct status view_credential(struct call *call, const struct credential_
     if (organisation_is_known(view->organisation)) {
         out->organisation = view->organisation;
     }
-    if (view->verified_at_ms != 0 && !view_features(call, view, &out->features)) {
-        return fail(STATUS_NO_MEMORY, "describe an API client");
+    if (view->verified_at_ms != 0) {
+        out->features = view_features(call, view);
     }
-    return OK;
 }
 
-void handle_credentials_list(struct call *call)
+struct status handle_credentials_list(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct codec_list credentials;
-    struct status status = store_credentials(call->daemon->store, &call->arena, &credentials);
-    struct rpc_credential *rows =
-        failed(status) ? NULL : arena_try_alloc(&call->arena, credentials.count, sizeof *rows);
-    if (!failed(status) && rows == NULL) {
-        status = fail(STATUS_NO_MEMORY, "list the API clients");
-    }
-    for (size_t i = 0; !failed(status) && i < credentials.count; i++) {
-        const struct credential_view *all = credentials.items;
-        status = view_credential(call, &all[i], &rows[i]);
-    }
+    const struct status status = store_credentials(call->daemon->store, &call->arena, &credentials);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
+    }
+    const struct credential_view *all = credentials.items;
+    struct rpc_credential *rows = arena_alloc(&call->arena, credentials.count, sizeof *rows);
+    for (size_t i = 0; i < credentials.count; i++) {
+        view_credential(call, &all[i], &rows[i]);
     }
     const struct rpc_credentials view = {
         .credentials = {.items = rows, .count = credentials.count},
         .freshness = daemon_freshness(call->daemon, call->options.stale),
         .portal_url = slice_of(call->daemon->config.portal_url),
     };
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
 /* Answer with the credentials of this name as they are now. */
-static void reply_credential(struct call *call, struct slice name)
+static struct status reply_credential(struct call *call, struct slice name)
 {
     struct credential_view view;
     struct rpc_credential answer;
     struct status status = store_credential(call->daemon->store, &call->arena, name, &view);
-    if (!failed(status)) {
-        status = view_credential(call, &view, &answer);
-    }
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &answer);
+        return status;
     }
+    view_credential(call, &view, &answer);
+    return call_reply(call, &answer);
 }
 
 static void on_verified(void *argument, struct status status)
 {
     struct call *call = argument;
-    struct rpc_name params;
-    if (call->answered) {
-        /* Its deadline passed meanwhile. */
-    } else if (failed(status)) {
-        call_fail(call, status);
-    } else if (call_params(call, &params)) {
-        reply_credential(call, params.name);
+    const struct rpc_name *in = call->in;
+    if (!failed(status) && !call->answered) {
+        status = reply_credential(call, in->name);
     }
+    call_fail_if(call, status);
     call_release(call);
 }
 
@@ -135,12 +119,12 @@ static struct slice organisation_words(struct arena *arena, const struct credent
                : view_text(arena, "an unknown organisation in %.*s", SLICE_ARG(client->region));
 }
 
-static void refuse_organisation(struct call *call, const struct credential_view *present,
-                                const struct credential_view *next)
+static struct status refuse_organisation(struct call *call, const struct credential_view *present,
+                                         const struct credential_view *next)
 {
     const struct slice from = organisation_words(&call->arena, present);
     const struct slice to = organisation_words(&call->arena, next);
-    call_error(
+    return call_error(
         call, RPC_REFUSED + (uint64_t)REFUSAL_OTHER_ORGANISATION,
         view_text(&call->arena,
                   "[%s] The API client in use belongs to %.*s, and this one to %.*s. Pending "
@@ -233,14 +217,11 @@ static struct status seal_password(struct call *call, struct addition *addition)
                      addition->params.password, &addition->sealed);
 }
 
-/* False if the call was answered. The password, sealed, is to be released in any case. */
-static bool prepare(struct call *call, struct addition *addition)
+/* The password, sealed, is to be released in any case. */
+static struct status prepare(struct call *call, const struct rpc_credential_add *params,
+                             struct addition *addition)
 {
-    *addition = (struct addition){0};
-    struct rpc_credential_add *params = &addition->params;
-    if (!call_params(call, params)) {
-        return false;
-    }
+    *addition = (struct addition){.params = *params};
     struct status status = params->name.size == 0 ? fail(STATUS_INVALID, "the name is empty")
                                                   : find_present(call, addition);
     if (!failed(status)) {
@@ -260,22 +241,16 @@ static bool prepare(struct call *call, struct addition *addition)
         status = seal_password(call, addition);
         addition->next.sealed_password = buffer_slice(&addition->sealed);
     }
-    if (failed(status)) {
-        call_fail(call, status);
-    }
-    return !failed(status);
+    return status;
 }
 
-static void on_added(struct call *call, struct apply_outcome outcome)
+static struct status on_added(struct call *call)
 {
-    struct rpc_credential_add params;
-    (void)outcome;
-    if (call_params(call, &params)) {
-        reply_credential(call, params.name);
-    }
+    const struct rpc_credential_add *in = call->in;
+    return reply_credential(call, in->name);
 }
 
-static void store_addition(struct call *call, const struct addition *addition)
+static struct status store_addition(struct call *call, const struct addition *addition)
 {
     const struct credential_view *next = &addition->next;
     struct command command = {
@@ -290,11 +265,11 @@ static void store_addition(struct call *call, const struct addition *addition)
                 .key_epoch = call->daemon->identity.keys.epoch,
             },
     };
-    call_propose(call, &command, on_added);
+    return call_propose(call, &command, on_added);
 }
 
 /* The one in use stays: say why, and what else can be done. */
-static void keep_present(struct call *call, struct status status)
+static struct status keep_present(struct call *call, struct status status)
 {
     bool refused = status.code == STATUS_REFUSED;
     struct slice words =
@@ -306,33 +281,35 @@ static void keep_present(struct call *call, struct status status)
     const struct status named =
         refused ? fail_as("credential_kept", status.code, "%s", status.message)
                 : fail_as("credential_not_tried", status.code, "%s", status.message);
-    call_named_error(call, refused ? RPC_REFUSED : RPC_UNREACHABLE, words, rpc_failure_of(&named));
+    return call_named_error(call, refused ? RPC_REFUSED : RPC_UNREACHABLE, words,
+                            rpc_failure_of(&named));
 }
 
-static void judge_trial(struct call *call, const struct addition *addition, struct status status)
+static struct status judge_trial(struct call *call, const struct addition *addition,
+                                 struct status status)
 {
     const struct credential_view *present = &addition->present;
     if (failed(status) && present->verified) {
-        keep_present(call, status);
-    } else if (status.code != STATUS_REFUSED && present->selected &&
-               !addition->params.other_organisation &&
-               may_change_organisation(present, &addition->next)) {
-        refuse_organisation(call, present, &addition->next);
-    } else {
-        store_addition(call, addition);
+        return keep_present(call, status);
     }
+    if (status.code != STATUS_REFUSED && present->selected &&
+        !addition->params.other_organisation && may_change_organisation(present, &addition->next)) {
+        return refuse_organisation(call, present, &addition->next);
+    }
+    return store_addition(call, addition);
 }
 
-static void on_tried(void *argument, struct status status, const char *organisation)
+static void on_tried(void *argument, struct status outcome, const char *organisation)
 {
     struct call *call = argument;
-    struct addition addition = {0};
     /* Its deadline may have passed meanwhile, and the present one may be another by now. */
-    if (!call->answered && prepare(call, &addition)) {
+    if (!call->answered) {
+        struct addition addition;
+        const struct status status = prepare(call, call->in, &addition);
         addition.next.organisation = slice_of(organisation);
-        judge_trial(call, &addition, status);
+        call_fail_if(call, failed(status) ? status : judge_trial(call, &addition, outcome));
+        buffer_release(&addition.sealed);
     }
-    buffer_release(&addition.sealed);
     call_release(call);
 }
 
@@ -345,10 +322,11 @@ static void try_addition(struct call *call, struct addition *addition)
     }
 }
 
-void handle_credentials_add(struct call *call)
+struct status handle_credentials_add(struct call *call, const struct rpc_credential_add *in)
 {
     struct addition addition;
-    if (prepare(call, &addition)) {
+    struct status status = prepare(call, in, &addition);
+    if (!failed(status)) {
         const struct credential_view *present = &addition.present;
         const bool is_worth_trial =
             present->verified ||
@@ -356,20 +334,18 @@ void handle_credentials_add(struct call *call)
         if (is_worth_trial && !addition.params.force) {
             try_addition(call, &addition);
         } else {
-            store_addition(call, &addition);
+            status = store_addition(call, &addition);
         }
     }
     buffer_release(&addition.sealed);
+    return status;
 }
 
-void handle_credentials_verify(struct call *call)
+struct status handle_credentials_verify(struct call *call, const struct rpc_name *in)
 {
-    struct rpc_name params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     call_hold(call);
-    cloud_verify(call->daemon->cloud, params.name, on_verified, call);
+    cloud_verify(call->daemon->cloud, in->name, on_verified, call);
+    return OK;
 }
 
 /* The end of a sentence about what works with the one and not with the other. */
@@ -390,60 +366,32 @@ static struct slice features_lost(struct arena *arena, const struct credential_v
     return words;
 }
 
-static void on_selected(struct call *call, struct apply_outcome outcome)
+struct status handle_credentials_select(struct call *call, const struct rpc_credential_select *in)
 {
-    const struct slice *lost = call->state;
-    (void)outcome;
-    call_done(call, "selected%.*s", SLICE_ARG(*lost));
-}
-
-void handle_credentials_select(struct call *call)
-{
-    struct rpc_credential_select params;
     struct credential_view present;
     struct credential_view next;
     struct store *store = call->daemon->store;
-    struct slice *lost = arena_try_alloc(&call->arena, 1, sizeof *lost);
-    if (lost == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "select an API client"));
-        return;
-    }
-    if (!call_params(call, &params)) {
-        return;
-    }
-    *lost = slice_of("");
+    struct slice lost = slice_of("");
     /* The state refuses a name that does not exist. */
     if (!failed(store_credential(store, &call->arena, (struct slice){0}, &present)) &&
-        !failed(store_credential(store, &call->arena, params.name, &next))) {
-        if (!params.other_organisation && may_change_organisation(&present, &next)) {
-            refuse_organisation(call, &present, &next);
-            return;
+        !failed(store_credential(store, &call->arena, in->name, &next))) {
+        if (!in->other_organisation && may_change_organisation(&present, &next)) {
+            return refuse_organisation(call, &present, &next);
         }
-        *lost = features_lost(&call->arena, &present, &next);
+        lost = features_lost(&call->arena, &present, &next);
     }
     struct command command = {
         .type = COMMAND_CREDENTIAL_SELECT,
-        .body.credential_select = {.name = params.name},
+        .body.credential_select = {.name = in->name},
     };
-    call->state = lost;
-    call_propose(call, &command, on_selected);
+    return call_change(call, &command, "selected%.*s", SLICE_ARG(lost));
 }
 
-static void on_removed(struct call *call, struct apply_outcome outcome)
+struct status handle_credentials_remove(struct call *call, const struct rpc_name *in)
 {
-    (void)outcome;
-    call_done(call, "removed");
-}
-
-void handle_credentials_remove(struct call *call)
-{
-    struct rpc_name params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct command command = {
         .type = COMMAND_CREDENTIAL_REMOVE,
-        .body.credential_remove = {.name = params.name},
+        .body.credential_remove = {.name = in->name},
     };
-    call_propose(call, &command, on_removed);
+    return call_change(call, &command, "removed");
 }

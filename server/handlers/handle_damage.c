@@ -13,28 +13,26 @@
 #include "repair/damage.h"
 #include "repair/rebuild.h"
 
-void handle_cluster_rebuild(struct call *call)
+struct status handle_cluster_rebuild(struct call *call, const struct rpc_rebuild *in)
 {
-    struct rpc_rebuild params;
     struct daemon *daemon = call->daemon;
-    if (!call_params(call, &params)) {
-        return;
-    }
     enum damage_state before = daemon->damage->state;
-    struct status status = rebuild_begin(daemon, params.check);
+    struct status status = rebuild_begin(daemon, in->check);
     if (failed(status)) {
-        call_fail(call, status);
-    } else if (params.check) {
-        call_done(call,
-                  "%s%s; a rebuild takes this node out of the cluster's configuration, moves "
-                  "its log and state aside and fetches them from the other members",
-                  before == DAMAGE_NONE ? "nothing is known to be damaged" : "damaged: ",
-                  daemon->damage->reason);
-    } else if (before != DAMAGE_NONE && before != DAMAGE_WAITING) {
-        call_done(call, "the rebuild is in progress: %s", damage_state_name(before));
-    } else {
-        call_done(call, "the rebuild has begun; `muster status` shows the progress");
+        return status;
     }
+    if (in->check) {
+        return call_done(
+            call,
+            "%s%s; a rebuild takes this node out of the cluster's configuration, moves "
+            "its log and state aside and fetches them from the other members",
+            before == DAMAGE_NONE ? "nothing is known to be damaged" : "damaged: ",
+            daemon->damage->reason);
+    }
+    if (before != DAMAGE_NONE && before != DAMAGE_WAITING) {
+        return call_done(call, "the rebuild is in progress: %s", damage_state_name(before));
+    }
+    return call_done(call, "the rebuild has begun; `muster status` shows the progress");
 }
 
 struct quarantine_state {
@@ -44,61 +42,44 @@ struct quarantine_state {
 };
 
 /* The node's row as it is now: what was asked, or more. */
-static void reply(struct call *call)
+static struct status reply(struct call *call)
 {
     const struct quarantine_state *state = call->state;
     struct member member;
     struct status status = store_member(call->daemon->store, &call->arena, state->node_id, &member);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     struct rpc_quarantined answer = {.step = slice_of(quarantine_name(member.quarantine))};
     if (member.quarantine == QUARANTINE_ASKED) {
         answer.why = membership_why_not_out(call->daemon->membership, state->node_id);
     }
-    call_reply(call, &answer);
-}
-
-static void on_applied(struct call *call, struct apply_outcome outcome)
-{
-    (void)outcome;
-    reply(call);
+    return call_reply(call, &answer);
 }
 
 /* The member speaks of itself, over its own certificate; nobody else can. */
-void handle_peer_quarantine(struct call *call)
+struct status handle_peer_quarantine(struct call *call, const struct rpc_quarantine *in)
 {
-    struct rpc_quarantine params;
-    struct quarantine_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
+    struct quarantine_state *state = arena_alloc(&call->arena, 1, sizeof *state);
     struct member member;
-    if (state == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "quarantine a node"));
-        return;
-    }
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct status status = OK;
     if (!daemon_leads(call->daemon) || call->daemon->stopping) {
         status =
             fail(STATUS_UNREACHABLE, "this node is not the leader; nothing was changed, try again");
-    } else if (!quarantine_parse(params.step, &state->step) || state->step == QUARANTINE_OUT) {
+    } else if (!quarantine_parse(in->step, &state->step) || state->step == QUARANTINE_OUT) {
         status = fail(STATUS_INVALID, "step must be told, asked or none");
     } else {
         state->node_id = call->caller.peer_id;
-        state->life = params.life;
+        state->life = in->life;
         status = store_member(call->daemon->store, &call->arena, state->node_id, &member);
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     call->state = state;
     if (member.quarantine_life == state->life && member.quarantine != QUARANTINE_TOLD &&
         state->step == QUARANTINE_ASKED && member.quarantine != QUARANTINE_NONE) {
-        reply(call); /* It was taken, and what came of it is committed. */
-        return;
+        return reply(call); /* It was taken, and what came of it is committed. */
     }
     struct command command = {
         .type = COMMAND_MEMBER_QUARANTINE,
@@ -107,8 +88,8 @@ void handle_peer_quarantine(struct call *call)
                 .node_id = state->node_id,
                 .step = (uint64_t)state->step,
                 .life = state->life,
-                .reason = params.reason,
+                .reason = in->reason,
             },
     };
-    call_propose(call, &command, on_applied);
+    return call_propose(call, &command, reply);
 }

@@ -77,29 +77,27 @@ static bool is_same(const struct rpc_delivery_result *one, const struct rpc_deli
            slice_equal(one->code, other->code);
 }
 
-static bool join_result(struct rpc_delivery_result *into, const struct rpc_delivery_result *more,
+static void join_result(struct rpc_delivery_result *into, const struct rpc_delivery_result *more,
                         struct arena *arena)
 {
     const struct codec_list lists[] = {into->recipients, more->recipients};
-    struct slice *all = arena_try_alloc(arena, lists[0].count + lists[1].count, sizeof *all);
+    struct slice *all = arena_alloc(arena, lists[0].count + lists[1].count, sizeof *all);
     into->recipients = (struct codec_list){.items = all};
-    for (size_t list = 0; list < 2 && all != NULL; list++) {
+    for (size_t list = 0; list < 2; list++) {
         for (size_t i = 0; i < lists[list].count; i++) {
             all[into->recipients.count++] = ((const struct slice *)lists[list].items)[i];
         }
     }
     into->unlisted += more->unlisted;
     into->at_ms = more->at_ms > into->at_ms ? more->at_ms : into->at_ms;
-    return all != NULL;
 }
 
 /* Results that differ only in what is hidden become one. */
-static bool copy_results(struct codec_list results, struct arena *arena, struct codec_list *out)
+static void copy_results(struct codec_list results, struct arena *arena, struct codec_list *out)
 {
-    struct rpc_delivery_result *shown = arena_try_alloc(arena, results.count, sizeof *shown);
-    bool done = shown != NULL;
+    struct rpc_delivery_result *shown = arena_alloc(arena, results.count, sizeof *shown);
     *out = (struct codec_list){.items = shown};
-    for (size_t i = 0; i < results.count && done; i++) {
+    for (size_t i = 0; i < results.count; i++) {
         const struct rpc_delivery_result one =
             result_of((const struct record_result *)results.items + i);
         size_t at = 0;
@@ -109,13 +107,12 @@ static bool copy_results(struct codec_list results, struct arena *arena, struct 
         if (at == out->count) {
             shown[out->count++] = one;
         } else {
-            done = join_result(&shown[at], &one, arena);
+            join_result(&shown[at], &one, arena);
         }
     }
-    return done;
 }
 
-static bool copy_message(const struct rpc_record *row, struct arena *arena,
+static void copy_message(const struct rpc_record *row, struct arena *arena,
                          struct rpc_delivery *out)
 {
     const struct message_record *record = &row->record;
@@ -129,13 +126,13 @@ static bool copy_message(const struct rpc_record *row, struct arena *arena,
         .mid = record->mid,
         .findings = row->findings,
     };
-    return copy_results(row->results, arena, &out->results);
+    copy_results(row->results, arena, &out->results);
 }
 
-static void reply(struct call *call, const struct rpc_records *found)
+static struct status reply(struct call *call, const struct rpc_records *found)
 {
     const struct rpc_record *rows = found->records.items;
-    struct rpc_delivery *shown = arena_try_alloc(&call->arena, found->records.count, sizeof *shown);
+    struct rpc_delivery *shown = arena_alloc(&call->arena, found->records.count, sizeof *shown);
     struct rpc_deliveries view = {
         .messages.items = shown,
         .more = found->more,
@@ -147,17 +144,12 @@ static void reply(struct call *call, const struct rpc_records *found)
         .deleted_before_ms = found->freshness.deleted.mail_before_ms,
         .misdated = found->freshness.deleted.misdated,
     };
-    bool done = shown != NULL;
-    for (size_t i = 0; i < found->records.count && done; i++) {
+    for (size_t i = 0; i < found->records.count; i++) {
         if (record_form_of(&rows[i].record)->direction == NULL) {
-            done = copy_message(&rows[i], &call->arena, &shown[view.messages.count++]);
+            copy_message(&rows[i], &call->arena, &shown[view.messages.count++]);
         }
     }
-    if (done) {
-        call_reply(call, &view);
-    } else {
-        call_fail(call, fail(STATUS_NO_MEMORY, "search"));
-    }
+    return call_reply(call, &view);
 }
 
 static void on_found(struct call *question, struct slice bytes)
@@ -175,7 +167,7 @@ static void on_found(struct call *question, struct slice bytes)
     } else if (frame.error != 0) {
         call_named_error(call, frame.error, frame.message, frame.failure);
     } else {
-        reply(call, &found);
+        call_fail_if(call, reply(call, &found));
     }
     call_release(call);
 }
@@ -239,28 +231,15 @@ static struct status encode_question(const struct call *call,
 }
 
 /* The inner call has the caller's name, so the access log records the search. */
-void handle_delivery_search(struct call *call)
+struct status handle_delivery_search(struct call *call, const struct rpc_delivery_search *in)
 {
-    struct rpc_delivery_search params;
     struct buffer bytes = {0};
     struct caller viewer = call->caller;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    const struct status status = encode_question(call, &params, &bytes);
-    if (failed(status)) {
-        call_fail(call, status);
-        buffer_release(&bytes);
-        return;
-    }
-    const struct rpc_frame frame = {.id = 1,
-                                    .method = slice_of(rpc_methods[RPC_RECORDS_SEARCH].name),
-                                    .params = buffer_slice(&bytes)};
     viewer.role = RPC_ROLE_VIEWER;
-    call_hold(call);
-    if (!call->daemon->ops->dispatch(call->daemon, &frame, &viewer, call, on_found)) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "search"));
-        call_release(call);
+    struct status status = encode_question(call, in, &bytes);
+    if (!failed(status)) {
+        status = call_ask(call, RPC_RECORDS_SEARCH, buffer_slice(&bytes), &viewer, on_found);
     }
     buffer_release(&bytes);
+    return status;
 }

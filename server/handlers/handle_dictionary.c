@@ -25,23 +25,20 @@ struct change_state {
     struct codec_list gateways;
 };
 
-/* False if the call is answered. */
-static bool read_change(struct call *call)
+/* The call is answered if its request is known already. */
+static struct status read_change(struct call *call, const struct rpc_dictionary_change *in)
 {
-    struct rpc_dictionary_change params;
-    struct change_state *state = action_request_create(call, sizeof *state);
-    if (state == NULL || !call_params(call, &params) ||
-        !action_request_begin(call, params.reason, params.request_id)) {
-        return false;
+    struct change_state *state = call->state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct status status = action_request_begin(call, in->reason, in->request_id);
+    if (failed(status) || call->answered) {
+        return status;
     }
-    const struct status status =
-        term_make(params.observable.type, params.observable.value, &call->arena, &state->term);
+    status = term_make(in->observable.type, in->observable.value, &call->arena, &state->term);
     if (failed(status)) {
-        call_fail_unchanged(call, status);
-        return false;
+        return call_fail_unchanged(call, status);
     }
-    state->given = params.observable.value;
-    state->request.casebook = params.casebook;
+    state->given = in->observable.value;
+    state->request.casebook = in->casebook;
     return action_gateways(call, ACTION_ON_DICTIONARIES, slice_of(""), &state->gateways);
 }
 
@@ -56,7 +53,7 @@ static const char *noun_of(struct slice type)
     return slice_equal(type, slice_of("url")) ? "URL" : "sender domain";
 }
 
-static void ask_for_change(struct call *call, enum remedy_kind kind)
+static struct status ask_for_change(struct call *call, enum remedy_kind kind)
 {
     const struct change_state *state = call->state;
     const struct record_observable *observable = &state->term.observable;
@@ -71,7 +68,7 @@ static void ask_for_change(struct call *call, enum remedy_kind kind)
         .remedy = kind,
         .appliances = state->gateways,
     };
-    action_request_remedy(call, &remedy);
+    return action_request_remedy(call, &remedy);
 }
 
 struct status action_check_listing(const struct term *term, struct slice given,
@@ -97,29 +94,26 @@ struct status action_check_listing(const struct term *term, struct slice given,
     return OK;
 }
 
-static void list_unless_own(struct call *call, const struct rpc_own_domains *own)
+static struct status list_unless_own(struct call *call, const struct rpc_own_domains *own)
 {
     const struct change_state *state = call->state;
     const struct status status = action_check_listing(&state->term, state->given, own);
     if (failed(status)) {
-        call_fail_unchanged(call, status);
-    } else {
-        ask_for_change(call, REMEDY_LIST);
+        return call_fail_unchanged(call, status);
     }
+    return ask_for_change(call, REMEDY_LIST);
 }
 
-void handle_dictionary_add(struct call *call)
+struct status handle_dictionary_add(struct call *call, const struct rpc_dictionary_change *in)
 {
-    if (read_change(call)) {
-        learn_own_domains(call, list_unless_own);
-    }
+    const struct status status = read_change(call, in);
+    return failed(status) || call->answered ? status : learn_own_domains(call, list_unless_own);
 }
 
-void handle_dictionary_remove(struct call *call)
+struct status handle_dictionary_remove(struct call *call, const struct rpc_dictionary_change *in)
 {
-    if (read_change(call)) {
-        ask_for_change(call, REMEDY_UNLIST);
-    }
+    const struct status status = read_change(call, in);
+    return failed(status) || call->answered ? status : ask_for_change(call, REMEDY_UNLIST);
 }
 
 /* ---- dictionary.show ---- */
@@ -201,27 +195,25 @@ static void on_shown(struct visit *visit)
     call_release(call);
 }
 
-void handle_dictionary_show(struct call *call)
+struct status handle_dictionary_show(struct call *call, const struct rpc_name *in)
 {
-    struct rpc_name params;
     struct codec_list gateways;
-    if (!call_params(call, &params) ||
-        !action_gateways(call, ACTION_ON_DICTIONARIES, params.name, &gateways)) {
-        return;
+    const struct status status = action_gateways(call, ACTION_ON_DICTIONARIES, in->name, &gateways);
+    if (failed(status)) {
+        return status;
     }
-    struct showing *showing = arena_try_alloc(&call->arena, 1, sizeof *showing);
-    if (params.name.size == 0 || showing == NULL) {
-        call_fail(call, showing == NULL ? fail(STATUS_NO_MEMORY, "read the dictionaries")
-                                        : fail(STATUS_INVALID, "name an appliance"));
-        return;
+    if (in->name.size == 0) {
+        return fail(STATUS_INVALID, "name an appliance");
     }
+    struct showing *showing = arena_alloc(&call->arena, 1, sizeof *showing);
     showing->call = call;
     showing->view.terms.items = showing->terms;
     showing->view.faults.items = showing->faults;
     showing->visit.deadline_ms = survey_deadline_ms(call);
     showing->visit.run = run_show;
     showing->visit.done = on_shown;
-    (void)slice_to_text(params.name, showing->visit.name, sizeof showing->visit.name);
+    (void)slice_to_text(in->name, showing->visit.name, sizeof showing->visit.name);
     call_hold(call);
     visit_begin(call->daemon, &showing->visit);
+    return OK;
 }

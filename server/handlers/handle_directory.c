@@ -21,13 +21,13 @@ static struct directory_jobs *jobs_of(const struct call *call)
     return &call->daemon->directory->jobs;
 }
 
-void handle_directory_status(struct call *call)
+struct status handle_directory_status(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct directory_view view = {0};
     const struct status status = store_directory(call->daemon->store, &call->arena, &view);
     if (failed(status) && status.code != STATUS_NOT_FOUND) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     const struct directory_place *place = &view.place;
     const bool was_asked = !failed(status) && jobs_of(call)->generation == view.generation;
@@ -46,7 +46,7 @@ void handle_directory_status(struct call *call)
                      .recheck_s = place->recheck_s},
         .error = slice_of(was_asked ? jobs_of(call)->last.message : ""),
     };
-    call_reply(call, &answer);
+    return call_reply(call, &answer);
 }
 
 /* ---- Checking ---- */
@@ -72,50 +72,42 @@ static void on_checked(struct directory_job *job)
     call_release(call);
 }
 
-void handle_directory_check(struct call *call)
+struct status handle_directory_check(struct call *call, const struct rpc_name *in)
 {
-    struct rpc_name params;
-    if (!call_params(call, &params)) {
-        return;
-    }
+    struct slice name = in->name;
     const struct directory_question question = {.checks_place = true,
-                                                .names = {&params.name, params.name.size > 0},
+                                                .names = {&name, name.size > 0},
                                                 .end_at_ms = reads_end_at_ms(call),
                                                 .done = on_checked,
                                                 .context = call};
     const struct status status = directory_ask(jobs_of(call), call->daemon, &question);
     if (status.code == STATUS_NOT_FOUND) {
-        call_fail(call, fail(STATUS_REFUSED, "no directory is enabled"));
-    } else if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_hold(call);
+        return fail(STATUS_REFUSED, "no directory is enabled");
     }
+    if (failed(status)) {
+        return status;
+    }
+    call_hold(call);
+    return OK;
 }
 
 /* ---- Enabling ---- */
 
-static void on_enabled(struct call *call, struct apply_outcome outcome)
-{
-    (void)outcome;
-    call_done(call, "enabled; keep a local administrator for when the directory is down");
-}
-
-static void store_place(struct call *call, const struct directory_job *job)
+static struct status store_place(struct call *call, const struct directory_job *job)
 {
     const struct keyring *keys = &call->daemon->identity.keys;
     struct buffer sealed = {0};
-    const struct status status =
+    struct status status =
         call_seal(call, directory_seal_purpose(), secret_slice(&job->own_password), &sealed);
     struct command command = {.type = COMMAND_DIRECTORY_ENABLE,
                               .body.directory_enable = {job->view.place, keys->epoch}};
     command.body.directory_enable.place.sealed_password = buffer_slice(&sealed);
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_propose(call, &command, on_enabled);
+    if (!failed(status)) {
+        status = call_change(call, &command,
+                             "enabled; keep a local administrator for when the directory is down");
     }
     buffer_release(&sealed);
+    return status;
 }
 
 static void on_tried(struct directory_job *job)
@@ -127,7 +119,7 @@ static void on_tried(struct directory_job *job)
         call_fail_unchanged(
             call, fail(STATUS_REFUSED, "the directory cannot be used: %s", job->status.message));
     } else {
-        store_place(call, job);
+        call_fail_if(call, store_place(call, job));
     }
     call_release(call);
 }
@@ -177,54 +169,44 @@ static struct status judge_place(const struct directory_place *place, struct sli
     return directory_urls_check(text);
 }
 
-void handle_directory_enable(struct call *call)
+struct status handle_directory_enable(struct call *call, const struct rpc_directory_enable *in)
 {
-    struct rpc_directory_enable params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     uint64_t level = 0; /* An older member could not even decode the help desk's group. */
     if (!store_takes(call->daemon->store, COMMAND_DIRECTORY_ENABLE) ||
-        (params.settings.helpdesk.size > 0 &&
+        (in->settings.helpdesk.size > 0 &&
          (failed(store_level(call->daemon->store, &level)) || level < ROLE_HELPDESK_LEVEL))) {
-        call_refuse(call, REFUSAL_LEVEL);
-        return;
+        return call_refuse(call, REFUSAL_LEVEL);
     }
-    const struct directory_place place = place_of(&params);
+    const struct directory_place place = place_of(in);
     const struct directory_question question = {.trial = &place,
-                                                .trial_password = params.password,
+                                                .trial_password = in->password,
                                                 .checks_place = true,
                                                 .end_at_ms = reads_end_at_ms(call),
                                                 .done = on_tried,
                                                 .context = call};
-    struct status status = judge_place(&place, params.password);
+    struct status status = judge_place(&place, in->password);
     status = failed(status) ? status : directory_ask(jobs_of(call), call->daemon, &question);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_hold(call);
+        return status;
     }
+    call_hold(call);
+    return OK;
 }
 
 /* ---- Disabling ---- */
 
-static void on_disabled(struct call *call, struct apply_outcome outcome)
+struct status handle_directory_disable(struct call *call, const struct rpc_empty *in)
 {
-    (void)outcome;
-    call_done(call, "disabled; only local users can sign in");
-}
-
-void handle_directory_disable(struct call *call)
-{
+    (void)in;
     struct directory_view view;
     const struct status status = store_directory(call->daemon->store, &call->arena, &view);
     if (status.code == STATUS_NOT_FOUND) {
-        call_done(call, "no directory is enabled");
-    } else if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        struct command command = {.type = COMMAND_DIRECTORY_DISABLE,
-                                  .body.directory_disable = {view.generation}};
-        call_propose(call, &command, on_disabled);
+        return call_done(call, "no directory is enabled");
     }
+    if (failed(status)) {
+        return status;
+    }
+    struct command command = {.type = COMMAND_DIRECTORY_DISABLE,
+                              .body.directory_disable = {view.generation}};
+    return call_change(call, &command, "disabled; only local users can sign in");
 }

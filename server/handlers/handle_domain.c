@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "handlers.h"
 #include "node/call.h"
@@ -31,7 +30,6 @@ struct listing {
     own_domains_learnt next;
     struct message_finder finder;
     struct search_plan plan;
-    struct arena arena;
     struct rpc_own_domains view;
     struct rpc_own_domain domains[DOMAINS_MAX];
     /* For each domain, the number of the last message that counted for it. */
@@ -47,11 +45,10 @@ static size_t find_domain(struct listing *listing, struct slice name)
             return i;
         }
     }
-    name = *count < DOMAINS_MAX ? arena_try_copy(&listing->arena, name) : (struct slice){0};
-    if (name.data == NULL) {
+    if (*count == DOMAINS_MAX) {
         return DOMAINS_MAX;
     }
-    listing->domains[*count].domain = name;
+    listing->domains[*count].domain = arena_copy(listing->job.arena, name);
     return (*count)++;
 }
 
@@ -94,13 +91,13 @@ static int compare_domains(const void *left, const void *right)
                          ((const struct rpc_own_domain *)right)->domain);
 }
 
-static void learn(struct read_job *job)
+static struct status learn(struct read_job *job)
 {
     struct listing *listing = (struct listing *)job;
     bool is_complete = false;
     size_t kept = 0;
     listing->finder.end_at_ms = clock_monotonic_ms() + SAMPLE_MS_MAX;
-    job->status = message_finder_run(&listing->finder, &is_complete);
+    const struct status status = message_finder_run(&listing->finder, &is_complete);
     for (size_t i = 0; i < listing->view.domains.count; i++) {
         const struct rpc_own_domain *domain = &listing->domains[i];
         if (domain->set || domain->messages * SHARE_MIN >= listing->view.sampled) {
@@ -109,26 +106,20 @@ static void learn(struct read_job *job)
     }
     qsort(listing->domains, kept, sizeof listing->domains[0], compare_domains);
     listing->view.domains = (struct codec_list){.items = listing->domains, .count = kept};
+    return status;
 }
 
-static void on_learnt(struct read_job *job)
+static struct status on_learnt(struct read_job *job)
 {
     struct listing *listing = (struct listing *)job;
-    struct call *call = job->call;
-    if (!call->answered && failed(job->status)) {
-        call_fail(call, job->status);
-    } else if (!call->answered) {
-        listing->view.freshness = daemon_freshness(call->daemon, call->options.stale);
-        listing->next(call, &listing->view);
-    }
-    arena_release(&listing->arena);
-    free(listing);
+    listing->view.freshness = daemon_freshness(job->call->daemon, job->call->options.stale);
+    return listing->next(job->call, &listing->view);
 }
 
 static struct status add_set_domains(struct listing *listing)
 {
     struct slice rest = {0};
-    struct status status = store_own_domains(listing->finder.store, &listing->arena, &rest);
+    struct status status = store_own_domains(listing->finder.store, listing->job.arena, &rest);
     while (!failed(status) && rest.size > 0) {
         const char *comma = memchr(rest.data, ',', rest.size);
         const size_t size = comma == NULL ? rest.size : (size_t)(comma - (const char *)rest.data);
@@ -142,43 +133,31 @@ static struct status add_set_domains(struct listing *listing)
     return status;
 }
 
-void learn_own_domains(struct call *call, own_domains_learnt next)
+struct status learn_own_domains(struct call *call, own_domains_learnt next)
 {
+    static const struct read_kind kind = {.run = learn, .done = on_learnt};
     const struct rpc_search delivered = {.key = slice_of(SEARCH_KEY_QUERY),
                                          .value = slice_of("class:incoming result:delivered")};
-    struct listing *listing = alloc_try_zeroed(1, sizeof *listing);
-    if (listing == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "list the own domains"));
-        return;
-    }
-    listing->job = (struct read_job){.call = call, .run = learn, .done = on_learnt};
+    struct listing *listing = reads_create(call, &kind, sizeof *listing);
     listing->next = next;
     listing->finder = (struct message_finder){
         .store = call->daemon->store, .plan = &listing->plan, .context = listing, .visit = visit};
     struct status status = add_set_domains(listing);
-    listing->job.status =
-        failed(status) ? status : search_plan_of(&delivered, &listing->arena, &listing->plan);
-    if (failed(listing->job.status)) {
-        on_learnt(&listing->job);
-    } else {
-        reads_begin(&listing->job);
+    if (!failed(status)) {
+        status = search_plan_of(&delivered, listing->job.arena, &listing->plan);
     }
+    return reads_begin(&listing->job, status);
 }
 
-static void reply_domains(struct call *call, const struct rpc_own_domains *own)
+static struct status reply_domains(struct call *call, const struct rpc_own_domains *own)
 {
-    call_reply(call, own);
+    return call_reply(call, own);
 }
 
-void handle_domain_list(struct call *call)
+struct status handle_domain_list(struct call *call, const struct rpc_empty *in)
 {
-    learn_own_domains(call, reply_domains);
-}
-
-static void on_set(struct call *call, struct apply_outcome outcome)
-{
-    (void)outcome;
-    call_done(call, "The own domains are set. Those that muster learns from your mail count, too.");
+    (void)in;
+    return learn_own_domains(call, reply_domains);
 }
 
 static struct status join_domains(const struct codec_list *list, struct buffer *out)
@@ -191,9 +170,7 @@ static struct status join_domains(const struct codec_list *list, struct buffer *
             return fail_as("domain_invalid", STATUS_INVALID, "not a valid domain: %.*s",
                            SLICE_ARG(slice_cut(names[i], 80)));
         }
-        if (!buffer_try_print(out, "%s%.*s", i > 0 ? "," : "", SLICE_ARG(name))) {
-            return fail(STATUS_NO_MEMORY, "set the own domains");
-        }
+        buffer_print(out, "%s%.*s", i > 0 ? "," : "", SLICE_ARG(name));
     }
     return out->size <= STORE_OWN_DOMAINS_SIZE_MAX
                ? OK
@@ -201,24 +178,18 @@ static struct status join_domains(const struct codec_list *list, struct buffer *
                       STORE_OWN_DOMAINS_SIZE_MAX);
 }
 
-void handle_domain_set(struct call *call)
+struct status handle_domain_set(struct call *call, const struct rpc_domain_names *in)
 {
-    struct rpc_domain_names params;
     struct buffer text = {0};
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct status status = join_domains(&params.domains, &text);
+    struct status status = join_domains(&in->domains, &text);
     struct command command = {.type = COMMAND_OWN_DOMAINS_SET,
                               .body.own_domains_set.domains =
-                                  arena_try_copy(&call->arena, buffer_slice(&text))};
+                                  arena_copy(&call->arena, buffer_slice(&text))};
     buffer_release(&text);
-    if (!failed(status) && command.body.own_domains_set.domains.data == NULL) {
-        status = fail(STATUS_NO_MEMORY, "set the own domains");
-    }
     if (failed(status)) {
-        call_fail_unchanged(call, status);
-    } else {
-        call_propose(call, &command, on_set);
+        return call_fail_unchanged(call, status);
     }
+    return call_change(
+        call, &command,
+        "The own domains are set. Those that muster learns from your mail count, too.");
 }

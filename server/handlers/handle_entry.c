@@ -72,45 +72,41 @@ static struct rpc_entry show(struct arena *arena, const struct entries_view *vie
     };
 }
 
-/* False if the call is answered. */
-static bool read_entries(struct call *call, struct entries_view *out)
+static struct status find_entry(struct call *call, struct slice name, struct entries_view *view,
+                                const struct appliance_entry **out)
 {
-    const struct status status = store_entries(call->daemon->store, &call->arena, out);
+    const struct status status = store_entries(call->daemon->store, &call->arena, view);
     if (failed(status)) {
-        call_fail(call, status);
+        return status;
     }
-    return !failed(status);
+    *out = entry_find(view, name);
+    return *out != NULL ? OK
+                        : fail(STATUS_NOT_FOUND, "no appliance was added under this name\n`muster "
+                                                 "appliance login list` lists them.");
 }
 
-/* NULL if the call is answered. */
-static const struct appliance_entry *find_entry(struct call *call, struct slice name,
-                                                struct entries_view *view)
-{
-    if (!read_entries(call, view)) {
-        return NULL;
-    }
-    const struct appliance_entry *entry = entry_find(view, name);
-    if (entry == NULL) {
-        call_fail(call, fail(STATUS_NOT_FOUND, "no appliance was added under this name\n`muster "
-                                               "appliance login list` lists them."));
-    }
-    return entry;
-}
-
-void handle_entry_list(struct call *call)
+static struct status reply_entries(struct call *call)
 {
     struct entries_view view;
     struct rpc_entry shown[RPC_ENTRIES_MAX];
-    if (!read_entries(call, &view)) {
-        return;
+    const struct status status = store_entries(call->daemon->store, &call->arena, &view);
+    if (failed(status)) {
+        return status;
     }
     const struct appliance_entry *all = view.entries.items;
     for (size_t i = 0; i < view.entries.count; i++) {
         shown[i] = show(&call->arena, &view, &all[i]);
     }
-    call_reply(call, &(struct rpc_entries){{shown, view.entries.count},
-                                           view.key.public_key,
-                                           daemon_freshness(call->daemon, call->options.stale)});
+    return call_reply(call,
+                      &(struct rpc_entries){{shown, view.entries.count},
+                                            view.key.public_key,
+                                            daemon_freshness(call->daemon, call->options.stale)});
+}
+
+struct status handle_entry_list(struct call *call, const struct rpc_empty *in)
+{
+    (void)in;
+    return reply_entries(call);
 }
 
 /* ---- The visit of a call ---- */
@@ -126,7 +122,7 @@ struct side_visit {
 struct errand {
     struct visit visit; /* First. */
     struct call *call;
-    void (*answer)(struct errand *errand);
+    struct status (*answer)(struct errand *errand);
     struct rpc_entry_add params;
     struct entry_access access;
     uint64_t generation;
@@ -143,15 +139,10 @@ struct errand {
     bool is_manager;
 };
 
-/* NULL if the call is answered. */
 static struct errand *create_errand(struct call *call)
 {
-    struct errand *errand = arena_try_alloc(&call->arena, 1, sizeof *errand);
-    if (errand == NULL) {
-        call_fail_unchanged(call, fail(STATUS_NO_MEMORY, "visit an appliance"));
-    } else {
-        errand->call = call;
-    }
+    struct errand *errand = arena_alloc(&call->arena, 1, sizeof *errand);
+    errand->call = call;
     return errand;
 }
 
@@ -159,18 +150,16 @@ static void on_visited(struct visit *visit)
 {
     struct errand *errand = (struct errand *)visit;
     struct call *call = errand->call;
-    if (!call->answered && failed(visit->status)) {
-        call_fail(call, visit->status);
-    } else if (!call->answered) {
-        errand->answer(errand);
+    if (!call->answered) {
+        call_fail_if(call, failed(visit->status) ? visit->status : errand->answer(errand));
     }
     secret_release(&errand->private_key);
     buffer_release(&errand->transcript);
     call_release(call);
 }
 
-static void begin_errand(struct errand *errand, void (*run)(struct visit *visit),
-                         void (*answer)(struct errand *errand))
+static struct status begin_errand(struct errand *errand, void (*run)(struct visit *visit),
+                                  struct status (*answer)(struct errand *errand))
 {
     errand->answer = answer;
     errand->visit.run = run;
@@ -178,23 +167,17 @@ static void begin_errand(struct errand *errand, void (*run)(struct visit *visit)
     errand->visit.deadline_ms = survey_deadline_ms(errand->call);
     call_hold(errand->call);
     visit_begin(errand->call->daemon, &errand->visit);
+    return OK;
 }
 
 /* ---- Adding ---- */
 
-/* NULL if the call is answered. */
-static struct errand *read_form(struct call *call)
+static struct status read_form(struct errand *errand, const struct rpc_entry_add *in)
 {
-    struct errand *errand = create_errand(call);
-    if (errand == NULL || !call_params(call, &errand->params)) {
-        return NULL;
-    }
-    const struct status status = entry_form_read(&errand->params, &call->arena, &errand->access);
-    if (failed(status)) {
-        call_fail_unchanged(call, status);
-        return NULL;
-    }
-    return errand;
+    errand->params = *in;
+    const struct status status =
+        entry_form_read(&errand->params, &errand->call->arena, &errand->access);
+    return failed(status) ? call_fail_unchanged(errand->call, status) : OK;
 }
 
 static void run_identify(struct visit *visit)
@@ -215,27 +198,20 @@ static void run_identify(struct visit *visit)
     }
 }
 
-static void answer_pins(struct errand *errand)
+static struct status answer_pins(struct errand *errand)
 {
-    call_reply(errand->call,
-               &(struct rpc_entry_pins){slice_of(errand->host_key), slice_of(errand->certificate)});
+    return call_reply(errand->call, &(struct rpc_entry_pins){slice_of(errand->host_key),
+                                                             slice_of(errand->certificate)});
 }
 
-void handle_entry_identify(struct call *call)
+struct status handle_entry_identify(struct call *call, const struct rpc_entry_add *in)
 {
-    struct errand *errand = read_form(call);
-    if (errand != NULL) {
-        begin_errand(errand, run_identify, answer_pins);
-    }
+    struct errand *errand = create_errand(call);
+    const struct status status = read_form(errand, in);
+    return failed(status) ? status : begin_errand(errand, run_identify, answer_pins);
 }
 
-static void on_added(struct call *call, struct apply_outcome outcome)
-{
-    (void)outcome;
-    handle_entry_list(call);
-}
-
-static void propose_entry(struct errand *errand)
+static struct status propose_entry(struct errand *errand)
 {
     const struct keyring *keys = &errand->call->daemon->identity.keys;
     struct buffer key = {0};
@@ -254,13 +230,11 @@ static void propose_entry(struct errand *errand)
                            errand->generation},
     };
     command.body.entry_put.access.sealed_password = buffer_slice(&password);
-    if (failed(status)) {
-        call_fail_unchanged(errand->call, status);
-    } else {
-        call_propose(errand->call, &command, on_added);
-    }
+    status = failed(status) ? call_fail_unchanged(errand->call, status)
+                            : call_propose(errand->call, &command, reply_entries);
     buffer_release(&key);
     buffer_release(&password);
+    return status;
 }
 
 static void run_make_key(struct visit *visit)
@@ -269,28 +243,31 @@ static void run_make_key(struct visit *visit)
     visit->status = shell_make_key(&errand->private_key, errand->public_key);
 }
 
-void handle_entry_add(struct call *call)
+struct status handle_entry_add(struct call *call, const struct rpc_entry_add *in)
 {
     struct entries_view view;
-    struct errand *errand = read_form(call);
-    if (errand == NULL || !read_entries(call, &view)) {
-        return;
+    struct errand *errand = create_errand(call);
+    struct status status = read_form(errand, in);
+    if (!failed(status)) {
+        status = store_entries(call->daemon->store, &call->arena, &view);
+    }
+    if (failed(status)) {
+        return status;
     }
     errand->generation = view.generation;
-    struct status status = entry_form_check(&errand->params, &view);
+    status = entry_form_check(&errand->params, &view);
     if (!failed(status) && entry_is_manager(&errand->access) &&
         !visits_have_level(call->daemon, ENTRY_MANAGER_LEVEL)) {
         status = fail(STATUS_REFUSED, "not all members know management appliances yet\n"
                                       "Finish the upgrade first.");
     }
     if (failed(status)) {
-        call_fail_unchanged(call, status);
-    } else if (errand->params.new_key ||
-               (errand->params.ssh.size > 0 && view.key.sealed.size == 0)) {
-        begin_errand(errand, run_make_key, propose_entry);
-    } else {
-        propose_entry(errand);
+        return call_fail_unchanged(call, status);
     }
+    if (errand->params.new_key || (errand->params.ssh.size > 0 && view.key.sealed.size == 0)) {
+        return begin_errand(errand, run_make_key, propose_entry);
+    }
+    return propose_entry(errand);
 }
 
 /* ---- Checking, accepting, removing ---- */
@@ -304,16 +281,17 @@ static void run_check(struct visit *visit)
     shell_look(visit, &errand->transcript);
 }
 
-static void answer_check(struct errand *errand)
+static struct status answer_check(struct errand *errand)
 {
     static const char *const states[] = {
         [NEED_OK] = "ok", [NEED_UNSURE] = "unsure", [NEED_FAILED] = "failed"};
     struct call *call = errand->call;
     struct entries_view view;
     struct rpc_entry_need needs[READINESS_NEEDS_MAX];
-    const struct appliance_entry *entry = find_entry(call, slice_of(errand->visit.name), &view);
-    if (entry == NULL) {
-        return;
+    const struct appliance_entry *entry = NULL;
+    const struct status status = find_entry(call, slice_of(errand->visit.name), &view, &entry);
+    if (failed(status)) {
+        return status;
     }
     readiness_finish(&errand->readiness);
     for (size_t i = 0; i < errand->readiness.count; i++) {
@@ -321,10 +299,10 @@ static void answer_check(struct errand *errand)
         needs[i] = (struct rpc_entry_need){slice_of(need->name), slice_of(states[need->state]),
                                            slice_of(need->detail)};
     }
-    call_reply(call, &(struct rpc_entry_checked){show(&call->arena, &view, entry),
-                                                 buffer_slice(&errand->transcript),
-                                                 errand->visit.is_serial_seen,
-                                                 {needs, errand->readiness.count}});
+    return call_reply(call, &(struct rpc_entry_checked){show(&call->arena, &view, entry),
+                                                        buffer_slice(&errand->transcript),
+                                                        errand->visit.is_serial_seen,
+                                                        {needs, errand->readiness.count}});
 }
 
 static void run_side(struct visit *visit)
@@ -348,16 +326,14 @@ static void on_side_visited(struct visit *visit)
     } else if (visit->has_run) {
         readiness_add_central(&errand->readiness, &side->trials);
     }
-    const bool goes_on = ++errand->sides_done_count == errand->side_count && !call->answered;
-    if (goes_on && errand->is_manager) {
-        begin_errand(errand, run_check, answer_check);
-    } else if (goes_on) {
-        answer_check(errand);
+    if (++errand->sides_done_count == errand->side_count && !call->answered) {
+        call_fail_if(call, errand->is_manager ? begin_errand(errand, run_check, answer_check)
+                                              : answer_check(errand));
     }
     call_release(call);
 }
 
-static void begin_sides(struct errand *errand)
+static struct status begin_sides(struct errand *errand)
 {
     for (size_t i = 0; i < errand->side_count; i++) {
         struct side_visit *side = &errand->sides[i];
@@ -370,95 +346,82 @@ static void begin_sides(struct errand *errand)
         call_hold(errand->call);
         visit_begin(errand->call->daemon, &side->visit);
     }
+    return OK;
 }
 
-/* False when memory runs out. */
-static bool plan_sides(struct errand *errand, const struct entries_view *view,
+static void plan_sides(struct errand *errand, const struct entries_view *view,
                        const struct appliance_entry *checked)
 {
     const struct appliance_entry *all = view->entries.items;
     errand->is_manager = entry_is_manager(&checked->access);
-    errand->sides =
-        arena_try_alloc(&errand->call->arena, view->entries.count, sizeof *errand->sides);
-    for (size_t i = 0; errand->sides != NULL && i < view->entries.count; i++) {
+    errand->sides = arena_alloc(&errand->call->arena, view->entries.count, sizeof *errand->sides);
+    for (size_t i = 0; i < view->entries.count; i++) {
         if (entry_has_rest(checked) && entry_has_rest(&all[i]) &&
             entry_is_manager(&all[i].access) != errand->is_manager) {
             struct visit *visit = &errand->sides[errand->side_count++].visit;
             (void)slice_to_text(all[i].access.name, visit->name, sizeof visit->name);
         }
     }
-    return errand->sides != NULL;
 }
 
-void handle_entry_check(struct call *call)
+struct status handle_entry_check(struct call *call, const struct rpc_name *in)
 {
-    struct rpc_name params;
     struct entries_view view;
+    const struct appliance_entry *entry = NULL;
+    const struct status status = find_entry(call, in->name, &view, &entry);
+    if (failed(status)) {
+        return status;
+    }
     struct errand *errand = create_errand(call);
-    const struct appliance_entry *entry =
-        errand != NULL && call_params(call, &params) ? find_entry(call, params.name, &view) : NULL;
-    if (entry == NULL) {
-        return;
-    }
-    (void)slice_to_text(params.name, errand->visit.name, sizeof errand->visit.name);
+    (void)slice_to_text(in->name, errand->visit.name, sizeof errand->visit.name);
     errand->visit.is_retry = true;
-    if (!plan_sides(errand, &view, entry)) {
-        call_fail_unchanged(call, fail(STATUS_NO_MEMORY, "visit an appliance"));
-    } else if (errand->side_count == 0) {
-        begin_errand(errand, run_check, answer_check);
-    } else if (errand->is_manager) {
-        begin_sides(errand);
-    } else {
-        begin_errand(errand, run_check, begin_sides);
+    plan_sides(errand, &view, entry);
+    if (errand->side_count == 0) {
+        return begin_errand(errand, run_check, answer_check);
     }
+    if (errand->is_manager) {
+        return begin_sides(errand);
+    }
+    return begin_errand(errand, run_check, begin_sides);
 }
 
-static void on_accepted(struct call *call, struct apply_outcome outcome)
+struct status handle_entry_accept(struct call *call, const struct rpc_entry_accept *in)
 {
-    (void)outcome;
-    call_done(call, "Accepted. It stays a warning until muster sees something else.");
-}
-
-void handle_entry_accept(struct call *call)
-{
-    struct rpc_entry_accept params;
     struct entries_view view;
-    const struct appliance_entry *entry =
-        call_params(call, &params) ? find_entry(call, params.name, &view) : NULL;
-    if (entry == NULL) {
-        return;
+    const struct appliance_entry *entry = NULL;
+    const struct status status = find_entry(call, in->name, &view, &entry);
+    if (failed(status)) {
+        return status;
     }
-    if (!audit_reason_is_given(params.reason)) {
-        call_fail_unchanged(call, fail_as("reason_needed", STATUS_INVALID, "a reason is needed"));
-    } else if (entry->look.sight == SIGHT_NONE || sight_is_unregistered(entry->look.sight)) {
-        call_fail_unchanged(call,
-                            fail(STATUS_REFUSED, "there is nothing to accept: the appliance is %s",
-                                 sight_name(entry->look.sight)));
-    } else {
-        struct command command = {.type = COMMAND_ENTRY_ACCEPT,
-                                  .body.entry_accept = {params.name, params.reason}};
-        call->options.comment = params.reason;
-        call_propose(call, &command, on_accepted);
+    if (!audit_reason_is_given(in->reason)) {
+        return call_fail_unchanged(call,
+                                   fail_as("reason_needed", STATUS_INVALID, "a reason is needed"));
     }
+    if (entry->look.sight == SIGHT_NONE || sight_is_unregistered(entry->look.sight)) {
+        return call_fail_unchanged(call, fail(STATUS_REFUSED,
+                                              "there is nothing to accept: the appliance is %s",
+                                              sight_name(entry->look.sight)));
+    }
+    struct command command = {.type = COMMAND_ENTRY_ACCEPT,
+                              .body.entry_accept = {in->name, in->reason}};
+    call->options.comment = in->reason;
+    return call_change(call, &command,
+                       "Accepted. It stays a warning until muster sees something else.");
 }
 
-static void on_removed(struct call *call, struct apply_outcome outcome)
+static struct status on_removed(struct call *call)
 {
-    struct rpc_name params;
-    (void)outcome;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    visits_cancel(call->daemon, params.name);
-    call_done(call, "Removed: muster no longer logs in there. Delete its user on the appliance.");
+    const struct rpc_name *in = call->in;
+    visits_cancel(call->daemon, in->name);
+    return call_done(call,
+                     "Removed: muster no longer logs in there. Delete its user on the appliance.");
 }
 
-void handle_entry_remove(struct call *call)
+struct status handle_entry_remove(struct call *call, const struct rpc_name *in)
 {
-    struct rpc_name params;
     struct entries_view view;
-    if (call_params(call, &params) && find_entry(call, params.name, &view) != NULL) {
-        struct command command = {.type = COMMAND_ENTRY_REMOVE, .body.entry_remove = {params.name}};
-        call_propose(call, &command, on_removed);
-    }
+    const struct appliance_entry *entry = NULL;
+    const struct status status = find_entry(call, in->name, &view, &entry);
+    struct command command = {.type = COMMAND_ENTRY_REMOVE, .body.entry_remove = {in->name}};
+    return failed(status) ? status : call_propose(call, &command, on_removed);
 }

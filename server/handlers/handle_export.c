@@ -15,34 +15,20 @@
 
 #define PAGE_LIMIT_DEFAULT 100
 
-void handle_export_status(struct call *call)
+struct status handle_export_status(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct rpc_export view;
     struct status status = view_export(call->daemon, &call->arena, call->options.stale, &view);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &view);
+        return status;
     }
+    return call_reply(call, &view);
 }
 
-static void on_enabled(struct call *call, struct apply_outcome outcome)
+struct status handle_export_enable(struct call *call, const struct rpc_empty *in)
 {
-    (void)outcome;
-    call_done(call, "enabled%s; `muster export status` shows the progress",
-              call->row == &rpc_methods[RPC_EXPORT_SELECT] ? " for threats only"
-                                                           : " for all records");
-}
-
-static void on_widened(struct call *call, struct apply_outcome outcome)
-{
-    (void)outcome;
-    call_done(call, "enabled for all records, no longer for threats only; `muster export enable "
-                    "--only threats` limits it again");
-}
-
-void handle_export_enable(struct call *call)
-{
+    (void)in;
     struct export_view export;
     bool widens =
         !failed(store_export(call->daemon->store, &call->arena, &export)) && export.only_threats;
@@ -50,28 +36,27 @@ void handle_export_enable(struct call *call)
         .type = COMMAND_EXPORT_CONSENT,
         .body.export_consent = {.consent = CONSENT_GIVEN},
     };
-    call_propose(call, &command, widens ? on_widened : on_enabled);
+    return call_change(
+        call, &command,
+        widens ? "enabled for all records, no longer for threats only; `muster export enable "
+                 "--only threats` limits it again"
+               : "enabled for all records; `muster export status` shows the progress");
 }
 
 /* A method of its own: an older node would ignore a new parameter of export.enable, and send all. */
-void handle_export_select(struct call *call)
+struct status handle_export_select(struct call *call, const struct rpc_select *in)
 {
-    struct rpc_select params;
     struct command command = {.type = COMMAND_EXPORT_SELECT,
                               .body.export_select.only_threats = true};
-    if (!call_params(call, &params)) {
-        return;
+    if (!slice_equal(in->only, slice_of("threats"))) {
+        return fail(STATUS_INVALID, "only threats can be selected");
     }
-    if (!slice_equal(params.only, slice_of("threats"))) {
-        call_fail(call, fail(STATUS_INVALID, "only threats can be selected"));
-        return;
-    }
-    call_propose(call, &command, on_enabled);
+    return call_change(call, &command,
+                       "enabled for threats only; `muster export status` shows the progress");
 }
 
-static void on_disabled(struct call *call, struct apply_outcome outcome)
+static struct status on_disabled(struct call *call)
 {
-    (void)outcome;
     struct registration_view registration;
     bool relay = !failed(store_registration(call->daemon->store, &call->arena, &registration)) &&
                  registration.state == REGISTRATION_REGISTERED &&
@@ -82,7 +67,7 @@ static void on_disabled(struct call *call, struct apply_outcome outcome)
                    !failed(store_retention(call->daemon->store, clock_now_ms(), &retention)) &&
                    export.pending > retention_records_max(&call->daemon->config, &retention) &&
                    export.pending > call->daemon->config.outbox_max;
-    call_done(
+    return call_done(
         call, "disabled; %s. An observable is sent only when somebody looks it up%s",
         deletes ? "more records are pending than records_max allows, so the oldest are deleted, a "
                   "large surplus after `muster retention confirm`. To keep them, enable the export "
@@ -91,84 +76,54 @@ static void on_disabled(struct call *call, struct apply_outcome outcome)
         relay ? ". The relay still answers the cloud, until `muster registration deregister`" : "");
 }
 
-void handle_export_disable(struct call *call)
+struct status handle_export_disable(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct command command = {
         .type = COMMAND_EXPORT_CONSENT,
         .body.export_consent = {.consent = CONSENT_REFUSED},
     };
-    call_propose(call, &command, on_disabled);
+    return call_propose(call, &command, on_disabled);
 }
 
-static void on_omitted(struct call *call, struct apply_outcome outcome)
+struct status handle_export_omit(struct call *call, const struct rpc_omit *in)
 {
-    (void)outcome;
-    call_done(call, "applies from now on; data already sent stays in the cloud");
-}
-
-void handle_export_omit(struct call *call)
-{
-    struct rpc_omit params;
     struct command command = {.type = COMMAND_EXPORT_OMIT};
-    if (!call_params(call, &params)) {
-        return;
+    if (!sighting_omitted_parse(in->omitted, &command.body.export_omit.omitted)) {
+        return fail(STATUS_INVALID,
+                    "specify what to leave out: a comma-separated list of subjects, "
+                    "recipients, internal and web-urls, or the word nothing");
     }
-    if (!sighting_omitted_parse(params.omitted, &command.body.export_omit.omitted)) {
-        call_fail(call, fail(STATUS_INVALID,
-                             "specify what to leave out: a comma-separated list of subjects, "
-                             "recipients, internal and web-urls, or the word nothing"));
-        return;
-    }
-    call_propose(call, &command, on_omitted);
+    return call_change(call, &command, "applies from now on; data already sent stays in the cloud");
 }
 
-static void on_paused(struct call *call, struct apply_outcome outcome)
+struct status handle_export_pause(struct call *call, const struct rpc_pause *in)
 {
-    (void)outcome;
-    call_done(call, "paused; new records stay pending until you run `muster export resume`");
-}
-
-void handle_export_pause(struct call *call)
-{
-    struct rpc_pause params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct command command = {
         .type = COMMAND_EXPORT_PAUSE,
-        .body.export_pause = {.paused = true, .reason = params.reason},
+        .body.export_pause = {.paused = true, .reason = in->reason},
     };
-    call_propose(call, &command, on_paused);
+    return call_change(call, &command,
+                       "paused; new records stay pending until you run `muster export resume`");
 }
 
-static void on_resumed(struct call *call, struct apply_outcome outcome)
+struct status handle_export_resume(struct call *call, const struct rpc_empty *in)
 {
-    (void)outcome;
-    call_done(call, "resumed");
-}
-
-void handle_export_resume(struct call *call)
-{
+    (void)in;
     struct command command = {.type = COMMAND_EXPORT_PAUSE};
-    call_propose(call, &command, on_resumed);
+    return call_change(call, &command, "resumed");
 }
 
-void handle_dead_letters(struct call *call)
+struct status handle_dead_letters(struct call *call, const struct rpc_page *in)
 {
-    struct rpc_page params;
     struct codec_list letters = {0};
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct status status =
-        store_dead_letters(call->daemon->store, &call->arena, params.after,
-                           params.limit == 0 ? PAGE_LIMIT_DEFAULT : params.limit, &letters);
-    struct rpc_dead_letter *rows =
-        failed(status) ? NULL : arena_try_alloc(&call->arena, letters.count, sizeof *rows);
-    if (failed(status) || rows == NULL) {
-        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list dead letters"));
-        return;
+        store_dead_letters(call->daemon->store, &call->arena, in->after,
+                           in->limit == 0 ? PAGE_LIMIT_DEFAULT : in->limit, &letters);
+    if (failed(status)) {
+        return status;
     }
+    struct rpc_dead_letter *rows = arena_alloc(&call->arena, letters.count, sizeof *rows);
     const struct dead_letter_view *all = letters.items;
     for (size_t i = 0; i < letters.count; i++) {
         rows[i] = (struct rpc_dead_letter){
@@ -183,7 +138,7 @@ void handle_dead_letters(struct call *call)
         .dead_letters = {.items = rows, .count = letters.count},
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
 /* ---- Discarding pending records: one bounded command after the other ---- */
@@ -193,44 +148,41 @@ struct discard_state {
     uint64_t count;
 };
 
-static void discard_next(struct call *call, struct apply_outcome outcome)
+static struct status discard_next(struct call *call)
 {
     struct discard_state *state = call->state;
     struct export_view export;
     struct status status = store_export(call->daemon->store, &call->arena, &export);
-    state->count += outcome.value;
+    state->count += call->applied_value;
     if (failed(status)) {
-        call_fail(call, status);
-    } else if (export.mark < state->up_to && !call->answered) {
+        return status;
+    }
+    if (export.mark < state->up_to && !call->answered) {
         struct command command = {
             .type = COMMAND_PENDING_DISCARD,
             .body.pending_discard = {.up_to = state->up_to},
         };
-        call_propose(call, &command, discard_next);
-    } else if (state->count == 0) {
-        call_done(call, "no records are pending");
-    } else {
-        call_done(call, "%llu discarded; they stay searchable until retention deletes them",
-                  (unsigned long long)state->count);
+        return call_propose(call, &command, discard_next);
     }
+    if (state->count == 0) {
+        return call_done(call, "no records are pending");
+    }
+    return call_done(call, "%llu discarded; they stay searchable until retention deletes them",
+                     (unsigned long long)state->count);
 }
 
-void handle_pending_discard(struct call *call)
+struct status handle_pending_discard(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct export_view export;
-    struct discard_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
-    if (state == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "discard pending records"));
-        return;
-    }
+    struct discard_state *state = arena_alloc(&call->arena, 1, sizeof *state);
     struct status status = store_export(call->daemon->store, &call->arena, &export);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     state->up_to = export.last_sequence;
     call->state = state;
-    discard_next(call, (struct apply_outcome){0});
+    return discard_next(call);
 }
 
 /* ---- Settling dead letters: one, or one after the other until none is left ---- */
@@ -241,32 +193,33 @@ struct settle_state {
     uint64_t count;
 };
 
-static void settle_next(struct call *call, uint64_t sequence);
+static struct status settle_next(struct call *call, uint64_t sequence);
 
-static void on_settled(struct call *call, struct apply_outcome outcome)
+static struct status on_settled(struct call *call)
 {
     struct settle_state *state = call->state;
     struct codec_list letters = {0};
     struct arena arena = {0}; /* Not the call's: it would grow with the number of letters. */
-    (void)outcome;
     state->count++;
     struct status status =
         state->all ? store_dead_letters(call->daemon->store, &arena, state->after, 1, &letters)
                    : OK;
-    if (failed(status)) {
-        call_fail(call, status);
-    } else if (letters.count > 0 && !call->answered) {
-        const struct dead_letter_view *next = letters.items;
-        settle_next(call, next->record.sequence);
-    } else {
-        call_done(call, "%llu %s", (unsigned long long)state->count,
-                  call->row == &rpc_methods[RPC_EXPORT_RETRY] ? "queued for export again"
-                                                              : "discarded");
-    }
+    const bool has_next = !failed(status) && letters.count > 0;
+    const uint64_t next =
+        has_next ? ((const struct dead_letter_view *)letters.items)->record.sequence : 0;
     arena_release(&arena);
+    if (failed(status)) {
+        return status;
+    }
+    if (has_next && !call->answered) {
+        return settle_next(call, next);
+    }
+    return call_done(call, "%llu %s", (unsigned long long)state->count,
+                     call->row == &rpc_methods[RPC_EXPORT_RETRY] ? "queued for export again"
+                                                                 : "discarded");
 }
 
-static void settle_next(struct call *call, uint64_t sequence)
+static struct status settle_next(struct call *call, uint64_t sequence)
 {
     struct settle_state *state = call->state;
     struct command command = {0};
@@ -278,41 +231,35 @@ static void settle_next(struct call *call, uint64_t sequence)
         command.type = COMMAND_DEAD_LETTER_DISCARD;
         command.body.dead_letter_discard.sequence = sequence;
     }
-    call_propose(call, &command, on_settled);
+    return call_propose(call, &command, on_settled);
 }
 
-static void settle(struct call *call)
+static struct status settle(struct call *call, const struct rpc_sequence *in)
 {
-    struct rpc_sequence params;
     struct codec_list letters = {0};
-    struct settle_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct status status = state == NULL ? fail(STATUS_NO_MEMORY, "settle dead letters") : OK;
-    if (!failed(status) && params.sequence == 0) {
+    struct settle_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct status status = OK;
+    if (in->sequence == 0) {
         status = store_dead_letters(call->daemon->store, &call->arena, 0, 1, &letters);
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     call->state = state;
-    state->all = params.sequence == 0;
+    state->all = in->sequence == 0;
     const struct dead_letter_view *first = letters.items;
     if (state->all && letters.count == 0) {
-        call_done(call, "there are no dead letters");
-        return;
+        return call_done(call, "there are no dead letters");
     }
-    settle_next(call, state->all ? first->record.sequence : params.sequence);
+    return settle_next(call, state->all ? first->record.sequence : in->sequence);
 }
 
-void handle_dead_letter_retry(struct call *call)
+struct status handle_dead_letter_retry(struct call *call, const struct rpc_sequence *in)
 {
-    settle(call);
+    return settle(call, in);
 }
 
-void handle_dead_letter_discard(struct call *call)
+struct status handle_dead_letter_discard(struct call *call, const struct rpc_sequence *in)
 {
-    settle(call);
+    return settle(call, in);
 }

@@ -52,7 +52,7 @@ struct held_search {
     size_t visit_count;
     size_t done_count;
     /* What was found is valid until it returns. */
-    void (*next)(struct held_search *search);
+    struct status (*next)(struct held_search *search);
 };
 
 static void run_search(struct visit *visit)
@@ -76,7 +76,7 @@ static void on_searched(struct visit *visit)
         return;
     }
     if (!search->call->answered) {
-        search->next(search);
+        call_fail_if(search->call, search->next(search));
     }
     for (size_t i = 0; i < search->visit_count; i++) {
         arena_release(&search->visits[i].arena);
@@ -104,25 +104,21 @@ static struct status read_query(const struct rpc_quarantine_search *params,
     return out->from_ms <= to_ms ? OK : fail(STATUS_INVALID, "the period ends before it begins");
 }
 
-static void begin_search(struct call *call, const struct rpc_quarantine_search *params,
-                         void (*next)(struct held_search *search))
+static struct status begin_search(struct call *call, const struct rpc_quarantine_search *params,
+                                  struct status (*next)(struct held_search *search))
 {
     struct codec_list names;
-    if (!action_gateways(call, ACTION_ON_QUARANTINES, params->appliance, &names)) {
-        return;
+    struct status status = action_gateways(call, ACTION_ON_QUARANTINES, params->appliance, &names);
+    if (failed(status)) {
+        return status;
     }
-    struct held_search *search = arena_try_alloc(&call->arena, 1, sizeof *search);
-    struct held_visit *visits = arena_try_alloc(&call->arena, names.count, sizeof *visits);
-    if (search == NULL || visits == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "search a quarantine"));
-        return;
-    }
+    struct held_search *search = arena_alloc(&call->arena, 1, sizeof *search);
+    struct held_visit *visits = arena_alloc(&call->arena, names.count, sizeof *visits);
     *search = (struct held_search){
         .call = call, .visits = visits, .visit_count = names.count, .next = next};
-    const struct status status = read_query(params, &search->query);
+    status = read_query(params, &search->query);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     call_hold(call);
     for (size_t i = 0; i < names.count; i++) {
@@ -135,6 +131,7 @@ static void begin_search(struct call *call, const struct rpc_quarantine_search *
                             sizeof visit->name);
         visit_begin(call->daemon, visit);
     }
+    return OK;
 }
 
 /* ---- quarantine.search ---- */
@@ -179,21 +176,19 @@ static struct rpc_quarantine_message show_message(struct found_row found,
     };
 }
 
-static void reply_search(struct held_search *search)
+static struct status reply_search(struct held_search *search)
 {
     struct arena *arena = &search->call->arena;
     struct rpc_quarantine_message messages[REMEDY_MESSAGES_MAX];
     struct rpc_pivot_fault faults[STORE_ENTRIES_MAX];
     struct rpc_quarantine_messages view = {.messages.items = messages, .faults.items = faults};
     struct found_row *all =
-        arena_try_alloc(arena, search->visit_count * QUARANTINE_ROWS_MAX, sizeof *all);
+        arena_alloc(arena, search->visit_count * QUARANTINE_ROWS_MAX, sizeof *all);
     size_t count = 0;
     struct origins origins;
     const struct status status = origins_load(search->call->daemon->store, arena, &origins);
-    if (failed(status) || all == NULL) {
-        call_fail(search->call,
-                  failed(status) ? status : fail(STATUS_NO_MEMORY, "search a quarantine"));
-        return;
+    if (failed(status)) {
+        return status;
     }
     for (size_t i = 0; i < search->visit_count; i++) {
         const struct held_visit *own = &search->visits[i];
@@ -211,15 +206,12 @@ static void reply_search(struct held_search *search)
         messages[view.messages.count++] = show_message(all[i], &origins);
     }
     view.more |= count > REMEDY_MESSAGES_MAX;
-    call_reply(search->call, &view);
+    return call_reply(search->call, &view);
 }
 
-void handle_quarantine_search(struct call *call)
+struct status handle_quarantine_search(struct call *call, const struct rpc_quarantine_search *in)
 {
-    struct rpc_quarantine_search params;
-    if (call_params(call, &params)) {
-        begin_search(call, &params, reply_search);
-    }
+    return begin_search(call, in, reply_search);
 }
 
 /* ---- quarantine.release and quarantine.delete ---- */
@@ -230,7 +222,7 @@ struct act_state {
     enum remedy_kind kind;
 };
 
-static void ask_for_act(struct held_search *search, const struct quarantine_row *row)
+static struct status ask_for_act(struct held_search *search, const struct quarantine_row *row)
 {
     struct call *call = search->call;
     const struct act_state *state = call->state;
@@ -263,65 +255,64 @@ static void ask_for_act(struct held_search *search, const struct quarantine_row 
         .mid = row->mid,
         .generation = state->params.generation,
     };
-    action_request_remedy(call, &remedy);
+    return action_request_remedy(call, &remedy);
 }
 
-static void pick_message(struct held_search *search)
+static struct status pick_message(struct held_search *search)
 {
     const struct act_state *state = search->call->state;
     const struct held_visit *own = &search->visits[0];
     /* Without the appliance's name, which tells callers that the appliance is silent. */
     if (own->visit.status.code == STATUS_UNREACHABLE) {
-        call_fail_unchanged(search->call, own->visit.status);
-        return;
+        return call_fail_unchanged(search->call, own->visit.status);
     }
     if (own->visit.has_run && own->visit.entry.generation != state->params.generation) {
-        call_refuse(search->call, REFUSAL_APPLIANCE_CHANGED);
-        return;
+        return call_refuse(search->call, REFUSAL_APPLIANCE_CHANGED);
     }
     for (size_t i = 0; i < own->found.count; i++) {
         if (own->found.rows[i].mid == state->params.id) {
-            ask_for_act(search, &own->found.rows[i]);
-            return;
+            return ask_for_act(search, &own->found.rows[i]);
         }
     }
     const char *words = own->found.is_cut
                             ? "the message is not among the newest of this search, but may still "
                               "be there\nNarrow the search by sender, recipient or time."
                             : "the search no longer finds this message\nSearch again.";
-    call_fail_unchanged(
+    return call_fail_unchanged(
         search->call, failed(own->status)
                           ? fail(STATUS_UNREACHABLE, "%s: %s", own->visit.name, own->status.message)
                           : fail(STATUS_NOT_FOUND, "%s", words));
 }
 
-static void act(struct call *call, enum remedy_kind kind)
+static struct status act(struct call *call, const struct rpc_quarantine_act *in,
+                         enum remedy_kind kind)
 {
-    struct act_state *state = action_request_create(call, sizeof *state);
-    if (state == NULL || !call_params(call, &state->params) ||
-        !action_request_begin(call, state->params.reason, state->params.request_id)) {
-        return;
+    struct act_state *state = call->state = arena_alloc(&call->arena, 1, sizeof *state);
+    const struct status status = action_request_begin(call, in->reason, in->request_id);
+    if (failed(status) || call->answered) {
+        return status;
     }
+    state->params = *in;
     const struct slice quarantine = state->params.search.quarantine;
     state->kind = kind;
     state->request.casebook = state->params.casebook;
     if (state->params.search.appliance.size == 0) {
-        call_fail_unchanged(call,
-                            fail(STATUS_INVALID, "name the appliance that holds the message"));
-    } else if (quarantine.size > 0 && memchr(quarantine.data, ',', quarantine.size) != NULL) {
-        /* The search may take it as a list, but the action would not. */
-        call_fail_unchanged(call, fail(STATUS_INVALID, "name one quarantine"));
-    } else {
-        begin_search(call, &state->params.search, pick_message);
+        return call_fail_unchanged(
+            call, fail(STATUS_INVALID, "name the appliance that holds the message"));
     }
+    if (quarantine.size > 0 && memchr(quarantine.data, ',', quarantine.size) != NULL) {
+        /* The search may take it as a list, but the action would not. */
+        return call_fail_unchanged(call, fail(STATUS_INVALID, "name one quarantine"));
+    }
+    return begin_search(call, &state->params.search, pick_message);
 }
 
-void handle_quarantine_release(struct call *call)
+struct status handle_quarantine_release(struct call *call, const struct rpc_quarantine_act *in)
 {
-    act(call, REMEDY_RELEASE);
+    return act(call, in, REMEDY_RELEASE);
 }
 
-void handle_quarantine_delete(struct call *call)
+struct status handle_quarantine_delete(struct call *call, const struct rpc_quarantine_act *in)
 {
-    act(call, REMEDY_DELETE);
+    return act(call, in, REMEDY_DELETE);
 }

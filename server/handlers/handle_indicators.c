@@ -4,15 +4,14 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <stdlib.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
 #include "protocol/indicators.h"
+#include "reports/report_read.h"
 #include "reports/search_count.h"
 #include "reports/search_gaps.h"
 #include "search/message_finder.h"
@@ -78,7 +77,7 @@ static struct slice query_of(const struct record_observable *indicator, struct a
         key = slice_of("ip");
     }
     const struct slice query = search_value_print(&text, key, indicator->value)
-                                   ? arena_try_copy(arena, buffer_slice(&text))
+                                   ? arena_copy(arena, buffer_slice(&text))
                                    : (struct slice){0};
     buffer_release(&text);
     return query;
@@ -170,7 +169,7 @@ static void read_list(struct indicator_job *job, struct indicator_list *list)
              job->rows_size < ROWS_SIZE_FULL && clock_monotonic_ms() < pause_at_ms);
 }
 
-static void run_job(struct read_job *read)
+static struct status run_job(struct read_job *read)
 {
     struct indicator_job *job = (struct indicator_job *)read;
     struct report *report = &job->report;
@@ -182,50 +181,31 @@ static void run_job(struct read_job *read)
     job->noted_kinds = 0;
     job->hits = (struct rpc_indicator_hits){
         .rows.items =
-            arena_try_alloc(&report->arena, INDICATOR_ROWS_MAX, sizeof(struct rpc_indicator_row)),
-        .unread.items = arena_try_alloc(&report->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
+            arena_alloc(&report->arena, INDICATOR_ROWS_MAX, sizeof(struct rpc_indicator_row)),
+        .unread.items = arena_alloc(&report->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
     };
-    if (job->hits.rows.items == NULL || job->hits.unread.items == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "look up indicators");
-    } else {
-        read_list(job, &list);
-    }
+    read_list(job, &list);
     job->hits.rest = list.text;
     job->hits.layout = list.layout;
-    read->status = report->status;
+    return report->status;
 }
 
-static void on_done(struct read_job *read)
+static struct status on_done(struct read_job *read)
 {
     struct indicator_job *job = (struct indicator_job *)read;
-    if (!read->call->answered && failed(read->status)) {
-        call_fail(read->call, read->status);
-    } else if (!read->call->answered) {
-        rpc_freshness_merge(&job->hits.freshness, reads_freshness(read));
-        call_reply(read->call, &job->hits);
-    }
-    arena_release(&job->report.arena);
-    free(job);
+    rpc_freshness_merge(&job->hits.freshness, reads_freshness(read));
+    return call_reply(read->call, &job->hits);
 }
 
-void handle_report_indicators(struct call *call)
+struct status handle_report_indicators(struct call *call, const struct rpc_indicator_query *in)
 {
-    struct rpc_indicator_query query;
-    if (!call_params(call, &query)) {
-        return;
+    static const struct read_kind kind = {.run = run_job, .done = on_done, .may_reach = true};
+    if (in->until_ms != 0 && in->until_ms < in->since_ms) {
+        return fail(STATUS_INVALID, "the period ends before it begins");
     }
-    if (query.until_ms != 0 && query.until_ms < query.since_ms) {
-        call_fail(call, fail(STATUS_INVALID, "the period ends before it begins"));
-        return;
-    }
-    struct indicator_job *job = alloc_try_zeroed(1, sizeof *job);
-    if (job == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "look up indicators"));
-        return;
-    }
-    job->read = (struct read_job){.call = call, .run = run_job, .may_reach = true, .done = on_done};
-    job->query = query;
+    struct indicator_job *job = reads_create(call, &kind, sizeof *job);
+    report_read_init(&job->report, &job->read);
+    job->query = *in;
     job->end_at_ms = reads_end_at_ms(call);
-    job->report = (struct report){.store = call->daemon->store, .reach = &job->read.reach};
-    reads_begin(&job->read);
+    return reads_begin(&job->read, OK);
 }

@@ -27,14 +27,13 @@ static struct status list_holders(struct call *call, const struct key_rotation_v
 {
     struct daemon *daemon = call->daemon;
     struct codec_list members;
-    struct consensus_status *raft = arena_try_alloc(&call->arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
     struct status status = store_members(daemon->store, &call->arena, &members);
-    const struct member *all = members.items;
-    struct rpc_key_holder *rows =
-        failed(status) ? NULL : arena_try_alloc(&call->arena, members.count, sizeof *rows);
-    if (failed(status) || raft == NULL || rows == NULL) {
-        return failed(status) ? status : fail(STATUS_NO_MEMORY, "check the cluster key");
+    if (failed(status)) {
+        return status;
     }
+    const struct member *all = members.items;
+    struct rpc_key_holder *rows = arena_alloc(&call->arena, members.count, sizeof *rows);
     consensus_status(daemon->consensus, raft);
     size_t count = 0;
     for (size_t i = 0; i < members.count; i++) {
@@ -63,10 +62,7 @@ static struct status list_recovery_keys(struct call *call, struct codec_list *ou
         return status;
     }
     const struct backup_key *keys = backup.keys.items;
-    struct rpc_lasting_key *rows = arena_try_alloc(&call->arena, BACKUP_KEYS_MAX, sizeof *rows);
-    if (rows == NULL) {
-        return fail(STATUS_NO_MEMORY, "list the recovery keys");
-    }
+    struct rpc_lasting_key *rows = arena_alloc(&call->arena, BACKUP_KEYS_MAX, sizeof *rows);
     for (size_t i = 0; i < backup.keys.count; i++) {
         rows[i] = (struct rpc_lasting_key){keys[i].id, keys[i].added_at_ms, keys[i].added_by};
     }
@@ -149,39 +145,32 @@ static struct status look(struct call *call, struct rpc_cluster_key *out)
     return OK;
 }
 
-void handle_cluster_key(struct call *call)
+static struct status reply_key(struct call *call)
 {
     struct rpc_cluster_key view = {0};
     struct status status = look(call, &view);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &view);
+        return status;
     }
+    return call_reply(call, &view);
 }
 
-static void on_begun(struct call *call, struct apply_outcome outcome)
+struct status handle_cluster_key(struct call *call, const struct rpc_empty *in)
 {
-    (void)outcome;
-    handle_cluster_key(call);
+    (void)in;
+    return reply_key(call);
 }
 
-void handle_rotate_key(struct call *call)
+struct status handle_rotate_key(struct call *call, const struct rpc_rotate_key *in)
 {
-    struct rpc_rotate_key params;
     struct command command = {.type = COMMAND_KEY_ROTATE};
-    if (!call_params(call, &params)) {
-        return;
-    }
-    if (params.check) {
-        handle_cluster_key(call);
-        return;
+    if (in->check) {
+        return reply_key(call);
     }
     struct status status = key_rotate_make(&call->daemon->key->context, &call->arena,
                                            slice_of("asked for"), &command.body.key_rotate);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_propose(call, &command, on_begun);
+        return status;
     }
+    return call_propose(call, &command, reply_key);
 }

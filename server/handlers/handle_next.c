@@ -7,21 +7,11 @@
 #include "handlers.h"
 #include "node/call.h"
 
-static void on_probed(struct call *call, struct apply_outcome outcome)
+struct status handle_next_probe(struct call *call, const struct rpc_name *in)
 {
-    (void)outcome;
-    call_done(call, "probed");
-}
-
-void handle_next_probe(struct call *call)
-{
-    struct rpc_name params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct command command = {
         .type = COMMAND_NEXT_PROBE,
-        .body.next_probe = {.text = params.name},
+        .body.next_probe = {.text = in->name},
     };
-    call_propose(call, &command, on_probed);
+    return call_change(call, &command, "probed");
 }

@@ -17,13 +17,10 @@
 #include "node/daemon.h"
 #include "repair/comparer.h"
 
-void handle_node_version(struct call *call)
+struct status handle_node_version(struct call *call, const struct rpc_empty *in)
 {
-    struct consensus_status *raft = arena_try_alloc(&call->arena, 1, sizeof *raft);
-    if (raft == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "report the version"));
-        return;
-    }
+    (void)in;
+    struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
     consensus_status(call->daemon->consensus, raft);
     const struct rpc_version version = {
         .version = slice_of(MUSTER_VERSION),
@@ -32,11 +29,12 @@ void handle_node_version(struct call *call)
         .pid = (uint64_t)getpid(),
         .uptime_ms = clock_monotonic_ms() - call->daemon->started_at_ms,
     };
-    call_reply(call, &version);
+    return call_reply(call, &version);
 }
 
-void handle_node_status(struct call *call)
+struct status handle_node_status(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct daemon *daemon = call->daemon;
     const struct suspension *suspension = daemon->suspension;
     struct disk_space space = {0};
@@ -78,20 +76,21 @@ void handle_node_status(struct call *call)
                 suspension->next_try_ms > now_ms ? suspension->next_try_ms - now_ms : 0;
         }
     }
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
-void handle_node_retry(struct call *call)
+struct status handle_node_retry(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     if (!daemon_is_suspended(call->daemon)) {
-        call_done(call, "this node is not suspended; there is nothing to retry");
-        return;
+        return call_done(call, "this node is not suspended; there is nothing to retry");
     }
     call_done(call, "the disk is being checked; `muster node status` will show the result");
     daemon_retry(call->daemon);
+    return OK;
 }
 
-static void reply_digest(struct call *call, const struct store_digest *digest)
+static struct status reply_digest(struct call *call, const struct store_digest *digest)
 {
     char hex[2 * sizeof digest->bytes + 1];
     hex_encode((struct slice){.data = digest->bytes, .size = sizeof digest->bytes}, hex);
@@ -99,16 +98,12 @@ static void reply_digest(struct call *call, const struct store_digest *digest)
         .index = digest->index,
         .digest = slice_of(hex),
     };
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
 static void on_deep_digest(struct call *call, const struct deep_read *read)
 {
-    if (failed(read->status)) {
-        call_fail(call, read->status);
-    } else {
-        reply_digest(call, &read->digest);
-    }
+    call_fail_if(call, failed(read->status) ? read->status : reply_digest(call, &read->digest));
 }
 
 /* Another member compares: if it has another digest, this node must find out who is wrong, too. */
@@ -123,34 +118,30 @@ static void look_at_other(struct call *call, const struct rpc_digest *asked,
     }
 }
 
-void handle_node_digest(struct call *call)
+struct status handle_node_digest(struct call *call, const struct rpc_digest *in)
 {
-    struct rpc_digest params;
     struct store_digest digest = {0};
     struct status status = OK;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    if (params.deep) {
+    if (in->deep) {
         deep_read_begin(call, DEEP_READ_DIGEST, on_deep_digest);
-        return;
+        return OK;
     }
-    if (params.index != 0) {
-        status = store_digest_at(call->daemon->store, params.index, &digest);
+    if (in->index != 0) {
+        status = store_digest_at(call->daemon->store, in->index, &digest);
     } else {
         store_digest(call->daemon->store, &digest);
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
-    look_at_other(call, &params, &digest);
-    reply_digest(call, &digest);
+    look_at_other(call, in, &digest);
+    return reply_digest(call, &digest);
 }
 
-void handle_node_check(struct call *call)
+struct status handle_node_check(struct call *call, const struct rpc_check *in)
 {
-    checkup_begin(call);
+    checkup_begin(call, in);
+    return OK;
 }
 
 static const char *kind_name(enum codec_kind kind)
@@ -170,11 +161,10 @@ static const char *kind_name(enum codec_kind kind)
 static struct codec_list describe_fields(struct call *call, const struct codec *codec)
 {
     /* What a forwarded call answers is the other method's matter: it has no result of its own. */
-    struct slice *rows =
-        codec == NULL ? NULL : arena_try_alloc(&call->arena, codec->field_count, sizeof *rows);
-    if (rows == NULL) {
+    if (codec == NULL) {
         return (struct codec_list){0};
     }
+    struct slice *rows = arena_alloc(&call->arena, codec->field_count, sizeof *rows);
     for (size_t i = 0; i < codec->field_count; i++) {
         const struct codec_field *field = &codec->fields[i];
         rows[i] = view_text(&call->arena, "%s: %s%s%s (at most %llu)%s", field->name,
@@ -185,13 +175,10 @@ static struct codec_list describe_fields(struct call *call, const struct codec *
     return (struct codec_list){.items = rows, .count = codec->field_count};
 }
 
-void handle_describe(struct call *call)
+struct status handle_describe(struct call *call, const struct rpc_empty *in)
 {
-    struct rpc_method_view *rows = arena_try_alloc(&call->arena, RPC_METHOD_COUNT, sizeof *rows);
-    if (rows == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "describe the RPC"));
-        return;
-    }
+    (void)in;
+    struct rpc_method_view *rows = arena_alloc(&call->arena, RPC_METHOD_COUNT, sizeof *rows);
     for (size_t i = 0; i < RPC_METHOD_COUNT; i++) {
         const struct rpc_method_row *row = &rpc_methods[i];
         rows[i] = (struct rpc_method_view){
@@ -208,5 +195,5 @@ void handle_describe(struct call *call)
         .version = slice_of(MUSTER_VERSION),
         .methods = {.items = rows, .count = RPC_METHOD_COUNT},
     };
-    call_reply(call, &description);
+    return call_reply(call, &description);
 }

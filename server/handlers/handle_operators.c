@@ -58,13 +58,6 @@ static bool cluster_knows_role(struct call *call, uint64_t role)
            level >= (role == ROLE_FEED ? ROLE_FEED_LEVEL : ROLE_HELPDESK_LEVEL);
 }
 
-static void on_added(struct call *call, struct apply_outcome outcome)
-{
-    const struct rpc_operator_added *added = call->state;
-    (void)outcome;
-    call_reply(call, added);
-}
-
 /*
  * Whoever has the name has a certificate that is refused as soon as the new one is there. With the same role
  * that is how a certificate is renewed; with another it is more likely a second person of that name, and
@@ -106,10 +99,7 @@ static struct status name_nodes(struct call *call, struct buffer *out)
             continue;
         }
         hex_encode((struct slice){.data = hash, .size = sizeof hash}, key);
-        status =
-            buffer_try_print(out, RPC_NODE_LINE "%.*s %s\n", SLICE_ARG(member[i].rpc_address), key)
-                ? OK
-                : fail(STATUS_NO_MEMORY, "add a user");
+        buffer_print(out, RPC_NODE_LINE "%.*s %s\n", SLICE_ARG(member[i].rpc_address), key);
     }
     return status;
 }
@@ -140,14 +130,10 @@ static struct status make_operator(struct call *call, const struct rpc_operator_
     }
     if (!failed(status)) {
         const struct buffer *ca = &daemon->identity.ca_certificate;
-        out->key = arena_try_copy(&call->arena, secret_slice(&key));
-        status = buffer_try_append(&chain, ca->data, ca->size)
-                     ? OK
-                     : fail(STATUS_NO_MEMORY, "add a user");
-        if (!failed(status)) {
-            status = name_nodes(call, &chain);
-        }
-        out->certificate = arena_try_copy(&call->arena, buffer_slice(&chain));
+        out->key = arena_copy(&call->arena, secret_slice(&key));
+        buffer_append(&chain, ca->data, ca->size);
+        status = name_nodes(call, &chain);
+        out->certificate = arena_copy(&call->arena, buffer_slice(&chain));
     }
     secret_release(&key);
     buffer_release(&request);
@@ -155,69 +141,56 @@ static struct status make_operator(struct call *call, const struct rpc_operator_
     return status;
 }
 
-void handle_operator_add(struct call *call)
+struct status handle_operator_add(struct call *call, const struct rpc_operator_add *in)
 {
-    struct rpc_operator_add params;
     uint8_t fingerprint[X509_HASH_SIZE];
     uint64_t role = ROLE_NONE;
-    struct rpc_operator_added *added = arena_try_alloc(&call->arena, 1, sizeof *added);
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct status status =
-        added == NULL ? fail(STATUS_NO_MEMORY, "add a user") : check_added(&params, &role);
+    struct rpc_operator_added *added = arena_alloc(&call->arena, 1, sizeof *added);
+    struct status status = check_added(in, &role);
     if (!failed(status) && !cluster_knows_role(call, role)) {
-        call_refuse(call, REFUSAL_LEVEL);
-        return;
+        return call_refuse(call, REFUSAL_LEVEL);
     }
     if (!failed(status)) {
-        status = check_replaced(call, &params, role, &added->replaced);
+        status = check_replaced(call, in, role, &added->replaced);
     }
-    if (!failed(status) && params.web.size > 0) {
-        add_web_operator(call, &params, role, added->replaced);
-        return;
+    if (!failed(status) && in->web.size > 0) {
+        return add_web_operator(call, in, role, added->replaced);
     }
     if (!failed(status)) {
-        status = make_operator(call, &params, fingerprint, added);
+        status = make_operator(call, in, fingerprint, added);
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
-    call->state = added;
     struct command command = {
         .type = COMMAND_OPERATOR_PUT,
         .body.operator_put =
             {
-                .name = params.name,
+                .name = in->name,
                 .role = role,
                 .fingerprint = {.data = fingerprint, .size = sizeof fingerprint},
                 .not_after_ms = added->not_after_ms,
             },
     };
-    call_propose(call, &command, on_added);
+    return call_change_reply(call, &command, added);
 }
 
 static struct slice hex_text(struct call *call, struct slice bytes)
 {
-    char *text = arena_try_alloc(&call->arena, 2 * bytes.size + 1, 1);
-    if (text == NULL) {
-        return (struct slice){0};
-    }
+    char *text = arena_alloc(&call->arena, 2 * bytes.size + 1, 1);
     hex_encode(bytes, text);
     return slice_of(text);
 }
 
-void handle_operator_list(struct call *call)
+struct status handle_operator_list(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct codec_list operators = {0};
     struct status status = store_operators(call->daemon->store, &call->arena, &operators);
-    struct rpc_operator *rows =
-        failed(status) ? NULL : arena_try_alloc(&call->arena, operators.count, sizeof *rows);
-    if (failed(status) || rows == NULL) {
-        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list users"));
-        return;
+    if (failed(status)) {
+        return status;
     }
+    struct rpc_operator *rows = arena_alloc(&call->arena, operators.count, sizeof *rows);
     const struct operator_view *all = operators.items;
     for (size_t i = 0; i < operators.count; i++) {
         rows[i] = (struct rpc_operator){
@@ -232,27 +205,18 @@ void handle_operator_list(struct call *call)
         .operators = {.items = rows, .count = operators.count},
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
-static void on_removed(struct call *call, struct apply_outcome outcome)
+struct status handle_operator_remove(struct call *call, const struct rpc_name *in)
 {
-    (void)outcome;
-    call_done(call,
-              "removed; each member refuses the certificate as soon as the change reaches it");
-}
-
-void handle_operator_remove(struct call *call)
-{
-    struct rpc_name params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct command command = {
         .type = COMMAND_OPERATOR_REMOVE,
-        .body.operator_remove = {.name = params.name},
+        .body.operator_remove = {.name = in->name},
     };
-    call_propose(call, &command, on_removed);
+    return call_change(
+        call, &command,
+        "removed; each member refuses the certificate as soon as the change reaches it");
 }
 
 /* ---- Audit ---- */
@@ -270,39 +234,32 @@ static bool is_audited(struct slice method)
     return false;
 }
 
-void handle_audit_list(struct call *call)
+struct status handle_audit_list(struct call *call, const struct rpc_audit_query *in)
 {
-    struct rpc_audit_query params;
     struct codec_list lines = {0};
     uint64_t next = 0;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    if (params.method.size > 0 && !is_audited(params.method)) {
-        call_fail(call, fail(STATUS_INVALID,
-                             "the audit log has no command %.*s\n`muster audit list` shows them "
-                             "under COMMAND, such as registration_begin or export_pause.",
-                             SLICE_ARG(params.method)));
-        return;
+    if (in->method.size > 0 && !is_audited(in->method)) {
+        return fail(STATUS_INVALID,
+                    "the audit log has no command %.*s\n`muster audit list` shows them "
+                    "under COMMAND, such as registration_begin or export_pause.",
+                    SLICE_ARG(in->method));
     }
     const struct audit_filter filter = {
-        .after_sequence = params.after,
-        .newest_first = params.newest_first,
-        .before_sequence = params.before,
-        .since_ms = params.since_ms,
-        .until_ms = params.until_ms,
-        .actor = params.actor,
-        .command = params.method,
+        .after_sequence = in->after,
+        .newest_first = in->newest_first,
+        .before_sequence = in->before,
+        .since_ms = in->since_ms,
+        .until_ms = in->until_ms,
+        .actor = in->actor,
+        .command = in->method,
     };
     struct status status =
         store_audit_find(call->daemon->store, &call->arena, &filter,
-                         params.limit == 0 ? PAGE_LIMIT_DEFAULT : params.limit, &lines, &next);
-    struct rpc_audit_line *rows =
-        failed(status) ? NULL : arena_try_alloc(&call->arena, lines.count, sizeof *rows);
-    if (failed(status) || rows == NULL) {
-        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list the audit log"));
-        return;
+                         in->limit == 0 ? PAGE_LIMIT_DEFAULT : in->limit, &lines, &next);
+    if (failed(status)) {
+        return status;
     }
+    struct rpc_audit_line *rows = arena_alloc(&call->arena, lines.count, sizeof *rows);
     const struct audit_view *all = lines.items;
     for (size_t i = 0; i < lines.count; i++) {
         rows[i] = (struct rpc_audit_line){
@@ -322,7 +279,7 @@ void handle_audit_list(struct call *call)
         .next = next,
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
 static void on_verified(struct call *call, const struct deep_read *read)
@@ -345,7 +302,9 @@ static void on_verified(struct call *call, const struct deep_read *read)
     call_reply(call, &verified);
 }
 
-void handle_audit_verify(struct call *call)
+struct status handle_audit_verify(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     deep_read_begin(call, DEEP_READ_AUDIT, on_verified);
+    return OK;
 }

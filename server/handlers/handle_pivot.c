@@ -33,14 +33,13 @@ bool is_found_here(const struct call *call)
     return here;
 }
 
-bool asks_leader(struct call *call)
+struct status check_cloud_leader(const struct call *call)
 {
-    bool leads = call->daemon->cloud != NULL && daemon_leads(call->daemon);
-    if (!leads) {
-        call_fail(call, fail(STATUS_UNREACHABLE,
-                             "only the leader asks the cloud\nTry again without --stale."));
+    if (call->daemon->cloud == NULL || !daemon_leads(call->daemon)) {
+        return fail(STATUS_UNREACHABLE,
+                    "only the leader asks the cloud\nTry again without --stale.");
     }
-    return leads;
+    return OK;
 }
 
 static bool is_viewer(const struct call *call)
@@ -66,14 +65,11 @@ static bool is_listed(const struct codec_list *list, const struct rpc_found *wan
 }
 
 /* Ours, then what only the cloud found. */
-static struct status join_found(struct call *call, struct find_state *state)
+static struct status reply_joined(struct call *call, struct find_state *state)
 {
     const struct rpc_found *theirs = state->theirs.found.items;
     size_t count = state->found.found.count;
-    struct rpc_found *rows = arena_try_alloc(&call->arena, PIVOT_FOUND_MAX, sizeof *rows);
-    if (rows == NULL) {
-        return fail(STATUS_NO_MEMORY, "list observables");
-    }
+    struct rpc_found *rows = arena_alloc(&call->arena, PIVOT_FOUND_MAX, sizeof *rows);
     if (count > 0) {
         memcpy(rows, state->found.found.items, count * sizeof *rows);
     }
@@ -83,47 +79,33 @@ static struct status join_found(struct call *call, struct find_state *state)
         }
     }
     state->found.found = (struct codec_list){.items = rows, .count = count};
-    return OK;
+    return call_reply(call, &state->found);
 }
 
 static void on_inspected(struct cloud_ask *ask, struct status status)
 {
     struct call *call = ask->argument;
-    struct find_state *state = call->state;
-    if (!failed(status)) {
-        status = join_found(call, state);
-    }
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &state->found);
-    }
+    call_fail_if(call, failed(status) ? status : reply_joined(call, call->state));
     call_release(call);
 }
 
-void handle_pivot_find(struct call *call)
+struct status handle_pivot_find(struct call *call, const struct rpc_pivot_find *in)
 {
-    struct rpc_pivot_find params;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct find_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
-    struct status status = state == NULL ? fail(STATUS_NO_MEMORY, "find observables")
-                                         : pivot_find(params.text, &call->arena, &state->found);
+    struct find_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct status status = pivot_find(in->text, &call->arena, &state->found);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
-    if (!params.cloud) {
-        call_reply(call, &state->found);
-        return;
+    if (!in->cloud) {
+        return call_reply(call, &state->found);
     }
-    if (!asks_leader(call)) {
-        return;
+    status = check_cloud_leader(call);
+    if (failed(status)) {
+        return status;
     }
     call->state = state;
     state->ask = (struct cloud_ask){.topic = CLOUD_INSPECT,
-                                    .text = params.text,
+                                    .text = in->text,
                                     .arena = &call->arena,
                                     .result = &state->theirs,
                                     .done = on_inspected,
@@ -131,6 +113,7 @@ void handle_pivot_find(struct call *call)
                                     .argument = call};
     call_hold(call);
     cloud_ask(call->daemon->cloud, &state->ask);
+    return OK;
 }
 
 /* ---- pivot.verdicts ---- */
@@ -138,10 +121,7 @@ void handle_pivot_find(struct call *call)
 static void on_verdicts(struct verdict_question *question, struct status status)
 {
     struct call *call = question->argument;
-    struct rpc_verdict *rows = arena_try_alloc(&call->arena, question->count, sizeof *rows);
-    if (!failed(status) && rows == NULL) {
-        status = fail(STATUS_NO_MEMORY, "answer with verdicts");
-    }
+    struct rpc_verdict *rows = arena_alloc(&call->arena, question->count, sizeof *rows);
     for (size_t i = 0; !failed(status) && i < question->count; i++) {
         rows[i] = question->wants[i].verdict;
     }
@@ -159,10 +139,7 @@ static struct status read_wants(struct call *call, const struct codec_list *obse
 {
     const struct record_observable *asked = observables->items;
     struct status status = OK;
-    question->wants = arena_try_alloc(&call->arena, observables->count, sizeof *question->wants);
-    if (question->wants == NULL) {
-        return fail(STATUS_NO_MEMORY, "ask for verdicts");
-    }
+    question->wants = arena_alloc(&call->arena, observables->count, sizeof *question->wants);
     uint64_t omitted = withheld_view_omitted(call);
     for (size_t i = 0; i < observables->count && !failed(status); i++) {
         struct verdict_want *want = &question->wants[question->count++];
@@ -175,26 +152,24 @@ static struct status read_wants(struct call *call, const struct codec_list *obse
     return status;
 }
 
-void handle_pivot_verdicts(struct call *call)
+struct status handle_pivot_verdicts(struct call *call, const struct rpc_pivot_ask *in)
 {
-    struct rpc_pivot_ask params;
-    if (!asks_leader(call) || !call_params(call, &params)) {
-        return;
+    struct verdict_question *question = arena_alloc(&call->arena, 1, sizeof *question);
+    struct status status = check_cloud_leader(call);
+    if (!failed(status)) {
+        status = read_wants(call, &in->observables, question);
     }
-    struct verdict_question *question = arena_try_alloc(&call->arena, 1, sizeof *question);
-    struct status status = question == NULL ? fail(STATUS_NO_MEMORY, "ask for verdicts")
-                                            : read_wants(call, &params.observables, question);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
-    question->wish = !params.again ? WISH_ROW : is_viewer(call) ? WISH_VIEWER : WISH_OPERATOR;
+    question->wish = !in->again ? WISH_ROW : is_viewer(call) ? WISH_VIEWER : WISH_OPERATOR;
     question->answer_by_ms = call->deadline_at_ms - SPARE_MS;
     question->arena = &call->arena;
     question->done = on_verdicts;
     question->argument = call;
     call_hold(call);
     cloud_verdicts(call->daemon->cloud, question);
+    return OK;
 }
 
 /* ---- pivot.menu and pivot.observe ---- */
@@ -248,14 +223,10 @@ static void add_fault(struct codec_list *faults, const struct rpc_pivot_fault *f
 }
 
 /* Of both questions, each once, after what went wrong with the first as a whole. */
-static struct status join_faults(struct call *call, const struct menu_state *state,
-                                 struct codec_list *out)
+static void join_faults(struct call *call, const struct menu_state *state, struct codec_list *out)
 {
     const struct codec_list *lists[] = {&state->links.faults, &state->actions.faults};
-    struct rpc_pivot_fault *rows = arena_try_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
-    if (rows == NULL) {
-        return fail(STATUS_NO_MEMORY, "answer with a menu");
-    }
+    struct rpc_pivot_fault *rows = arena_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
     *out = (struct codec_list){.items = rows};
     if (failed(state->failures[0])) {
         const struct rpc_pivot_fault whole = {.module = slice_of("Cisco XDR"),
@@ -268,10 +239,9 @@ static struct status join_faults(struct call *call, const struct menu_state *sta
             add_fault(out, &faults[j]);
         }
     }
-    return OK;
 }
 
-static void reply_menu(struct call *call, struct menu_state *state)
+static struct status reply_menu(struct call *call, struct menu_state *state)
 {
     struct rpc_pivot_menu menu = {
         .links = state->links.links,
@@ -279,16 +249,12 @@ static void reply_menu(struct call *call, struct menu_state *state)
         .no_actions = sentence_of(&state->failures[1]),
         .investigate_url = investigate_url(call, &state->observable),
     };
-    struct status status = join_faults(call, state, &menu.faults);
+    join_faults(call, state, &menu.faults);
     if (state->failures[0].code == STATUS_UNREACHABLE ||
         state->failures[0].code == STATUS_NOT_FOUND) {
-        status = state->failures[0]; /* Another leader answers; or there is no API client. */
+        return state->failures[0]; /* Another leader answers; or there is no API client. */
     }
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &menu);
-    }
+    return call_reply(call, &menu);
 }
 
 static void on_part(struct cloud_ask *ask, struct status status)
@@ -300,51 +266,41 @@ static void on_part(struct cloud_ask *ask, struct status status)
         *(struct rpc_pivot_menu *)ask->result = (struct rpc_pivot_menu){0};
     }
     if (--state->left == 0) {
-        reply_menu(call, state);
+        call_fail_if(call, reply_menu(call, state));
     }
     call_release(call);
 }
 
-/* The one observable of a call; false if it was answered. */
-static bool read_one(struct call *call, struct record_observable *out)
+static struct status read_one(struct call *call, const struct rpc_pivot_one *in,
+                              struct record_observable *out)
 {
-    struct rpc_pivot_one params;
-    if (!asks_leader(call) || !call_params(call, &params)) {
-        return false;
+    struct status status = check_cloud_leader(call);
+    if (!failed(status)) {
+        status = pivot_normalise(in->observable.type, in->observable.value, &call->arena, out);
     }
-    struct status status =
-        pivot_normalise(params.observable.type, params.observable.value, &call->arena, out);
     if (!failed(status) && out->internal) {
-        status = fail_as("internal_address", STATUS_INVALID,
-                         "this is an internal address: it is never looked up in the cloud");
+        return fail_as("internal_address", STATUS_INVALID,
+                       "this is an internal address: it is never looked up in the cloud");
     }
-    if (failed(status)) {
-        call_fail(call, status);
-        return false;
-    }
-    if (params.unless_withheld && call->row == &rpc_methods[RPC_PIVOT_MENU]) {
-        const struct rpc_pivot_menu menu = {
-            .withheld =
-                withheld_view(withheld_view_omitted(call), out->type, out->value, &call->arena)};
-        if (menu.withheld.size > 0) {
-            call_reply(call, &menu);
-            return false;
-        }
-    }
-    return true;
+    return status;
 }
 
-void handle_pivot_menu(struct call *call)
+struct status handle_pivot_menu(struct call *call, const struct rpc_pivot_one *in)
 {
     struct record_observable observable;
-    if (!read_one(call, &observable)) {
-        return;
+    const struct status status = read_one(call, in, &observable);
+    if (failed(status)) {
+        return status;
     }
-    struct menu_state *state = arena_try_alloc(&call->arena, 1, sizeof *state);
-    if (state == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "make a menu"));
-        return;
+    if (in->unless_withheld) {
+        const struct rpc_pivot_menu menu = {
+            .withheld = withheld_view(withheld_view_omitted(call), observable.type,
+                                      observable.value, &call->arena)};
+        if (menu.withheld.size > 0) {
+            return call_reply(call, &menu);
+        }
     }
+    struct menu_state *state = arena_alloc(&call->arena, 1, sizeof *state);
     call->state = state;
     state->observable = observable;
     state->left = 2;
@@ -359,6 +315,7 @@ void handle_pivot_menu(struct call *call)
         call_hold(call);
         cloud_ask(call->daemon->cloud, &state->asks[i]);
     }
+    return OK;
 }
 
 static void on_report(struct cloud_ask *ask, struct status status)
@@ -372,18 +329,15 @@ static void on_report(struct cloud_ask *ask, struct status status)
     call_release(call);
 }
 
-void handle_pivot_observe(struct call *call)
+struct status handle_pivot_observe(struct call *call, const struct rpc_pivot_one *in)
 {
     struct record_observable observable;
-    if (!read_one(call, &observable)) {
-        return;
+    const struct status status = read_one(call, in, &observable);
+    if (failed(status)) {
+        return status;
     }
-    struct cloud_ask *ask = arena_try_alloc(&call->arena, 1, sizeof *ask);
-    void *report = arena_try_alloc(&call->arena, 1, sizeof(struct rpc_pivot_report));
-    if (ask == NULL || report == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "ask the sources"));
-        return;
-    }
+    struct cloud_ask *ask = arena_alloc(&call->arena, 1, sizeof *ask);
+    void *report = arena_alloc(&call->arena, 1, sizeof(struct rpc_pivot_report));
     *ask = (struct cloud_ask){.topic = CLOUD_REPORT,
                               .observable = observable,
                               .arena = &call->arena,
@@ -393,4 +347,5 @@ void handle_pivot_observe(struct call *call)
                               .argument = call};
     call_hold(call);
     cloud_ask(call->daemon->cloud, ask);
+    return OK;
 }

@@ -21,37 +21,27 @@
 
 /* ---- pivot.actions ---- */
 
-void handle_pivot_actions(struct call *call)
+struct status handle_pivot_actions(struct call *call, const struct rpc_page *in)
 {
-    struct rpc_page params;
     struct codec_list actions;
-    if (!call_params(call, &params)) {
-        return;
-    }
     size_t limit =
-        params.limit == 0 || params.limit > PIVOT_ROWS_MAX ? ACTIONS_DEFAULT : (size_t)params.limit;
+        in->limit == 0 || in->limit > PIVOT_ROWS_MAX ? ACTIONS_DEFAULT : (size_t)in->limit;
     struct status status =
-        store_actions(call->daemon->store, &call->arena, params.after, limit + 1, &actions);
-    struct rpc_pivot_answer *rows =
-        failed(status) ? NULL : arena_try_alloc(&call->arena, actions.count, sizeof *rows);
-    if (rows == NULL) {
-        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list actions"));
-        return;
-    }
-    size_t count = actions.count > limit ? limit : actions.count;
-    for (size_t i = 0; i < count && !failed(status); i++) {
-        status = action_show(&call->arena, (const struct action_view *)actions.items + i, &rows[i]);
-    }
+        store_actions(call->daemon->store, &call->arena, in->after, limit + 1, &actions);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
+    }
+    struct rpc_pivot_answer *rows = arena_alloc(&call->arena, actions.count, sizeof *rows);
+    size_t count = actions.count > limit ? limit : actions.count;
+    for (size_t i = 0; i < count; i++) {
+        rows[i] = action_show(&call->arena, (const struct action_view *)actions.items + i);
     }
     const struct rpc_pivot_answers view = {
         .actions = {rows, count},
         .more = actions.count > count,
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
 /* ---- pivot.history ---- */
@@ -64,7 +54,7 @@ static struct slice one_form(struct call *call, struct slice value)
     for (unsigned kind = RECORD_KEY_IP; kind <= RECORD_KEY_SENDER && normal.size == 0; kind++) {
         (void)record_key_normalise((enum record_key_kind)kind, value, buffer, &normal);
     }
-    normal = arena_try_copy(&call->arena, normal);
+    normal = arena_copy(&call->arena, normal);
     return normal.size > 0 ? normal : value;
 }
 
@@ -83,12 +73,12 @@ static struct status values_asked(struct call *call, const struct rpc_pivot_hist
         return status;
     }
     const struct case_observable *items = view.observables.items;
-    struct slice *values = arena_try_alloc(&call->arena, view.observables.count, sizeof *values);
-    for (size_t i = 0; values != NULL && i < view.observables.count; i++) {
+    struct slice *values = arena_alloc(&call->arena, view.observables.count, sizeof *values);
+    for (size_t i = 0; i < view.observables.count; i++) {
         values[i] = one_form(call, items[i].observable.value);
     }
     *out = (struct codec_list){.items = values, .count = view.observables.count};
-    return values != NULL ? OK : fail(STATUS_NO_MEMORY, "list actions");
+    return OK;
 }
 
 static bool is_listed(const struct codec_list *values, struct slice value)
@@ -117,11 +107,10 @@ struct status action_history(struct call *call, struct rpc_pivot_history params,
 {
     struct codec_list values = {0};
     struct codec_list actions = {0};
-    struct rpc_pivot_answer *rows = arena_try_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
+    struct rpc_pivot_answer *rows = arena_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
     struct rpc_pivot_answers view = {
         .actions.items = rows, .freshness = daemon_freshness(call->daemon, call->options.stale)};
-    struct status status = rows != NULL ? values_asked(call, &params, &values)
-                                        : fail(STATUS_NO_MEMORY, "list actions");
+    struct status status = values_asked(call, &params, &values);
     if (!failed(status)) {
         status = store_actions(call->daemon->store, &call->arena, 0, STORE_ACTIONS_MAX, &actions);
     }
@@ -131,26 +120,21 @@ struct status action_history(struct call *call, struct rpc_pivot_history params,
                               (params.value.size == 0 && is_at_listed_domain(&values, action));
         view.more = is_asked && view.actions.count == PIVOT_ROWS_MAX;
         if (is_asked && !view.more) {
-            status = action_show(&call->arena, action, &rows[view.actions.count++]);
+            rows[view.actions.count++] = action_show(&call->arena, action);
         }
     }
     *out = view;
     return status;
 }
 
-void handle_pivot_history(struct call *call)
+struct status handle_pivot_history(struct call *call, const struct rpc_pivot_history *in)
 {
-    struct rpc_pivot_history params;
     struct rpc_pivot_answers view;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    const struct status status = action_history(call, params, &view);
+    const struct status status = action_history(call, *in, &view);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &view);
+        return status;
     }
+    return call_reply(call, &view);
 }
 
 /* ---- pivot.act ---- */
@@ -167,26 +151,22 @@ struct act_state {
 static void on_triggered(struct cloud_trigger *trigger, struct status status)
 {
     struct call *call = trigger->argument;
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        action_request_reply(call);
-    }
+    call_fail_if(call, failed(status) ? status : action_request_reply(call));
     call_release(call);
 }
 
-static void on_asked(struct call *call, struct apply_outcome outcome)
+static struct status on_asked(struct call *call)
 {
     struct act_state *state = call->state;
-    if (outcome.value == 0) {
+    if (call->applied_value == 0) {
         /* The same request came twice at once: the other one carries it out. */
-        action_request_reply(call);
-        return;
+        return action_request_reply(call);
     }
-    state->trigger =
-        (struct cloud_trigger){.number = outcome.value, .done = on_triggered, .argument = call};
+    state->trigger = (struct cloud_trigger){
+        .number = call->applied_value, .done = on_triggered, .argument = call};
     call_hold(call);
     cloud_trigger(call->daemon->cloud, &state->trigger);
+    return OK;
 }
 
 static const struct rpc_pivot_action *find_offer(const struct act_state *state)
@@ -229,22 +209,21 @@ static void on_offer(struct cloud_ask *ask, struct status status)
     call_release(call);
 }
 
-void handle_pivot_act(struct call *call)
+struct status handle_pivot_act(struct call *call, const struct rpc_pivot_act *in)
 {
-    struct act_state *state = action_request_create(call, sizeof *state);
-    if (state == NULL || !call_params(call, &state->params) ||
-        !action_request_begin(call, state->params.reason, state->params.request_id)) {
-        return;
+    struct act_state *state = call->state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct status status = action_request_begin(call, in->reason, in->request_id);
+    if (failed(status) || call->answered) {
+        return status;
     }
+    state->params = *in;
     const struct record_observable *asked = &state->params.observable;
-    struct status status =
-        pivot_normalise(asked->type, asked->value, &call->arena, &state->observable);
+    status = pivot_normalise(asked->type, asked->value, &call->arena, &state->observable);
     if (!failed(status) && state->observable.internal) {
         status = fail_as("internal_address", STATUS_INVALID, "this is an internal address");
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     state->ask = (struct cloud_ask){.topic = CLOUD_ACTIONS,
                                     .observable = state->observable,
@@ -255,4 +234,5 @@ void handle_pivot_act(struct call *call)
                                     .argument = call};
     call_hold(call);
     cloud_ask(call->daemon->cloud, &state->ask);
+    return OK;
 }

@@ -11,56 +11,48 @@
 static const char *const modes[] = {
     [PROBE_CHECK] = "check", [PROBE_LEAVE] = "leave", [PROBE_CLEAN] = "clean"};
 
-static void show(struct call *call, struct status status)
+static struct status show(struct call *call)
 {
     struct rpc_probe view;
-    if (!failed(status)) {
-        status = cloud_view_probe(call->daemon->cloud, &call->arena, &view);
-    }
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &view);
-    }
+    const struct status status = cloud_view_probe(call->daemon->cloud, &call->arena, &view);
+    return failed(status) ? status : call_reply(call, &view);
 }
 
-static void on_audited(struct call *call, struct apply_outcome outcome)
+static struct status on_audited(struct call *call)
 {
     const enum probe_mode *mode = call->state;
-    (void)outcome;
-    if (!call->answered && asks_leader(call)) {
-        show(call, cloud_begin_probe(call->daemon->cloud, *mode, call->daemon->config.portal_url));
+    if (call->answered) {
+        return OK;
     }
+    struct status status = check_cloud_leader(call);
+    if (!failed(status)) {
+        status = cloud_begin_probe(call->daemon->cloud, *mode, call->daemon->config.portal_url);
+    }
+    return failed(status) ? status : show(call);
 }
 
 /* A run writes and deletes in the organisation's account, so the audit log has it first. */
-static void begin(struct call *call, struct slice word)
+static struct status begin(struct call *call, struct slice word)
 {
     struct command command = {.type = COMMAND_CLOUD_PROBE, .body.cloud_probe.mode = word};
-    enum probe_mode *mode = call->state = arena_try_alloc(&call->arena, 1, sizeof *mode);
-    if (mode == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "check the cloud"));
-        return;
-    }
+    enum probe_mode *mode = call->state = arena_alloc(&call->arena, 1, sizeof *mode);
     for (size_t i = 0; i < sizeof modes / sizeof modes[0]; i++) {
         if (slice_equal(word, slice_of(modes[i]))) {
             *mode = (enum probe_mode)i;
-            call_propose(call, &command, on_audited);
-            return;
+            return call_propose(call, &command, on_audited);
         }
     }
-    call_fail(call, fail(STATUS_INVALID, "begin: expected check, leave or clean"));
+    return fail(STATUS_INVALID, "begin: expected check, leave or clean");
 }
 
-void handle_cloud_check(struct call *call)
+struct status handle_cloud_check(struct call *call, const struct rpc_probe_order *in)
 {
-    struct rpc_probe_order order;
-    if (!asks_leader(call) || !call_params(call, &order)) {
-        return;
+    const struct status status = check_cloud_leader(call);
+    if (failed(status)) {
+        return status;
     }
-    if (order.begin.size > 0) {
-        begin(call, order.begin);
-    } else {
-        show(call, OK);
+    if (in->begin.size > 0) {
+        return begin(call, in->begin);
     }
+    return show(call);
 }

@@ -27,18 +27,18 @@ _Static_assert(RPC_PROXY_GROUP_SIZE_MAX <= STORE_PROXY_GROUP_SIZE_MAX, "the stat
 
 /* ---- Settings ---- */
 
-void handle_proxy_status(struct call *call)
+struct status handle_proxy_status(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct proxy_enable row = {0};
     const struct status status = store_proxy(call->daemon->store, &call->arena, &row);
     if (failed(status) && status.code != STATUS_NOT_FOUND) {
-        call_fail(call, status);
-        return;
+        return status;
     }
-    call_reply(call, &(struct rpc_proxy){.enabled = !failed(status),
-                                         .groups = {row.operators, row.viewers, row.helpdesk},
-                                         .freshness =
-                                             daemon_freshness(call->daemon, call->options.stale)});
+    return call_reply(call, &(struct rpc_proxy){
+                                .enabled = !failed(status),
+                                .groups = {row.operators, row.viewers, row.helpdesk},
+                                .freshness = daemon_freshness(call->daemon, call->options.stale)});
 }
 
 static bool has_comma(struct slice text)
@@ -47,70 +47,45 @@ static bool has_comma(struct slice text)
 }
 
 /* The text lies in the call's arena, which is wiped. */
-static struct status make_secret(struct call *call, struct slice *out,
-                                 uint8_t hash[STORE_HASH_SIZE])
+static struct slice make_secret(struct call *call, uint8_t hash[STORE_HASH_SIZE])
 {
     uint8_t bytes[RPC_SECRET_SIZE];
-    char *text = arena_try_alloc(&call->arena, SECRET_SIZE + 1, 1);
-    if (text == NULL) {
-        return fail(STATUS_NO_MEMORY, "create a secret");
-    }
+    char *text = arena_alloc(&call->arena, SECRET_SIZE + 1, 1);
     random_bytes(bytes, sizeof bytes);
     memcpy(text, RPC_PROXY_SECRET_PREFIX, PREFIX_SIZE);
     hex_encode((struct slice){bytes, sizeof bytes}, text + PREFIX_SIZE);
     secret_wipe(bytes, sizeof bytes);
-    *out = slice_of(text);
-    (void)SHA256(out->data, out->size, hash);
-    return OK;
+    (void)SHA256((const uint8_t *)text, SECRET_SIZE, hash);
+    return slice_of(text);
 }
 
-static void on_enabled(struct call *call, struct apply_outcome outcome)
+struct status handle_proxy_enable(struct call *call, const struct rpc_proxy_groups *in)
 {
-    (void)outcome;
-    call_reply(call, call->state);
-}
-
-void handle_proxy_enable(struct call *call)
-{
-    struct rpc_proxy_groups groups;
     struct proxy_enable row = {0};
     uint8_t hash[STORE_HASH_SIZE];
-    if (!call_params(call, &groups)) {
-        return;
+    if (has_comma(in->operators) || has_comma(in->viewers) || has_comma(in->helpdesk)) {
+        return fail(STATUS_INVALID, "a group cannot contain a comma: commas separate them");
     }
-    struct rpc_proxy *answer = call->state = arena_try_alloc(&call->arena, 1, sizeof *answer);
-    struct status status = store_proxy(call->daemon->store, &call->arena, &row);
-    if (answer == NULL) {
-        status = fail(STATUS_NO_MEMORY, "enable the proxy");
-    } else if (has_comma(groups.operators) || has_comma(groups.viewers) ||
-               has_comma(groups.helpdesk)) {
-        status = fail(STATUS_INVALID, "a group cannot contain a comma: commas separate them");
-    } else {
-        *answer = (struct rpc_proxy){.enabled = true, .groups = groups};
-        if (status.code == STATUS_NOT_FOUND) {
-            status = make_secret(call, &answer->secret, hash);
-            row.hash = (struct slice){hash, sizeof hash};
-        }
-    }
-    if (failed(status)) {
-        call_fail(call, status);
-        return;
+    struct rpc_proxy *answer = arena_alloc(&call->arena, 1, sizeof *answer);
+    *answer = (struct rpc_proxy){.enabled = true, .groups = *in};
+    const struct status status = store_proxy(call->daemon->store, &call->arena, &row);
+    if (status.code == STATUS_NOT_FOUND) {
+        answer->secret = make_secret(call, hash);
+        row.hash = (struct slice){hash, sizeof hash};
+    } else if (failed(status)) {
+        return status;
     }
     struct command command = {
         .type = COMMAND_PROXY_ENABLE,
-        .body.proxy_enable = {row.hash, groups.operators, groups.viewers, groups.helpdesk}};
-    call_propose(call, &command, on_enabled);
+        .body.proxy_enable = {row.hash, in->operators, in->viewers, in->helpdesk}};
+    return call_change_reply(call, &command, answer);
 }
 
-static void on_disabled(struct call *call, struct apply_outcome outcome)
+struct status handle_proxy_disable(struct call *call, const struct rpc_empty *in)
 {
-    (void)outcome;
-    call_done(call, "disabled; requests with the proxy's secret are refused");
-}
-
-void handle_proxy_disable(struct call *call)
-{
-    call_propose(call, &(struct command){.type = COMMAND_PROXY_DISABLE}, on_disabled);
+    (void)in;
+    return call_change(call, &(struct command){.type = COMMAND_PROXY_DISABLE},
+                       "disabled; requests with the proxy's secret are refused");
 }
 
 /* ---- Requests ---- */
@@ -188,8 +163,8 @@ static struct status check_secret(struct call *call, struct slice secret, struct
                                       "An administrator sets it up: muster proxy enable.");
 }
 
-static void reply_with_session(struct call *call, const struct operator_view *user,
-                               struct slice origin)
+static struct status reply_with_session(struct call *call, const struct operator_view *user,
+                                        struct slice origin)
 {
     uint8_t bytes[RPC_SECRET_SIZE];
     bool is_new = false;
@@ -207,29 +182,24 @@ static void reply_with_session(struct call *call, const struct operator_view *us
                          .proxy = true,
                      });
     secret_wipe(bytes, sizeof bytes);
+    return OK;
 }
 
-void handle_session_proxy(struct call *call)
+struct status handle_session_proxy(struct call *call, const struct rpc_proxy_claim *in)
 {
-    struct rpc_proxy_claim claim;
     struct proxy_enable proxy = {0};
-    if (!call_params(call, &claim)) {
-        return;
-    }
-    struct status status = check_secret(call, claim.secret, &proxy);
+    struct status status = check_secret(call, in->secret, &proxy);
     if (!failed(status)) {
-        status = check_encoding(claim.name);
+        status = check_encoding(in->name);
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     const struct operator_view user = {
-        .name = claim.name, .role = role_of(&proxy, claim.groups), .password = proxy.hash};
-    if (user.role == RPC_ROLE_ANYONE || !is_plain_name(claim.name) ||
-        session_is_local_name(call->daemon->store, &call->arena, claim.name)) {
-        call_reply(call, &(struct rpc_session){0});
-    } else {
-        reply_with_session(call, &user, claim.origin);
+        .name = in->name, .role = role_of(&proxy, in->groups), .password = proxy.hash};
+    if (user.role == RPC_ROLE_ANYONE || !is_plain_name(in->name) ||
+        session_is_local_name(call->daemon->store, &call->arena, in->name)) {
+        return call_reply(call, &(struct rpc_session){0});
     }
+    return reply_with_session(call, &user, in->origin);
 }

@@ -38,13 +38,14 @@ static void on_not_applied(struct call *call)
     ingest_on_failed(call->state, answered());
 }
 
-static void on_applied(struct call *call, struct apply_outcome outcome)
+static struct status on_applied(struct call *call)
 {
     if (call->answered) {
         ingest_on_failed(call->state, answered());
-    } else {
-        ingest_on_applied(call->state, outcome.value);
+        return OK;
     }
+    ingest_on_applied(call->state, call->applied_value);
+    return OK;
 }
 
 static void on_resumed(struct read_barrier *barrier, struct status status)
@@ -123,35 +124,28 @@ static void reply(void *context, struct status status, size_t accepted)
                                              .grace_days = days < GRACE_DAYS ? days : GRACE_DAYS});
 }
 
-void handle_records_submit(struct call *call)
+struct status handle_records_submit(struct call *call, const struct rpc_submit *in)
 {
     static const struct ingest_ops ops = {.propose = propose, .yield = yield, .done = reply};
-    struct rpc_submit params;
-    if (call->answered || !call_params(call, &params)) {
-        return;
+    if (call->answered) {
+        return OK;
     }
     struct status status =
-        params.inexact_times
-            ? second_copy_align(call->daemon->store, call->daemon->ingests->in_flight, &call->arena,
-                                params.records)
-            : OK;
+        in->inexact_times ? second_copy_align(call->daemon->store, call->daemon->ingests->in_flight,
+                                              &call->arena, in->records)
+                          : OK;
     if (failed(status)) {
-        call_fail_unchanged(call, status);
-        return;
+        return call_fail_unchanged(call, status);
     }
     const struct ingest_request request = {
         .store = call->daemon->store,
         .list = call->daemon->ingests,
-        .feed = params.feed,
-        .records = params.records,
-        .shifts_zones = params.feed.size > 0,
+        .feed = in->feed,
+        .records = in->records,
+        .shifts_zones = in->feed.size > 0,
         .ops = &ops,
         .context = call,
     };
-    call->state = arena_try_alloc(&call->arena, 1, sizeof(struct submission));
-    status = call->state != NULL ? ingest_start(call->state, &request)
-                                 : fail(STATUS_NO_MEMORY, "store records");
-    if (failed(status)) {
-        call_fail(call, status);
-    }
+    call->state = arena_alloc(&call->arena, 1, sizeof(struct submission));
+    return ingest_start(call->state, &request);
 }

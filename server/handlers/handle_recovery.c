@@ -21,24 +21,21 @@
 #include "repair/sealed_snapshot.h"
 #include "repair/snapshotter.h"
 
-void handle_cluster_position(struct call *call)
+struct status handle_cluster_position(struct call *call, const struct rpc_empty *in)
 {
-    struct rpc_empty params;
+    (void)in;
     struct rpc_position position;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct status status = position_of(call->daemon, &call->arena, &position);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &position);
+        return status;
     }
+    return call_reply(call, &position);
 }
 
-void handle_cluster_recover(struct call *call)
+struct status handle_cluster_recover(struct call *call, const struct rpc_recover *in)
 {
-    recoverer_begin(call->daemon->recoverer, call);
+    recoverer_begin(call->daemon->recoverer, call, in);
+    return OK;
 }
 
 /* ---- The recovery key ---- */
@@ -51,7 +48,7 @@ struct new_key {
     struct lasting_public public_half;
 };
 
-static void give_key(struct call *call, bool is_lasting)
+static struct status give_key(struct call *call, bool is_lasting)
 {
     const struct new_key *key = call->state;
     const struct slice bytes = {key->bytes, is_lasting ? sizeof key->bytes : RECOVERY_KEY_SIZE};
@@ -61,9 +58,7 @@ static void give_key(struct call *call, bool is_lasting)
     if (!failed(status)) {
         status = recovery_key_format(bytes, &text);
     }
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
+    if (!failed(status)) {
         const struct rpc_recovery_key answer = {
             .key = buffer_slice(&text),
             .key_epoch = key->key_epoch,
@@ -73,15 +68,15 @@ static void give_key(struct call *call, bool is_lasting)
         call_reply(call, &answer);
     }
     secret_wipe_buffer(&text);
+    return status;
 }
 
-static void on_key_added(struct call *call, struct apply_outcome outcome)
+static struct status on_key_added(struct call *call)
 {
-    (void)outcome;
-    give_key(call, true);
+    return give_key(call, true);
 }
 
-static void on_key_taken(struct call *call, struct apply_outcome outcome)
+static struct status on_key_taken(struct call *call)
 {
     struct store *store = call->daemon->store;
     const struct new_key *key = call->state;
@@ -90,15 +85,13 @@ static void on_key_taken(struct call *call, struct apply_outcome outcome)
         .body.recovery_key_add = lasting_key_command(&key->public_half),
     };
     struct backup_view backup;
-    (void)outcome;
     const bool is_lasting = store_takes(store, command.type) &&
                             !failed(store_backup(store, &call->arena, &backup)) &&
                             (key->request.replace || backup.keys.count < BACKUP_KEYS_MAX);
     if (is_lasting && !key->request.pending) {
-        call_propose(call, &command, on_key_added);
-    } else {
-        give_key(call, is_lasting);
+        return call_propose(call, &command, on_key_added);
     }
+    return give_key(call, is_lasting);
 }
 
 static struct status make_key(const struct keyring *keys, struct new_key *out)
@@ -117,36 +110,25 @@ static struct status make_key(const struct keyring *keys, struct new_key *out)
 }
 
 /* That it was taken is known before it is given. */
-void handle_recovery_key(struct call *call)
+struct status handle_recovery_key(struct call *call, const struct rpc_key_request *in)
 {
-    struct rpc_key_request params;
-    if (!call_params(call, &params)) {
-        return;
+    if (in->replace && !in->pending) {
+        return fail(STATUS_INVALID, "`replace` needs `pending`\nSave the key, then call "
+                                    "cluster.recovery_key_saved.");
     }
-    if (params.replace && !params.pending) {
-        call_fail(call, fail(STATUS_INVALID, "`replace` needs `pending`\nSave the key, then call "
-                                             "cluster.recovery_key_saved."));
-        return;
+    if (in->replace && !store_takes(call->daemon->store, COMMAND_RECOVERY_KEY_REPLACE)) {
+        return call_refuse(call, REFUSAL_LEVEL);
     }
-    if (params.replace && !store_takes(call->daemon->store, COMMAND_RECOVERY_KEY_REPLACE)) {
-        call_refuse(call, REFUSAL_LEVEL);
-        return;
-    }
-    struct new_key *key = arena_try_alloc(&call->arena, 1, sizeof *key);
-    if (key == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "make a recovery key"));
-        return;
-    }
+    struct new_key *key = arena_alloc(&call->arena, 1, sizeof *key);
     struct status status = make_key(&call->daemon->identity.keys, key);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     struct command command = {.type = COMMAND_RECOVERY_KEY_TAKE,
                               .body.recovery_key_take.key_epoch = key->key_epoch};
-    key->request = params;
+    key->request = *in;
     call->state = key;
-    call_propose(call, &command, on_key_taken);
+    return call_propose(call, &command, on_key_taken);
 }
 
 /* The public half of a lasting key. `*is_current`: its other half is that of the cluster key `keys`. */
@@ -171,59 +153,42 @@ static struct status read_saved_key(struct slice text, const struct keyring *key
     return status;
 }
 
-static void on_key_saved(struct call *call, struct apply_outcome outcome)
+struct status handle_recovery_key_saved(struct call *call, const struct rpc_key_saved *in)
 {
-    (void)outcome;
-    call_done(call, "the key opens every snapshot from now on");
-}
-
-void handle_recovery_key_saved(struct call *call)
-{
-    struct rpc_key_saved params;
     struct lasting_public public_half;
     bool is_current = false;
-    if (!call_params(call, &params)) {
-        return;
-    }
     const struct status status =
-        read_saved_key(params.key, &call->daemon->identity.keys, &public_half, &is_current);
+        read_saved_key(in->key, &call->daemon->identity.keys, &public_half, &is_current);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     if (!is_current) {
-        call_refuse(call, REFUSAL_KEY_CHANGED);
-        return;
+        return call_refuse(call, REFUSAL_KEY_CHANGED);
     }
     const struct recovery_key_add add = lasting_key_command(&public_half);
     struct command command = {.type = COMMAND_RECOVERY_KEY_ADD, .body.recovery_key_add = add};
-    if (params.replace) {
+    if (in->replace) {
         command.type = COMMAND_RECOVERY_KEY_REPLACE;
         command.body.recovery_key_replace = (struct recovery_key_replace){add.id, add.public_key};
     }
-    call_propose(call, &command, on_key_saved);
+    return call_change(call, &command, "the key opens every snapshot from now on");
 }
 
 /* ---- Snapshots ---- */
 
-static void on_noted(struct call *call, struct apply_outcome outcome)
+static struct status on_noted(struct call *call)
 {
     const struct rpc_noted noted = {
         .message = slice_of("recorded in the audit log"),
         .index = store_applied_index(call->daemon->store),
     };
-    (void)outcome;
-    call_reply(call, &noted);
+    return call_reply(call, &noted);
 }
 
-void handle_snapshot_note(struct call *call)
+struct status handle_snapshot_note(struct call *call, const struct rpc_name *in)
 {
-    struct rpc_name params;
-    if (call_params(call, &params)) {
-        struct command command = {.type = COMMAND_SNAPSHOT_TAKE,
-                                  .body.snapshot_take.node = params.name};
-        call_propose(call, &command, on_noted);
-    }
+    struct command command = {.type = COMMAND_SNAPSHOT_TAKE, .body.snapshot_take.node = in->name};
+    return call_propose(call, &command, on_noted);
 }
 
 /* The entry that a snapshot must hold: whatever was acknowledged before it was asked for stands before the
@@ -262,7 +227,7 @@ static void begin_noted(struct call *note, struct slice bytes)
                       log_text("actor", call->caller.actor),
                       log_text("origin", call->caller.origin), log_slice("why", frame.message));
         }
-        snapshotter_begin(call->daemon->snapshotter, call, noted_index(call, &frame), call->state);
+        snapshotter_begin(call->daemon->snapshotter, call, noted_index(call, &frame), call->in);
     } else {
         call_error(call, frame.error, frame.message);
     }
@@ -270,22 +235,17 @@ static void begin_noted(struct call *note, struct slice bytes)
 }
 
 /* Call a method in the name of `call`'s caller, wherever the leader is. `answered` releases `call`. */
-static bool call_leader(struct call *call, enum rpc_method method, const struct codec *codec,
-                        const void *message, call_answer answered)
+static struct status call_leader(struct call *call, enum rpc_method method,
+                                 const struct codec *codec, const void *message,
+                                 call_answer answered)
 {
-    struct rpc_frame frame = {.id = 1, .method = slice_of(rpc_methods[method].name)};
     struct buffer params = {0};
     struct status status = codec_encode(codec, CODEC_NAMES, message, &params);
-    frame.params = buffer_slice(&params);
-    call_hold(call);
-    const bool is_begun =
-        !failed(status) &&
-        call->daemon->ops->dispatch(call->daemon, &frame, &call->caller, call, answered);
-    if (!is_begun) {
-        call_release(call);
+    if (!failed(status)) {
+        status = call_ask(call, method, buffer_slice(&params), &call->caller, answered);
     }
     buffer_release(&params);
-    return is_begun;
+    return status;
 }
 
 /* A note waits while too few voters can write. It must end before the caller's deadline. */
@@ -304,19 +264,11 @@ static const struct codec_field note_fields[] = {
 static const struct codec note_codec = CODEC(struct note, "note", note_fields);
 
 /* First the audit, then the snapshot. */
-void handle_snapshot_begin(struct call *call)
+struct status handle_snapshot_begin(struct call *call, const struct rpc_snapshot_begin *in)
 {
     const struct note note = {slice_of(call->daemon->config.name), NOTE_DEADLINE_MS};
-    struct rpc_snapshot_begin *begin = arena_try_alloc(&call->arena, 1, sizeof *begin);
-    if (begin == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "begin a snapshot"));
-        return;
-    }
-    call->state = begin;
-    if (call_params(call, begin) &&
-        !call_leader(call, RPC_SNAPSHOT_NOTE, &note_codec, &note, begin_noted)) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "begin a snapshot"));
-    }
+    (void)in; /* It is for begin_noted(). */
+    return call_leader(call, RPC_SNAPSHOT_NOTE, &note_codec, &note, begin_noted);
 }
 
 static void on_reported(struct call *report, struct slice frame)
@@ -325,39 +277,33 @@ static void on_reported(struct call *report, struct slice frame)
     call_release(report->connection);
 }
 
-void handle_snapshot_read(struct call *call)
+struct status handle_snapshot_read(struct call *call, const struct rpc_snapshot_read *in)
 {
     struct rpc_snapshot_saved saved;
-    if (snapshotter_read(call->daemon->snapshotter, call, &saved)) {
+    if (snapshotter_read(call->daemon->snapshotter, call, in, &saved)) {
         /* If this fails, the status goes on naming the snapshot before. */
         (void)call_leader(call, RPC_SNAPSHOT_SAVED, &rpc_snapshot_saved_codec, &saved, on_reported);
     }
+    return OK;
 }
 
-static void on_saved(struct call *call, struct apply_outcome outcome)
+struct status handle_snapshot_saved(struct call *call, const struct rpc_snapshot_saved *in)
 {
-    (void)outcome;
-    call_done(call, "recorded as the last backup");
+    struct command command = {
+        .type = COMMAND_SNAPSHOT_SAVED,
+        .body.snapshot_saved = {in->node, in->key_epoch, in->lasting},
+    };
+    return call_change(call, &command, "recorded as the last backup");
 }
 
-void handle_snapshot_saved(struct call *call)
+struct status handle_snapshot_upload(struct call *call, const struct rpc_snapshot_upload *in)
 {
-    struct rpc_snapshot_saved params;
-    if (call_params(call, &params)) {
-        struct command command = {
-            .type = COMMAND_SNAPSHOT_SAVED,
-            .body.snapshot_saved = {params.node, params.key_epoch, params.lasting},
-        };
-        call_propose(call, &command, on_saved);
-    }
+    restorer_upload(call->daemon->restorer, call, in);
+    return OK;
 }
 
-void handle_snapshot_upload(struct call *call)
+struct status handle_snapshot_restore(struct call *call, const struct rpc_restore *in)
 {
-    restorer_upload(call->daemon->restorer, call);
-}
-
-void handle_snapshot_restore(struct call *call)
-{
-    restorer_begin(call->daemon->restorer, call);
+    restorer_begin(call->daemon->restorer, call, in);
+    return OK;
 }

@@ -36,7 +36,8 @@ static int shown(struct slice text, size_t size_max)
     return (int)(text.size > size_max ? size_max : text.size);
 }
 
-static void refuse_mode(struct call *call, const struct scope *scope, const struct member *machine)
+static struct status refuse_mode(struct call *call, const struct scope *scope,
+                                 const struct member *machine)
 {
     char message[RPC_ERROR_SIZE_MAX];
     (void)snprintf(
@@ -45,11 +46,11 @@ static void refuse_mode(struct call *call, const struct scope *scope, const stru
         "Run on %.*s: muster registration %s --mode machine",
         shown(scope->mode, RPC_WORD_SIZE_MAX), (const char *)scope->mode.data,
         SLICE_ARG(machine->name), SLICE_ARG(machine->name), scope->verb);
-    call_error(call, RPC_REFUSED, slice_of(message));
+    return call_error(call, RPC_REFUSED, slice_of(message));
 }
 
-static void refuse_machine(struct call *call, const struct scope *scope,
-                           const struct member *machine)
+static struct status refuse_machine(struct call *call, const struct scope *scope,
+                                    const struct member *machine)
 {
     char message[RPC_ERROR_SIZE_MAX];
     int size = shown(scope->machine, RPC_NAME_SIZE_MAX);
@@ -59,47 +60,49 @@ static void refuse_machine(struct call *call, const struct scope *scope,
                    "that machine, not to %.*s\n"
                    "Log in to %.*s and run: muster registration %s",
                    SLICE_ARG(machine->name), size, wanted, size, wanted, scope->verb);
-    call_error(call, RPC_REFUSED, slice_of(message));
+    return call_error(call, RPC_REFUSED, slice_of(message));
 }
 
-/* The machine is the node that the caller is connected to, whoever leads. False if it was answered. */
-static bool check_scope(struct call *call, const struct scope *scope, struct member *machine)
+/* The machine is the node that the caller is connected to, whoever leads. */
+static struct status check_scope(struct call *call, const struct scope *scope,
+                                 struct member *machine)
 {
     struct status status =
         store_member(call->daemon->store, &call->arena, call->caller.node_id, machine);
     if (status.code == STATUS_NOT_FOUND && call->caller.node_id == call->daemon->identity.node_id) {
         /* Its first entry says who it is, and is not applied yet. */
-        call_fail(call, fail(STATUS_NO_QUORUM, "this node has just started\nAsk again."));
-        return false;
+        return fail(STATUS_NO_QUORUM, "this node has just started\nAsk again.");
     }
     if (failed(status)) {
-        call_fail(call,
-                  fail(STATUS_REFUSED, "the node that you are connected to is not known here"));
-        return false;
+        return fail(STATUS_REFUSED, "the node that you are connected to is not known here");
     }
     if (scope->mode.size > 0 && !slice_equal(scope->mode, slice_of("machine"))) {
-        refuse_mode(call, scope, machine);
-        return false;
+        return refuse_mode(call, scope, machine);
     }
     if (scope->machine.size > 0 && !slice_equal(scope->machine, machine->name)) {
-        refuse_machine(call, scope, machine);
-        return false;
+        return refuse_machine(call, scope, machine);
     }
-    return true;
+    return OK;
 }
 
 /* ---- Status, enabling, disabling ---- */
 
-void handle_registration_status(struct call *call)
+/* Also the answer to what was begun, which goes on by itself. */
+static struct status reply_status(struct call *call)
 {
     struct rpc_registration view;
     struct status status = view_registration(call->daemon, &call->arena, &view);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        view.freshness = daemon_freshness(call->daemon, call->options.stale);
-        call_reply(call, &view);
+        return status;
     }
+    view.freshness = daemon_freshness(call->daemon, call->options.stale);
+    return call_reply(call, &view);
+}
+
+struct status handle_registration_status(struct call *call, const struct rpc_empty *in)
+{
+    (void)in;
+    return reply_status(call);
 }
 
 /* The ways, and what is to be done once one is chosen. */
@@ -143,86 +146,68 @@ static struct slice way_of(const struct call *call, const struct rpc_enable *par
                : slice_of(REGISTRATION_THROUGH_APPLIANCE);
 }
 
-static struct status check_way(struct rpc_enable *params)
+/* `url` becomes the form that is stored. */
+static struct status check_way(struct slice through, struct slice *url)
 {
-    if (find_next_step(params->through) == NULL) {
+    if (find_next_step(through) == NULL) {
         return fail(STATUS_INVALID, "a cluster registers through: relay, appliance or connector");
     }
-    if (slice_equal(params->through, slice_of(REGISTRATION_THROUGH_RELAY))) {
-        return relay_url_check(&params->url);
+    if (slice_equal(through, slice_of(REGISTRATION_THROUGH_RELAY))) {
+        return relay_url_check(url);
     }
-    return params->url.size == 0 ? OK : fail(STATUS_INVALID, "only a relay has a URL");
+    return url->size == 0 ? OK : fail(STATUS_INVALID, "only a relay has a URL");
 }
 
-static void on_enabled(struct call *call, struct apply_outcome outcome)
+struct status handle_registration_enable(struct call *call, const struct rpc_enable *in)
 {
-    struct rpc_enable params;
-    (void)outcome;
-    if (call_params(call, &params)) {
-        call_done(call, "enabled; %s", find_next_step(way_of(call, &params)));
-    }
-}
-
-void handle_registration_enable(struct call *call)
-{
-    struct rpc_enable params;
     struct member machine;
     enum region region;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct status status = region_parse(params.region, &region);
+    struct slice url = in->url;
+    struct status status = region_parse(in->region, &region);
     if (!failed(status)) {
-        status = check_way(&params);
+        status = check_way(in->through, &url);
     }
-    if (!failed(status) && !slice_equal(params.through, slice_of(REGISTRATION_THROUGH_RELAY))) {
+    if (!failed(status) && !slice_equal(in->through, slice_of(REGISTRATION_THROUGH_RELAY))) {
         status = region_check_appliance(region);
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     char verb[32]; /* The command that helps is to be complete. */
     (void)snprintf(verb, sizeof verb, "enable %s", region_name(region));
-    const struct scope scope = {verb, params.mode, params.machine};
-    if (!check_scope(call, &scope, &machine)) {
-        return;
+    const struct scope scope = {verb, in->mode, in->machine};
+    status = check_scope(call, &scope, &machine);
+    if (failed(status)) {
+        return status;
     }
-    const struct registration_choose chosen = {.region = slice_of(region_name(region)),
-                                               .through = way_of(call, &params),
-                                               .url = params.url};
+    const struct registration_choose chosen = {
+        .region = slice_of(region_name(region)), .through = way_of(call, in), .url = url};
     struct command command = {.type = COMMAND_REGISTRATION_CHOOSE,
                               .body.registration_choose = chosen};
     if (chosen.through.size == 0) {
         command = (struct command){.type = COMMAND_REGISTRATION_ENABLE,
                                    .body.registration_enable = {.region = chosen.region}};
     }
-    call_propose(call, &command, on_enabled);
+    return call_change(call, &command, "enabled; %s", find_next_step(chosen.through));
 }
 
-static void on_disabled(struct call *call, struct apply_outcome outcome)
+static struct status on_disabled(struct call *call)
 {
-    (void)outcome;
     struct export_view export;
     if (!failed(store_export(call->daemon->store, &call->arena, &export)) && export.enabled) {
-        call_done(call, "disabled; the export continues until you run `muster export disable`");
-    } else {
-        call_done(call, "disabled");
+        return call_done(call,
+                         "disabled; the export continues until you run `muster export disable`");
     }
+    return call_done(call, "disabled");
 }
 
-void handle_registration_disable(struct call *call)
+struct status handle_registration_disable(struct call *call, const struct rpc_disable *in)
 {
-    struct rpc_disable params;
     struct member machine;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    const struct scope scope = {"disable", params.mode, params.machine};
-    if (check_scope(call, &scope, &machine)) {
-        struct command command = {.type = COMMAND_REGISTRATION_DISABLE};
-        call_propose(call, &command, on_disabled);
-    }
+    const struct scope scope = {"disable", in->mode, in->machine};
+    const struct status status = check_scope(call, &scope, &machine);
+    struct command command = {.type = COMMAND_REGISTRATION_DISABLE};
+    return failed(status) ? status : call_propose(call, &command, on_disabled);
 }
 
 /* ---- Registering ---- */
@@ -244,62 +229,55 @@ static bool is_registration_token(struct slice token)
     return token.size <= REGISTRATION_TOKEN_SIZE_MAX;
 }
 
-static bool check_register(struct call *call, struct rpc_register *params, struct member *machine)
+/* The token in `params` loses the blanks around it. */
+static struct status check_register(struct call *call, struct rpc_register *params,
+                                    struct member *machine)
 {
-    if (!call_params(call, params)) {
-        return false;
-    }
     const struct scope scope = {"register", params->mode, params->machine};
-    if (!check_scope(call, &scope, machine)) {
-        return false;
+    const struct status status = check_scope(call, &scope, machine);
+    if (failed(status)) {
+        return status;
     }
     params->token = slice_trim(params->token, is_blank);
     if (!is_registration_token(params->token)) {
-        call_fail(call, fail_as("registration_token_form", STATUS_INVALID,
-                                "a registration token has up to %d printable characters and no "
-                                "spaces; get one from the portal and paste all of it",
-                                REGISTRATION_TOKEN_SIZE_MAX));
-        return false;
+        return fail_as("registration_token_form", STATUS_INVALID,
+                       "a registration token has up to %d printable characters and no "
+                       "spaces; get one from the portal and paste all of it",
+                       REGISTRATION_TOKEN_SIZE_MAX);
     }
-    return true;
+    return OK;
 }
 
-bool check_registration_register(struct call *call)
+struct status check_registration_register(struct call *call)
 {
-    struct rpc_register params;
+    const struct status status = call_decode(call);
+    if (failed(status)) {
+        return status;
+    }
+    struct rpc_register params = *(const struct rpc_register *)call->in;
     struct member machine;
     return check_register(call, &params, &machine);
-}
-
-/* What was begun goes on by itself: the answer is the state as it is now. */
-static void on_begun(struct call *call, struct apply_outcome outcome)
-{
-    (void)outcome;
-    handle_registration_status(call);
 }
 
 /* The command waits in the call's arena while the appliances are looked at. */
 static void on_surveyed(struct call *call)
 {
-    call_propose(call, call->state, on_begun);
+    call_propose(call, call->state, reply_status);
 }
 
-static void propose_after_survey(struct call *call, const struct command *command,
-                                 struct slice serial)
+static struct status propose_after_survey(struct call *call, const struct command *command,
+                                          struct slice serial)
 {
-    struct command *kept = arena_try_alloc(&call->arena, 1, sizeof *kept);
-    if (kept == NULL) {
-        call_fail_unchanged(call, fail(STATUS_NO_MEMORY, "look at the appliances"));
-        return;
-    }
+    struct command *kept = arena_alloc(&call->arena, 1, sizeof *kept);
     *kept = *command;
     call->state = kept;
     survey_before(call, serial, on_surveyed);
+    return OK;
 }
 
 /* A connector program has keys of its own; a relay has neither keys nor a token. */
-static void propose_begin(struct call *call, const struct rpc_register *params,
-                          const struct member *machine, uint64_t epoch, bool keyless)
+static struct status propose_begin(struct call *call, const struct rpc_register *params,
+                                   const struct member *machine, uint64_t epoch, bool keyless)
 {
     const struct identity *identity = &call->daemon->identity;
     struct device_secrets secrets = {0};
@@ -309,13 +287,8 @@ static void propose_begin(struct call *call, const struct rpc_register *params,
     if (!failed(status) && params->token.size > 0) {
         status = device_seal(&sealer, "registration_token", params->token, &sealed_token);
     }
-    const struct slice token = arena_try_copy(&call->arena, buffer_slice(&sealed_token));
-    if (!failed(status) && token.size != sealed_token.size) {
-        status = fail(STATUS_NO_MEMORY, "keep the registration token");
-    }
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
+    const struct slice token = arena_copy(&call->arena, buffer_slice(&sealed_token));
+    if (!failed(status)) {
         struct command command = {
             .type = COMMAND_REGISTRATION_BEGIN,
             .body.registration_begin = {.mode = slice_of("machine"),
@@ -327,25 +300,22 @@ static void propose_begin(struct call *call, const struct rpc_register *params,
                                         .epoch = epoch,
                                         .key_epoch = identity->keys.epoch},
         };
-        if (keyless) {
-            propose_after_survey(call, &command, slice_of(""));
-        } else {
-            call_propose(call, &command, on_begun);
-        }
+        status = keyless ? propose_after_survey(call, &command, slice_of(""))
+                         : call_propose(call, &command, reply_status);
     }
     device_secrets_release(&secrets);
     buffer_release(&sealed_token);
+    return status;
 }
 
 /* The appliance did it itself; the cluster remembers which one, so that there is no second. */
-static void record_appliance(struct call *call, const struct rpc_register *params,
-                             const struct member *machine, uint64_t epoch)
+static struct status record_appliance(struct call *call, const struct rpc_register *params,
+                                      const struct member *machine, uint64_t epoch)
 {
     if (params->token.size > 0) {
-        call_fail(call, fail(STATUS_REFUSED,
-                             "here the appliance registers itself\nEnter the token in its own "
-                             "interface, then run `muster registration register` without one."));
-        return;
+        return fail(STATUS_REFUSED,
+                    "here the appliance registers itself\nEnter the token in its own "
+                    "interface, then run `muster registration register` without one.");
     }
     struct command command = {
         .type = COMMAND_REGISTRATION_RECORD,
@@ -353,85 +323,88 @@ static void record_appliance(struct call *call, const struct rpc_register *param
                                      .serial = machine->serial,
                                      .epoch = epoch},
     };
-    propose_after_survey(call, &command, slice_of(""));
+    return propose_after_survey(call, &command, slice_of(""));
 }
 
-static void begin_relay(struct call *call, const struct rpc_register *params,
-                        const struct member *machine, const struct registration_view *present)
+static struct status begin_relay(struct call *call, const struct rpc_register *params,
+                                 const struct member *machine,
+                                 const struct registration_view *present)
 {
     struct status status =
         params->token.size > 0
             ? fail(STATUS_REFUSED, "a relay needs no token\nRun the command without one.")
             : cloud_may_relay(call->daemon->cloud, present);
     if (failed(status)) {
-        call_named_error(call, RPC_REFUSED, slice_of(status.message), rpc_failure_of(&status));
-    } else {
-        propose_begin(call, params, machine, present->epoch + 1, true);
+        return call_named_error(call, RPC_REFUSED, slice_of(status.message),
+                                rpc_failure_of(&status));
     }
+    return propose_begin(call, params, machine, present->epoch + 1, true);
 }
 
-void handle_registration_register(struct call *call)
+struct status handle_registration_register(struct call *call, const struct rpc_register *in)
 {
-    struct rpc_register params;
+    struct rpc_register params = *in;
     struct member machine;
     struct registration_view present;
-    if (!check_register(call, &params, &machine)) {
-        return;
+    struct status status = check_register(call, &params, &machine);
+    if (!failed(status)) {
+        status = store_registration(call->daemon->store, &call->arena, &present);
     }
-    struct status status = store_registration(call->daemon->store, &call->arena, &present);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     bool connector = registration_is_through(&present, REGISTRATION_THROUGH_CONNECTOR);
     if (registration_is_through(&present, REGISTRATION_THROUGH_RELAY)) {
-        begin_relay(call, &params, &machine, &present);
-    } else if (registration_is_through(&present, REGISTRATION_THROUGH_APPLIANCE)) {
-        record_appliance(call, &params, &machine, present.epoch + 1);
-    } else if (params.token.size == 0) {
-        call_fail(call, fail_as("registration_token_missing", STATUS_INVALID,
-                                "a registration token is needed; fetch one from the "
-                                "portal"));
-    } else if (!connector && !speaks_exchange(call)) {
-        call_fail(call,
-                  fail_as("method_missing", STATUS_REFUSED,
-                          "muster cannot register a device at the vendor's cloud itself; the "
-                          "token was not sent\nRun `muster registration enable REGION --through "
-                          "appliance` and follow what it says."));
-    } else {
-        propose_begin(call, &params, &machine, present.epoch + 1, connector);
+        return begin_relay(call, &params, &machine, &present);
     }
+    if (registration_is_through(&present, REGISTRATION_THROUGH_APPLIANCE)) {
+        return record_appliance(call, &params, &machine, present.epoch + 1);
+    }
+    if (params.token.size == 0) {
+        return fail_as("registration_token_missing", STATUS_INVALID,
+                       "a registration token is needed; fetch one from the "
+                       "portal");
+    }
+    if (!connector && !speaks_exchange(call)) {
+        return fail_as("method_missing", STATUS_REFUSED,
+                       "muster cannot register a device at the vendor's cloud itself; the "
+                       "token was not sent\nRun `muster registration enable REGION --through "
+                       "appliance` and follow what it says.");
+    }
+    return propose_begin(call, &params, &machine, present.epoch + 1, connector);
 }
 
 /* ---- Deregistering, forgetting ---- */
 
 /* Any member may end the cluster's registration, for its machine may be the one that is lost; but who
  * names a machine must name the registered one, and be logged in to it. */
-static bool check_registered_machine(struct call *call, const struct scope *scope,
-                                     const struct registration_view *present)
+static struct status check_registered_machine(struct call *call, const struct scope *scope,
+                                              const struct registration_view *present)
 {
     struct member machine;
-    if (!check_scope(call, scope, &machine)) {
-        return false;
+    const struct status status = check_scope(call, scope, &machine);
+    if (!failed(status) && scope->machine.size > 0 && present->node_id != 0 &&
+        present->node_id != machine.node_id) {
+        return fail_as("not_registered_machine", STATUS_REFUSED,
+                       "the cluster is registered in machine mode as a machine other than %.*s\n"
+                       "Leave the machine out: muster registration %s",
+                       SLICE_ARG(machine.name), scope->verb);
     }
-    if (scope->machine.size > 0 && present->node_id != 0 && present->node_id != machine.node_id) {
-        call_fail(call,
-                  fail_as("not_registered_machine", STATUS_REFUSED,
-                          "the cluster is registered in machine mode as a machine other than %.*s\n"
-                          "Leave the machine out: muster registration %s",
-                          SLICE_ARG(machine.name), scope->verb));
-        return false;
-    }
-    return true;
+    return status;
 }
 
-/* True if the call was answered: nobody could carry the deregistration out. */
-static bool refuse_hopeless(struct call *call, const struct registration_view *present)
+/* Fails if nobody could carry the deregistration out. */
+static struct status check_deregistration(struct call *call,
+                                          const struct registration_view *present)
 {
     struct rpc_registration view;
     struct status status = OK;
     if (present->state != REGISTRATION_REGISTERED) {
-        return false;
+        return OK;
+    }
+    if (present->through.size == 0 && !speaks_exchange(call)) {
+        return fail(STATUS_REFUSED, "without sse_url there is no cloud to ask\nRun "
+                                    "`muster registration deregister --forget`.");
     }
     if (registration_is_through(present, REGISTRATION_THROUGH_RELAY)) {
         status = cloud_may_relay(call->daemon->cloud, present);
@@ -441,135 +414,99 @@ static bool refuse_hopeless(struct call *call, const struct registration_view *p
                          "the registered machine %.*s is not a member", SLICE_ARG(view.machine));
     }
     if (!failed(status) || status.code == STATUS_BUSY) {
-        return false;
+        return OK;
     }
-    call_named_error(call, RPC_REFUSED,
-                     view_text(&call->arena, "%.*s; nothing was deregistered\n%s",
-                               (int)strcspn(status.message, "\n"), status.message,
-                               registration_advice_stuck(present->through)),
-                     rpc_failure_of(&status));
-    return true;
+    return call_named_error(call, RPC_REFUSED,
+                            view_text(&call->arena, "%.*s; nothing was deregistered\n%s",
+                                      (int)strcspn(status.message, "\n"), status.message,
+                                      registration_advice_stuck(present->through)),
+                            rpc_failure_of(&status));
 }
 
-void handle_registration_deregister(struct call *call)
+struct status handle_registration_deregister(struct call *call, const struct rpc_deregister *in)
 {
-    struct rpc_deregister params;
     struct registration_view present;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct status status = store_registration(call->daemon->store, &call->arena, &present);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
-    const struct scope scope = {params.forget ? "deregister --forget" : "deregister", params.mode,
-                                params.machine};
-    if (!check_registered_machine(call, &scope, &present)) {
-        return;
+    const struct scope scope = {in->forget ? "deregister --forget" : "deregister", in->mode,
+                                in->machine};
+    status = check_registered_machine(call, &scope, &present);
+    if (!failed(status) && !in->forget) {
+        status = check_deregistration(call, &present);
     }
-    if (!params.forget && present.state == REGISTRATION_REGISTERED && present.through.size == 0 &&
-        !speaks_exchange(call)) {
-        call_fail(call, fail(STATUS_REFUSED, "without sse_url there is no cloud to ask\nRun "
-                                             "`muster registration deregister --forget`."));
-        return;
-    }
-    if (!params.forget && refuse_hopeless(call, &present)) {
-        return;
+    if (failed(status)) {
+        return status;
     }
     struct command command = {
         .type = COMMAND_DEREGISTRATION_BEGIN,
         .body.deregistration_begin = {.epoch = present.epoch},
     };
-    if (params.forget) {
+    if (in->forget) {
         command = (struct command){
             .type = COMMAND_REGISTRATION_FORGET,
             .body.registration_forget = {.epoch = present.epoch},
         };
     } else if (present.state == REGISTRATION_REGISTERED &&
                registration_is_through(&present, REGISTRATION_THROUGH_APPLIANCE)) {
-        propose_after_survey(call, &command, present.serial);
-        return;
+        return propose_after_survey(call, &command, present.serial);
     }
-    call_propose(call, &command, on_begun);
+    return call_propose(call, &command, reply_status);
 }
 
 /* ---- Confirming ---- */
 
-static void on_confirmed(struct call *call, struct apply_outcome outcome)
+struct status handle_registration_confirm(struct call *call, const struct rpc_confirm *in)
 {
-    (void)outcome;
-    call_done(call, "confirmed");
-}
-
-void handle_registration_confirm(struct call *call)
-{
-    struct rpc_confirm params;
-    if (call_params(call, &params)) {
-        struct command command = {.type = COMMAND_REGISTRATION_CONFIRM,
-                                  .body.registration_confirm = {.epoch = params.epoch}};
-        call_propose(call, &command, on_confirmed);
-    }
+    struct command command = {.type = COMMAND_REGISTRATION_CONFIRM,
+                              .body.registration_confirm = {.epoch = in->epoch}};
+    return call_change(call, &command, "confirmed");
 }
 
 /* ---- Handing over ---- */
 
-static void on_handed_over(struct call *call, struct apply_outcome outcome)
+struct status handle_registration_hand_over(struct call *call, const struct rpc_name *in)
 {
-    (void)outcome;
-    call_done(
-        call,
-        "handed over; the registration is unchanged, and the machine that held it may now leave");
-}
-
-void handle_registration_hand_over(struct call *call)
-{
-    struct rpc_name params;
     struct member heir;
     struct registration_view present;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct status status = view_member_named(call->daemon, &call->arena, params.name, &heir);
+    struct status status = view_member_named(call->daemon, &call->arena, in->name, &heir);
     if (!failed(status)) {
         status = store_registration(call->daemon->store, &call->arena, &present);
     }
     if (failed(status)) {
-        call_fail(call, status);
-    } else if (present.state == REGISTRATION_REGISTERED && present.node_id == heir.node_id) {
-        call_done(call, "%.*s is already the registered machine", SLICE_ARG(heir.name));
-    } else {
-        struct command command = {
-            .type = COMMAND_REGISTRATION_HAND_OVER,
-            .body.registration_hand_over = {.epoch = present.epoch,
-                                            .node_id = heir.node_id,
-                                            .serial = heir.serial},
-        };
-        call_propose(call, &command, on_handed_over);
+        return status;
     }
+    if (present.state == REGISTRATION_REGISTERED && present.node_id == heir.node_id) {
+        return call_done(call, "%.*s is already the registered machine", SLICE_ARG(heir.name));
+    }
+    struct command command = {
+        .type = COMMAND_REGISTRATION_HAND_OVER,
+        .body.registration_hand_over = {.epoch = present.epoch,
+                                        .node_id = heir.node_id,
+                                        .serial = heir.serial},
+    };
+    return call_change(
+        call, &command,
+        "handed over; the registration is unchanged, and the machine that held it may now leave");
 }
 
 /* ---- The connector program of this machine ---- */
 
-void handle_connector(struct call *call)
+struct status handle_connector(struct call *call, const struct rpc_connector_question *in)
 {
-    struct rpc_connector_question question;
     struct connector_answer answer;
     enum registration_state state;
     char guid[CONNECTOR_GUID_SIZE];
-    if (!call_params(call, &question)) {
-        return;
+    if (!registration_state_parse(in->state, &state)) {
+        return fail(STATUS_INVALID, "unknown registration state");
     }
-    if (!registration_state_parse(question.state, &state)) {
-        call_fail(call, fail(STATUS_INVALID, "unknown registration state"));
-        return;
-    }
-    cloud_ask_connector(call->daemon->cloud, question.epoch, state, &answer, guid);
+    cloud_ask_connector(call->daemon->cloud, in->epoch, state, &answer, guid);
     const struct rpc_connector_answer reply = {
         .result = slice_of(connector_result_name(answer.result)),
         .code = slice_of(answer.code),
         .reason = slice_of(answer.reason),
         .guid = slice_of(guid),
     };
-    call_reply(call, &reply);
+    return call_reply(call, &reply);
 }

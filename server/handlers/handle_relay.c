@@ -11,9 +11,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <assert.h>
-#include <stdlib.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "cloud/instance.h"
 #include "handlers.h"
@@ -52,8 +50,6 @@ static const struct type_row {
 
 struct observation {
     struct read_job job; /* First. */
-    struct store *store;
-    struct arena arena;
     const struct type_row *row;
     struct slice value; /* Normalised. */
     struct slice cluster_id;
@@ -117,9 +113,8 @@ static struct status append(struct observation *observation, struct slice sighti
         out->size + sighting.size + sizeof ",]" > RELAY_ANSWER_SIZE_MAX) {
         return fail(STATUS_BUSY, "the answer has reached its size limit");
     }
-    return buffer_try_print(out, "%c%.*s", out->size == 0 ? '[' : ',', SLICE_ARG(sighting))
-               ? OK
-               : fail(STATUS_NO_MEMORY, "list sightings");
+    buffer_print(out, "%c%.*s", out->size == 0 ? '[' : ',', SLICE_ARG(sighting));
+    return OK;
 }
 
 static bool is_asked_address(const struct observation *observation, struct slice address)
@@ -188,18 +183,18 @@ static struct status add_message(void *context, const struct message_story *stor
 static struct status add_all(struct observation *observation, enum record_key_kind kind)
 {
     struct search_plan plan = {0};
-    struct message_finder finder = {.store = observation->store,
+    struct message_finder finder = {.store = observation->job.store,
                                     .reach = &observation->job.reach,
                                     .plan = &plan,
                                     .end_at_ms = observation->end_at_ms,
                                     .context = observation,
                                     .visit = add_message};
     struct status status = search_terms_add(
-        &plan.terms, (struct search_choice){kind, observation->value}, &observation->arena);
+        &plan.terms, (struct search_choice){kind, observation->value}, observation->job.arena);
     if (status.code == STATUS_INVALID) {
         return OK;
     }
-    status = failed(status) ? status : search_plan_branch(&plan, &observation->arena);
+    status = failed(status) ? status : search_plan_branch(&plan, observation->job.arena);
     observation->kind = kind;
     observation->count = 0;
     for (bool left = true; left && !failed(status);) {
@@ -227,24 +222,24 @@ static bool is_omitted(const struct observation *observation, enum record_key_ki
            (kind == RECORD_KEY_IP && record_ip_is_internal(observation->value));
 }
 
-static void run(struct read_job *job)
+static struct status run(struct read_job *job)
 {
     struct observation *observation = (struct observation *)job;
     const enum record_key_kind *kinds = observation->row->kinds;
     struct buffer *out = &observation->sightings;
     buffer_clear(out);
     observation->more = false;
-    for (size_t i = 0; i < KINDS_MAX && kinds[i] != 0 && !failed(job->status); i++) {
-        job->status = is_omitted(observation, kinds[i]) ? OK : add_all(observation, kinds[i]);
+    struct status status = OK;
+    for (size_t i = 0; i < KINDS_MAX && kinds[i] != 0 && !failed(status); i++) {
+        status = is_omitted(observation, kinds[i]) ? OK : add_all(observation, kinds[i]);
     }
-    if (!failed(job->status) && !buffer_try_print(out, "%s]", out->size == 0 ? "[" : "")) {
-        job->status = fail(STATUS_NO_MEMORY, "list sightings");
-    }
+    buffer_print(out, "%s]", out->size == 0 ? "[" : "");
+    return status;
 }
 
 /* ---- On the loop ---- */
 
-static void on_read(struct read_job *job)
+static struct status on_read(struct read_job *job)
 {
     struct observation *observation = (struct observation *)job;
     /* The number of lone scans would tell of withheld file names. Their sightings say "scanned". */
@@ -254,50 +249,35 @@ static void on_read(struct read_job *job)
                                             .deleted = job->reach.deleted,
                                             .reindexing = observation->gaps.reindexing,
                                             .recipients_cut = observation->gaps.recipients_cut};
-    if (!job->call->answered && failed(job->status)) {
-        call_fail(job->call, job->status);
-    } else if (!job->call->answered) {
-        call_reply(job->call, &answer);
-    }
-    buffer_release(&observation->sightings);
-    arena_release(&observation->arena);
-    free(observation);
+    return call_reply(job->call, &answer);
 }
 
-static void observe(struct call *call, const struct type_row *row, struct slice value,
-                    uint64_t omitted)
+static void release(struct read_job *job)
 {
+    buffer_release(&((struct observation *)job)->sightings);
+}
+
+static struct status observe(struct call *call, const struct type_row *row, struct slice value,
+                             uint64_t omitted)
+{
+    static const struct read_kind kind = {
+        .run = run, .done = on_read, .release = release, .may_reach = true};
     char room[RECORD_KEY_SIZE_MAX + 1];
     uint64_t now_ms = clock_monotonic_ms();
     uint64_t left_ms = call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0;
-    struct observation *observation = alloc_try_zeroed(1, sizeof *observation);
-    if (observation == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "search records"));
-        return;
-    }
-    observation->job =
-        (struct read_job){.call = call, .run = run, .may_reach = true, .done = on_read};
-    observation->store = call->daemon->store;
+    struct observation *observation = reads_create(call, &kind, sizeof *observation);
     observation->row = row;
     observation->options = (struct sighting_options){
         .omitted = omitted,
-        .page_url = arena_try_copy(&observation->arena, slice_of(call->daemon->config.page_url)),
+        .page_url = arena_copy(observation->job.arena, slice_of(call->daemon->config.page_url)),
         .asked_type = slice_of(row->type),
-        .asked_value = arena_try_copy(&observation->arena, value),
+        .asked_value = arena_copy(observation->job.arena, value),
     };
     observation->end_at_ms = now_ms + left_ms / 2; /* Other observables of the question wait. */
-    observation->value = arena_try_copy(&observation->arena, normal_form(row, value, room));
+    observation->value = arena_copy(observation->job.arena, normal_form(row, value, room));
     observation->cluster_id =
-        arena_try_copy(&observation->arena, slice_of(call->daemon->identity.cluster_id));
-    if (observation->value.data == NULL || observation->cluster_id.data == NULL ||
-        observation->options.asked_value.data == NULL) {
-        observation->job.status = fail(STATUS_NO_MEMORY, "search records");
-    }
-    if (failed(observation->job.status)) {
-        on_read(&observation->job);
-    } else {
-        reads_begin(&observation->job);
-    }
+        arena_copy(observation->job.arena, slice_of(call->daemon->identity.cluster_id));
+    return reads_begin(&observation->job, OK);
 }
 
 /* The cloud may try an instance while it is being made. */
@@ -344,29 +324,22 @@ static void on_export_status(struct call *question, struct slice bytes)
                !read_omitted(bytes, &call->arena, &omitted)) {
         call_fail(call, fail(STATUS_NO_QUORUM, "no leader has confirmed what is withheld"));
     } else {
-        (*admitted)(call, omitted);
+        call_fail_if(call, (*admitted)(call, omitted));
     }
     call_release(call);
 }
 
-void relay_admit(struct call *call, struct slice authorization, relay_admitted admitted)
+struct status relay_admit(struct call *call, struct slice authorization, relay_admitted admitted)
 {
-    const struct rpc_frame question = {.id = 1,
-                                       .method = slice_of(rpc_methods[RPC_EXPORT_STATUS].name)};
     const struct caller relay = {
         .role = RPC_ROLE_VIEWER, .actor = "relay", .node_id = call->caller.node_id};
-    relay_admitted *kept = call->state = arena_try_alloc(&call->arena, 1, sizeof *kept);
+    relay_admitted *kept = call->state = arena_alloc(&call->arena, 1, sizeof *kept);
     struct status status = check_caller(call, authorization);
-    if (failed(status) || kept == NULL) {
-        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "answer the cloud"));
-        return;
+    if (failed(status)) {
+        return status;
     }
     *kept = admitted;
-    call_hold(call);
-    if (!call->daemon->ops->dispatch(call->daemon, &question, &relay, call, on_export_status)) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "answer the cloud"));
-        call_release(call);
-    }
+    return call_ask(call, RPC_EXPORT_STATUS, (struct slice){0}, &relay, on_export_status);
 }
 
 /* NULL: no record can have such an observable. */
@@ -380,30 +353,22 @@ static const struct type_row *find_type(const struct rpc_relay_question *questio
     return NULL;
 }
 
-static void on_admitted(struct call *call, uint64_t omitted)
+static struct status on_admitted(struct call *call, uint64_t omitted)
 {
-    struct rpc_relay_question question;
-    if (call_params(call, &question)) {
-        const struct type_row *row = find_type(&question);
-        assert(row != NULL);
-        observe(call, row, question.value, omitted);
-    }
+    const struct rpc_relay_question *in = call->in;
+    const struct type_row *row = find_type(in);
+    assert(row != NULL);
+    return observe(call, row, in->value, omitted);
 }
 
-void handle_relay_ask(struct call *call)
+struct status handle_relay_ask(struct call *call, const struct rpc_relay_question *in)
 {
-    struct rpc_relay_question question;
-    if (!call_params(call, &question)) {
-        return;
+    if (find_type(in) != NULL) {
+        return relay_admit(call, in->authorization, on_admitted);
     }
-    if (find_type(&question) != NULL) {
-        relay_admit(call, question.authorization, on_admitted);
-        return;
-    }
-    struct status status = check_caller(call, question.authorization);
+    struct status status = check_caller(call, in->authorization);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &(struct rpc_relay_answer){.sightings = slice_of("[]")});
+        return status;
     }
+    return call_reply(call, &(struct rpc_relay_answer){.sightings = slice_of("[]")});
 }

@@ -6,7 +6,6 @@
  */
 #include <stdlib.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "handlers.h"
 #include "https/investigate.h"
@@ -14,25 +13,26 @@
 #include "node/daemon.h"
 #include "protocol/relay.h"
 #include "protocol/withheld.h"
+#include "reports/report_read.h"
 #include "reports/tiles.h"
 #include "search/reads.h"
 
 /* Takes `data` over; NULL: memory ran out. */
-static void reply_part(struct call *call, json_t *data, struct rpc_missing missing)
+static struct status reply_part(struct call *call, json_t *data, struct rpc_missing missing)
 {
     char *text = json_dumps(data, JSON_COMPACT);
-    if (text == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "answer the cloud"));
-    } else {
-        call_reply(call, &(struct rpc_relay_data){.data = slice_of(text), .missing = missing});
-    }
-    free(text);
     json_decref(data);
+    if (text == NULL) {
+        return fail(STATUS_NO_MEMORY, "answer the cloud");
+    }
+    call_reply(call, &(struct rpc_relay_data){.data = slice_of(text), .missing = missing});
+    free(text);
+    return OK;
 }
 
-static void reply_data(struct call *call, json_t *data)
+static struct status reply_data(struct call *call, json_t *data)
 {
-    reply_part(call, data, (struct rpc_missing){0});
+    return reply_part(call, data, (struct rpc_missing){0});
 }
 
 /* ---- relay.tile ---- */
@@ -44,74 +44,62 @@ struct tile_job {
     json_t *content;
 };
 
-static void run_tile(struct read_job *read)
+static struct status run_tile(struct read_job *read)
 {
     struct tile_job *job = (struct tile_job *)read;
     json_decref(job->content);
     job->report.status = OK;
     job->content = tile_fill(&job->report, &job->query);
-    read->status = job->report.status;
+    return job->report.status;
 }
 
-static void on_tile(struct read_job *read)
+static struct status on_tile(struct read_job *read)
 {
-    struct tile_job *job = (struct tile_job *)read;
-    if (!read->call->answered && failed(read->status)) {
-        call_fail(read->call, read->status);
-    } else if (!read->call->answered) {
-        reply_part(read->call, json_incref(job->content), read->reach.missing);
-    }
-    json_decref(job->content);
-    arena_release(&job->report.arena);
-    free(job);
+    return reply_part(read->call, json_incref(((struct tile_job *)read)->content),
+                      read->reach.missing);
 }
 
-static void begin_tile(struct call *call, const struct tile_query *query)
+static void release_tile(struct read_job *read)
 {
+    json_decref(((struct tile_job *)read)->content);
+}
+
+static struct status begin_tile(struct call *call, const struct tile_query *query)
+{
+    static const struct read_kind kind = {
+        .run = run_tile, .done = on_tile, .release = release_tile, .may_reach = true};
     const uint64_t now_ms = clock_monotonic_ms();
     const uint64_t left_ms = call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0;
     const uint64_t span_ms = left_ms / 4 * 3; /* An unproven list must still arrive in time. */
-    struct tile_job *job = alloc_try_zeroed(1, sizeof *job);
-    if (job == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "make a tile"));
-        return;
-    }
-    job->read =
-        (struct read_job){.call = call, .run = run_tile, .may_reach = true, .done = on_tile};
-    job->report.store = call->daemon->store;
-    job->report.reach = &job->read.reach;
+    struct tile_job *job = reads_create(call, &kind, sizeof *job);
+    report_read_init(&job->report, &job->read);
     job->report.end_at_ms = now_ms + (span_ms < REPORT_MS_MAX ? span_ms : REPORT_MS_MAX);
     job->query = *query;
-    reads_begin(&job->read);
+    return reads_begin(&job->read, OK);
 }
 
-static void answer_tile(struct call *call, uint64_t omitted)
+static struct status answer_tile(struct call *call, uint64_t omitted)
 {
-    struct rpc_relay_tile asked;
+    const struct rpc_relay_tile *in = call->in;
     struct tile_query query = {
         .now_ms = clock_now_ms(), .page_url = call->daemon->config.page_url, .omitted = omitted};
-    if (!call_params(call, &asked)) {
-        return;
+    query.tile = tile_find(in->tile);
+    query.days = tile_period_days(in->period);
+    if (in->tile.size == 0) {
+        return reply_data(call, tile_define_all());
     }
-    query.tile = tile_find(asked.tile);
-    query.days = tile_period_days(asked.period);
-    if (asked.tile.size == 0) {
-        reply_data(call, tile_define_all());
-    } else if (query.tile == NULL || query.days == 0) {
-        call_fail(call, fail(STATUS_NOT_FOUND, "there is no such tile or period"));
-    } else if (asked.content) {
-        begin_tile(call, &query);
-    } else {
-        reply_data(call, tile_define(query.tile));
+    if (query.tile == NULL || query.days == 0) {
+        return fail(STATUS_NOT_FOUND, "there is no such tile or period");
     }
+    if (in->content) {
+        return begin_tile(call, &query);
+    }
+    return reply_data(call, tile_define(query.tile));
 }
 
-void handle_relay_tile(struct call *call)
+struct status handle_relay_tile(struct call *call, const struct rpc_relay_tile *in)
 {
-    struct rpc_relay_tile asked;
-    if (call_params(call, &asked)) {
-        relay_admit(call, asked.authorization, answer_tile);
-    }
+    return relay_admit(call, in->authorization, answer_tile);
 }
 
 /* ---- relay.refer ---- */
@@ -154,24 +142,18 @@ static json_t *make_link(const char *page_url, const char *key,
 }
 
 /* No record is read, so a link does not tell whether there is one. */
-static void answer_refer(struct call *call, uint64_t omitted)
+static struct status answer_refer(struct call *call, uint64_t omitted)
 {
-    struct rpc_relay_question asked;
+    const struct rpc_relay_question *in = call->in;
     const struct withheld withheld = {.omitted = omitted};
     const char *page_url = call->daemon->config.page_url;
-    if (!call_params(call, &asked)) {
-        return;
-    }
-    const char *key = find_key(asked.type);
-    bool links = key != NULL && page_url[0] != '\0' && asked.value.size > 0 &&
-                 withheld_by(&withheld, asked.type, asked.value) == 0;
-    reply_data(call, links ? make_link(page_url, key, &asked) : json_array());
+    const char *key = find_key(in->type);
+    bool links = key != NULL && page_url[0] != '\0' && in->value.size > 0 &&
+                 withheld_by(&withheld, in->type, in->value) == 0;
+    return reply_data(call, links ? make_link(page_url, key, in) : json_array());
 }
 
-void handle_relay_refer(struct call *call)
+struct status handle_relay_refer(struct call *call, const struct rpc_relay_question *in)
 {
-    struct rpc_relay_question asked;
-    if (call_params(call, &asked)) {
-        relay_admit(call, asked.authorization, answer_refer);
-    }
+    return relay_admit(call, in->authorization, answer_refer);
 }

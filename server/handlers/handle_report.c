@@ -3,9 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <stdlib.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "case_view.h"
 #include "handlers.h"
@@ -16,6 +14,7 @@
 #include "reports/case_trend.h"
 #include "reports/held_mail.h"
 #include "reports/report.h"
+#include "reports/report_read.h"
 #include "reports/search_count.h"
 #include "reports/search_gaps.h"
 #include "reports/search_offers.h"
@@ -33,18 +32,11 @@ union view {
     struct rpc_held held;
 };
 
-/* A report under way. What it needs lies in its own arena: its call may be answered meanwhile, by its
- * deadline. */
+/* A report under way. */
 struct job {
     struct read_job read; /* First. */
     struct report report;
     void (*run)(struct job *job);
-    union {
-        struct rpc_search search;
-        struct rpc_flow_query flow;
-        struct rpc_top_query top;
-        struct rpc_affected_query affected;
-    } asked;
     struct search_plan plan;
     struct report_steps steps;     /* Of a flow. */
     struct report_ranking ranking; /* Of a top list. */
@@ -56,83 +48,45 @@ struct job {
 
 /* ---- Beginning and ending ---- */
 
-static void end_job(struct job *job)
-{
-    arena_release(&job->report.arena);
-    free(job);
-}
-
-/* A job with the decoded params; NULL: answered. */
-static struct job *begin_job(struct call *call, void (*run)(struct job *job))
-{
-    static const char empty_map = (char)0x80;
-    struct job *job = alloc_try_zeroed(1, sizeof *job);
-    if (job == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "make a report"));
-        return NULL;
-    }
-    struct slice params = arena_try_copy(&job->report.arena, buffer_slice(&call->params));
-    if (params.size == 0) {
-        params = (struct slice){.data = &empty_map, .size = 1};
-    }
-    struct status status =
-        codec_decode(call->row->params, CODEC_NAMES, params, &job->report.arena, &job->asked);
-    if (failed(status)) {
-        end_job(job);
-        call_fail(call, status);
-        return NULL;
-    }
-    job->read.call = call;
-    job->run = run;
-    return job;
-}
-
-static void run_job(struct read_job *read)
+static struct status run_job(struct read_job *read)
 {
     struct job *job = (struct job *)read;
     job->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
     job->report.status = OK;
     job->view = job->blank;
     job->run(job);
-    read->status = job->report.status;
-    if (!failed(read->status)) {
-        read->status = search_note_gaps(&read->reach, &job->plan, job->ranking.key,
-                                        job->report.store, job->freshness);
+    struct status status = job->report.status;
+    if (!failed(status)) {
+        status = search_note_gaps(&read->reach, &job->plan, job->ranking.key, job->report.store,
+                                  job->freshness);
     }
     if (job->ranking.key != NULL && job->freshness->recipients_cut) {
         job->view.top.exact = false;
     }
+    return status;
 }
 
-static void on_done(struct read_job *read)
+static struct status on_done(struct read_job *read)
 {
     struct job *job = (struct job *)read;
-    struct call *call = read->call;
-    if (!call->answered && failed(read->status)) {
-        call_fail(call, read->status);
-    } else if (!call->answered) {
-        rpc_freshness_merge(job->freshness, reads_freshness(read));
-        call_reply(call, &job->view);
-    }
-    end_job(job);
+    rpc_freshness_merge(job->freshness, reads_freshness(read));
+    return call_reply(read->call, &job->view);
+}
+
+static struct job *create_job(struct call *call, void (*run)(struct job *job))
+{
+    static const struct read_kind kind = {.run = run_job, .done = on_done, .may_reach = true};
+    struct job *job = reads_create(call, &kind, sizeof *job);
+    report_read_init(&job->report, &job->read);
+    job->run = run;
+    return job;
 }
 
 /* Let a thread work, unless `status` says that it cannot. */
-static void start_job(struct job *job, struct status status)
+static struct status start_job(struct job *job, struct status status)
 {
-    struct call *call = job->read.call;
-    if (failed(status)) {
-        end_job(job);
-        call_fail(call, status);
-        return;
-    }
-    job->report.store = call->daemon->store;
-    job->report.reach = &job->read.reach;
     job->blank = job->view;
-    job->read.may_reach = true;
-    job->read.run = run_job;
-    job->read.done = on_done;
-    reads_begin(&job->read);
+    return reads_begin(&job->read, status);
 }
 
 /* ---- report.count ---- */
@@ -145,31 +99,27 @@ static void run_count(struct job *job)
     job->view.count.uncounted = found.is_exact ? found.uncounted : 0;
 }
 
-void handle_report_count(struct call *call)
+struct status handle_report_count(struct call *call, const struct rpc_search *in)
 {
-    struct job *job = begin_job(call, run_count);
-    if (job != NULL) {
-        job->freshness = &job->view.count.freshness;
-        start_job(job, search_plan_of(&job->asked.search, &job->report.arena, &job->plan));
-    }
+    struct job *job = create_job(call, run_count);
+    job->freshness = &job->view.count.freshness;
+    return start_job(job, search_plan_of(in, &job->report.arena, &job->plan));
 }
 
 /* ---- records.explain ---- */
 
 static void run_explain(struct job *job)
 {
-    search_explain(&job->report, &job->asked.search, &job->view.explanation);
+    search_explain(&job->report, job->read.call->in, &job->view.explanation);
 }
 
-void handle_records_explain(struct call *call)
+struct status handle_records_explain(struct call *call, const struct rpc_search *in)
 {
-    struct job *job = begin_job(call, run_explain);
-    if (job != NULL) {
-        job->freshness = &job->view.explanation.freshness;
-        start_job(job, slice_equal(job->asked.search.key, slice_of(SEARCH_KEY_QUERY))
-                           ? search_plan_of(&job->asked.search, &job->report.arena, &job->plan)
-                           : fail(STATUS_INVALID, "`key` must be " SEARCH_KEY_QUERY));
-    }
+    struct job *job = create_job(call, run_explain);
+    job->freshness = &job->view.explanation.freshness;
+    return start_job(job, slice_equal(in->key, slice_of(SEARCH_KEY_QUERY))
+                              ? search_plan_of(in, &job->report.arena, &job->plan)
+                              : fail(STATUS_INVALID, "`key` must be " SEARCH_KEY_QUERY));
 }
 
 /* ---- report.affected and report.held ---- */
@@ -182,22 +132,19 @@ static struct status add_case(struct job *job, struct slice name)
     struct case_view view;
     uint64_t id = 0;
     struct status status = case_parse_id(name, &id);
-    status = failed(status) ? status : store_case(job->read.call->daemon->store, arena, id, &view);
+    status = failed(status) ? status : store_case(job->read.store, arena, id, &view);
     if (failed(status)) {
         return status;
     }
     const struct case_observable *items = view.observables.items;
     struct search_term term = {
         .choices =
-            arena_try_alloc(arena, CASE_CHOICES_MAX * view.observables.count, sizeof *term.choices),
+            arena_alloc(arena, CASE_CHOICES_MAX * view.observables.count, sizeof *term.choices),
         .implies_reply_to = true};
-    const uint64_t key_level = store_key_level(job->read.call->daemon->store);
-    for (size_t i = 0; term.choices != NULL && i < view.observables.count; i++) {
+    const uint64_t key_level = store_key_level(job->read.store);
+    for (size_t i = 0; i < view.observables.count; i++) {
         const struct observable *one = &items[i].observable;
         term.count += case_choices_of(one->type, one->value, key_level, &term.choices[term.count]);
-    }
-    if (term.choices == NULL) {
-        return fail(STATUS_NO_MEMORY, "make a report");
     }
     if (term.count == 0 || terms->count == SEARCH_TERMS_MAX) {
         return fail(STATUS_INVALID, "%s",
@@ -222,22 +169,21 @@ static struct status check_list(struct slice name)
 
 static void run_affected(struct job *job)
 {
-    affected_people(&job->report, &job->plan, &job->asked.affected, &job->view.affected);
+    affected_people(&job->report, &job->plan, job->read.call->in, &job->view.affected);
 }
 
-void handle_report_affected(struct call *call)
+struct status handle_report_affected(struct call *call, const struct rpc_affected_query *in)
 {
-    struct job *job = begin_job(call, run_affected);
-    if (job == NULL) {
-        return;
-    }
-    const struct rpc_affected_query *asked = &job->asked.affected;
-    struct status status = check_list(asked->list);
+    struct job *job = create_job(call, run_affected);
     job->freshness = &job->view.affected.freshness;
-    status =
-        failed(status) ? status : search_plan_of(&asked->search, &job->report.arena, &job->plan);
-    start_job(job,
-              failed(status) || asked->case_id.size == 0 ? status : add_case(job, asked->case_id));
+    struct status status = check_list(in->list);
+    if (!failed(status)) {
+        status = search_plan_of(&in->search, &job->report.arena, &job->plan);
+    }
+    if (!failed(status) && in->case_id.size > 0) {
+        status = add_case(job, in->case_id);
+    }
+    return start_job(job, status);
 }
 
 static void run_held(struct job *job)
@@ -245,13 +191,11 @@ static void run_held(struct job *job)
     held_mail(&job->report, &job->plan, &job->view.held);
 }
 
-void handle_report_held(struct call *call)
+struct status handle_report_held(struct call *call, const struct rpc_search *in)
 {
-    struct job *job = begin_job(call, run_held);
-    if (job != NULL) {
-        job->freshness = &job->view.held.freshness;
-        start_job(job, search_plan_of(&job->asked.search, &job->report.arena, &job->plan));
-    }
+    struct job *job = create_job(call, run_held);
+    job->freshness = &job->view.held.freshness;
+    return start_job(job, search_plan_of(in, &job->report.arena, &job->plan));
 }
 
 /* ---- report.flow and report.top ---- */
@@ -285,12 +229,9 @@ static struct status list_appliances(struct job *job)
 {
     struct arena *arena = &job->report.arena;
     struct codec_list members = {0};
-    struct status status = store_members(job->read.call->daemon->store, arena, &members);
+    struct status status = store_members(job->read.store, arena, &members);
     const struct member *member = members.items;
-    struct rpc_flow_appliance *rows = arena_try_alloc(arena, RPC_MEMBERS_MAX, sizeof *rows);
-    if (!failed(status) && rows == NULL) {
-        status = fail(STATUS_NO_MEMORY, "make a report");
-    }
+    struct rpc_flow_appliance *rows = arena_alloc(arena, RPC_MEMBERS_MAX, sizeof *rows);
     size_t count = 0;
     for (size_t i = 0; i < members.count && !failed(status); i++) {
         if (member[i].standing != STANDING_REMOVED && count < RPC_MEMBERS_MAX) {
@@ -302,9 +243,8 @@ static struct status list_appliances(struct job *job)
     return status;
 }
 
-static struct status plan_flow(struct job *job)
+static struct status plan_flow(struct job *job, const struct rpc_flow_query *asked)
 {
-    const struct rpc_flow_query *asked = &job->asked.flow;
     const bool is_daily = slice_equal(asked->step, slice_of("day"));
     job->steps = (struct report_steps){{asked->from_ms, asked->until_ms},
                                        is_daily ? REPORT_DAY_MS : REPORT_HOUR_MS};
@@ -325,14 +265,12 @@ static struct status plan_flow(struct job *job)
     return job->plan.serial.size == 0 ? list_appliances(job) : OK;
 }
 
-void handle_report_flow(struct call *call)
+struct status handle_report_flow(struct call *call, const struct rpc_flow_query *in)
 {
-    struct job *job = begin_job(call, run_flow);
-    if (job != NULL) {
-        job->freshness = &job->view.flow.freshness;
-        job->view.flow.searched = rpc_search_narrows(&job->asked.flow.search);
-        start_job(job, plan_flow(job));
-    }
+    struct job *job = create_job(call, run_flow);
+    job->freshness = &job->view.flow.freshness;
+    job->view.flow.searched = rpc_search_narrows(&in->search);
+    return start_job(job, plan_flow(job, in));
 }
 
 static struct status read_order(const struct rpc_top_query *asked, enum report_order *out)
@@ -351,9 +289,8 @@ static struct status read_order(const struct rpc_top_query *asked, enum report_o
     return OK;
 }
 
-static struct status plan_top(struct job *job)
+static struct status plan_top(struct job *job, const struct rpc_top_query *asked)
 {
-    const struct rpc_top_query *asked = &job->asked.top;
     job->ranking = (struct report_ranking){.key = key_row_find_ranked(asked->kind),
                                            .limit = (size_t)asked->limit};
     if (slice_equal(asked->kind, slice_of(SEARCH_KEY_ADDRESS))) {
@@ -383,12 +320,10 @@ static void run_top(struct job *job)
     report_top(&job->report, &job->plan, job->ranking, &job->view.top);
 }
 
-void handle_report_top(struct call *call)
+struct status handle_report_top(struct call *call, const struct rpc_top_query *in)
 {
-    struct job *job = begin_job(call, run_top);
-    if (job != NULL) {
-        job->freshness = &job->view.top.freshness;
-        job->view.top.searched = rpc_search_narrows(&job->asked.top.search);
-        start_job(job, plan_top(job));
-    }
+    struct job *job = create_job(call, run_top);
+    job->freshness = &job->view.top.freshness;
+    job->view.top.searched = rpc_search_narrows(&in->search);
+    return start_job(job, plan_top(job, in));
 }

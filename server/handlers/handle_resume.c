@@ -9,35 +9,28 @@
 #include "repair/restore_pause.h"
 #include "retention/deleter.h"
 
-static void reply_with_settings(struct call *call, bool was_paused)
+static struct status reply_with_settings(struct call *call, bool was_paused)
 {
     struct rpc_resumed result = {.was_paused = was_paused};
     const struct status status =
         restore_pause_settings(call->daemon->store, &call->arena, &result.settings);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
-    call_reply(call, &result);
+    return call_reply(call, &result);
 }
 
-static void on_resumed(struct call *call, struct apply_outcome outcome)
+static struct status on_resumed(struct call *call)
 {
-    (void)outcome;
     deleter_wake(call->daemon->deleter);
-    reply_with_settings(call, true);
+    return reply_with_settings(call, true);
 }
 
-void handle_cluster_resume(struct call *call)
+struct status handle_cluster_resume(struct call *call, const struct rpc_resume *in)
 {
-    struct rpc_resume params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     const bool is_paused = store_is_paused(call->daemon->store);
-    if (params.trial || !is_paused) {
-        reply_with_settings(call, is_paused);
-        return;
+    if (in->trial || !is_paused) {
+        return reply_with_settings(call, is_paused);
     }
-    call_propose(call, &(struct command){.type = COMMAND_CLUSTER_RESUME}, on_resumed);
+    return call_propose(call, &(struct command){.type = COMMAND_CLUSTER_RESUME}, on_resumed);
 }

@@ -25,12 +25,11 @@
 _Static_assert(RPC_RETENTION_DAYS_MAX == RETENTION_DAYS_MAX, "what is accepted can be stored");
 _Static_assert(PLANS_MAX <= RPC_DELETION_PLANS_MAX, "all plans fit into an answer");
 
-/* In the call's arena. */
+/* The call's state. It outlives its read, because the proposals follow. */
 struct retention_job {
-    struct read_job read;
-    struct store *store;
+    struct call *call;
     /* Called on the loop when the plans are made. */
-    void (*planned)(struct retention_job *job);
+    struct status (*planned)(struct retention_job *job);
     /* As they are, or as they would be with `set`. */
     struct retention_view view;
     struct deletion_rules rules;
@@ -78,9 +77,9 @@ static bool read_id(struct slice id, struct deletion_confirm *out)
 
 /* ---- Reading the plans ---- */
 
-static void reply_with_plans(struct retention_job *job)
+static struct status reply_with_plans(struct retention_job *job)
 {
-    struct call *call = job->read.call;
+    struct call *call = job->call;
     struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT];
     struct rpc_deletion_plan plans[PLANS_MAX];
     struct rpc_retention result;
@@ -101,44 +100,40 @@ static void reply_with_plans(struct retention_job *job)
     result.plans = (struct codec_list){.items = plans, .count = job->plans.count};
     result.has_archive = job->rules.archive_generation != 0;
     result.freshness = daemon_freshness(call->daemon, call->options.stale);
-    call_reply(call, &result);
+    return call_reply(call, &result);
 }
 
-static void make_plans(struct read_job *read)
+static struct status make_plans(struct read_job *read)
 {
-    struct retention_job *job = (struct retention_job *)read;
-    read->status = deletion_plans_make(job->store, &job->rules, &job->plans);
-    if (!failed(read->status) && job->has_setting) {
-        read->status = deletion_plans_make(job->store, &job->present_rules, &job->present_plans);
+    struct retention_job *job = read->call->state;
+    const struct status status = deletion_plans_make(read->store, &job->rules, &job->plans);
+    if (failed(status) || !job->has_setting) {
+        return status;
     }
+    return deletion_plans_make(read->store, &job->present_rules, &job->present_plans);
 }
 
-static void on_read(struct read_job *read)
+static struct status on_read(struct read_job *read)
 {
-    struct retention_job *job = (struct retention_job *)read;
-    if (read->call->answered) {
-        return;
-    }
-    if (failed(read->status)) {
-        call_fail(read->call, read->status);
-    } else {
-        job->planned(job);
-    }
+    struct retention_job *job = read->call->state;
+    return job->planned(job);
 }
 
-/* NULL if the call is answered. `set`, unless NULL, is taken as if it were stored. */
-static struct retention_job *make_job(struct call *call, const struct retention_set *set,
-                                      void (*planned)(struct retention_job *))
+static const struct read_kind planning = {.run = make_plans, .done = on_read};
+
+static struct status begin_read(struct call *call, const struct read_kind *kind)
+{
+    return reads_begin(reads_create(call, kind, sizeof(struct read_job)), OK);
+}
+
+/* The job becomes the call's state. `set`, unless NULL, is taken as if it were stored. */
+static struct status make_job(struct call *call, const struct retention_set *set,
+                              struct status (*planned)(struct retention_job *))
 {
     struct daemon *daemon = call->daemon;
     const uint64_t now_ms = clock_now_ms();
-    struct retention_job *job = arena_try_alloc(&call->arena, 1, sizeof *job);
-    if (job == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "read the retention"));
-        return NULL;
-    }
-    job->read = (struct read_job){.call = call, .run = make_plans, .done = on_read};
-    job->store = daemon->store;
+    struct retention_job *job = arena_alloc(&call->arena, 1, sizeof *job);
+    job->call = call;
     job->planned = planned;
     call->state = job;
     struct status status = store_retention(daemon->store, now_ms, &job->view);
@@ -153,30 +148,24 @@ static struct retention_job *make_job(struct call *call, const struct retention_
         status =
             deletion_rules_read(daemon->store, &daemon->config, &job->view, now_ms, &job->rules);
     }
-    if (failed(status)) {
-        call_fail(call, status);
-        return NULL;
-    }
-    return job;
+    return status;
 }
 
 /* A node with nothing to count answers at once, however many searches are waiting. */
-static void begin_job(struct retention_job *job)
+static struct status begin_job(struct retention_job *job)
 {
-    if (job == NULL) {
-        return;
-    }
     if (deletion_rules_may_plan(&job->rules) ||
         (job->has_setting && deletion_rules_may_plan(&job->present_rules))) {
-        reads_begin(&job->read);
-    } else {
-        job->planned(job);
+        return begin_read(job->call, &planning);
     }
+    return job->planned(job);
 }
 
-void handle_retention_status(struct call *call)
+struct status handle_retention_status(struct call *call, const struct rpc_empty *in)
 {
-    begin_job(make_job(call, NULL, reply_with_plans));
+    (void)in;
+    const struct status status = make_job(call, NULL, reply_with_plans);
+    return failed(status) ? status : begin_job(call->state);
 }
 
 /* ---- Setting ---- */
@@ -197,7 +186,7 @@ static struct deletion_plan *find_caused_plan(struct retention_job *job, unsigne
     return &job->plans.items[plan - job->plans.items];
 }
 
-static void on_tried(struct retention_job *job)
+static struct status on_tried(struct retention_job *job)
 {
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
         struct deletion_plan *plan = find_caused_plan(job, i);
@@ -205,39 +194,36 @@ static void on_tried(struct retention_job *job)
             plan->waits = false;
         }
     }
-    reply_with_plans(job);
+    return reply_with_plans(job);
 }
 
-static void on_set(struct call *call, struct apply_outcome outcome)
+static struct status on_set(struct call *call)
 {
-    (void)outcome;
     deleter_wake(call->daemon->deleter);
-    on_tried(call->state);
+    return on_tried(call->state);
 }
 
 /* A confirmation holds only while the retention is the one that it names, so it can come first. */
-static void propose_next(struct call *call, struct apply_outcome outcome)
+static struct status propose_next(struct call *call)
 {
     struct retention_job *job = call->state;
-    (void)outcome;
     while (job->rules.can_delete && job->next_class < RETENTION_CLASS_COUNT) {
         const struct deletion_plan *plan = find_caused_plan(job, job->next_class++);
         if (plan != NULL) {
             struct command command = {.type = COMMAND_DELETION_CONFIRM,
                                       .body.deletion_confirm = plan->confirm};
             command.body.deletion_confirm.record_count = plan->count;
-            call_propose(call, &command, propose_next);
-            return;
+            return call_propose(call, &command, propose_next);
         }
     }
-    call_propose(call,
-                 &(struct command){.type = COMMAND_RETENTION_SET, .body.retention_set = job->set},
-                 on_set);
+    return call_propose(
+        call, &(struct command){.type = COMMAND_RETENTION_SET, .body.retention_set = job->set},
+        on_set);
 }
 
-static void on_planned_to_set(struct retention_job *job)
+static struct status on_planned_to_set(struct retention_job *job)
 {
-    propose_next(job->read.call, (struct apply_outcome){0});
+    return propose_next(job->call);
 }
 
 static struct status read_setting(const struct rpc_retention_set *params, struct retention_set *out)
@@ -256,47 +242,43 @@ static struct status read_setting(const struct rpc_retention_set *params, struct
     return fail(STATUS_INVALID, "the kind must be mail, web or blocked");
 }
 
-/* Plan only with the records that the trial has seen. False if the call is answered. */
-static bool keep_to_trial(struct retention_job *job, struct slice id)
+/* Plan only with the records that the trial has seen. */
+static struct status keep_to_trial(struct retention_job *job, struct slice id)
 {
     struct deletion_confirm shown = {0};
     if (!read_id(id, &shown) || shown.reason != DELETION_AGE ||
         shown.sequence > job->rules.last_sequence ||
         job->rules.classes[shown.retention_class].cutoff_ms > shown.before_ms + RETENTION_DAY_MS) {
-        call_fail_unchanged(job->read.call, fail_as("figures_outdated", STATUS_NOT_FOUND,
-                                                    "the figures that were shown are out of date"));
-        return false;
+        return call_fail_unchanged(job->call,
+                                   fail_as("figures_outdated", STATUS_NOT_FOUND,
+                                           "the figures that were shown are out of date"));
     }
     job->rules.last_sequence = shown.sequence;
-    return true;
+    return OK;
 }
 
-void handle_retention_set(struct call *call)
+struct status handle_retention_set(struct call *call, const struct rpc_retention_set *in)
 {
-    struct rpc_retention_set params;
     struct retention_set set;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    const struct status status = read_setting(&params, &set);
+    struct status status = read_setting(in, &set);
     if (failed(status)) {
-        call_fail_unchanged(call, status);
-        return;
+        return call_fail_unchanged(call, status);
     }
-    struct retention_job *job = make_job(call, &set, params.trial ? on_tried : on_planned_to_set);
-    if (job != NULL && (params.shown.size == 0 || keep_to_trial(job, params.shown))) {
-        begin_job(job);
+    status = make_job(call, &set, in->trial ? on_tried : on_planned_to_set);
+    if (!failed(status) && in->shown.size > 0) {
+        status = keep_to_trial(call->state, in->shown);
     }
+    return failed(status) ? status : begin_job(call->state);
 }
 
 /* ---- Confirming ---- */
 
-static void on_confirmed(struct call *call, struct apply_outcome outcome)
+static struct status on_confirmed(struct call *call)
 {
     const struct retention_job *job = call->state;
-    (void)outcome;
     deleter_wake(call->daemon->deleter);
-    call_done(call, "confirmed; %" PRIu64 " records are being deleted", job->confirm.record_count);
+    return call_done(call, "confirmed; %" PRIu64 " records are being deleted",
+                     job->confirm.record_count);
 }
 
 /* 0 if no such plan waits, or if it has grown well beyond what was shown. */
@@ -323,65 +305,58 @@ static bool is_current(const struct retention_job *job)
             (shown->days == rules->days && shown->before_ms <= rules->cutoff_ms));
 }
 
-static void on_planned_to_confirm(struct retention_job *job)
+static struct status on_planned_to_confirm(struct retention_job *job)
 {
-    struct call *call = job->read.call;
+    struct call *call = job->call;
     struct deletion_confirm *confirm = &job->confirm;
     if (deletion_is_for_limit(confirm->reason)) {
         confirm->record_count = count_beyond_limit(&job->plans, confirm);
     }
     /* A plan within the brake goes on while the administrator reads it. */
     if (confirm->record_count == 0 && confirm->reason == DELETION_AGE && is_current(job)) {
-        call_done(call, "these records have been deleted already");
-        return;
+        return call_done(call, "these records have been deleted already");
     }
     const bool corrects_period =
         confirm->reason == DELETION_FUTURE &&
         job->rules.classes[confirm->retention_class].future.complete_from_ms != 0;
     if (confirm->record_count == 0 && !corrects_period) {
-        call_fail_unchanged(call, fail_as("plan_outdated", STATUS_NOT_FOUND,
-                                          "this plan is out of date\nSee the present "
-                                          "ones: muster retention status."));
-        return;
+        return call_fail_unchanged(call, fail_as("plan_outdated", STATUS_NOT_FOUND,
+                                                 "this plan is out of date\nSee the present "
+                                                 "ones: muster retention status."));
     }
-    call_propose(
+    return call_propose(
         call,
         &(struct command){.type = COMMAND_DELETION_CONFIRM, .body.deletion_confirm = *confirm},
         on_confirmed);
 }
 
 /* What was shown is confirmed, not what has become too old since. */
-static void count_confirmed(struct read_job *read)
+static struct status count_confirmed(struct read_job *read)
 {
-    struct retention_job *job = (struct retention_job *)read;
+    struct retention_job *job = read->call->state;
     const struct due_query query = deletion_plan_query(&job->confirm, &job->rules);
     struct due_tally tally = {0};
-    if (is_current(job)) {
-        read->status = store_due_count(job->store, &query, &tally);
-    }
+    const struct status status =
+        is_current(job) ? store_due_count(read->store, &query, &tally) : OK;
     job->confirm.record_count = tally.count;
+    return status;
 }
 
-void handle_retention_confirm(struct call *call)
+static const struct read_kind counting = {.run = count_confirmed, .done = on_read};
+
+struct status handle_retention_confirm(struct call *call, const struct rpc_retention_confirm *in)
 {
-    struct rpc_retention_confirm params;
     struct deletion_confirm confirm = {0};
-    if (!call_params(call, &params)) {
-        return;
+    if (!read_id(in->id, &confirm)) {
+        return call_fail_unchanged(call, fail(STATUS_INVALID, "this is not the id of a plan"));
     }
-    if (!read_id(params.id, &confirm)) {
-        call_fail_unchanged(call, fail(STATUS_INVALID, "this is not the id of a plan"));
-        return;
+    const struct status status = make_job(call, NULL, on_planned_to_confirm);
+    if (failed(status)) {
+        return status;
     }
-    struct retention_job *job = make_job(call, NULL, on_planned_to_confirm);
-    if (job == NULL) {
-        return;
-    }
+    struct retention_job *job = call->state;
     job->confirm = confirm;
-    if (!deletion_is_for_limit(confirm.reason)) {
-        job->read.run = count_confirmed;
-    }
-    reads_begin(&job->read);
+    return begin_read(call, deletion_is_for_limit(confirm.reason) ? &planning : &counting);
 }
 
 /* ---- The deletion log ---- */
@@ -403,22 +378,15 @@ static struct rpc_deletion_line line_of(const struct deletion_line *line)
     };
 }
 
-void handle_retention_log(struct call *call)
+struct status handle_retention_log(struct call *call, const struct rpc_deletion_query *in)
 {
-    struct rpc_deletion_query params;
     struct codec_list stored;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    const size_t count_max = params.limit == 0 ? LOG_LINES_DEFAULT : (size_t)params.limit;
-    struct rpc_deletion_line *lines = arena_try_alloc(&call->arena, count_max, sizeof *lines);
-    const struct status status = lines == NULL
-                                     ? fail(STATUS_NO_MEMORY, "read the deletion log")
-                                     : store_deletion_log(call->daemon->store, &call->arena,
-                                                          params.before, count_max + 1, &stored);
+    const size_t count_max = in->limit == 0 ? LOG_LINES_DEFAULT : (size_t)in->limit;
+    struct rpc_deletion_line *lines = arena_alloc(&call->arena, count_max, sizeof *lines);
+    const struct status status =
+        store_deletion_log(call->daemon->store, &call->arena, in->before, count_max + 1, &stored);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     struct rpc_deletion_log log = {
         .lines.items = lines, .freshness = daemon_freshness(call->daemon, call->options.stale)};
@@ -429,5 +397,5 @@ void handle_retention_log(struct call *call)
     if (stored.count > count_max) {
         log.next = lines[count_max - 1].number;
     }
-    call_reply(call, &log);
+    return call_reply(call, &log);
 }

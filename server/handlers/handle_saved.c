@@ -22,15 +22,12 @@ static const char *state_name(const struct saved_life *life)
     return life->note.submit ? "submitting" : "kept";
 }
 
-void handle_saved_list(struct call *call)
+struct status handle_saved_list(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     size_t count;
     const struct saved_life *lives = saved_lives(call->daemon->saved, &count);
-    struct rpc_saved_life *rows = arena_try_alloc(&call->arena, count, sizeof *rows);
-    if (rows == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "list the saved data"));
-        return;
-    }
+    struct rpc_saved_life *rows = arena_alloc(&call->arena, count, sizeof *rows);
     for (size_t i = 0; i < count; i++) {
         rows[i] = (struct rpc_saved_life){
             .lineage = slice_of(lives[i].lineage),
@@ -43,34 +40,24 @@ void handle_saved_list(struct call *call)
         };
     }
     const struct rpc_saved view = {.lives = {.items = rows, .count = count}};
-    call_reply(call, &view);
+    return call_reply(call, &view);
 }
 
-void handle_saved_submit(struct call *call)
+struct status handle_saved_submit(struct call *call, const struct rpc_lineage *in)
 {
-    struct rpc_lineage params;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct status status = saved_submit(call->daemon->saved, params.lineage);
+    struct status status = saved_submit(call->daemon->saved, in->lineage);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_done(call,
-                  "the records are being submitted; `muster node saved list` shows the progress");
+        return status;
     }
+    return call_done(
+        call, "the records are being submitted; `muster node saved list` shows the progress");
 }
 
-void handle_saved_discard(struct call *call)
+struct status handle_saved_discard(struct call *call, const struct rpc_lineage *in)
 {
-    struct rpc_lineage params;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    struct status status = saved_discard(call->daemon->saved, params.lineage);
+    struct status status = saved_discard(call->daemon->saved, in->lineage);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_done(call, "removed");
+        return status;
     }
+    return call_done(call, "removed");
 }

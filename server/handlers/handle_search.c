@@ -118,7 +118,7 @@ static bool find_archived(struct archive_reach *reach, uint64_t sequence,
 /* For a caller who pages by the sequence alone. One above all records stands for the start. */
 static struct status complete_position(struct record_page *page, struct record_position *position)
 {
-    struct store *store = page->store;
+    struct store *store = page->job.store;
     const uint64_t sequence = position->sequence;
     struct status status = find_below(store, sequence + 1, position);
     if (failed(status) || position->sequence == sequence ||
@@ -168,34 +168,27 @@ static struct status find_messages(struct record_page *page)
     if (failed(status)) {
         return status;
     }
-    return search_note_gaps(&page->job.reach, &search->plan, NULL, page->store,
+    return search_note_gaps(&page->job.reach, &search->plan, NULL, page->job.store,
                             &page->view.freshness);
 }
 
-void handle_records_search(struct call *call)
+struct status handle_records_search(struct call *call, const struct rpc_search *in)
 {
-    struct rpc_search params;
-    if (!call_params(call, &params)) {
-        return;
-    }
-    size_t limit = params.limit == 0 ? SEARCH_LIMIT_DEFAULT : (size_t)params.limit;
-    struct search *search = record_page_create(call, sizeof *search, limit);
-    if (search == NULL) {
-        return;
-    }
+    size_t limit = in->limit == 0 ? SEARCH_LIMIT_DEFAULT : (size_t)in->limit;
+    struct search *search = record_page_create(call, sizeof *search, limit, find_messages);
     search->page.terms = &search->plan.terms;
     search->start = (struct message_finder){
-        .store = search->page.store,
+        .store = search->page.job.store,
         .reach = &search->page.job.reach,
         .plan = &search->plan,
-        .each_revision = params.each_revision,
-        .position = {.time_ms = params.before_time_ms, .sequence = params.before_sequence},
+        .each_revision = in->each_revision,
+        .position = {.time_ms = in->before_time_ms, .sequence = in->before_sequence},
         .end_at_ms = reads_end_at_ms(call),
         .revision_max = SEARCH_REVISIONS_MAX,
         .context = search,
         .visit = add_message,
     };
-    struct status status = search_plan_of(&params, &search->page.arena, &search->plan);
+    struct status status = search_plan_of(in, search->page.job.arena, &search->plan);
     if (!failed(status) && call->params.size > 0) {
         status = codec_decode(&paging_codec, CODEC_NAMES, buffer_slice(&call->params), &call->arena,
                               &search->paging);
@@ -205,5 +198,5 @@ void handle_records_search(struct call *call)
         search->query = search_plan_query(&search->plan, search->plan.branches);
         search->page.job.query = &search->query;
     }
-    record_page_begin(&search->page, status, find_messages);
+    return reads_begin(&search->page.job, status);
 }

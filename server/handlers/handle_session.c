@@ -43,25 +43,25 @@ static bool find_operator(struct call *call, struct slice name, struct operator_
 /* ---- Signing in ---- */
 
 /* The answer is one for a wrong name and for a wrong password. `name` is empty if nobody has it. */
-static void refuse_sign_in(struct call *call, struct slice name, const char *account)
+static struct status refuse_sign_in(struct call *call, struct slice name, const char *account)
 {
     log_event(LOG_LEVEL_WARNING, "a sign-in to the web page was refused",
               log_text("origin", call->caller.origin));
     access_note_sign_in(call, name, account, false);
-    call_fail(call,
-              fail_as("sign_in_wrong", STATUS_UNAUTHORIZED, "the name or the password is wrong"));
+    return fail_as("sign_in_wrong", STATUS_UNAUTHORIZED, "the name or the password is wrong");
 }
 
 /* `directory` is NULL for a local user. */
-static void accept_sign_in(struct call *call, const struct operator_view *found,
-                           const struct directory_view *directory)
+static struct status accept_sign_in(struct call *call, const struct operator_view *found,
+                                    const struct directory_view *directory)
 {
     const struct rpc_session_open *params = call->state;
     struct sessions *sessions = call->daemon->sessions;
     uint8_t bytes[RPC_SECRET_SIZE];
     session_forgive(sessions, params->name, params->origin);
-    if (call->answered) { /* The deadline was first, and nobody would get the session. */
-        return;
+    if (call->answered) {
+        /* The deadline was first, and nobody would get the session. */
+        return OK;
     }
     struct session *session =
         session_begin(sessions, found, params->origin, clock_monotonic_ms(), bytes);
@@ -79,32 +79,32 @@ static void accept_sign_in(struct call *call, const struct operator_view *found,
     access_note_sign_in(call, found->name, session_account(session), true);
     call_reply(call, &view);
     secret_wipe(bytes, sizeof bytes);
+    return OK;
 }
 
-static void on_opened(struct call *call, struct status status, struct slice hash)
+static struct status on_opened(struct call *call, struct status status, struct slice hash)
 {
     const struct rpc_session_open *params = call->state;
     struct operator_view found;
     if (failed(status)) {
         session_untry(call->daemon->sessions, params->name, params->origin);
-        call_fail(call, status);
-        return;
+        return status;
     }
     /* Looked up again: he may have been removed meanwhile. */
     const bool known = find_operator(call, params->name, &found);
     if (known && secret_equal(hash, found.password)) {
-        accept_sign_in(call, &found, NULL);
-    } else {
-        refuse_sign_in(call, known ? params->name : (struct slice){0}, "local");
+        return accept_sign_in(call, &found, NULL);
     }
+    return refuse_sign_in(call, known ? params->name : (struct slice){0}, "local");
 }
 
 /* Strangers get this answer, so the reason is left to the log and to directory.status. */
-static void fail_without_directory(struct call *call, struct slice name, struct slice origin)
+static struct status fail_without_directory(struct call *call, struct slice name,
+                                            struct slice origin)
 {
     session_untry(call->daemon->sessions, name, origin);
-    call_fail(call, fail(STATUS_UNREACHABLE, "[directory] the directory does not answer; "
-                                             "only local users can sign in"));
+    return fail(STATUS_UNREACHABLE, "[directory] the directory does not answer; "
+                                    "only local users can sign in");
 }
 
 /* Look the user up and try the password. If this succeeds, `done` must release the call. */
@@ -124,138 +124,128 @@ static struct status ask_directory(struct call *call, struct slice name, struct 
     return status;
 }
 
-/* False: answered, for the next password has to wait. */
-static bool may_try(struct call *call, struct slice name, struct slice origin)
+/* Count a try. Fails if the next password has to wait. */
+static struct status count_try(struct call *call, struct slice name, struct slice origin)
 {
     uint64_t wait_ms = session_try(call->daemon->sessions, name, origin, clock_monotonic_ms());
     if (wait_ms > 0) {
-        call_fail(call, fail_as("password_wait", STATUS_BUSY,
-                                "too many wrong passwords: try again in %llu s",
-                                (unsigned long long)(wait_ms + 999) / 1000));
+        return fail_as("password_wait", STATUS_BUSY,
+                       "too many wrong passwords: try again in %llu s",
+                       (unsigned long long)(wait_ms + 999) / 1000);
     }
-    return wait_ms == 0;
+    return OK;
 }
 
-static bool open_by_directory(struct call *call, const struct rpc_session_open *params);
+static void on_directory_opened(struct directory_job *job);
 
 /* The password was not tried, because the directory spells the name otherwise. The try counts under that
  * spelling instead, so all names of an account share one delay. */
-static void open_as_spelled(struct call *call, struct slice name)
+static struct status open_as_spelled(struct call *call, struct slice name)
 {
     struct rpc_session_open *params = call->state;
-    const struct slice kept = arena_try_copy(&call->arena, name);
     session_untry(call->daemon->sessions, params->name, params->origin);
-    params->name = kept;
-    if (kept.data == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "open a session"));
-    } else if (!call->answered && may_try(call, params->name, params->origin) &&
-               !open_by_directory(call, params)) {
-        fail_without_directory(call, params->name, params->origin);
+    params->name = arena_copy(&call->arena, name);
+    if (call->answered) {
+        return OK;
     }
+    const struct status status = count_try(call, params->name, params->origin);
+    if (!failed(status) &&
+        failed(ask_directory(call, params->name, params->password, on_directory_opened))) {
+        return fail_without_directory(call, params->name, params->origin);
+    }
+    return status;
 }
 
-static void on_directory_opened(struct directory_job *job)
+static struct status judge_sign_in(struct call *call, const struct directory_job *job)
 {
-    struct call *call = job->context;
     const struct rpc_session_open *params = call->state;
     const struct directory_user *user = job->users;
     const struct operator_view found = {
         .name = slice_of(user->name), .role = user->role, .password = slice_of(user->dn)};
     if (failed(job->status)) {
-        fail_without_directory(call, params->name, params->origin);
-    } else if (job->is_respelled) {
-        open_as_spelled(call, found.name);
-    } else if (job->is_password_right &&
-               !session_is_local_name(call->daemon->store, &call->arena, found.name)) {
-        accept_sign_in(call, &found, &job->view);
-    } else {
-        refuse_sign_in(call, user->dn[0] != '\0' ? found.name : (struct slice){0}, "directory");
+        return fail_without_directory(call, params->name, params->origin);
     }
+    if (job->is_respelled) {
+        return open_as_spelled(call, found.name);
+    }
+    if (job->is_password_right &&
+        !session_is_local_name(call->daemon->store, &call->arena, found.name)) {
+        return accept_sign_in(call, &found, &job->view);
+    }
+    return refuse_sign_in(call, user->dn[0] != '\0' ? found.name : (struct slice){0}, "directory");
+}
+
+static void on_directory_opened(struct directory_job *job)
+{
+    struct call *call = job->context;
+    call_fail_if(call, judge_sign_in(call, job));
     call_release(call);
 }
 
-/* False if no directory is enabled. */
-static bool open_by_directory(struct call *call, const struct rpc_session_open *params)
+struct status handle_session_open(struct call *call, const struct rpc_session_open *in)
 {
-    const struct status status =
-        ask_directory(call, params->name, params->password, on_directory_opened);
-    if (failed(status) && status.code != STATUS_NOT_FOUND) {
-        fail_without_directory(call, params->name, params->origin);
-    }
-    return status.code != STATUS_NOT_FOUND;
-}
-
-void handle_session_open(struct call *call)
-{
-    struct rpc_session_open *params = arena_try_alloc(&call->arena, 1, sizeof *params);
     struct operator_view found;
-    if (params == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "open a session"));
-        return;
+    if (in->name.size == 0 || in->password.size == 0) {
+        return fail(STATUS_INVALID, "a name and a password are required");
     }
-    if (!call_params(call, params)) {
-        return;
+    struct status status = count_try(call, in->name, in->origin);
+    if (failed(status)) {
+        return status;
     }
-    if (params->name.size == 0 || params->password.size == 0) {
-        call_fail(call, fail(STATUS_INVALID, "a name and a password are required"));
-        return;
-    }
-    if (!may_try(call, params->name, params->origin)) {
-        return;
-    }
-    call->state = params;
-    (void)snprintf(call->caller.origin, sizeof call->caller.origin, "%.*s",
-                   SLICE_ARG(params->origin));
+    /* A copy, because the directory may spell the name otherwise. */
+    struct rpc_session_open *params = call->state = arena_alloc(&call->arena, 1, sizeof *params);
+    *params = *in;
+    (void)snprintf(call->caller.origin, sizeof call->caller.origin, "%.*s", SLICE_ARG(in->origin));
     /* A name that does not exist takes as long. */
-    bool known = find_operator(call, params->name, &found);
-    if (known && session_take_invitation(call->daemon->sessions, params->name, params->password,
+    bool known = find_operator(call, in->name, &found);
+    if (known && session_take_invitation(call->daemon->sessions, in->name, in->password,
                                          clock_monotonic_ms())) {
-        on_opened(call, OK, found.password);
-        return;
+        return on_opened(call, OK, found.password);
     }
-    if (!known && open_by_directory(call, params)) {
-        return;
+    if (!known) {
+        status = ask_directory(call, in->name, in->password, on_directory_opened);
+        if (status.code != STATUS_NOT_FOUND) { /* A directory is enabled. */
+            return failed(status) ? fail_without_directory(call, in->name, in->origin) : OK;
+        }
     }
-    password_hash(&call->daemon->sessions->passwords, call, params->password,
-                  known ? found.password : (struct slice){0}, on_opened);
+    return password_hash(&call->daemon->sessions->passwords, call, in->password,
+                         known ? found.password : (struct slice){0}, on_opened);
 }
 
-void handle_session_invite(struct call *call)
+struct status handle_session_invite(struct call *call, const struct rpc_name *in)
 {
-    struct rpc_name params;
     struct operator_view found;
     char code[2 * RPC_SECRET_SIZE + 1];
-    if (!call_params(call, &params)) {
-        return;
+    if (!find_operator(call, in->name, &found)) {
+        return fail(STATUS_NOT_FOUND, "there is no user of that name with a password");
     }
-    if (!find_operator(call, params.name, &found)) {
-        call_fail(call, fail(STATUS_NOT_FOUND, "there is no user of that name with a password"));
-        return;
-    }
-    session_invite(call->daemon->sessions, params.name, clock_monotonic_ms(), code);
-    log_event(LOG_LEVEL_NOTICE, "a user is invited to sign in", log_slice("operator", params.name),
+    session_invite(call->daemon->sessions, in->name, clock_monotonic_ms(), code);
+    log_event(LOG_LEVEL_NOTICE, "a user is invited to sign in", log_slice("operator", in->name),
               log_text("actor", call->caller.actor));
     call_reply(call, &(struct rpc_invitation){.code = slice_of(code)});
     secret_wipe(code, sizeof code);
+    return OK;
 }
 
 /* ---- One's own session ---- */
 
+/* NULL if the call was not made with one. */
 static struct session *own_session(struct call *call, struct operator_view *found)
 {
-    struct session *session =
-        call->options.session.size == 0 || call->options.client_address.size > 0 ||
-                call->daemon->store == NULL
-            ? NULL
-            : session_find(call->daemon->sessions, call->daemon->store, &call->arena,
-                           call->options.session, clock_monotonic_ms(), found);
-    if (session == NULL) {
-        call_fail(call, fail(STATUS_INVALID, "this call was not made with a session"));
+    if (call->options.session.size == 0 || call->options.client_address.size > 0 ||
+        call->daemon->store == NULL) {
+        return NULL;
     }
-    return session;
+    return session_find(call->daemon->sessions, call->daemon->store, &call->arena,
+                        call->options.session, clock_monotonic_ms(), found);
 }
 
-static void show_token(struct call *call)
+static struct status fail_without_session(void)
+{
+    return fail(STATUS_INVALID, "this call was not made with a session");
+}
+
+static struct status show_token(struct call *call)
 {
     struct api_token_view token = {0};
     const struct status status = session_find_token(call, &token);
@@ -268,46 +258,47 @@ static void show_token(struct call *call)
         .node = slice_of(call->daemon->config.name),
     };
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &view);
+        return status;
     }
+    return call_reply(call, &view);
 }
 
-void handle_session_show(struct call *call)
+struct status handle_session_show(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct operator_view found;
     if (call->options.client_address.size > 0 && call->daemon->store != NULL) {
-        show_token(call);
-        return;
+        return show_token(call);
     }
     const struct session *session = own_session(call, &found);
-    if (session != NULL) {
-        const struct rpc_session view =
-            view_of(call, session, slice_of(rpc_role_name((enum rpc_role)found.role)));
-        call_reply(call, &view);
+    if (session == NULL) {
+        return fail_without_session();
     }
+    const struct rpc_session view =
+        view_of(call, session, slice_of(rpc_role_name((enum rpc_role)found.role)));
+    return call_reply(call, &view);
 }
 
-void handle_session_close(struct call *call)
+struct status handle_session_close(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     struct operator_view found;
     struct session *session = own_session(call, &found);
-    if (session != NULL) {
-        session_end(session);
-        call_done(call, "signed out");
+    if (session == NULL) {
+        return fail_without_session();
     }
+    session_end(session);
+    return call_done(call, "signed out");
 }
 
-static void confirm(struct call *call, struct session *session, bool is_right)
+static struct status confirm(struct call *call, struct session *session, bool is_right)
 {
     if (!is_right) {
-        call_fail(call, fail_as("password_wrong", STATUS_UNAUTHORIZED, "the password is wrong"));
-        return;
+        return fail_as("password_wrong", STATUS_UNAUTHORIZED, "the password is wrong");
     }
     session_forgive(call->daemon->sessions, slice_of(session->name), slice_of(session->origin));
     session->confirmed_at_ms = clock_monotonic_ms();
-    call_done(call, "confirmed for 10 minutes");
+    return call_done(call, "confirmed for 10 minutes");
 }
 
 static void on_directory_confirmed(struct directory_job *job)
@@ -315,59 +306,66 @@ static void on_directory_confirmed(struct directory_job *job)
     struct call *call = job->context;
     struct operator_view found;
     struct session *session = own_session(call, &found);
-    if (session != NULL && failed(job->status)) {
-        fail_without_directory(call, slice_of(session->name), slice_of(session->origin));
-    } else if (session != NULL) {
-        confirm(call, session, job->is_password_right && session_has_dn(session, job->users->dn));
+    if (session == NULL) {
+        call_fail(call, fail_without_session());
+    } else if (failed(job->status)) {
+        call_fail(call,
+                  fail_without_directory(call, slice_of(session->name), slice_of(session->origin)));
+    } else {
+        call_fail_if(call,
+                     confirm(call, session,
+                             job->is_password_right && session_has_dn(session, job->users->dn)));
     }
     call_release(call);
 }
 
-static void on_confirmed(struct call *call, struct status status, struct slice hash)
+static struct status on_confirmed(struct call *call, struct status status, struct slice hash)
 {
     struct operator_view found;
     struct session *session = own_session(call, &found);
     if (session == NULL) {
-        return;
+        return fail_without_session();
     }
     if (failed(status)) {
         session_untry(call->daemon->sessions, slice_of(session->name), slice_of(session->origin));
-        call_fail(call, status);
-    } else {
-        confirm(call, session, secret_equal(hash, found.password));
+        return status;
     }
+    return confirm(call, session, secret_equal(hash, found.password));
 }
 
-void handle_session_confirm(struct call *call)
+struct status handle_session_confirm(struct call *call, const struct rpc_password *in)
 {
-    struct rpc_password params;
     struct operator_view found;
-    if (!call_params(call, &params)) {
-        return;
-    }
     const struct session *session = own_session(call, &found);
-    if (session != NULL && session->is_proxied) {
-        call_fail(call, fail(STATUS_INVALID, "a user of the single sign-on has no password here"));
-        return;
+    if (session == NULL) {
+        return fail_without_session();
     }
-    if (session == NULL || !may_try(call, slice_of(session->name), slice_of(session->origin))) {
-        return;
+    if (session->is_proxied) {
+        return fail(STATUS_INVALID, "a user of the single sign-on has no password here");
+    }
+    const struct status status =
+        count_try(call, slice_of(session->name), slice_of(session->origin));
+    if (failed(status)) {
+        return status;
     }
     if (session->generation == 0) {
-        password_hash(&call->daemon->sessions->passwords, call, params.password, found.password,
-                      on_confirmed);
-    } else if (failed(ask_directory(call, found.name, params.password, on_directory_confirmed))) {
-        fail_without_directory(call, found.name, slice_of(session->origin));
+        return password_hash(&call->daemon->sessions->passwords, call, in->password, found.password,
+                             on_confirmed);
     }
+    if (failed(ask_directory(call, found.name, in->password, on_directory_confirmed))) {
+        return fail_without_directory(call, found.name, slice_of(session->origin));
+    }
+    return OK;
 }
 
-void handle_session_list(struct call *call)
+struct status handle_session_list(struct call *call, const struct rpc_empty *in)
 {
+    (void)in;
     const struct sessions *sessions = call->daemon->sessions;
     uint64_t now_ms = clock_monotonic_ms();
-    struct rpc_session *rows = arena_try_alloc(&call->arena, RPC_SESSIONS_MAX, sizeof *rows);
+    struct rpc_session *rows = arena_alloc(&call->arena, RPC_SESSIONS_MAX, sizeof *rows);
     struct rpc_sessions view = {.sessions = {.items = rows}};
-    for (size_t i = 0; rows != NULL && i < RPC_SESSIONS_MAX; i++) {
+    for (size_t i = 0; i < RPC_SESSIONS_MAX; i++) {
         const struct session *session = &sessions->all[i];
         struct operator_view found;
         if (session_lives(session, now_ms) &&
@@ -376,56 +374,37 @@ void handle_session_list(struct call *call)
                 view_of(call, session, slice_of(rpc_role_name((enum rpc_role)found.role)));
         }
     }
-    if (rows == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "list the sessions"));
-    } else {
-        call_reply(call, &view);
-    }
+    return call_reply(call, &view);
 }
 
 /* ---- Passwords ---- */
 
-static void on_set(struct call *call, struct apply_outcome outcome)
+static struct status on_hashed(struct call *call, struct status status, struct slice hash)
 {
-    (void)outcome;
-    call_done(call, "the password is set; anyone signed in with the old one must sign in again");
-}
-
-static void on_hashed(struct call *call, struct status status, struct slice hash)
-{
-    const struct rpc_operator_password *params = call->state;
-    if (call->answered) { /* By its deadline, as one that changed nothing. */
-        return;
+    const struct rpc_operator_password *params = call->in;
+    if (call->answered) {
+        /* By its deadline, as one that changed nothing. */
+        return OK;
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     struct command command = {
         .type = COMMAND_OPERATOR_PASSWORD,
         .body.operator_password = {.name = params->name, .hash = hash},
     };
-    call_propose(call, &command, on_set);
+    return call_change(call, &command,
+                       "the password is set; anyone signed in with the old one must sign in again");
 }
 
-void handle_operator_password(struct call *call)
+struct status handle_operator_password(struct call *call, const struct rpc_operator_password *in)
 {
-    struct rpc_operator_password *params = arena_try_alloc(&call->arena, 1, sizeof *params);
-    if (params == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "set a password"));
-        return;
-    }
-    if (!call_params(call, params)) {
-        return;
-    }
-    struct status status = password_judge(params->password, params->name);
+    const struct status status = password_judge(in->password, in->name);
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
-    call->state = params;
-    password_hash(&call->daemon->sessions->passwords, call, params->password, (struct slice){0},
-                  on_hashed);
+    return password_hash(&call->daemon->sessions->passwords, call, in->password, (struct slice){0},
+                         on_hashed);
 }
 
 /* ---- Operators without a certificate ---- */
@@ -436,36 +415,34 @@ struct web_operator {
     uint64_t role;
 };
 
-static void on_web_password(struct call *call, struct apply_outcome outcome)
+static struct status on_web_password(struct call *call)
 {
     const struct rpc_operator_added added = {.not_after_ms = OPERATOR_NO_CERTIFICATE};
-    (void)outcome;
-    call_reply(call, &added);
+    return call_reply(call, &added);
 }
 
-static void on_web_put(struct call *call, struct apply_outcome outcome)
+static struct status on_web_put(struct call *call)
 {
     const struct web_operator *added = call->state;
     struct command command = {
         .type = COMMAND_OPERATOR_PASSWORD,
         .body.operator_password = {.name = added->name, .hash = added->hash},
     };
-    (void)outcome;
-    call_propose(call, &command, on_web_password);
+    return call_propose(call, &command, on_web_password);
 }
 
-static void on_web_hashed(struct call *call, struct status status, struct slice hash)
+static struct status on_web_hashed(struct call *call, struct status status, struct slice hash)
 {
     struct web_operator *added = call->state;
     uint8_t fingerprint[STORE_HASH_SIZE]; /* That no certificate has. */
-    if (call->answered) {                 /* By its deadline, as one that changed nothing. */
-        return;
+    if (call->answered) {
+        /* By its deadline, as one that changed nothing. */
+        return OK;
     }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
-    added->hash = arena_try_copy(&call->arena, hash);
+    added->hash = arena_copy(&call->arena, hash);
     random_bytes(fingerprint, sizeof fingerprint);
     struct command command = {
         .type = COMMAND_OPERATOR_PUT,
@@ -477,34 +454,29 @@ static void on_web_hashed(struct call *call, struct status status, struct slice 
                 .not_after_ms = OPERATOR_NO_CERTIFICATE,
             },
     };
-    call_propose(call, &command, on_web_put);
+    return call_propose(call, &command, on_web_put);
 }
 
-void add_web_operator(struct call *call, const struct rpc_operator_add *params, uint64_t role,
-                      bool exists)
+struct status add_web_operator(struct call *call, const struct rpc_operator_add *params,
+                               uint64_t role, bool exists)
 {
-    struct web_operator *added = arena_try_alloc(&call->arena, 1, sizeof *added);
+    struct web_operator *added = arena_alloc(&call->arena, 1, sizeof *added);
     struct status status = password_judge(params->web, params->name);
     if (!failed(status) && exists) {
         status =
             fail_as("user_exists", STATUS_REFUSED,
                     "%.*s is already a user\nSet the password instead.", SLICE_ARG(params->name));
     }
-    if (!failed(status) && added == NULL) {
-        status = fail(STATUS_NO_MEMORY, "add a user");
-    }
     if (failed(status)) {
-        call_fail(call, status);
-        return;
+        return status;
     }
     if (!store_takes(call->daemon->store, COMMAND_OPERATOR_PASSWORD)) {
-        call_refuse(call, REFUSAL_LEVEL); /* Before one is there who could not sign in. */
-        return;
+        return call_refuse(call, REFUSAL_LEVEL); /* Before one is there who could not sign in. */
     }
     *added = (struct web_operator){.name = params->name, .role = role};
     call->state = added;
-    password_hash(&call->daemon->sessions->passwords, call, params->web, (struct slice){0},
-                  on_web_hashed);
+    return password_hash(&call->daemon->sessions->passwords, call, params->web, (struct slice){0},
+                         on_web_hashed);
 }
 
 bool is_own_password(struct call *call)

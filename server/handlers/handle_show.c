@@ -62,7 +62,7 @@ static struct status add_messages(struct show *show, uint64_t kind, struct slice
     struct codec_list list;
     const struct story_query query = {.kind = kind, .serial = serial, .id = id};
     struct status status =
-        archive_reach_stories(&show->page.job.reach, show->page.store, &arena, &query, &list);
+        archive_reach_stories(&show->page.job.reach, show->page.job.store, &arena, &query, &list);
     const struct message_story *stories = list.items;
     const struct message_story *relative = near != NULL ? find_relative(&list, near) : NULL;
     for (size_t i = 0; i < list.count && !failed(status); i++) {
@@ -119,7 +119,7 @@ static struct status add_found(struct show *show, enum record_key_kind kind, uin
         if (clock_monotonic_ms() > show->end_at_ms) {
             return fail(STATUS_TIMEOUT, "the deadline passed before all records were searched");
         }
-        status = store_find(show->page.store, &arena, &query, SHOW_MESSAGES_MAX, &found,
+        status = store_find(show->page.job.store, &arena, &query, SHOW_MESSAGES_MAX, &found,
                             &query.before_sequence);
         const struct record_view *records = found.items;
         for (size_t i = 0; i < found.count && !failed(status); i++) {
@@ -213,26 +213,15 @@ static struct status read_messages(struct record_page *page)
     return status;
 }
 
-void handle_records_show(struct call *call)
+struct status handle_records_show(struct call *call, const struct rpc_message *in)
 {
-    struct rpc_message asked;
-    if (!call_params(call, &asked)) {
-        return;
+    if (in->mid == 0 && (in->icid == 0 || in->serial.size == 0)) {
+        return fail(STATUS_INVALID, "specify a MID; a connection or a web request also needs the "
+                                    "appliance's serial (--serial)");
     }
-    struct show *show = record_page_create(call, sizeof *show, SHOW_MESSAGES_MAX);
-    if (show == NULL) {
-        return;
-    }
-    struct status status = OK;
+    struct show *show = record_page_create(call, sizeof *show, SHOW_MESSAGES_MAX, read_messages);
     show->page.tells_history = true;
     show->end_at_ms = call->deadline_at_ms;
-    show->asked = asked;
-    show->asked.serial = arena_try_copy(&show->page.arena, asked.serial);
-    if (asked.mid == 0 && (asked.icid == 0 || asked.serial.size == 0)) {
-        status = fail(STATUS_INVALID, "specify a MID; a connection or a web request also needs the "
-                                      "appliance's serial (--serial)");
-    } else if (show->asked.serial.data == NULL) {
-        status = fail(STATUS_NO_MEMORY, "show a message");
-    }
-    record_page_begin(&show->page, status, read_messages);
+    show->asked = *in;
+    return reads_begin(&show->page.job, OK);
 }

@@ -3,52 +3,43 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <stdlib.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
+#include "reports/report_read.h"
 #include "reports/triage_wave.h"
 #include "search/reads.h"
 
-/* What it needs lies in its own arena: its call may be answered meanwhile, by its deadline. */
 struct triage_job {
     struct read_job read; /* First. */
     struct report report;
-    struct rpc_triage_query asked;
+    const struct rpc_triage_query *asked;
     struct rpc_own_domains own;
     struct rpc_triage view;
 };
 
-static void run(struct read_job *read)
+static struct status run(struct read_job *read)
 {
     struct triage_job *job = (struct triage_job *)read;
     job->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
     job->report.status = OK;
-    triage_mail(&job->report, &job->asked, &job->own, &job->view);
-    read->status = job->report.status;
+    triage_mail(&job->report, job->asked, &job->own, &job->view);
+    return job->report.status;
 }
 
-static void on_done(struct read_job *read)
+static struct status on_done(struct read_job *read)
 {
     struct triage_job *job = (struct triage_job *)read;
-    struct call *call = read->call;
-    if (!call->answered && failed(read->status)) {
-        call_fail(call, read->status);
-    } else if (!call->answered) {
-        uint64_t level = 0;
-        rpc_freshness_merge(&job->view.freshness, reads_freshness(read));
-        /* Until the upgrade has ended, no record is found by the target of a wrapped link. */
-        if (failed(store_level(call->daemon->store, &level)) || level < RECORD_LINKS_LEVEL) {
-            job->view.freshness.reindexing = true;
-        }
-        call_reply(call, &job->view);
+    uint64_t level = 0;
+    rpc_freshness_merge(&job->view.freshness, reads_freshness(read));
+    /* Until the upgrade has ended, no record is found by the target of a wrapped link. */
+    if (failed(store_level(read->call->daemon->store, &level)) || level < RECORD_LINKS_LEVEL) {
+        job->view.freshness.reindexing = true;
     }
-    arena_release(&job->report.arena);
-    free(job);
+    return call_reply(read->call, &job->view);
 }
 
 static struct status check_query(const struct rpc_triage_query *asked)
@@ -63,43 +54,23 @@ static struct status check_query(const struct rpc_triage_query *asked)
     return asked->mails.count > 0 ? OK : fail(STATUS_INVALID, "`mails` must hold a mail");
 }
 
-static void begin_triage(struct call *call, const struct rpc_own_domains *own)
+static struct status begin_triage(struct call *call, const struct rpc_own_domains *own)
 {
-    struct rpc_triage_query asked;
+    static const struct read_kind kind = {.run = run, .done = on_done, .may_reach = true};
+    struct triage_job *job = reads_create(call, &kind, sizeof *job);
     size_t size = 0;
-    if (!call_params(call, &asked)) {
-        return;
-    }
-    struct triage_job *job = alloc_try_zeroed(1, sizeof *job);
-    if (job == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "triage a mail"));
-        return;
-    }
-    job->read = (struct read_job){.call = call, .may_reach = true, .run = run, .done = on_done};
-    job->report = (struct report){.store = call->daemon->store, .reach = &job->read.reach};
-    job->asked = asked;
+    report_read_init(&job->report, &job->read);
+    job->asked = call->in;
     job->own.domains = own->domains;
-    job->read.status = codec_keep(&rpc_triage_query_codec, &job->asked, &job->report.arena, &size);
-    if (!failed(job->read.status)) {
-        job->read.status = codec_keep(&rpc_own_domains_codec, &job->own, &job->report.arena, &size);
-    }
-    if (failed(job->read.status)) {
-        on_done(&job->read);
-    } else {
-        reads_begin(&job->read);
-    }
+    return reads_begin(&job->read,
+                       codec_keep(&rpc_own_domains_codec, &job->own, &job->report.arena, &size));
 }
 
-void handle_report_triage(struct call *call)
+struct status handle_report_triage(struct call *call, const struct rpc_triage_query *in)
 {
-    struct rpc_triage_query asked;
-    if (!call_params(call, &asked)) {
-        return;
-    }
-    const struct status status = check_query(&asked);
+    const struct status status = check_query(in);
     if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        learn_own_domains(call, begin_triage);
+        return status;
     }
+    return learn_own_domains(call, begin_triage);
 }

@@ -10,12 +10,6 @@
 #include "protocol/web_messages.h"
 #include "store/web_access.h"
 
-static void on_noted(struct call *call, struct apply_outcome outcome)
-{
-    (void)outcome;
-    call_done(call, "noted");
-}
-
 static bool is_known(const struct web_note_view *known, const struct rpc_web_report *report)
 {
     const bool has_none = report->page_not_after_ms == 0 && report->relay_not_after_ms == 0;
@@ -24,23 +18,19 @@ static bool is_known(const struct web_note_view *known, const struct rpc_web_rep
            (has_none || clock_now_ms() < known->at_ms + WEB_NOTE_RENEW_MS);
 }
 
-void handle_web_report(struct call *call)
+struct status handle_web_report(struct call *call, const struct rpc_web_report *in)
 {
-    struct rpc_web_report params;
     struct web_note_view known;
-    if (!call_params(call, &params)) {
-        return;
-    }
     const uint64_t node_id = call->caller.node_id;
     const struct status status = store_web_note(call->daemon->store, &call->arena, node_id, &known);
     if (failed(status)) {
-        call_fail(call, status);
-    } else if (is_known(&known, &params)) {
-        call_done(call, "known");
-    } else {
-        struct command command = {
-            .type = COMMAND_WEB_NOTE,
-            .body.web_note = {node_id, params.page_not_after_ms, params.relay_not_after_ms}};
-        call_propose(call, &command, on_noted);
+        return status;
     }
+    if (is_known(&known, in)) {
+        return call_done(call, "known");
+    }
+    struct command command = {
+        .type = COMMAND_WEB_NOTE,
+        .body.web_note = {node_id, in->page_not_after_ms, in->relay_not_after_ms}};
+    return call_change(call, &command, "noted");
 }

@@ -57,8 +57,8 @@ static void begin_next(struct passwords *passwords);
 
 static void finish(struct password_job *job)
 {
-    job->done(job->call, job->status,
-              failed(job->status) ? (struct slice){0} : slice_of(job->data.output));
+    const struct slice hash = failed(job->status) ? (struct slice){0} : slice_of(job->data.output);
+    call_fail_if(job->call, job->done(job->call, job->status, hash));
     destroy(job);
 }
 
@@ -97,9 +97,8 @@ static void begin_next(struct passwords *passwords)
 static struct status make_job(struct call *call, struct slice password, struct slice like,
                               struct password_job **out)
 {
-    struct password_job *job = alloc_try_zeroed(1, sizeof *job);
-    struct status status = job == NULL ? fail(STATUS_NO_MEMORY, "hash a password")
-                                       : secret_reserve(&job->password, password.size + 1);
+    struct password_job *job = alloc_zeroed(1, sizeof *job);
+    struct status status = secret_reserve(&job->password, password.size + 1);
     if (failed(status)) {
         free(job);
         return status;
@@ -118,8 +117,8 @@ static struct status make_job(struct call *call, struct slice password, struct s
     return OK;
 }
 
-void password_hash(struct passwords *passwords, struct call *call, struct slice password,
-                   struct slice like, password_done done)
+struct status password_hash(struct passwords *passwords, struct call *call, struct slice password,
+                            struct slice like, password_done done)
 {
     struct password_job *job = NULL;
     struct status status =
@@ -129,8 +128,7 @@ void password_hash(struct passwords *passwords, struct call *call, struct slice 
             ? fail(STATUS_INVALID, "a password must have at most %d bytes", PASSWORD_SIZE_MAX)
             : make_job(call, password, like, &job);
     if (failed(status)) {
-        done(call, status, (struct slice){0});
-        return;
+        return done(call, status, (struct slice){0});
     }
     job->passwords = passwords;
     job->done = done;
@@ -143,4 +141,5 @@ void password_hash(struct passwords *passwords, struct call *call, struct slice 
     passwords->waiting++;
     call_hold(call);
     begin_next(passwords);
+    return OK;
 }

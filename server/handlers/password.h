@@ -26,11 +26,11 @@ struct passwords {
 };
 
 /* Called once, with a failure if the password was not hashed; perhaps from within password_hash(), and also if the
- * call was answered meanwhile, by its deadline. `hash` lives until it returns. */
-typedef void (*password_done)(struct call *call, struct status status, struct slice hash);
+ * call was answered meanwhile, by its deadline. `hash` lives only meanwhile. It returns as a handler does. */
+typedef struct status (*password_done)(struct call *call, struct status status, struct slice hash);
 
 /* Hash a password, which is copied, by the setting in `like`, a hash; empty: by a new one. */
-void password_hash(struct passwords *passwords, struct call *call, struct slice password,
-                   struct slice like, password_done done);
+MUST_USE struct status password_hash(struct passwords *passwords, struct call *call,
+                                     struct slice password, struct slice like, password_done done);
 
 #endif

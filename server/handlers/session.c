@@ -266,7 +266,7 @@ static bool is_trial(struct call *call)
 
 static bool wants_password(struct call *call)
 {
-    return rpc_wants_password((enum rpc_method)(call->row - rpc_methods)) && !is_trial(call);
+    return call->row->needs_password && !is_trial(call);
 }
 
 static void set_origin(struct call *call, struct slice address, const char *way)
@@ -354,18 +354,18 @@ static struct status become_operator(struct call *call)
     return OK;
 }
 
-bool session_take_call(struct call *call)
+struct status session_take_call(struct call *call)
 {
     struct daemon *daemon = call->daemon;
     struct rpc_options options = {0};
     /* Only who may open sessions passes on calls of theirs; of anybody else the option means nothing. */
     if (call->params.size == 0 ||
         (call->caller.role != RPC_ROLE_GATEWAY && call->caller.role != RPC_ROLE_ADMIN)) {
-        return true;
+        return OK;
     }
     struct status status = call_read_options(call, &options);
     if (!failed(status) && options.session.size == 0) {
-        return true;
+        return OK;
     }
     call->options.session = options.session; /* So that it is wiped, however this ends. */
     call->options.named_errors = options.named_errors;
@@ -377,10 +377,7 @@ bool session_take_call(struct call *call)
         status = options.client_address.size > 0 ? become_token(call, options.client_address)
                                                  : become_operator(call);
     }
-    if (failed(status)) {
-        call_fail(call, status);
-    }
-    return !failed(status);
+    return status;
 }
 
 void session_strip_call(struct call *call)

@@ -119,9 +119,9 @@ void session_invite(struct sessions *sessions, struct slice name, uint64_t now_m
 bool session_take_invitation(struct sessions *sessions, struct slice name, struct slice code,
                              uint64_t now_ms);
 
-/* A call with the option `session` becomes that of its operator or token. False: answered, for there is
+/* A call with the option `session` becomes that of its operator or token. Fails if there is
  * no such session or token, or the password is wanted again. */
-bool session_take_call(struct call *call);
+MUST_USE struct status session_take_call(struct call *call);
 
 /* Blank the option in the call's params, which go to another node. */
 void session_strip_call(struct call *call);

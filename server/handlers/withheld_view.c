@@ -26,6 +26,5 @@ struct slice withheld_view(uint64_t omitted, struct slice type, struct slice val
     if (found == 0) {
         return (struct slice){0};
     }
-    struct slice copy = arena_try_copy(arena, slice_of(sighting_omitted_words(found, words)));
-    return copy.data != NULL ? copy : slice_of("unknown"); /* Withheld all the same. */
+    return arena_copy(arena, slice_of(sighting_omitted_words(found, words)));
 }

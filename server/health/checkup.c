@@ -347,13 +347,9 @@ static struct status start(struct checkup *checkup, struct slice region_name)
     return status;
 }
 
-void checkup_begin(struct call *call)
+void checkup_begin(struct call *call, const struct rpc_check *in)
 {
     struct daemon *daemon = call->daemon;
-    struct rpc_check params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct checkup *checkup = daemon->checkup == NULL ? alloc_try_zeroed(1, sizeof *checkup) : NULL;
     if (checkup == NULL) {
         call_fail(call,
@@ -368,7 +364,7 @@ void checkup_begin(struct call *call)
     checkup->timer.data = checkup;
     daemon->checkup = checkup;
     call_hold(call);
-    struct status status = start(checkup, params.region);
+    struct status status = start(checkup, in->region);
     if (failed(status)) {
         call_fail(call, status);
         close_parts(checkup);

@@ -12,11 +12,12 @@
 
 struct call;
 struct checkup;
+struct rpc_check;
 
 #define CHECKUP_TIMEOUT_MS 8500U /* Within the default deadline of a call. */
 
 /* Begin one for this call, which is answered now, if it cannot begin, or when everything was seen. */
-void checkup_begin(struct call *call);
+void checkup_begin(struct call *call, const struct rpc_check *in);
 
 /* The daemon stops: calls to the cloud are given up, the call is answered; what is left of it goes by
  * itself. NULL is ignored. */

@@ -208,9 +208,7 @@ static struct status open_workers(struct daemon *daemon)
         status = file_verdicts_create(&options, &daemon->file_verdicts);
     }
     if (!failed(status)) {
-        status = forwarder_create(daemon, &daemon->forwarder);
-    }
-    if (!failed(status)) {
+        daemon->forwarder = forwarder_create(daemon);
         status = open_cloud(daemon);
     }
     return status;

@@ -92,26 +92,26 @@ static struct slice presentable(struct slice message)
     return slice_of("the reason is not valid text; see the node's log");
 }
 
-void call_named_error(struct call *call, uint64_t error, struct slice message,
-                      struct rpc_failure failure)
+struct status call_named_error(struct call *call, uint64_t error, struct slice message,
+                               struct rpc_failure failure)
 {
-    if (call->answered) {
-        return; /* The deadline was first. */
-    }
     if (!call->options.named_errors) {
         failure = (struct rpc_failure){0}; /* MessagePack-RPC has no result beside an error. */
     }
-    struct buffer frame = {0};
-    if (!rpc_frame_named_error(&frame, call->id, error, presentable(message), &failure)) {
+    if (!call->answered) {
+        struct buffer frame = {0};
+        if (!rpc_frame_named_error(&frame, call->id, error, presentable(message), &failure)) {
+            buffer_release(&frame);
+        }
+        send_frame(call, buffer_slice(&frame));
         buffer_release(&frame);
     }
-    send_frame(call, buffer_slice(&frame));
-    buffer_release(&frame);
+    return fail(STATUS_UNKNOWN, "the call was answered");
 }
 
-void call_error(struct call *call, uint64_t error, struct slice message)
+struct status call_error(struct call *call, uint64_t error, struct slice message)
 {
-    call_named_error(call, error, message, (struct rpc_failure){0});
+    return call_named_error(call, error, message, (struct rpc_failure){0});
 }
 
 void call_fail(struct call *call, struct status status)
@@ -124,22 +124,29 @@ void call_fail(struct call *call, struct status status)
                      rpc_failure_of(&status));
 }
 
-void call_fail_unchanged(struct call *call, struct status status)
+void call_fail_if(struct call *call, struct status status)
+{
+    if (failed(status)) {
+        call_fail(call, status);
+    }
+}
+
+struct status call_fail_unchanged(struct call *call, struct status status)
 {
     char message[2 * STATUS_MESSAGE_SIZE];
     int reason_size = (int)strcspn(status.message, "\n");
     (void)snprintf(message, sizeof message, "%.*s; nothing was changed%s", reason_size,
                    status.message, status.message + reason_size);
-    call_named_error(call, rpc_error_of_status(status.code), slice_of(message),
-                     rpc_failure_of(&status));
+    return call_named_error(call, rpc_error_of_status(status.code), slice_of(message),
+                            rpc_failure_of(&status));
 }
 
-void call_refuse(struct call *call, enum refusal refusal)
+struct status call_refuse(struct call *call, enum refusal refusal)
 {
     char message[2 * STATUS_MESSAGE_SIZE];
     (void)snprintf(message, sizeof message, "[%s] %s\n%s", refusal_name(refusal),
                    refusal_reason(refusal), refusal_remedy(refusal));
-    call_error(call, RPC_REFUSED + (uint64_t)refusal, slice_of(message));
+    return call_error(call, RPC_REFUSED + (uint64_t)refusal, slice_of(message));
 }
 
 static void release_frame(const struct call *call, struct buffer *frame)
@@ -159,10 +166,10 @@ static void send_result(struct call *call, const struct buffer *frame, size_t st
     send_frame(call, buffer_slice(frame));
 }
 
-void call_reply(struct call *call, const void *result)
+struct status call_reply(struct call *call, const void *result)
 {
     if (call->answered) {
-        return;
+        return OK;
     }
     struct buffer frame = {0};
     const bool has_begun = rpc_frame_begin_result(&frame, call->id);
@@ -181,9 +188,10 @@ void call_reply(struct call *call, const void *result)
         send_result(call, &frame, start);
     }
     release_frame(call, &frame);
+    return OK;
 }
 
-void call_done(struct call *call, const char *format, ...)
+struct status call_done(struct call *call, const char *format, ...)
 {
     char message[STATUS_MESSAGE_SIZE];
     va_list arguments;
@@ -192,7 +200,7 @@ void call_done(struct call *call, const char *format, ...)
     va_end(arguments);
     assert(call->row->result == &rpc_done_codec);
     const struct rpc_done done = {.message = slice_of(message)};
-    call_reply(call, &done);
+    return call_reply(call, &done);
 }
 
 void call_relay(struct call *call, struct slice result)
@@ -222,32 +230,31 @@ struct status call_read_options(struct call *call, struct rpc_options *out)
     return status;
 }
 
-bool call_params(struct call *call, void *out)
+struct status call_decode(struct call *call)
 {
     static const char empty_map = (char)0x80;
     struct slice params = buffer_slice(&call->params);
     if (params.size == 0) {
         params = (struct slice){.data = &empty_map, .size = 1};
     }
-    struct status status = codec_decode(call->row->params, CODEC_NAMES, params, &call->arena, out);
-    if (failed(status)) {
-        call_fail(call, status);
-    }
-    return !failed(status);
+    void *in = arena_alloc(&call->arena, 1, call->row->params->size);
+    call->in = in;
+    return codec_decode(call->row->params, CODEC_NAMES, params, &call->arena, in);
 }
 
 /* The command that was proposed last will never be applied. */
-static void fail_proposal(struct call *call, struct status status)
+static struct status fail_proposal(struct call *call, struct status status)
 {
     if (status.code == STATUS_NOT_LEADER || status.code == STATUS_NO_QUORUM) {
         status = daemon_no_leader(call->daemon);
     }
-    if (call->part_done) {
-        call_fail(call, wrap(fail(STATUS_UNKNOWN, "%s", status.message),
-                             "%s: only partly completed", call->row->name));
-    } else {
-        call_fail_unchanged(call, status);
+    if (!call->part_done) {
+        return call_fail_unchanged(call, status);
     }
+    status = wrap(fail(STATUS_UNKNOWN, "%s", status.message), "%s: only partly completed",
+                  call->row->name);
+    call_fail(call, status);
+    return status;
 }
 
 /* With key_changed, a secret of the call was encrypted just before the cluster key changed. Run again, the handler
@@ -268,7 +275,6 @@ static void refuse_proposal(struct call *call, enum refusal refusal)
 static void on_proposed(struct proposal *proposal, struct status status, struct outcome outcome)
 {
     struct call *call = proposal->context;
-    const struct apply_outcome applied = {.refusal = outcome.code, .value = outcome.value};
     fault_step(FAULT_CALL_APPLIED);
     if (status.code == STATUS_UNKNOWN) {
         call_fail(call, fail(STATUS_UNKNOWN,
@@ -277,11 +283,12 @@ static void on_proposed(struct proposal *proposal, struct status status, struct 
                              call->row->name));
     } else if (failed(status)) {
         fail_proposal(call, status);
-    } else if (applied.refusal != REFUSAL_NONE) {
-        refuse_proposal(call, (enum refusal)applied.refusal);
+    } else if (outcome.code != REFUSAL_NONE) {
+        refuse_proposal(call, (enum refusal)outcome.code);
     } else {
         call->part_done = true;
-        call->applied(call, applied);
+        call->applied_value = outcome.value;
+        call_fail_if(call, call->applied(call));
         call_release(call);
         return;
     }
@@ -303,13 +310,11 @@ struct status call_seal(const struct call *call, struct seal_purpose purpose, st
     return seal_close(secret_slice(&keys->key), (uint32_t)keys->epoch, &purpose, nonce, plain, out);
 }
 
-void call_propose(struct call *call, struct command *command,
-                  void (*applied)(struct call *call, struct apply_outcome outcome))
+struct status call_propose(struct call *call, struct command *command, call_step applied)
 {
     struct daemon *daemon = call->daemon;
     if (!store_takes(daemon->store, command->type)) {
-        call_refuse(call, REFUSAL_LEVEL);
-        return;
+        return call_refuse(call, REFUSAL_LEVEL);
     }
     command->stamp = (struct stamp){
         .at_ms = clock_now_ms(),
@@ -329,11 +334,48 @@ void call_propose(struct call *call, struct command *command,
     }
     buffer_clear(&daemon->scratch);
     if (failed(status)) {
-        fail_proposal(call, status);
-        return;
+        return fail_proposal(call, status);
     }
     call->changing = true;
     call_hold(call);
+    return OK;
+}
+
+static struct status reply_with_result(struct call *call)
+{
+    return call_reply(call, call->result);
+}
+
+struct status call_change_reply(struct call *call, struct command *command, const void *result)
+{
+    call->result = result;
+    return call_propose(call, command, reply_with_result);
+}
+
+struct status call_change(struct call *call, struct command *command, const char *format, ...)
+{
+    char *message = arena_alloc(&call->arena, 1, STATUS_MESSAGE_SIZE);
+    struct rpc_done *done = arena_alloc(&call->arena, 1, sizeof *done);
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(message, STATUS_MESSAGE_SIZE, format, arguments);
+    va_end(arguments);
+    assert(call->row->result == &rpc_done_codec);
+    done->message = slice_of(message);
+    return call_change_reply(call, command, done);
+}
+
+struct status call_ask(struct call *call, enum rpc_method method, struct slice params,
+                       const struct caller *caller, call_answer answer)
+{
+    const struct rpc_frame frame = {
+        .id = 1, .method = slice_of(rpc_methods[method].name), .params = params};
+    call_hold(call);
+    if (!call->daemon->ops->dispatch(call->daemon, &frame, caller, call, answer)) {
+        call_release(call);
+        return fail(STATUS_NO_MEMORY, "call %s", rpc_methods[method].name);
+    }
+    return OK;
 }
 
 uint64_t call_patience_ms(const struct call *call)
@@ -347,8 +389,8 @@ uint64_t call_patience_ms(const struct call *call)
 struct call *call_create(struct daemon *daemon, const struct rpc_frame *frame,
                          const struct caller *caller, void *connection, call_answer answer)
 {
-    struct call *call = alloc_try_zeroed(1, sizeof *call);
-    if (call == NULL || !buffer_try_append(&call->params, frame->params.data, frame->params.size)) {
+    struct call *call = alloc_zeroed(1, sizeof *call);
+    if (!buffer_try_append(&call->params, frame->params.data, frame->params.size)) {
         free(call);
         return NULL;
     }
@@ -379,7 +421,7 @@ static void repeat(struct call *call)
     } else if (call->daemon->phase != DAEMON_RUNNING) {
         call_refuse(call, REFUSAL_KEY_CHANGED);
     } else {
-        call->route_again(call);
+        call_fail_if(call, call->route_again(call));
     }
     call_release(call);
 }

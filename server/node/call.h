@@ -5,6 +5,12 @@
  * what it waited for. It lives on until everything it started has come back (`pending`), even when
  * its connection is gone, because a proposal that is under way cannot be taken back.
  *
+ * A handler, and each step that continues it, returns a status. OK means that the call is answered, or
+ * that something holds it and will answer. A failure becomes the answer, so a handler simply returns
+ * it. An error that does not fit a status, such as a refusal, is sent by a function of this file, which
+ * returns a failure to end the handler: `return call_refuse(call, REFUSAL_LEVEL);`. Only the first
+ * answer is sent.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_CALL_H
@@ -34,6 +40,9 @@ struct caller {
 /* Where the answer goes. */
 typedef void (*call_answer)(struct call *call, struct slice frame);
 
+/* Continues a call, and returns as a handler does. */
+typedef struct status (*call_step)(struct call *call);
+
 struct call {
     struct daemon *daemon;
     struct call *next; /* In the daemon's list of calls. */
@@ -47,6 +56,8 @@ struct call {
     struct caller caller;
     struct buffer params;  /* Owned; wiped at the end, for it may hold a secret. */
     size_t params_counted; /* In the daemon's calls_size. */
+    /* The params, decoded for the handler. They live as long as the call. */
+    const void *in;
     struct rpc_options options;
     /* Of call_read_options(). Handlers change `options`, and a repeated call begins with these again. */
     struct rpc_options sent_options;
@@ -59,14 +70,16 @@ struct call {
     bool retried;       /* Forwarded a second time. */
     bool awaits_repeat; /* It met a change of the cluster key, and is held for call_sweep(). */
     unsigned repeats;
-    void (*route_again)(struct call *call); /* The dispatcher's. */
-    unsigned pending;                       /* Started and not yet come back. */
+    call_step route_again; /* The dispatcher's. */
+    unsigned pending;      /* Started and not yet come back. */
 
     /* Operations that a call may have under way, one of each. */
     struct proposal proposal;
     struct read_barrier barrier;
     struct membership_change change;
-    void (*applied)(struct call *call, struct apply_outcome outcome);
+    call_step applied;
+    uint32_t applied_value; /* Of the outcome of the command that was applied last. */
+    const void *result;     /* Of call_change_reply(). */
     /* Optional: a command that was proposed has failed or was refused. The call is answered. */
     void (*not_applied)(struct call *call);
     /* Optional: a result goes out to the caller; these are its bytes. */
@@ -86,6 +99,9 @@ struct call *call_create(struct daemon *daemon, const struct rpc_frame *frame,
 /* The options among the params, which must not be empty. To find them takes a pass over all params, so they are kept. */
 MUST_USE struct status call_read_options(struct call *call, struct rpc_options *out);
 
+/* Decode the params by the method's codec, into `in`. */
+MUST_USE struct status call_decode(struct call *call);
+
 /* A connection is gone: its calls go on, but nobody is answered. */
 void call_detach_all(struct daemon *daemon, const void *connection);
 
@@ -94,22 +110,22 @@ void call_sweep(struct daemon *daemon, uint64_t now_ms);
 
 /* ---- For handlers ---- */
 
-/* Decode the params by the method's codec; answers and returns false if they are not valid. */
-bool call_params(struct call *call, void *out);
-
-/* Answer with a struct of the method's result codec. */
-void call_reply(struct call *call, const void *result);
+/* Answer with a struct of the method's result codec. This and call_done() return OK. */
+struct status call_reply(struct call *call, const void *result);
 
 /* Answer {message: ...}. The method's result must be rpc_done. */
-void call_done(struct call *call, const char *format, ...) PRINTF_LIKE(2, 3);
+struct status call_done(struct call *call, const char *format, ...) PRINTF_LIKE(2, 3);
 
-/* Answer with an error. Unchanged: nothing was, and the message says so. */
+/* Answer with a failure that cannot be returned, as in a callback. call_fail_if() ignores OK. */
 void call_fail(struct call *call, struct status status);
-void call_fail_unchanged(struct call *call, struct status status);
-void call_refuse(struct call *call, enum refusal refusal);
-void call_error(struct call *call, uint64_t error, struct slice message);
-void call_named_error(struct call *call, uint64_t error, struct slice message,
-                      struct rpc_failure failure);
+void call_fail_if(struct call *call, struct status status);
+
+/* Answer with an error, and return a failure. Unchanged: nothing was, and the message says so. */
+struct status call_fail_unchanged(struct call *call, struct status status);
+struct status call_refuse(struct call *call, enum refusal refusal);
+struct status call_error(struct call *call, uint64_t error, struct slice message);
+struct status call_named_error(struct call *call, uint64_t error, struct slice message,
+                               struct rpc_failure failure);
 
 /* Answer with the bytes of a result as another node gave it. */
 void call_relay(struct call *call, struct slice result);
@@ -118,8 +134,21 @@ void call_relay(struct call *call, struct slice result);
  * Propose a command; the stamp is filled in. `applied` is called when it was applied and the state
  * did not refuse; every other outcome is answered here. The command's slices are not needed after.
  */
-void call_propose(struct call *call, struct command *command,
-                  void (*applied)(struct call *call, struct apply_outcome outcome));
+struct status call_propose(struct call *call, struct command *command, call_step applied);
+
+/* Propose a command, and once it is applied, answer as call_done() does. */
+struct status call_change(struct call *call, struct command *command, const char *format, ...)
+    PRINTF_LIKE(3, 4);
+
+/* The same, but answer with `result`, which lies in the call's arena. */
+struct status call_change_reply(struct call *call, struct command *command, const void *result);
+
+/*
+ * Make another call on this node, as `caller`. Unless this fails, `answer` gets the frame; its call has
+ * this one as its `connection`, and it must release this one.
+ */
+MUST_USE struct status call_ask(struct call *call, enum rpc_method method, struct slice params,
+                                const struct caller *caller, call_answer answer);
 
 /* Encrypt a secret for a command, with the cluster key in use. An empty secret leaves `out` empty. */
 MUST_USE struct status call_seal(const struct call *call, struct seal_purpose purpose,

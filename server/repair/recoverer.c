@@ -195,12 +195,8 @@ static void ask_all(struct recoverer *recoverer)
     recoverer->starting = false;
 }
 
-void recoverer_begin(struct recoverer *recoverer, struct call *call)
+void recoverer_begin(struct recoverer *recoverer, struct call *call, const struct rpc_recover *in)
 {
-    struct rpc_recover params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     if (recoverer->call != NULL) {
         call_fail(call, fail(STATUS_BUSY, "a recovery is already being evaluated; try again"));
         return;
@@ -211,7 +207,7 @@ void recoverer_begin(struct recoverer *recoverer, struct call *call)
         return;
     }
     recoverer->call = call;
-    recoverer->params = params;
+    recoverer->params = *in;
     recoverer->asked = 0;
     call_hold(call);
     call->deadline_at_ms = clock_monotonic_ms() + RECOVER_DEADLINE_MS;

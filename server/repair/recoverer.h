@@ -13,6 +13,7 @@
 struct call;
 struct daemon;
 struct recoverer;
+struct rpc_recover;
 
 MUST_USE struct status recoverer_create(struct daemon *daemon, struct recoverer **out);
 
@@ -21,6 +22,6 @@ void recoverer_stop(struct recoverer *recoverer);
 void recoverer_destroy(struct recoverer *recoverer);
 
 /* cluster.recover: answers the call. */
-void recoverer_begin(struct recoverer *recoverer, struct call *call);
+void recoverer_begin(struct recoverer *recoverer, struct call *call, const struct rpc_recover *in);
 
 #endif

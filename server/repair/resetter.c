@@ -139,12 +139,8 @@ static struct status ask(struct resetter *resetter)
     return standing_ask(daemon, daemon->identity.node_id, &question, &resetter->ask);
 }
 
-void resetter_begin(struct resetter *resetter, struct call *call)
+void resetter_begin(struct resetter *resetter, struct call *call, const struct rpc_reset *in)
 {
-    struct rpc_reset params;
-    if (!call_params(call, &params)) {
-        return;
-    }
     struct status status = OK;
     if (resetter->call != NULL) {
         status = fail(STATUS_BUSY, "this node is already being reset");
@@ -159,7 +155,7 @@ void resetter_begin(struct resetter *resetter, struct call *call)
         call_fail(call, status);
         return;
     }
-    resetter->check = params.check;
+    resetter->check = in->check;
     resetter->call = call;
     call_hold(call);
 }

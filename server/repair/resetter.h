@@ -13,6 +13,7 @@
 struct call;
 struct daemon;
 struct resetter;
+struct rpc_reset;
 
 MUST_USE struct status resetter_create(struct daemon *daemon, struct resetter **out);
 
@@ -20,6 +21,6 @@ MUST_USE struct status resetter_create(struct daemon *daemon, struct resetter **
 void resetter_destroy(struct resetter *resetter);
 
 /* Answers the call. */
-void resetter_begin(struct resetter *resetter, struct call *call);
+void resetter_begin(struct resetter *resetter, struct call *call, const struct rpc_reset *in);
 
 #endif

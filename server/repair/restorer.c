@@ -113,22 +113,19 @@ static struct status store_part(struct restorer *restorer, const struct rpc_snap
     return OK;
 }
 
-void restorer_upload(struct restorer *restorer, struct call *call)
+void restorer_upload(struct restorer *restorer, struct call *call,
+                     const struct rpc_snapshot_upload *in)
 {
-    struct rpc_snapshot_upload part;
-    if (!call_params(call, &part)) {
-        return;
-    }
     struct status status =
         restorer->checking ? fail(STATUS_BUSY, "a snapshot is already being restored") : OK;
     if (!failed(status)) { /* Only where it could be of use: nobody fills a member's disk. */
         status = restore_plan_fresh(restorer->daemon);
     }
-    if (!failed(status) && part.offset == 0) {
+    if (!failed(status) && in->offset == 0) {
         status = begin_upload(restorer);
     }
     if (!failed(status)) {
-        status = store_part(restorer, &part);
+        status = store_part(restorer, in);
     }
     if (failed(status)) {
         call_fail(call, status);
@@ -259,23 +256,19 @@ static struct status start_check(struct restorer *restorer, struct call *call, s
     return OK;
 }
 
-void restorer_begin(struct restorer *restorer, struct call *call)
+void restorer_begin(struct restorer *restorer, struct call *call, const struct rpc_restore *in)
 {
-    struct rpc_restore params;
     struct rpc_recovery view;
-    if (!call_params(call, &params)) {
-        return;
-    }
     if (restorer->checking) {
         call_fail(call, fail(STATUS_BUSY, "a snapshot is already being restored"));
         return;
     }
-    struct status status = restore_plan_make(&restorer->plan, restorer->daemon, &call->arena,
-                                             &params, &restorer->cluster_key);
+    struct status status = restore_plan_make(&restorer->plan, restorer->daemon, &call->arena, in,
+                                             &restorer->cluster_key);
     restore_plan_view(&restorer->plan, &view);
-    bool proceeds = !failed(status) && params.proceed && view.problems.count == 0;
+    bool proceeds = !failed(status) && in->proceed && view.problems.count == 0;
     if (proceeds) {
-        status = start_check(restorer, call, params.recovery_key);
+        status = start_check(restorer, call, in->recovery_key);
     } else {
         secret_release(&restorer->cluster_key);
     }

@@ -14,6 +14,8 @@
 struct call;
 struct daemon;
 struct restorer;
+struct rpc_restore;
+struct rpc_snapshot_upload;
 
 #define RESTORER_FILE_NAME "restore.part" /* In the data folder. */
 
@@ -22,7 +24,8 @@ void restorer_stop(struct restorer *restorer);    /* Answers who waits; NULL is 
 void restorer_destroy(struct restorer *restorer); /* After the loop has ended. */
 
 /* snapshot.upload and snapshot.restore: answer the call. */
-void restorer_upload(struct restorer *restorer, struct call *call);
-void restorer_begin(struct restorer *restorer, struct call *call);
+void restorer_upload(struct restorer *restorer, struct call *call,
+                     const struct rpc_snapshot_upload *in);
+void restorer_begin(struct restorer *restorer, struct call *call, const struct rpc_restore *in);
 
 #endif

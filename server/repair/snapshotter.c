@@ -418,20 +418,16 @@ static struct status read_part(struct snapshotter *snapshotter, struct call *cal
 }
 
 bool snapshotter_read(struct snapshotter *snapshotter, struct call *call,
-                      struct rpc_snapshot_saved *out)
+                      const struct rpc_snapshot_read *in, struct rpc_snapshot_saved *out)
 {
-    struct rpc_snapshot_read params;
     struct rpc_snapshot_part part = {.bytes = slice_of("")};
     struct status status = OK;
-    if (!call_params(call, &params)) {
-        return false;
-    }
-    if (snapshotter->state == SNAPSHOTTER_IDLE || params.id != snapshotter->id) {
+    if (snapshotter->state == SNAPSHOTTER_IDLE || in->id != snapshotter->id) {
         status = fail(STATUS_NOT_FOUND, "that snapshot no longer exists; start again");
     } else if (snapshotter->state == SNAPSHOTTER_FAILED) {
         status = snapshotter->failure;
     } else if (snapshotter->state == SNAPSHOTTER_READY) {
-        status = read_part(snapshotter, call, params.offset, &part);
+        status = read_part(snapshotter, call, in->offset, &part);
     } else if (atomic_load(&snapshotter->is_working)) {
         part.work_ms = read_clock_ms(snapshotter->worker_clock) - snapshotter->worker_began_ms;
     }
@@ -440,7 +436,7 @@ bool snapshotter_read(struct snapshotter *snapshotter, struct call *call,
         call_fail(call, status);
         return false;
     }
-    bool finished = part.ready && params.offset + part.bytes.size >= snapshotter->size;
+    bool finished = part.ready && in->offset + part.bytes.size >= snapshotter->size;
     call_reply(call, &part);
     if (!finished) {
         return false;

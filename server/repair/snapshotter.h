@@ -22,6 +22,7 @@
 struct call;
 struct daemon;
 struct rpc_snapshot_begin;
+struct rpc_snapshot_read;
 struct rpc_snapshot_saved;
 struct snapshotter;
 
@@ -35,7 +36,7 @@ void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint6
 
 /* Answer snapshot.read. True if that was the last part, and the caller will not report `*out` itself. */
 bool snapshotter_read(struct snapshotter *snapshotter, struct call *call,
-                      struct rpc_snapshot_saved *out);
+                      const struct rpc_snapshot_read *in, struct rpc_snapshot_saved *out);
 
 /* Goes on when enough is applied; gives up what nobody reads. */
 void snapshotter_sweep(struct snapshotter *snapshotter, uint64_t now_ms);

@@ -5,9 +5,6 @@
  */
 #include "case_trend.h"
 
-#include <stdlib.h>
-
-#include "base/alloc.h"
 #include "base/bits.h"
 #include "base/clock.h"
 #include "node/call.h"
@@ -15,6 +12,7 @@
 #include "protocol/answer_gaps.h"
 #include "report_archive.h"
 #include "report_overlap.h"
+#include "report_read.h"
 #include "search/reads.h"
 #include "search/search_archive.h"
 #include "search_gaps.h"
@@ -170,7 +168,7 @@ static void count_all(struct trend *trend, const struct search_term *term,
     }
 }
 
-static void run(struct read_job *job)
+static struct status run(struct read_job *job)
 {
     struct trend *trend = (struct trend *)job;
     struct rpc_case_observable *all = trend->casebook->observables.items;
@@ -193,28 +191,25 @@ static void run(struct read_job *job)
     if (term.count > 0) {
         count_all(trend, &term, observables);
     }
-    job->status = trend->report.status.code == STATUS_BUSY ? OK : trend->report.status;
-    if (term.count > 0 && !failed(job->status)) {
-        struct search_plan plan = search_plan_all((struct period){0}, "");
-        plan.terms.items[plan.terms.count++] = term;
-        archive_reach_cover(&job->reach, search_archive_scope(&plan), 0, 0);
-        job->status = search_note_gaps(&job->reach, &plan, NULL, trend->report.store,
-                                       &trend->casebook->freshness);
+    const struct status status =
+        trend->report.status.code == STATUS_BUSY ? OK : trend->report.status;
+    if (term.count == 0 || failed(status)) {
+        return status;
     }
+    struct search_plan plan = search_plan_all((struct period){0}, "");
+    plan.terms.items[plan.terms.count++] = term;
+    archive_reach_cover(&job->reach, search_archive_scope(&plan), 0, 0);
+    return search_note_gaps(&job->reach, &plan, NULL, job->store, &trend->casebook->freshness);
 }
 
 /* Whatever was counted. */
-static void on_done(struct read_job *job)
+static struct status on_done(struct read_job *job)
 {
     struct trend *trend = (struct trend *)job;
-    if (!job->call->answered) {
-        if (trend->has_counts) {
-            rpc_freshness_merge(&trend->casebook->freshness, reads_freshness(job));
-        }
-        trend->done(job->call, trend->casebook);
+    if (trend->has_counts) {
+        rpc_freshness_merge(&trend->casebook->freshness, reads_freshness(job));
     }
-    arena_release(&trend->report.arena);
-    free(trend);
+    return job->call->answered ? OK : trend->done(job->call, trend->casebook);
 }
 
 /* Room for the days of all; `count` stays 0 until they are counted. */
@@ -229,25 +224,22 @@ static bool make_room(struct call *call, struct rpc_case *casebook)
     return days != NULL;
 }
 
-void case_trend_begin(struct call *call, struct rpc_case *casebook, case_trend_done done)
+struct status case_trend_begin(struct call *call, struct rpc_case *casebook, case_trend_done done)
 {
+    static const struct read_kind kind = {
+        .run = run, .done = on_done, .may_reach = true, .is_always_done = true};
     /* What is changed already is answered, and not after a deadline as a change that may not have been made. */
     const struct reads *reads = call->daemon->reads;
     const bool is_busy =
         reads_are_busy(reads) || (reads->archive != NULL && reads_are_busy(reads->archive));
     bool wanted = casebook->observables.count > 0 && !(call->changing && is_busy);
-    struct trend *trend =
-        wanted && make_room(call, casebook) ? alloc_try_zeroed(1, sizeof *trend) : NULL;
-    if (trend == NULL) {
-        done(call, casebook);
-        return;
+    if (!wanted || !make_room(call, casebook)) {
+        return done(call, casebook);
     }
-    *trend = (struct trend){
-        .job = {.call = call, .run = run, .may_reach = true, .done = on_done},
-        .report.store = call->daemon->store,
-        .casebook = casebook,
-        .done = done,
-        .days_from_ms = clock_now_ms() - RPC_CASE_DAYS * REPORT_DAY_MS + 1,
-    };
-    reads_begin(&trend->job);
+    struct trend *trend = reads_create(call, &kind, sizeof *trend);
+    report_read_init(&trend->report, &trend->job);
+    trend->casebook = casebook;
+    trend->done = done;
+    trend->days_from_ms = clock_now_ms() - RPC_CASE_DAYS * REPORT_DAY_MS + 1;
+    return reads_begin(&trend->job, OK);
 }

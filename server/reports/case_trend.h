@@ -13,11 +13,11 @@
 
 struct call;
 
-typedef void (*case_trend_done)(struct call *call, struct rpc_case *casebook);
+typedef struct status (*case_trend_done)(struct call *call, struct rpc_case *casebook);
 
-/* `done` comes exactly once, perhaps from within, but not after the call was answered. The case lies in the
- * call's arena. */
-void case_trend_begin(struct call *call, struct rpc_case *casebook, case_trend_done done);
+/* Continues with `done`, perhaps from within, unless the call was answered. The case lies in the call's arena. */
+MUST_USE struct status case_trend_begin(struct call *call, struct rpc_case *casebook,
+                                        case_trend_done done);
 
 #define CASE_CHOICES_MAX ((size_t)3)
 

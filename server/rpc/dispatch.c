@@ -9,6 +9,8 @@
  *                                             ├ LEADER, leading ───────────────► handler
  *                                             └ otherwise ─► the leader, as peer.forward
  *
+ * Right before the handler, the params are decoded by the row's codec. A failure that the handler returns is answered here.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "dispatch.h"
@@ -34,25 +36,31 @@
 #define DENIED_EVERY_MS 1000U
 #define FOUNDING_MS 3000U /* After the doors opened: then a new node says what it can. */
 
-typedef void (*handler)(struct call *call);
+/* Each handler has its own type of params, so one function for each row passes them on. */
+#define ROW(method, handler, ...)                                                                  \
+    static struct status run_##handler(struct call *call)                                          \
+    {                                                                                              \
+        return handle_##handler(call, call->in);                                                   \
+    }
+RPC_METHODS(ROW)
+#undef ROW
 
-static const handler handlers[RPC_METHOD_COUNT] = {
-#define ROW(method, name, ...) [method] = handle_##name,
+static const call_step handlers[RPC_METHOD_COUNT] = {
+#define ROW(method, handler, ...) [method] = run_##handler,
     RPC_METHODS(ROW)
 #undef ROW
 };
 
-static void run_handler(struct call *call)
+static struct status run_handler(struct call *call)
 {
-    handler handle = handlers[call->row - rpc_methods];
-    assert(handle != NULL); /* peer.forward never comes as far as this. */
-    const struct status status =
-        restore_pause_check(call->daemon->store, (enum rpc_method)(call->row - rpc_methods));
+    const enum rpc_method method = (enum rpc_method)(call->row - rpc_methods);
+    assert(handlers[method] != NULL); /* peer.forward never comes as far as this. */
+    struct status status = restore_pause_check(call->daemon->store, method);
     if (failed(status)) {
-        call_fail_unchanged(call, status);
-        return;
+        return call_fail_unchanged(call, status);
     }
-    handle(call);
+    status = call_decode(call);
+    return failed(status) ? status : handlers[method](call);
 }
 
 static void on_turn(void *context)
@@ -65,25 +73,24 @@ static void on_turn(void *context)
     } else if (call->connection == NULL || !daemon_leads(call->daemon)) {
         call_fail(call, daemon_no_leader(call->daemon));
     } else {
-        run_handler(call);
+        call_fail_if(call, run_handler(call));
     }
     call_release(call);
 }
 
 /* One barrier may release thousands of reads, from all members. An admin's do not wait behind them. */
-static void run_in_turn(struct call *call)
+static struct status run_in_turn(struct call *call)
 {
     struct rpc_turns *turns = call->daemon->turns;
     bool may_wait = call->caller.role <= RPC_ROLE_OPERATOR || call->caller.role == RPC_ROLE_FEED;
-    bool waits = may_wait && turns != NULL && rpc_turns_late(turns);
-    struct turn_work *work = waits ? arena_try_alloc(&call->arena, 1, sizeof *work) : NULL;
-    if (work == NULL) {
-        run_handler(call);
-        return;
+    if (!may_wait || turns == NULL || !rpc_turns_late(turns)) {
+        return run_handler(call);
     }
+    struct turn_work *work = arena_alloc(&call->arena, 1, sizeof *work);
     *work = (struct turn_work){.run = on_turn, .context = call};
     call_hold(call);
     rpc_turns_queue(turns, work, false);
+    return OK;
 }
 
 static void on_barrier(struct read_barrier *barrier, struct status status)
@@ -94,44 +101,50 @@ static void on_barrier(struct read_barrier *barrier, struct status status)
     } else if (failed(status)) {
         call_fail(call, daemon_no_leader(call->daemon));
     } else {
-        run_in_turn(call);
+        call_fail_if(call, run_in_turn(call));
     }
     call_release(call);
 }
 
-static void read_then_run(struct call *call)
+static struct status read_then_run(struct call *call)
 {
     call->barrier.context = call;
-    struct status status = consensus_read(call->daemon->consensus, &call->barrier, on_barrier);
-    if (failed(status)) {
-        call_fail(call, daemon_no_leader(call->daemon));
-        return;
+    if (failed(consensus_read(call->daemon->consensus, &call->barrier, on_barrier))) {
+        return daemon_no_leader(call->daemon);
     }
     call_hold(call);
+    return OK;
 }
 
-static void route(struct call *call)
+static struct status route(struct call *call)
 {
+    struct status status = mixed_check_call(call);
+    if (failed(status)) {
+        return status;
+    }
     switch (call->row->routing) {
-    case RPC_HERE: run_handler(call); return;
+    case RPC_HERE: return run_handler(call);
     case RPC_READ:
         if (call->options.stale || is_found_here(call)) {
-            run_handler(call);
-        } else if (daemon_leads(call->daemon)) {
-            read_then_run(call);
-        } else {
-            forward_call(call->daemon->forwarder, call);
+            return run_handler(call);
         }
-        return;
+        if (daemon_leads(call->daemon)) {
+            return read_then_run(call);
+        }
+        break;
     case RPC_LEADER:
         if (daemon_leads(call->daemon)) {
-            run_handler(call);
-        } else if (call->row != &rpc_methods[RPC_REGISTRATION_REGISTER] ||
-                   check_registration_register(call)) {
-            forward_call(call->daemon->forwarder, call);
+            return run_handler(call);
         }
-        return;
+        if (call->row == &rpc_methods[RPC_REGISTRATION_REGISTER]) {
+            status = check_registration_register(call);
+        }
+        break;
     }
+    if (!failed(status)) {
+        forward_call(call->daemon->forwarder, call);
+    }
+    return status;
 }
 
 /* What a suspended node still answers: about itself, and, of its state, what may be stale. */
@@ -162,29 +175,27 @@ static struct slice way_out(struct call *call)
     return slice_of(call->row == &rpc_methods[RPC_CLUSTER_RESET] ? " Then reset it." : "");
 }
 
-static void route_suspended(struct call *call)
+static struct status route_suspended(struct call *call)
 {
     char words[SUSPENSION_WORDS_SIZE];
     char all[RPC_ERROR_SIZE_MAX];
     if (answers_suspended(call)) {
-        run_handler(call);
-        return;
+        return run_handler(call);
     }
     suspension_explain(call->daemon->suspension, clock_monotonic_ms(), words);
     const struct slice out = way_out(call);
     (void)snprintf(all, sizeof all, "%s%.*s", words, SLICE_ARG(out));
-    call_error(call, RPC_SUSPENDED, slice_of(all));
+    return call_error(call, RPC_SUSPENDED, slice_of(all));
 }
 
-/* Options stand in the same map as the params; false when they were answered with an error. */
-static bool read_options(struct call *call)
+/* Options stand in the same map as the params. */
+static struct status read_options(struct call *call)
 {
     uint64_t deadline_ms = RPC_DEADLINE_DEFAULT_MS;
     if (call->params.size > 0) {
         struct status status = call_read_options(call, &call->options);
         if (failed(status)) {
-            call_fail(call, status);
-            return false;
+            return status;
         }
         if (call->options.deadline_ms > 0) {
             deadline_ms = call->options.deadline_ms;
@@ -195,7 +206,7 @@ static bool read_options(struct call *call)
     if (call->deadline_at_ms == 0 || deadline_at_ms < call->deadline_at_ms) {
         call->deadline_at_ms = deadline_at_ms;
     }
-    return true;
+    return OK;
 }
 
 /* Who tries what he may not is told of in the log, and not in the audit: whoever reaches the door could
@@ -215,52 +226,51 @@ static void tell_denied(struct call *call)
     daemon->denied_next_ms = now_ms + DENIED_EVERY_MS;
 }
 
-static void refuse_role(struct call *call)
+static struct status refuse_role(const struct call *call)
 {
     /* The actor of a user of any role is "operator NAME". */
     static const char prefix[] = "operator ";
     const char *actor = call->caller.actor[0] == '\0' ? "the caller" : call->caller.actor;
     bool is_user = strncmp(actor, prefix, sizeof prefix - 1) == 0;
     if (call->caller.reason[0] != '\0') {
-        call_fail(call, fail(STATUS_UNAUTHORIZED, "%s", call->caller.reason));
-    } else if (call->row->role == RPC_ROLE_GATEWAY && strncmp(actor, "uid ", 4) == 0) {
-        call_fail(call, fail(STATUS_UNAUTHORIZED,
-                             "%s needs the role gateway, and %s is not the node's web_user\n"
-                             "In musterd.conf, set web_user to the user that runs muster-web. "
-                             "Then restart musterd.",
-                             call->row->name, actor));
-    } else {
-        call_fail(call,
-                  fail_as("role_needed", STATUS_UNAUTHORIZED,
-                          "%s needs the role %s, and %s%s has %s", call->row->name,
-                          rpc_role_name(call->row->role), is_user ? "user " : "",
-                          is_user ? actor + sizeof prefix - 1 : actor,
-                          call->caller.role == RPC_ROLE_ANYONE ? "no role"
-                                                               : rpc_role_name(call->caller.role)));
+        return fail(STATUS_UNAUTHORIZED, "%s", call->caller.reason);
     }
+    if (call->row->role == RPC_ROLE_GATEWAY && strncmp(actor, "uid ", 4) == 0) {
+        return fail(STATUS_UNAUTHORIZED,
+                    "%s needs the role gateway, and %s is not the node's web_user\n"
+                    "In musterd.conf, set web_user to the user that runs muster-web. "
+                    "Then restart musterd.",
+                    call->row->name, actor);
+    }
+    return fail_as("role_needed", STATUS_UNAUTHORIZED, "%s needs the role %s, and %s%s has %s",
+                   call->row->name, rpc_role_name(call->row->role), is_user ? "user " : "",
+                   is_user ? actor + sizeof prefix - 1 : actor,
+                   call->caller.role == RPC_ROLE_ANYONE ? "no role"
+                                                        : rpc_role_name(call->caller.role));
 }
 
-static void check_and_route(struct call *call)
+static struct status check_and_route(struct call *call)
 {
     if (!rpc_role_allows(call->caller.role, (enum rpc_method)(call->row - rpc_methods)) &&
         !is_own_password(call)) {
         tell_denied(call);
-        refuse_role(call);
-        return;
+        return refuse_role(call);
     }
-    if (!read_options(call)) {
-        return;
+    const struct status status = read_options(call);
+    if (failed(status)) {
+        return status;
     }
     call->route_again = check_and_route;
     if (daemon_is_suspended(call->daemon)) {
-        route_suspended(call);
-    } else if (call->daemon->founding_since_ms != 0) {
-        call_hold(call);
-        call->next_early = call->daemon->early_calls;
-        call->daemon->early_calls = call;
-    } else if (mixed_take_call(call)) {
-        route(call);
+        return route_suspended(call);
     }
+    if (call->daemon->founding_since_ms == 0) {
+        return route(call);
+    }
+    call_hold(call);
+    call->next_early = call->daemon->early_calls;
+    call->daemon->early_calls = call;
+    return OK;
 }
 
 void dispatch_early(struct daemon *daemon)
@@ -285,62 +295,59 @@ void dispatch_early(struct daemon *daemon)
             /* Its deadline passed meanwhile. */
         } else if (daemon->phase > DAEMON_RUNNING) {
             call_fail_unchanged(call, fail(STATUS_BUSY, "musterd is stopping"));
-        } else if (mixed_take_call(call)) {
-            route(call);
+        } else {
+            call_fail_if(call, route(call));
         }
         call_release(call);
     }
 }
 
 /* A member passes on what somebody asked it: the call becomes that somebody's. */
-static void unwrap_forward(struct call *call)
+static struct status unwrap_forward(struct call *call)
 {
-    struct rpc_forward forward;
-    if (!call_params(call, &forward)) {
-        return;
+    const struct status status = call_decode(call);
+    if (failed(status)) {
+        return status;
     }
-    enum rpc_method method = rpc_method_find(forward.method);
+    const struct rpc_forward *forward = call->in;
+    enum rpc_method method = rpc_method_find(forward->method);
     if (method == RPC_METHOD_COUNT || rpc_methods[method].routing == RPC_HERE ||
-        forward.role >= RPC_ROLE_PEER) {
-        call_fail(call, fail(STATUS_INVALID, "a member cannot pass this on"));
-        return;
+        forward->role >= RPC_ROLE_PEER) {
+        return fail(STATUS_INVALID, "a member cannot pass this on");
     }
-    if (forward.node_id != call->caller.peer_id || forward.actor.size == 0) {
-        call_fail(call, fail(STATUS_INVALID, "a member passes on only what it was asked itself, "
-                                             "and says by whom"));
-        return;
+    if (forward->node_id != call->caller.peer_id || forward->actor.size == 0) {
+        return fail(STATUS_INVALID,
+                    "a member passes on only what it was asked itself, and says by whom");
     }
-    if (forward.deadline_ms > 0) {
-        call->deadline_at_ms = clock_monotonic_ms() + forward.deadline_ms;
+    if (forward->deadline_ms > 0) {
+        call->deadline_at_ms = clock_monotonic_ms() + forward->deadline_ms;
     }
     if (!daemon_leads(call->daemon)) {
-        call_fail_unchanged(
+        return call_fail_unchanged(
             call, fail(STATUS_UNREACHABLE, "the node asked is no longer the leader\nAsk again."));
-        return;
     }
     struct buffer params = {0};
-    if (!slice_to_text(forward.actor, call->caller.actor, sizeof call->caller.actor) ||
-        !slice_to_text(forward.origin, call->caller.origin, sizeof call->caller.origin) ||
-        !buffer_try_append(&params, forward.params.data, forward.params.size)) {
-        buffer_release(&params);
-        call_fail(call, fail(STATUS_INVALID, "the caller's name or origin is too long"));
-        return;
+    if (!slice_to_text(forward->actor, call->caller.actor, sizeof call->caller.actor) ||
+        !slice_to_text(forward->origin, call->caller.origin, sizeof call->caller.origin) ||
+        !buffer_try_append(&params, forward->params.data, forward->params.size)) {
+        return fail(STATUS_INVALID, "the caller's name or origin is too long");
     }
     memset(call->caller.binding, 0, sizeof call->caller.binding);
-    if (forward.binding.size == sizeof call->caller.binding) {
-        memcpy(call->caller.binding, forward.binding.data, forward.binding.size);
+    if (forward->binding.size == sizeof call->caller.binding) {
+        memcpy(call->caller.binding, forward->binding.data, forward->binding.size);
     }
-    call->caller.role = (enum rpc_role)forward.role;
-    call->caller.node_id = forward.node_id;
+    call->caller.role = (enum rpc_role)forward->role;
+    call->caller.node_id = forward->node_id;
     call->caller.peer_id = 0;
     call->row = &rpc_methods[method];
+    call->in = NULL;
     secret_wipe_buffer(&call->params);
     call->params = params;
     call->has_sent_options = false;
-    check_and_route(call);
+    return check_and_route(call);
 }
 
-static void find_and_route(struct call *call, struct slice name)
+static struct status find_and_route(struct call *call, struct slice name)
 {
     enum rpc_method method = rpc_method_find(name);
     if (method == RPC_METHOD_COUNT) {
@@ -348,18 +355,16 @@ static void find_and_route(struct call *call, struct slice name)
         (void)snprintf(
             message, sizeof message, "there is no method %.*s; rpc.describe lists them",
             SLICE_ARG(name.size > RPC_METHOD_SIZE_MAX ? slice_of("with such a long name") : name));
-        call_error(call, RPC_UNKNOWN_METHOD, slice_of(message));
-    } else if (method == RPC_PEER_FORWARD && call->caller.role == RPC_ROLE_PEER) {
-        call->row = &rpc_methods[method];
-        call->deadline_at_ms = clock_monotonic_ms() + RPC_DEADLINE_MAX_MS;
-        unwrap_forward(call);
-    } else {
-        call->row = &rpc_methods[method];
-        access_note_call(call);
-        if (session_take_call(call)) {
-            check_and_route(call);
-        }
+        return call_error(call, RPC_UNKNOWN_METHOD, slice_of(message));
     }
+    call->row = &rpc_methods[method];
+    if (method == RPC_PEER_FORWARD && call->caller.role == RPC_ROLE_PEER) {
+        call->deadline_at_ms = clock_monotonic_ms() + RPC_DEADLINE_MAX_MS;
+        return unwrap_forward(call);
+    }
+    access_note_call(call);
+    const struct status status = session_take_call(call);
+    return failed(status) ? status : check_and_route(call);
 }
 
 bool dispatch(struct daemon *daemon, const struct rpc_frame *frame, const struct caller *caller,
@@ -374,7 +379,7 @@ bool dispatch(struct daemon *daemon, const struct rpc_frame *frame, const struct
                   fail(STATUS_BUSY, "this node is already processing %u MiB of requests; try again",
                        CALLS_SIZE_MAX >> 20U));
     } else {
-        find_and_route(call, frame->method);
+        call_fail_if(call, find_and_route(call, frame->method));
     }
     call_release(call);
     return true;

@@ -61,15 +61,11 @@ struct forwarder {
     void *closed_context;
 };
 
-struct status forwarder_create(struct daemon *daemon, struct forwarder **out)
+struct forwarder *forwarder_create(struct daemon *daemon)
 {
-    struct forwarder *forwarder = alloc_try_zeroed(1, sizeof *forwarder);
-    if (forwarder == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the forwarder");
-    }
+    struct forwarder *forwarder = alloc_zeroed(1, sizeof *forwarder);
     forwarder->daemon = daemon;
-    *out = forwarder;
-    return OK;
+    return forwarder;
 }
 
 static void destroy(struct forwarder *forwarder)

@@ -21,16 +21,8 @@
 #define UNMIXED_LEVEL 2
 #define SEARCHING_REPORTS_LEVEL 4
 
-/* Of the methods that have changed since 0.1.0. */
-union params {
-    struct rpc_submit submit;
-    struct rpc_search search;
-    struct rpc_audit_query audit;
-    struct rpc_enable enable;
-    struct rpc_register registration;
-    struct rpc_credential_add credential;
-    struct rpc_operator_add operator_add;
-};
+_Static_assert(RECORD_KEYS_LEVEL <= SEARCHING_REPORTS_LEVEL,
+               "a leader that lacks the keys lacks the reports");
 
 static bool has_changed(enum rpc_method method)
 {
@@ -48,13 +40,13 @@ static bool changes_role_unasked(struct call *call, const struct rpc_operator_ad
            !slice_equal(add->role, slice_of(rpc_role_name((enum rpc_role)present.role)));
 }
 
-static bool is_misunderstood(struct call *call, enum rpc_method method, const union params *params)
+static bool is_misunderstood(struct call *call, enum rpc_method method, const void *params)
 {
     /* Without sse_url, 0.1.0 sends the token to the vendor in a form that only the simulated cloud knows. */
     bool registers = method == RPC_REGISTRATION_ENABLE || method == RPC_REGISTRATION_REGISTER;
     return rpc_needs_level_2(method, params) ||
            (registers && call->daemon->config.sse_url[0] == '\0') ||
-           (method == RPC_OPERATOR_ADD && changes_role_unasked(call, &params->operator_add));
+           (method == RPC_OPERATOR_ADD && changes_role_unasked(call, params));
 }
 
 /* Until a node has applied its own admission, the level in its copy is one of the past. */
@@ -65,8 +57,8 @@ static bool knows_level(struct call *call)
         store_member(call->daemon->store, &call->arena, call->daemon->identity.node_id, &self));
 }
 
-/* Let the call go to the present leader or to none. False, and answered, if that one is old. */
-static bool bind_to_leader(struct call *call)
+/* Let the call go to the present leader or to none. Fails if that one is old. */
+static struct status bind_to_leader(struct call *call)
 {
     struct daemon *daemon = call->daemon;
     uint64_t leader_id = daemon->event.leader_id;
@@ -75,11 +67,10 @@ static bool bind_to_leader(struct call *call)
     if (leader_id == 0 || leader_id == daemon->identity.node_id ||
         (!failed(store_member(daemon->store, &call->arena, leader_id, &leader)) &&
          leader.level >= UNMIXED_LEVEL)) {
-        return true;
+        return OK;
     }
-    call_fail(call, fail(STATUS_BUSY, "rejected connections can be stored once an upgraded node "
-                                      "leads: `muster cluster transfer NODE`"));
-    return false;
+    return fail(STATUS_BUSY, "rejected connections can be stored once an upgraded node "
+                             "leads: `muster cluster transfer NODE`");
 }
 
 static bool has_older_leader(struct call *call, uint64_t needed)
@@ -93,131 +84,97 @@ static bool has_older_leader(struct call *call, uint64_t needed)
             leader.level < needed);
 }
 
-/* False if the call is answered. */
-static bool keep_search_here(struct call *call, enum rpc_method method)
-{
-    struct rpc_search search;
-    const bool is_new =
-        method == RPC_RECORDS_EXPLAIN || method == RPC_REPORT_AFFECTED || method == RPC_REPORT_HELD;
-    if ((method != RPC_RECORDS_SEARCH && method != RPC_REPORT_COUNT && !is_new) ||
-        !has_older_leader(call, RECORD_KEYS_LEVEL) || !knows_level(call)) {
-        return true;
-    }
-    if (is_new) {
-        call->options.stale = true;
-        return true;
-    }
-    if (!call_params(call, &search)) {
-        return false;
-    }
-    call->options.stale = call->options.stale || rpc_search_needs_level_3(&search);
-    return true;
-}
-
-/* False if the call is answered. */
-static bool keep_top_here(struct call *call, enum rpc_method method)
-{
-    struct rpc_top_query top;
-    enum record_key_kind kind;
-    if (method != RPC_REPORT_TOP || !has_older_leader(call, RECORD_KEYS_LEVEL) ||
-        !knows_level(call)) {
-        return true;
-    }
-    if (!call_params(call, &top)) {
-        return false;
-    }
-    if (record_key_kind_parse(top.kind, &kind) && kind > RECORD_KEY_CATEGORY) {
-        call->options.stale = true;
-    }
-    return true;
-}
-
-/* Of the methods that take a search. */
-union question {
-    struct rpc_search search;
-    struct rpc_affected_query affected;
-    struct rpc_flow_query flow;
-    struct rpc_top_query top;
-};
-
-static bool needs_level_4(enum rpc_method method, const union question *question)
+static bool needs_level_4(enum rpc_method method, const void *in)
 {
     if (method == RPC_REPORT_FLOW) {
-        return rpc_search_narrows(&question->flow.search);
+        return rpc_search_narrows(&((const struct rpc_flow_query *)in)->search);
     }
     if (method == RPC_REPORT_TOP) {
-        return rpc_top_needs_level_4(&question->top);
+        return rpc_top_needs_level_4(in);
     }
-    return search_needs_level_4(method == RPC_REPORT_AFFECTED ? &question->affected.search
-                                                              : &question->search);
+    return search_needs_level_4(
+        method == RPC_REPORT_AFFECTED ? &((const struct rpc_affected_query *)in)->search : in);
 }
 
-/* False if the call is answered. */
-static bool keep_question_here(struct call *call, enum rpc_method method)
+static bool needs_level_3(enum rpc_method method, const void *in)
 {
-    union question question;
-    if (method == RPC_REPORT_TRIAGE && has_older_leader(call, SEARCHING_REPORTS_LEVEL) &&
-        knows_level(call)) {
-        call->options.stale = true;
+    enum record_key_kind kind;
+    if (method == RPC_REPORT_TOP) {
+        return record_key_kind_parse(((const struct rpc_top_query *)in)->kind, &kind) &&
+               kind > RECORD_KEY_CATEGORY;
     }
+    if (method == RPC_RECORDS_SEARCH || method == RPC_REPORT_COUNT) {
+        return rpc_search_needs_level_3(in);
+    }
+    return method == RPC_RECORDS_EXPLAIN || method == RPC_REPORT_AFFECTED ||
+           method == RPC_REPORT_HELD;
+}
+
+static struct status keep_question_here(struct call *call, enum rpc_method method)
+{
     const bool takes_search = call->row->params == &rpc_search_codec ||
                               method == RPC_REPORT_AFFECTED || method == RPC_REPORT_FLOW ||
                               method == RPC_REPORT_TOP;
-    if (!takes_search || !has_older_leader(call, SEARCHING_REPORTS_LEVEL) || !knows_level(call)) {
-        return true;
+    if ((!takes_search && method != RPC_REPORT_TRIAGE) ||
+        !has_older_leader(call, SEARCHING_REPORTS_LEVEL) || !knows_level(call)) {
+        return OK;
     }
-    if (!call_params(call, &question)) {
-        return false;
+    if (method == RPC_REPORT_TRIAGE) {
+        call->options.stale = true;
+        return OK;
     }
-    call->options.stale = call->options.stale || needs_level_4(method, &question);
-    return true;
+    const struct status status = call_decode(call);
+    if (failed(status)) {
+        return status;
+    }
+    if (needs_level_4(method, call->in) ||
+        (has_older_leader(call, RECORD_KEYS_LEVEL) && needs_level_3(method, call->in))) {
+        call->options.stale = true;
+    }
+    return OK;
 }
 
-/* As mixed_take_call(), for what a member of 0.1.0 would misunderstand. */
-static bool take_at_level_1(struct call *call, enum rpc_method method)
+/* As mixed_check_call(), for what a member of 0.1.0 would misunderstand. */
+static struct status check_at_level_1(struct call *call, enum rpc_method method)
 {
     struct daemon *daemon = call->daemon;
     bool reads = call->row->routing == RPC_READ;
-    union params params;
     uint64_t level;
     if (!has_changed(method) ||
         (!failed(store_level(daemon->store, &level)) && level >= UNMIXED_LEVEL)) {
-        return true;
+        return OK;
     }
     /* Old members must be able to read a record, whoever leads. */
     bool stays_here =
         daemon_leads(daemon) || daemon->event.leader_id == 0 || (reads && call->options.stale);
     if (stays_here && method != RPC_RECORDS_SUBMIT) {
-        return true;
+        return OK;
     }
-    if (!call_params(call, &params)) {
-        return false;
+    struct status status = call_decode(call);
+    if (!failed(status) && rpc_needs_new_leader(method, call->in)) {
+        status = bind_to_leader(call);
     }
-    if (rpc_needs_new_leader(method, &params) && !bind_to_leader(call)) {
-        return false;
-    }
-    if (!is_misunderstood(call, method, &params)) {
-        return true;
+    if (failed(status) || !is_misunderstood(call, method, call->in)) {
+        return status;
     }
     if (!knows_level(call)) {
-        call_fail_unchanged(
-            call,
-            fail(STATUS_NO_QUORUM, "this node is still catching up with its cluster\nAsk again."));
-    } else if (reads) {
-        call->options.stale = true;
-        return true;
-    } else if (method == RPC_RECORDS_SUBMIT) {
-        call_fail(call, fail(STATUS_BUSY, "records of access, AMP and anti-virus logs can be "
-                                          "stored once all nodes are upgraded"));
-    } else {
-        call_refuse(call, REFUSAL_LEVEL);
+        return fail(STATUS_NO_QUORUM,
+                    "this node is still catching up with its cluster\nAsk again.");
     }
-    return false;
+    if (reads) {
+        call->options.stale = true;
+        return OK;
+    }
+    if (method == RPC_RECORDS_SUBMIT) {
+        return fail(STATUS_BUSY, "records of access, AMP and anti-virus logs can be "
+                                 "stored once all nodes are upgraded");
+    }
+    return call_refuse(call, REFUSAL_LEVEL);
 }
 
-bool mixed_take_call(struct call *call)
+struct status mixed_check_call(struct call *call)
 {
-    enum rpc_method method = (enum rpc_method)(call->row - rpc_methods);
-    return keep_search_here(call, method) && keep_top_here(call, method) &&
-           keep_question_here(call, method) && take_at_level_1(call, method);
+    const enum rpc_method method = (enum rpc_method)(call->row - rpc_methods);
+    const struct status status = keep_question_here(call, method);
+    return failed(status) ? status : check_at_level_1(call, method);
 }

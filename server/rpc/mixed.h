@@ -8,7 +8,7 @@
 
 #include "node/call.h"
 
-/* False if the call was answered with an error. A read that an old leader would get wrong is made a stale one. */
-bool mixed_take_call(struct call *call);
+/* Fails what an old leader would misunderstand. A read that it would get wrong is made a stale one. */
+MUST_USE struct status mixed_check_call(struct call *call);
 
 #endif

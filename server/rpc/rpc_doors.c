@@ -69,10 +69,7 @@ static uint64_t connections_max(const struct config *config)
 struct status rpc_doors_create(struct daemon *daemon, struct rpc_doors **out)
 {
     const struct config *config = &daemon->config;
-    struct rpc_doors *doors = alloc_try_zeroed(1, sizeof *doors);
-    if (doors == NULL) {
-        return fail(STATUS_NO_MEMORY, "open the admin RPC");
-    }
+    struct rpc_doors *doors = alloc_zeroed(1, sizeof *doors);
     doors->daemon = daemon;
     doors->connections_max = connections_max(config);
     const struct gate_options connections = {

@@ -62,14 +62,11 @@ static void on_connection(struct listener *listener, void *context)
 {
     struct rpc_server *server = context;
     bool local = listener == server->local;
-    struct connection *connection =
-        server->draining || (local && !rpc_doors_has_room(server->doors))
-            ? NULL
-            : alloc_try_zeroed(1, sizeof *connection);
-    if (connection == NULL) {
+    if (server->draining || (local && !rpc_doors_has_room(server->doors))) {
         listener_refuse(listener);
         return;
     }
+    struct connection *connection = alloc_zeroed(1, sizeof *connection);
     const struct stream_options options = {
         .loop = server->daemon->loop,
         .handlers = &rpc_connection_handlers,
@@ -131,9 +128,8 @@ struct status rpc_server_open(struct daemon *daemon, struct rpc_server **out)
     if (failed(status)) {
         return status;
     }
-    struct rpc_server *server = alloc_try_zeroed(1, sizeof *server);
-    status = server == NULL ? fail(STATUS_NO_MEMORY, "open the admin RPC")
-                            : rpc_doors_create(daemon, &server->doors);
+    struct rpc_server *server = alloc_zeroed(1, sizeof *server);
+    status = rpc_doors_create(daemon, &server->doors);
     if (failed(status)) {
         free(server);
         return status;

@@ -5,8 +5,10 @@
  */
 #include "reads.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/alloc.h"
 #include "base/clock.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -14,13 +16,27 @@
 static void begin_next(struct reads *reads);
 static void line_up(struct reads *reads, struct read_job *job);
 
+static void destroy(struct read_job *job)
+{
+    if (job->kind->release != NULL) {
+        job->kind->release(job);
+    }
+    arena_release(job->arena);
+    free(job);
+}
+
 static void finish(struct read_job *job)
 {
     struct call *call = job->call;
     struct daemon *daemon = call->daemon;
     struct status status = job->status;
     archive_reach_end(&job->reach);
-    job->done(job);
+    if (job->kind->is_always_done || (!failed(status) && !call->answered)) {
+        call_fail_if(call, job->kind->done(job));
+    } else {
+        call_fail_if(call, status);
+    }
+    destroy(job);
     call_release(call);
     if (status.code == STATUS_CORRUPT && daemon->phase == DAEMON_RUNNING) {
         daemon_fail(daemon, status); /* A row that does not match its checksum. */
@@ -30,7 +46,7 @@ static void finish(struct read_job *job)
 static void on_work(uv_work_t *work)
 {
     struct read_job *job = work->data;
-    job->run(job);
+    job->status = job->kind->run(job);
 }
 
 static void on_worked(uv_work_t *work, int code)
@@ -47,7 +63,6 @@ static void on_worked(uv_work_t *work, int code)
         !archive_reach_repeat(&job->reach, job->call->daemon)) {
         finish(job);
     } else {
-        job->status = OK;
         struct reads *waiting = job->call->daemon->reads->archive;
         line_up(waiting, job);
         begin_next(waiting);
@@ -158,24 +173,40 @@ static struct status flush_for(struct store *store, const struct record_query *q
     return status;
 }
 
-void reads_begin(struct read_job *job)
+void *reads_create(struct call *call, const struct read_kind *kind, size_t size)
+{
+    struct read_job *job = alloc_zeroed(1, size);
+    job->call = call;
+    job->store = call->daemon->store;
+    job->arena = &job->own_arena;
+    job->reach.may_wait = kind->asks_archive;
+    job->kind = kind;
+    job->work.data = job;
+    return job;
+}
+
+struct status reads_begin(struct read_job *job, struct status prepared)
 {
     struct daemon *daemon = job->call->daemon;
-    job->work.data = job;
+    if (failed(prepared)) {
+        destroy(job);
+        return prepared;
+    }
     call_hold(job->call);
     daemon->searched_at_ms = uv_now(daemon->loop);
     job->status = flush_for(daemon->store, job->query);
     if (failed(job->status)) {
         finish(job);
-        return;
+        return OK;
     }
     job->is_reindexing = store_is_reindexing(daemon->store);
-    if (job->may_reach) {
+    if (job->kind->may_reach) {
         archive_reach_begin(&job->reach, daemon, reads_end_at_ms(job->call));
     }
     struct reads *reads = job->reach.may_wait ? daemon->reads->archive : daemon->reads;
     line_up(reads, job);
     begin_next(reads);
+    return OK;
 }
 
 uint64_t reads_end_at_ms(const struct call *call)

@@ -6,6 +6,9 @@
  * A read that finds that it needs the archive is run a second time, with threads and a queue of its own. So an archive
  * that hangs holds up no read that the cluster can answer.
  *
+ * A handler creates a job, fills in its own part, and returns what reads_begin() returns. From then on this file owns the
+ * job: it answers a failure, calls `done` otherwise, and frees the job and its arena.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_READS_H
@@ -18,25 +21,41 @@
 
 struct call;
 struct record_query;
+struct store;
 
 #define READS_AT_ONCE 3
 
-/* One read, at the beginning of what it needs. None of that may lie in the call's arena but what its answer is
- * made of: the call may be answered meanwhile, by its deadline. */
-struct read_job {
-    struct call *call;
-    const struct record_query
-        *query; /* If it reads only the messages that this finds; else NULL. */
-    void (*run)(struct read_job *job); /* On a worker thread; sets the status. */
+struct read_job;
+
+struct read_kind {
+    /* On a worker thread. It may read the call's params, but must not allocate from the call's arena: the call may be answered meanwhile, by its deadline. */
+    struct status (*run)(struct read_job *job);
+    /* On the loop, perhaps from within reads_begin(), if the read succeeded and the call is not answered. It returns as a handler does. */
+    struct status (*done)(struct read_job *job);
+    /* Optional: releases what the job owns beside its arena. */
+    void (*release)(struct read_job *job);
     /* It continues in the archive through `reach`, and `run` can be called twice. */
     bool may_reach;
+    /* It asks the archive by itself, so it waits among the second runs. */
+    bool asks_archive;
+    /* `done` is called in any case, and looks at `status`. What nobody waits for any more is not read at all: that is a failure, too. */
+    bool is_always_done;
+};
+
+/* One read, at the beginning of what it needs. */
+struct read_job {
+    struct call *call;
+    struct store *store;
+    /* Released with the job: `own_arena`, or one in the struct that begins with the job. */
+    struct arena *arena;
+    /* If it reads only the messages that this finds; else NULL. */
+    const struct record_query *query;
     struct archive_reach reach;
-    /* On the loop, exactly once, perhaps from within reads_begin(): answer the call unless it is answered, and
-     * free the job. What nobody waits for any more is not read at all: that is a failure, too. */
-    void (*done)(struct read_job *job);
     struct status status;
 
     /* Its own. */
+    const struct read_kind *kind;
+    struct arena own_arena;
     uv_work_t work;
     bool is_reindexing;     /* When it began. */
     struct reads *reads;    /* In which it waits or runs. */
@@ -54,7 +73,11 @@ struct reads {
     struct reads *archive;  /* For second runs. */
 };
 
-void reads_begin(struct read_job *job);
+/* `size` zeroed bytes that begin with a job. It must be given to reads_begin(). */
+MUST_USE void *reads_create(struct call *call, const struct read_kind *kind, size_t size);
+
+/* Queue the job. If `prepared` is a failure, the job is freed instead. Returns `prepared`. */
+MUST_USE struct status reads_begin(struct read_job *job, struct status prepared);
 
 /* Monotonic: when a read must end for this call to be answered in time. */
 uint64_t reads_end_at_ms(const struct call *call);

@@ -5,10 +5,8 @@
  */
 #include "record_page.h"
 
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/alloc.h"
 #include "base/skim.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
@@ -185,79 +183,44 @@ struct status record_page_add(struct record_page *page, const struct message_sto
         view->next = view->records.count > 0 ? rows[view->records.count - 1].sequence : 0;
         return OK;
     }
-    struct slice kept = arena_try_copy(&page->arena, buffer_slice(&page->scratch));
+    struct slice kept = arena_try_copy(page->job.arena, buffer_slice(&page->scratch));
     if (kept.data == NULL) {
         return fail(STATUS_NO_MEMORY, "list records");
     }
-    return codec_decode(&rpc_record_codec, CODEC_NAMES, kept, &page->arena,
+    return codec_decode(&rpc_record_codec, CODEC_NAMES, kept, page->job.arena,
                         &rows[view->records.count++]);
 }
 
 /* ---- The worker thread, and back ---- */
 
-static void destroy(struct record_page *page)
-{
-    arena_release(&page->arena);
-    buffer_release(&page->scratch);
-    free(page);
-}
-
-static void run(struct read_job *job)
+static struct status run(struct read_job *job)
 {
     struct record_page *page = (struct record_page *)job;
     page->view = (struct rpc_records){.records.items = page->view.records.items};
     page->size = page->value_count = 0;
-    job->status = page->read(page);
+    return page->read(page);
 }
 
-static void on_read(struct read_job *job)
+static struct status reply(struct read_job *job)
 {
     struct record_page *page = (struct record_page *)job;
-    struct call *call = job->call;
-    if (!call->answered && failed(job->status)) {
-        call_fail(call, job->status);
-    } else if (!call->answered) {
-        rpc_freshness_merge(&page->view.freshness, reads_freshness(job));
-        call_reply(call, &page->view);
-    }
-    destroy(page);
+    rpc_freshness_merge(&page->view.freshness, reads_freshness(job));
+    return call_reply(job->call, &page->view);
 }
 
-void *record_page_create(struct call *call, size_t size, size_t limit)
+static void release(struct read_job *job)
 {
-    struct record_page *page = alloc_try_zeroed(1, size);
-    if (page == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "search records"));
-        return NULL;
-    }
-    page->job = (struct read_job){.call = call, .run = run, .may_reach = true, .done = on_read};
-    page->store = call->daemon->store;
+    buffer_release(&((struct record_page *)job)->scratch);
+}
+
+void *record_page_create(struct call *call, size_t size, size_t limit, record_page_read read)
+{
+    static const struct read_kind kind = {
+        .run = run, .done = reply, .release = release, .may_reach = true};
+    struct record_page *page = reads_create(call, &kind, size);
     page->limit = limit;
-    return page;
-}
-
-static struct status make_room(struct record_page *page)
-{
-    const struct daemon *daemon = page->job.call->daemon;
-    page->cluster_id = arena_try_copy(&page->arena, slice_of(daemon->identity.cluster_id));
-    page->view.records.items =
-        arena_try_alloc(&page->arena, page->limit, sizeof(struct rpc_record));
-    return page->cluster_id.data == NULL || page->view.records.items == NULL
-               ? fail(STATUS_NO_MEMORY, "search records")
-               : OK;
-}
-
-void record_page_begin(struct record_page *page, struct status status, record_page_read read)
-{
-    struct call *call = page->job.call;
     page->read = read;
-    if (!failed(status)) {
-        status = make_room(page);
-    }
-    if (failed(status)) {
-        destroy(page);
-        call_fail(call, status);
-        return;
-    }
-    reads_begin(&page->job);
+    page->cluster_id = arena_copy(page->job.arena, slice_of(call->daemon->identity.cluster_id));
+    page->view.records.items = arena_alloc(page->job.arena, limit, sizeof(struct rpc_record));
+    return page;
 }

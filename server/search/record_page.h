@@ -20,8 +20,6 @@ typedef struct status (*record_page_read)(struct record_page *page);
 /* What is read and found lies in its own arena, for its call may be answered meanwhile, by its deadline. */
 struct record_page {
     struct read_job job; /* First. */
-    struct store *store;
-    struct arena arena;
     struct rpc_records view;
     size_t limit; /* Messages. */
     bool tells_history;
@@ -36,12 +34,8 @@ struct record_page {
     size_t value_count;
 };
 
-/* A page at the beginning of `size` bytes for its reader; at most `limit` messages. Answers the call and
- * returns NULL when memory runs out. */
-void *record_page_create(struct call *call, size_t size, size_t limit);
-
-/* Have it read and the call answered; the page is gone afterwards. With a failure it is answered at once. */
-void record_page_begin(struct record_page *page, struct status status, record_page_read read);
+/* A page at the beginning of `size` bytes for its reader; at most `limit` messages. Give its job to reads_begin(). */
+void *record_page_create(struct call *call, size_t size, size_t limit, record_page_read read);
 
 /* Add a copy of the message. If there is no room for it, the page says that there are more. */
 MUST_USE struct status record_page_add(struct record_page *page, const struct message_story *story);

@@ -1164,6 +1164,7 @@ struct rpc_method_row {
     enum rpc_routing routing;
     enum rpc_when suspended;
     bool web;            /* The web gateway passes it on. */
+    bool needs_password; /* Through the gateway, unless the call is a trial. */
     bool secret_params;  /* Never traced; wiped after use. */
     bool secret_result;  /* The same. */
     const char *summary; /* One sentence. */

@@ -76,8 +76,4 @@ struct rpc_web_report {
 };
 extern const struct codec rpc_web_report_codec;
 
-/* Through the gateway, this method needs a password that was given lately, unless the call is a
- * trial. A caller who has no password cannot use it. */
-bool rpc_wants_password(enum rpc_method method);
-
 #endif

@@ -85,7 +85,9 @@ static uint64_t fate_of(const struct row *row, struct store *store, bool leads)
     const struct rpc_frame frame = {.params = buffer_slice(&params)};
     struct call *call = call_create(&daemon, &frame, &(struct caller){0}, &fate, on_answer);
     call->row = &rpc_methods[row->method];
-    bool goes_on = mixed_take_call(call);
+    const struct status status = mixed_check_call(call);
+    const bool goes_on = !failed(status);
+    call_fail_if(call, status);
     CHECK(goes_on != call->answered);
     fate = call->options.stale ? OWN_COPY : fate;
     call->answered = true;

@@ -17,8 +17,8 @@
 
 /* A read that goes on until it is let go. */
 struct one {
-    struct read_job job; /* First. */
     struct call call;
+    struct read_job *job;
     uv_sem_t go;
     bool began;
     bool done;
@@ -31,33 +31,37 @@ static struct reads reads;
 static struct daemon node;
 static struct one all[JOBS];
 
-static void run(struct read_job *job)
+static struct status run(struct read_job *job)
 {
-    struct one *one = (struct one *)job;
+    struct one *one = job->call->state;
     one->began = true;
     uv_sem_wait(&one->go);
+    return OK;
 }
 
-static void done(struct read_job *job)
+static struct status done(struct read_job *job)
 {
-    struct one *one = (struct one *)job;
+    struct one *one = job->call->state;
     one->done = true;
     one->failed = failed(job->status);
+    one->job = NULL;
+    return OK;
 }
 
 static void begin(struct one *one, const char *actor)
 {
-    *one = (struct one){.job = {.call = &one->call, .run = run, .done = done},
-                        .call = {.daemon = &node, .connection = &node, .pending = 1}};
+    static const struct read_kind kind = {.run = run, .done = done, .is_always_done = true};
+    *one = (struct one){.call = {.daemon = &node, .connection = &node, .pending = 1, .state = one}};
     (void)snprintf(one->call.caller.actor, sizeof one->call.caller.actor, "%s", actor);
     CHECK(uv_sem_init(&one->go, 0) == 0);
-    reads_begin(&one->job);
+    one->job = reads_create(&one->call, &kind, sizeof *one->job);
+    CHECK_OK(reads_begin(one->job, OK));
 }
 
 static bool is_running(const struct one *one)
 {
     for (size_t i = 0; i < READS_AT_ONCE; i++) {
-        if (reads.running[i] == &one->job) {
+        if (one->job != NULL && reads.running[i] == one->job) {
             return true;
         }
     }
@@ -100,6 +104,90 @@ static void test_order(void **state)
         CHECK_U64(all[i].call.pending, 1);
         CHECK(all[i].failed == (i == 4 || i == 5));
         uv_sem_destroy(&all[i].go);
+    }
+}
+
+/* A read that ends as its row says. */
+struct ending {
+    const char *name;
+    enum status_code prepared;
+    enum status_code ran;
+    enum status_code replied;
+    bool is_answered;
+    /* What is expected: whether `done` is called, and the code that the job sends as an error. */
+    bool is_done;
+    enum status_code sent;
+};
+
+struct seen {
+    const struct ending *ending;
+    bool is_done;
+    unsigned release_count;
+    uint64_t error;
+};
+
+static struct status status_of(enum status_code code)
+{
+    return code == STATUS_OK ? OK : fail(code, "as the row says");
+}
+
+static struct status run_ending(struct read_job *job)
+{
+    const struct seen *seen = job->call->state;
+    (void)arena_alloc(job->arena, 1, 1); /* A leak, unless the job releases its arena. */
+    return status_of(seen->ending->ran);
+}
+
+static struct status reply_ending(struct read_job *job)
+{
+    struct seen *seen = job->call->state;
+    seen->is_done = true;
+    return status_of(seen->ending->replied);
+}
+
+static void release_ending(struct read_job *job)
+{
+    ((struct seen *)job->call->state)->release_count++;
+}
+
+static void on_answer(struct call *call, struct slice bytes)
+{
+    struct rpc_frame frame;
+    bool id_known;
+    CHECK_OK(rpc_frame_parse(bytes, &frame, &id_known));
+    ((struct seen *)call->state)->error = frame.error;
+}
+
+static void test_endings(void **state)
+{
+    (void)state;
+    static const struct read_kind kind = {
+        .run = run_ending, .done = reply_ending, .release = release_ending};
+    static const struct ending endings[] = {
+        {"success", .is_done = true},
+        {"not prepared", .prepared = STATUS_INVALID},
+        {"the read fails", .ran = STATUS_BUSY, .sent = STATUS_BUSY},
+        {"the reply fails", .replied = STATUS_NOT_FOUND, .is_done = true, .sent = STATUS_NOT_FOUND},
+        {"the deadline was first", .is_answered = true},
+    };
+    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
+        const struct ending *ending = &endings[i];
+        struct seen seen = {.ending = ending};
+        struct call call = {.daemon = &node,
+                            .connection = &node,
+                            .answer = on_answer,
+                            .pending = 1,
+                            .state = &seen};
+        print_message("%s\n", ending->name);
+        struct read_job *job = reads_create(&call, &kind, sizeof *job);
+        CHECK_CODE(reads_begin(job, status_of(ending->prepared)), ending->prepared);
+        call.answered = ending->is_answered;
+        while (call.pending > 1) {
+            CHECK(uv_run(&loop, UV_RUN_ONCE) >= 0);
+        }
+        CHECK(seen.is_done == ending->is_done);
+        CHECK_U64(seen.release_count, 1);
+        CHECK_U64(seen.error, rpc_error_of_status(ending->sent));
     }
 }
 
@@ -146,7 +234,7 @@ static int tear_down(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_order),
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_order), cmocka_unit_test(test_endings),
                                        cmocka_unit_test(test_likeness_fails_when_time_is_up)};
     return cmocka_run_group_tests(tests, set_up, tear_down);
 }
