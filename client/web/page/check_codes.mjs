@@ -254,6 +254,7 @@ function checkRefusals() {
   const aboutInput = [
     'client/mime/mime_mail.c',
     'protocol/rpc/password_rule.c',
+    'protocol/extract/delivery_query.c',
     'client/connection/mail_reader.c',
     ...['terms', 'text', 'value'].map(name => `protocol/extract/search_${name}.c`),
   ].map(source);
