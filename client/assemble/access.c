@@ -130,8 +130,7 @@ static bool has_domain(const struct observables *list)
     return list->count > 0 && scan_is(list->items[list->count - 1].type, "domain");
 }
 
-/* False if memory ran out. */
-static bool add_observables(struct access *access, const struct access_line *line)
+static void add_observables(struct access *access, const struct access_line *line)
 {
     struct observables list = {.items = access->observables, .arena = &access->arena};
     observables_add(&list, RECORD_KEY_IP, line->client);
@@ -145,7 +144,6 @@ static bool add_observables(struct access *access, const struct access_line *lin
     observables_add(&list, RECORD_KEY_SHA256, line->sha256);
     access->record.observables = (struct codec_list){access->observables, list.count};
     access->record.cut = access->record.cut || list.cut;
-    return !list.no_memory;
 }
 
 static struct proxy_request request_of(const struct access_line *line)
@@ -199,9 +197,7 @@ static struct status on_request(struct line_log *log, struct access *access,
     add_verdict(access, "site reputation ", threat_type_of(line));
     add_verdict(access, "", slice_of(log->has_implausible_date ? MAIL_IMPLAUSIBLE_DATE : ""));
     add_file(access, line);
-    if (!add_observables(access, line)) {
-        return fail(STATUS_NO_MEMORY, "work out the record of a request");
-    }
+    add_observables(access, line);
     return line_log_give(log, &access->record);
 }
 

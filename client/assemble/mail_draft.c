@@ -607,7 +607,7 @@ static void observe_facts(struct observables *list, struct slice facts, bool onl
 }
 
 /* If not all observables fit, keep the sender's first, then the harmful ones. */
-static bool collect_observables(struct mail_draft *draft, struct slice facts)
+static void collect_observables(struct mail_draft *draft, struct slice facts)
 {
     struct message_record *record = &draft->record;
     struct observables list = {.items = draft->observables, .arena = &draft->arena};
@@ -629,7 +629,6 @@ static bool collect_observables(struct mail_draft *draft, struct slice facts)
     }
     record->observables.count = list.count;
     record->cut = record->cut || list.cut;
-    return !list.no_memory;
 }
 
 /* Replace a text by a decoded one, which lies in the decoder. False when memory runs out. */
@@ -713,7 +712,11 @@ static bool finish(struct mail_draft *draft, const struct mail_facts *facts)
     mail_origin_infer_direction(record);
     mail_deliveries_join(draft);
     mail_outcomes_limit(draft);
-    return decode_all(draft) && collect_observables(draft, buffer_slice(&facts->bytes));
+    if (!decode_all(draft)) {
+        return false;
+    }
+    collect_observables(draft, buffer_slice(&facts->bytes));
+    return true;
 }
 
 void mail_draft_release(struct mail_draft *draft)
@@ -784,10 +787,10 @@ bool mail_draft_file_verdict(struct mail_draft *draft, const struct mail_event *
                                    .third = slice_of("MALICIOUS"),
                                    .fourth = name.size > 0 ? joined(draft, name, event->third)
                                                            : event->third};
-    if (file.fourth.data == NULL || !take_file(draft, &file) || !decode_all(draft) ||
-        !collect_observables(draft, (struct slice){0})) {
+    if (file.fourth.data == NULL || !take_file(draft, &file) || !decode_all(draft)) {
         return false;
     }
+    collect_observables(draft, (struct slice){0});
     if (record->observables.count > 0) {
         uint64_t hash = scan_hash(draft->observables[0].value) ^ scan_hash(draft->verdicts[0]);
         record->icid = hash % RECORD_NUMBER_MAX + 1;

@@ -411,10 +411,12 @@ struct status mail_memory_inherit_recipients(struct mail_memory *memory, struct 
                                              const struct message *original)
 {
     size_t size = message->facts.bytes.size;
-    bool added =
-        mail_draft_build(&memory->draft, &original->facts) &&
-        roster_expand(&memory->draft.record, &memory->draft.arena) &&
-        mail_facts_inherit_recipients(&message->facts, &memory->draft.record, memory->now_ms);
+    bool added = mail_draft_build(&memory->draft, &original->facts);
+    if (added) {
+        roster_expand(&memory->draft.record, &memory->draft.arena);
+        added =
+            mail_facts_inherit_recipients(&message->facts, &memory->draft.record, memory->now_ms);
+    }
     message->list->size += message->facts.bytes.size - size;
     return added ? OK : fail(STATUS_NO_MEMORY, "keep the recipients of a message");
 }

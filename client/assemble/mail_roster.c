@@ -29,9 +29,10 @@ bool mail_roster_finish(struct mail_draft *draft)
     if (!draft->is_large) {
         return true;
     }
-    if (draft->lacks_memory || !roster_fold(record, (struct slice){0}, &noted, &draft->arena)) {
+    if (draft->lacks_memory) {
         return false;
     }
+    roster_fold(record, (struct slice){0}, &noted, &draft->arena);
     memmove(draft->outcomes, record->outcomes.items,
             record->outcomes.count * sizeof draft->outcomes[0]);
     record->outcomes.items = draft->outcomes;

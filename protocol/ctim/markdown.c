@@ -34,54 +34,55 @@ static size_t longest_backtick_run(struct slice text)
     return longest;
 }
 
-static bool append_fence(struct buffer *out, size_t size)
+static void append_fence(struct buffer *out, size_t size)
 {
-    bool good = true;
-    for (size_t i = 0; i < size && good; i++) {
-        good = buffer_try_append(out, "`", 1);
+    for (size_t i = 0; i < size; i++) {
+        buffer_append(out, "`", 1);
     }
-    return good;
 }
 
-static bool append_content(struct buffer *out, struct slice text, bool is_cell)
+static void append_content(struct buffer *out, struct slice text, bool is_cell)
 {
     const char *bytes = text.data;
-    bool good = true;
-    for (size_t i = 0; i < text.size && good;) {
+    for (size_t i = 0; i < text.size;) {
         unsigned code;
         size_t control_size = slice_control_at(text, i, &code);
         /* Renderers disagree on whether a backslash before "\|" escapes its backslash. */
         bool is_bar = is_cell && bytes[i] == '|';
         const char *escape = is_bar && i > 0 && bytes[i - 1] == '\\' ? " \\" : "\\";
-        good = (!is_bar || buffer_try_append(out, escape, strlen(escape))) &&
-               buffer_try_append(out, control_size > 0 ? " " : &bytes[i], 1);
+        if (is_bar) {
+            buffer_append(out, escape, strlen(escape));
+        }
+        buffer_append(out, control_size > 0 ? " " : &bytes[i], 1);
         i += control_size > 0 ? control_size : 1;
     }
-    return good;
 }
 
-static bool append(struct buffer *out, struct slice text, bool is_cell)
+static void append(struct buffer *out, struct slice text, bool is_cell)
 {
     size_t plain_size = 0;
     while (plain_size < text.size && is_plain_at(text, plain_size)) {
         plain_size++;
     }
     if (plain_size == text.size) {
-        return buffer_try_append(out, text.data, text.size);
+        buffer_append(out, text.data, text.size);
+        return;
     }
     size_t run = longest_backtick_run(text);
     size_t padding = run > 0 ? 1 : 0; /* A renderer takes one blank off each end. */
-    return append_fence(out, run + 1) && buffer_try_append(out, " ", padding) &&
-           append_content(out, text, is_cell) && buffer_try_append(out, " ", padding) &&
-           append_fence(out, run + 1);
+    append_fence(out, run + 1);
+    buffer_append(out, " ", padding);
+    append_content(out, text, is_cell);
+    buffer_append(out, " ", padding);
+    append_fence(out, run + 1);
 }
 
-bool markdown_append(struct buffer *out, struct slice text)
+void markdown_append(struct buffer *out, struct slice text)
 {
-    return append(out, text, false);
+    append(out, text, false);
 }
 
-bool markdown_append_cell(struct buffer *out, struct slice text)
+void markdown_append_cell(struct buffer *out, struct slice text)
 {
-    return append(out, text, true);
+    append(out, text, true);
 }

@@ -394,18 +394,17 @@ static const char *severity_of(const struct message_record *record)
     return is_stopped ? "Medium" : "High";
 }
 
-static bool put_texts(struct json_writer *json, const struct mail *mail)
+static void put_texts(struct json_writer *json, const struct mail *mail)
 {
     struct buffer text = {0};
-    bool good = sighting_describe(&mail->withheld, &text);
+    sighting_describe(&mail->withheld, &text);
     json_member(json, "description", buffer_slice(&text));
     if (mail->options->page_url.size > 0) {
         buffer_clear(&text);
-        good = good && sighting_link(&mail->withheld, mail->options->page_url, &text);
+        sighting_link(&mail->withheld, mail->options->page_url, &text);
         json_member(json, "source_uri", buffer_slice(&text));
     }
     buffer_release(&text);
-    return good;
 }
 
 static bool put_message(struct json_writer *json, const char *external_id,
@@ -436,7 +435,7 @@ static bool put_message(struct json_writer *json, const char *external_id,
     json_member(json, "source", slice_of(reporters[kind].source));
     json_member(json, "tlp", slice_of(TLP));
     json_member(json, "title", slice_of(title));
-    bool described = put_texts(json, &mail);
+    put_texts(json, &mail);
     json_member(json, "sensor", slice_of(reporters[kind].sensor));
     json_member(json, "confidence", slice_of("High")); /* INFERRED: the appliance's own log. */
     json_member(json, "severity", slice_of(severity_of(record)));
@@ -452,7 +451,7 @@ static bool put_message(struct json_writer *json, const char *external_id,
     put_relations(json, &mail);
     put_targets(json, &mail);
     json_close(json, '}');
-    return described && !json->failed;
+    return !json->failed;
 }
 
 struct status sighting_write_message(const struct sighting_key *key,

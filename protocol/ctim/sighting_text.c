@@ -38,7 +38,6 @@ struct description {
     struct buffer *out;
     struct buffer filtered;
     size_t left_out; /* Details that did not fit. */
-    bool good;
 };
 
 /* Append "; label: text" if there is room for all of it. */
@@ -50,10 +49,9 @@ static void describe(struct description *description, const char *label, struct 
         return;
     }
     buffer_clear(&description->filtered);
-    description->good = description->good &&
-                        withheld_append(description->withheld, text, &description->filtered) &&
-                        buffer_try_print(out, "%s%s: ", out->size > 0 ? "; " : "", label) &&
-                        markdown_append(out, buffer_slice(&description->filtered));
+    withheld_append(description->withheld, text, &description->filtered);
+    buffer_print(out, "%s%s: ", out->size > 0 ? "; " : "", label);
+    markdown_append(out, buffer_slice(&description->filtered));
     if (out->size > DETAILS_SIZE_MAX) {
         out->size = size_before;
         description->left_out++;
@@ -83,32 +81,30 @@ static bool has_cut_link(const struct message_record *record)
     return longest + UTF8_SIZE_MAX > RECORD_KEY_SIZE_MAX;
 }
 
-static bool describe_cuts(const struct description *description)
+static void describe_cuts(const struct description *description)
 {
     const struct message_record *record = description->withheld->record;
     struct buffer *out = description->out;
-    bool good = true;
     if (description->left_out > 0) {
-        good =
-            buffer_try_print(out, "; cut: %zu more details do not fit here", description->left_out);
+        buffer_print(out, "; cut: %zu more details do not fit here", description->left_out);
     }
     if (record->recipient_count > record->recipients.count && record->recipients.count > 0 &&
         (description->withheld->omitted & SIGHTING_OMIT_RECIPIENTS) == 0) {
-        good = good && buffer_try_print(out, "; cut: only %zu of %" PRIu64 " recipients are listed",
-                                        record->recipients.count, record->recipient_count);
+        buffer_print(out, "; cut: only %zu of %" PRIu64 " recipients are listed",
+                     record->recipients.count, record->recipient_count);
     }
     if (has_cut_link(record)) {
-        good = good && buffer_try_print(out, "; cut: only the first %d bytes of a URL are kept",
-                                        RECORD_KEY_SIZE_MAX);
+        buffer_print(out, "; cut: only the first %d bytes of a URL are kept", RECORD_KEY_SIZE_MAX);
     }
-    return good && (!record->cut ||
-                    buffer_try_print(out, "; cut: the log says more than muster has stored"));
+    if (record->cut) {
+        buffer_print(out, "; cut: the log says more than muster has stored");
+    }
 }
 
-bool sighting_describe(const struct withheld *withheld, struct buffer *out)
+void sighting_describe(const struct withheld *withheld, struct buffer *out)
 {
     const struct message_record *record = withheld->record;
-    struct description description = {.withheld = withheld, .out = out, .good = true};
+    struct description description = {.withheld = withheld, .out = out};
 
     describe(&description, "appliance", record->serial);
     describe(&description, "disposition", sighting_state(record));
@@ -127,38 +123,40 @@ bool sighting_describe(const struct withheld *withheld, struct buffer *out)
         describe(&description, "response", record->response);
     }
     buffer_release(&description.filtered);
-    return description.good && describe_cuts(&description);
+    describe_cuts(&description);
 }
 
 /* ---- The link ---- */
 
-static bool append_parameter(struct buffer *out, const char *name, struct slice value)
+static void append_parameter(struct buffer *out, const char *name, struct slice value)
 {
     const unsigned char *bytes = value.data;
-    bool good = buffer_try_print(out, "&%s=", name);
-    for (size_t i = 0; i < value.size && good; i++) {
+    buffer_print(out, "&%s=", name);
+    for (size_t i = 0; i < value.size; i++) {
         bool is_plain = isalnum(bytes[i]) || bytes[i] == '-' || bytes[i] == '.';
-        good = is_plain ? buffer_try_append(out, &bytes[i], 1)
-                        : buffer_try_print(out, "%%%02X", bytes[i]);
+        if (is_plain) {
+            buffer_append(out, &bytes[i], 1);
+        } else {
+            buffer_print(out, "%%%02X", bytes[i]);
+        }
     }
-    return good;
 }
 
 /* For a record without a MID: the first value of this type that may be sent. */
-static bool append_observable(const struct withheld *withheld, const char *type, struct buffer *out)
+static void append_observable(const struct withheld *withheld, const char *type, struct buffer *out)
 {
     const struct record_observable *items = withheld->record->observables.items;
     for (size_t i = 0; i < withheld->record->observables.count; i++) {
         if (slice_equal(items[i].type, slice_of(type)) && !items[i].internal &&
             withheld_by(withheld, items[i].type, items[i].value) == 0) {
-            return append_parameter(out, type, items[i].value);
+            append_parameter(out, type, items[i].value);
+            return;
         }
     }
-    return true;
 }
 
 /* A sequence would be shorter, but changes when a dead letter is retried or a log is read again. */
-bool sighting_link(const struct withheld *withheld, struct slice page_url, struct buffer *out)
+void sighting_link(const struct withheld *withheld, struct slice page_url, struct buffer *out)
 {
     const struct message_record *record = withheld->record;
     char from[CLOCK_TEXT_SIZE];
@@ -169,17 +167,17 @@ bool sighting_link(const struct withheld *withheld, struct slice page_url, struc
     uint64_t until_ms = record->last_ms < RECORD_TIME_MAX_MS - SECOND_MS
                             ? record->last_ms + SECOND_MS
                             : RECORD_TIME_MAX_MS;
-    if (!buffer_try_print(out, "%.*s/#/messages?from=%s&until=%s", SLICE_ARG(page_url),
-                          clock_format(from_ms, from), clock_format(until_ms, until)) ||
-        !append_parameter(out, "serial", record->serial)) {
-        return false;
-    }
+    buffer_print(out, "%.*s/#/messages?from=%s&until=%s", SLICE_ARG(page_url),
+                 clock_format(from_ms, from), clock_format(until_ms, until));
+    append_parameter(out, "serial", record->serial);
     if (record->mid != 0) {
-        return buffer_try_print(out, "&mid=%" PRIu64, record->mid);
+        buffer_print(out, "&mid=%" PRIu64, record->mid);
+        return;
     }
     if (record_form_of(record)->kind == RECORD_WEB) {
-        return append_parameter(out, "direction", record->direction) &&
-               append_observable(withheld, "domain", out);
+        append_parameter(out, "direction", record->direction);
+        append_observable(withheld, "domain", out);
+        return;
     }
-    return append_observable(withheld, record_is_file_verdict(record) ? "sha256" : "ip", out);
+    append_observable(withheld, record_is_file_verdict(record) ? "sha256" : "ip", out);
 }

@@ -13,12 +13,12 @@ bool sighting_is_challenge(const struct message_record *record);
 
 struct slice sighting_state(const struct message_record *record);
 
-/* Both write into the empty `out`, about `withheld->record`. False if memory ran out. */
+/* Both write into the empty `out`, about `withheld->record`. */
 
 /* One line of Markdown, within the cloud's limit. It says what was cut, here or in the record. */
-bool sighting_describe(const struct withheld *withheld, struct buffer *out);
+void sighting_describe(const struct withheld *withheld, struct buffer *out);
 
 /* The search of the web page that finds the record. */
-bool sighting_link(const struct withheld *withheld, struct slice page_url, struct buffer *out);
+void sighting_link(const struct withheld *withheld, struct slice page_url, struct buffer *out);
 
 #endif

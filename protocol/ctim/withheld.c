@@ -552,17 +552,18 @@ uint64_t withheld_by(const struct withheld *withheld, struct slice type, struct 
 
 /* ---- Texts ---- */
 
-static bool append_masked(const struct withheld *withheld, struct slice text, struct buffer *out)
+static void append_masked(const struct withheld *withheld, struct slice text, struct buffer *out)
 {
-    bool good = true;
-    for (size_t at = 0; at < text.size && good;) {
+    for (size_t at = 0; at < text.size;) {
         uint64_t found = 0;
         size_t size = withheld_at(withheld, text, at, &found);
-        good = size > 0 ? buffer_try_append(out, MASK, strlen(MASK))
-                        : buffer_try_append(out, (const char *)text.data + at, 1);
+        if (size > 0) {
+            buffer_append(out, MASK, strlen(MASK));
+        } else {
+            buffer_append(out, (const char *)text.data + at, 1);
+        }
         at += size > 0 ? size : 1;
     }
-    return good;
 }
 
 /* Without its password. Empty if it is withheld. */
@@ -589,7 +590,7 @@ static const char *find_link(struct slice text)
     return at;
 }
 
-static bool append_with_links_filtered(const struct withheld *withheld, struct slice text,
+static void append_with_links_filtered(const struct withheld *withheld, struct slice text,
                                        struct buffer *out)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
@@ -600,7 +601,8 @@ static bool append_with_links_filtered(const struct withheld *withheld, struct s
         const char *end = at + text.size;
         const char *from = find_link(text);
         if (from == NULL) {
-            return buffer_try_append(out, at, text.size);
+            buffer_append(out, at, text.size);
+            return;
         }
         const char *to = memchr(from, ' ', (size_t)(end - from));
         to = to != NULL ? to : end;
@@ -614,24 +616,21 @@ static bool append_with_links_filtered(const struct withheld *withheld, struct s
         if (memmem(to, (size_t)(word_end - to), "...", 3) != NULL) {
             url.size = 0; /* Cut by record_verdict_shorten(); only its dots are sent. */
         }
-        if (!buffer_try_print(out, "%.*s%.*s", (int)(from - at), at, SLICE_ARG(url))) {
-            return false;
-        }
+        buffer_print(out, "%.*s%.*s", (int)(from - at), at, SLICE_ARG(url));
         text = (struct slice){to, (size_t)(end - to)};
     }
-    return true;
 }
 
-bool withheld_append(const struct withheld *withheld, struct slice text, struct buffer *out)
+void withheld_append(const struct withheld *withheld, struct slice text, struct buffer *out)
 {
     if (withheld->omitted == 0) {
-        return append_with_links_filtered(withheld, text, out);
+        append_with_links_filtered(withheld, text, out);
+        return;
     }
     struct buffer linked = {0};
-    bool good = append_with_links_filtered(withheld, text, &linked) &&
-                append_masked(withheld, buffer_slice(&linked), out);
+    append_with_links_filtered(withheld, text, &linked);
+    append_masked(withheld, buffer_slice(&linked), out);
     buffer_release(&linked);
-    return good;
 }
 
 bool withheld_verdict(const struct withheld *withheld, struct slice verdict)

@@ -43,7 +43,6 @@ struct reading {
     struct arena *arena;
     struct buffer found; /* struct record_observable */
     struct slice unread;
-    bool has_no_memory;
 };
 
 static bool is_among(char byte, const char *bytes)
@@ -85,7 +84,7 @@ static bool add_as(struct reading *reading, enum record_key_kind kind, const cha
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct record_key_list keys = {0};
     if (kind == RECORD_KEY_NETWORK) {
-        reading->has_no_memory |= failed(record_question(kind, text, reading->arena, &keys));
+        record_question(kind, text, reading->arena, &keys);
     }
     if (kind == RECORD_KEY_NETWORK ? keys.count == 0
                                    : !record_key_normalise(kind, text, buffer, &text)) {
@@ -93,9 +92,8 @@ static bool add_as(struct reading *reading, enum record_key_kind kind, const cha
     }
     const struct record_observable found = {
         .type = slice_of(kind == RECORD_KEY_IP && has(text, ":") ? "ipv6" : type),
-        .value = arena_try_copy(reading->arena, text)};
-    reading->has_no_memory |=
-        found.value.data == NULL || !buffer_try_append(&reading->found, &found, sizeof found);
+        .value = arena_copy(reading->arena, text)};
+    buffer_append(&reading->found, &found, sizeof found);
     return true;
 }
 
@@ -149,8 +147,7 @@ static bool add_path(struct reading *reading, struct slice text, const char *sla
                           record_key_normalise(RECORD_KEY_IP, without_port(host), buffer, &address);
     for (size_t i = 0; has_host && i < 2; i++) {
         struct buffer link = {0};
-        reading->has_no_memory |=
-            !buffer_try_print(&link, "%s://%.*s", i == 0 ? "https" : "http", SLICE_ARG(text));
+        buffer_print(&link, "%s://%.*s", i == 0 ? "https" : "http", SLICE_ARG(text));
         is_added |= add_as(reading, RECORD_KEY_URL, "url", buffer_slice(&link));
         buffer_release(&link);
     }
@@ -452,13 +449,11 @@ struct status indicator_list_next(struct indicator_list *list, struct arena *are
     list->text = after(list->text, entry.size);
     read_entry(&reading, entry, &list->layout);
     const size_t count = reading.found.size / sizeof(struct record_observable);
-    void *items = arena_try_alloc(arena, count, sizeof(struct record_observable));
-    if (items != NULL && count > 0) {
+    void *items = arena_alloc(arena, count, sizeof(struct record_observable));
+    if (count > 0) {
         memcpy(items, reading.found.data, reading.found.size);
     }
     buffer_release(&reading.found);
     *out = (struct indicator_entry){{items, count}, reading.unread};
-    return items == NULL || reading.has_no_memory
-               ? fail(STATUS_NO_MEMORY, "read a list of indicators")
-               : OK;
+    return OK;
 }

@@ -293,12 +293,9 @@ static void blank_noise(char *text, size_t size)
 
 struct slice mail_parts_decode(struct arena *arena, struct slice text)
 {
-    uint8_t *out = arena_try_alloc(arena, text.size + 1, 2); /* A line grows by one byte at most. */
+    uint8_t *out = arena_alloc(arena, text.size + 1, 2); /* A line grows by one byte at most. */
     struct part part = {0};
     size_t size = 0;
-    if (out == NULL) {
-        return (struct slice){0};
-    }
     for (size_t at = 0; at < text.size;) {
         const char *begin = (const char *)text.data + at;
         const char *end = memchr(begin, '\n', text.size - at);

@@ -11,7 +11,7 @@
 
 /* A copy of the text in which quoted-printable parts, and text parts in base64, are decoded. Bytes that are not
  * UTF-8 become spaces. So does what says nothing of the sender or the links: the headers of relays, but for the hop by
- * which the mail arrived, and HTML's styles and names of standards. Without data when memory runs out. */
+ * which the mail arrived, and HTML's styles and names of standards. */
 struct slice mail_parts_decode(struct arena *arena, struct slice text);
 
 #endif

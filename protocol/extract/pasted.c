@@ -455,11 +455,8 @@ static bool is_internal(enum record_key_kind kind, struct slice value)
 struct slice pivot_refang(struct slice text, struct arena *arena)
 {
     const char *bytes = text.data;
-    char *out = arena_try_alloc(arena, text.size + 1, 1);
+    char *out = arena_alloc(arena, text.size + 1, 1);
     size_t used = 0;
-    if (out == NULL) {
-        return text;
-    }
     for (size_t at = 0; at < text.size;) {
         const char *plain = bytes + at;
         size_t size = fang_at(bytes + at, text.size - at, &plain);
@@ -488,21 +485,18 @@ struct status pivot_normalise(struct slice type, struct slice value, struct aren
     bool is_v6 = kind == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
     *out = (struct record_observable){
         .type = slice_of(is_v6 ? "ipv6" : record_key_kind_name(kind)),
-        .value = arena_try_copy(arena, value),
+        .value = arena_copy(arena, value),
         .internal = is_internal(kind, value),
     };
-    return out->value.data != NULL ? OK : fail(STATUS_NO_MEMORY, "read an observable");
+    return OK;
 }
 
-static struct status view_found(const struct finder *finder, struct arena *arena,
-                                struct rpc_pivot_found *out)
+static void view_found(const struct finder *finder, struct arena *arena,
+                       struct rpc_pivot_found *out)
 {
     const struct observables *list = &finder->list;
-    struct rpc_found *rows = arena_try_alloc(arena, list->count, sizeof *rows);
+    struct rpc_found *rows = arena_alloc(arena, list->count, sizeof *rows);
 
-    if (rows == NULL || list->no_memory) {
-        return fail(STATUS_NO_MEMORY, "find observables");
-    }
     for (size_t i = 0; i < list->count; i++) {
         rows[i] = (struct rpc_found){
             .type = list->items[i].type,
@@ -514,19 +508,15 @@ static struct status view_found(const struct finder *finder, struct arena *arena
         };
     }
     *out = (struct rpc_pivot_found){.found = {rows, list->count}, .more = list->cut};
-    return OK;
 }
 
-struct status pivot_find(struct slice text, struct arena *arena, struct rpc_pivot_found *out)
+void pivot_find(struct slice text, struct arena *arena, struct rpc_pivot_found *out)
 {
-    struct finder *finder = arena_try_alloc(arena, 1, sizeof *finder);
-    struct record_observable *items = arena_try_alloc(arena, PIVOT_FOUND_MAX, sizeof *items);
-    struct slice *stood = arena_try_alloc(arena, PIVOT_FOUND_MAX, sizeof *stood);
+    struct finder *finder = arena_alloc(arena, 1, sizeof *finder);
+    struct record_observable *items = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof *items);
+    struct slice *stood = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof *stood);
     struct slice copy = mail_parts_decode(arena, text);
 
-    if (finder == NULL || items == NULL || stood == NULL || copy.data == NULL) {
-        return fail(STATUS_NO_MEMORY, "find observables");
-    }
     finder->text = copy;
     finder->stood = stood;
     finder->list = (struct observables){.items = items,
@@ -544,5 +534,5 @@ struct status pivot_find(struct slice text, struct arena *arena, struct rpc_pivo
         at = read_word(copy, at, &finder->word);
         take_word(finder);
     }
-    return view_found(finder, arena, out);
+    view_found(finder, arena, out);
 }

@@ -13,11 +13,7 @@ static struct status begin_term(struct search_terms *terms, struct arena *arena)
         return fail_as("search_too_long", STATUS_INVALID, "a search has at most %d criteria",
                        SEARCH_TERMS_MAX);
     }
-    struct search_choice *choices =
-        arena_try_alloc(arena, SEARCH_VALUE_CHOICES_MAX, sizeof *choices);
-    if (choices == NULL) {
-        return fail(STATUS_NO_MEMORY, "read a search");
-    }
+    struct search_choice *choices = arena_alloc(arena, SEARCH_VALUE_CHOICES_MAX, sizeof *choices);
     terms->items[terms->count++] = (struct search_term){.choices = choices};
     return OK;
 }
@@ -36,10 +32,7 @@ struct status search_terms_add(struct search_terms *terms, struct search_choice 
 static struct status add_key(struct search_terms *terms, struct slice key, struct slice value,
                              struct arena *arena)
 {
-    struct search_choice choice = {.text = arena_try_copy(arena, value)};
-    if (choice.text.data == NULL) {
-        return fail(STATUS_NO_MEMORY, "read a search");
-    }
+    struct search_choice choice = {.text = arena_copy(arena, value)};
     if (slice_equal(key, slice_of(SEARCH_KEY_QUERY))) {
         return search_terms_parse(value, arena, terms);
     }

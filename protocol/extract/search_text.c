@@ -155,13 +155,9 @@ static const char *read_key(struct reader *reader)
 /* A quote that is not closed ends with the text. */
 static struct slice read_quoted(struct reader *reader)
 {
-    char *out = arena_try_alloc(reader->arena, (size_t)(reader->end - reader->at) + 1, 1);
+    char *out = arena_alloc(reader->arena, (size_t)(reader->end - reader->at) + 1, 1);
     const bool is_straight = *reader->at == '"';
     size_t size = 0;
-    if (out == NULL) {
-        reader->status = fail(STATUS_NO_MEMORY, "read a search");
-        return (struct slice){0};
-    }
     reader->at += mark_at(reader->at, reader->end, quotes);
     while (reader->at < reader->end) {
         const size_t quote =
@@ -240,11 +236,8 @@ static struct slice clean_address(struct slice value, struct arena *arena)
 {
     static const char *const wide_at[] = {"＠", NULL};
     const char *end = (const char *)value.data + value.size;
-    char *out = arena_try_alloc(arena, value.size + 1, 1);
+    char *out = arena_alloc(arena, value.size + 1, 1);
     size_t size = 0;
-    if (out == NULL) {
-        return value;
-    }
     for (const char *at = value.data; at < end; at++) {
         out[size++] = *at;
         if (mark_at(at, end, wide_at) > 0) {
@@ -381,12 +374,10 @@ static struct status add_values(struct search_term *term, const struct token *to
                     "\"or\" joins at most %d values, and so does a list\nA case takes more.",
                     SEARCH_VALUES_MAX);
     }
-    term->values = arena_try_alloc(arena, value_count, sizeof *term->values);
+    term->values = arena_alloc(arena, value_count, sizeof *term->values);
     term->choices =
-        arena_try_alloc(arena, value_count * SEARCH_VALUE_CHOICES_MAX, sizeof *term->choices);
-    struct status status = term->values != NULL && term->choices != NULL
-                               ? OK
-                               : fail(STATUS_NO_MEMORY, "read a search");
+        arena_alloc(arena, value_count * SEARCH_VALUE_CHOICES_MAX, sizeof *term->choices);
+    struct status status = OK;
     for (size_t i = 0; i < count && !failed(status); i += 2) {
         key = tokens[i].key != NULL ? tokens[i].key : key;
         status = i > 0 && tokens[i].excludes
@@ -676,12 +667,10 @@ static struct status read_tokens(struct slice text, struct arena *arena, struct 
 static struct slice join_tokens(const struct token_list *list, struct arena *arena)
 {
     struct buffer text = {0};
-    bool done = true;
-    for (size_t i = 0; i < list->count && done; i++) {
-        done = buffer_try_print(&text, "%s%.*s", i > 0 ? " " : "", SLICE_ARG(list->items[i].typed));
+    for (size_t i = 0; i < list->count; i++) {
+        buffer_print(&text, "%s%.*s", i > 0 ? " " : "", SLICE_ARG(list->items[i].typed));
     }
-    const struct slice joined =
-        done ? arena_try_copy(arena, buffer_slice(&text)) : (struct slice){0};
+    const struct slice joined = arena_copy(arena, buffer_slice(&text));
     buffer_release(&text);
     return joined;
 }
@@ -690,11 +679,8 @@ static struct status list_tokens(struct slice text, struct arena *arena, struct 
                                  struct token_list *list)
 {
     /* No token is empty, and an "or" that is added stands for a comma or a line's end. */
-    *list = (struct token_list){.items = arena_try_alloc(arena, text.size, sizeof *list->items)};
+    *list = (struct token_list){.items = arena_alloc(arena, text.size, sizeof *list->items)};
     terms->plain = text;
-    if (text.data == NULL || list->items == NULL) {
-        return fail(STATUS_NO_MEMORY, "read a search");
-    }
     return read_tokens(text, arena, terms, list);
 }
 
@@ -704,7 +690,7 @@ struct status search_terms_parse(struct slice text, struct arena *arena, struct 
         return fail(STATUS_INVALID, "a search is a text of at most %d bytes", RECORD_KEY_SIZE_MAX);
     }
     struct token_list list;
-    struct status status = list_tokens(arena_try_copy(arena, text), arena, terms, &list);
+    struct status status = list_tokens(arena_copy(arena, text), arena, terms, &list);
     /* Terms are spans of a text, so they are made of the plain one. */
     if (!failed(status) && list.is_changed) {
         status = list_tokens(join_tokens(&list, arena), arena, terms, &list);
@@ -714,18 +700,23 @@ struct status search_terms_parse(struct slice text, struct arena *arena, struct 
 
 /* ---- Writing ---- */
 
-bool search_value_print(struct buffer *out, struct slice key, struct slice value)
+void search_value_print(struct buffer *out, struct slice key, struct slice value)
 {
     const char *bytes = value.size == 0 ? "" : value.data;
     const char *end = bytes + value.size;
     const bool is_plain = value.size > 0 && end_of_word(bytes, end) == end && *bytes != '(' &&
                           mark_at(bytes, end, quotes) == 0 && find_comma(bytes, end) == end;
     if (is_plain) {
-        return buffer_try_print(out, "%.*s:%.*s", SLICE_ARG(key), SLICE_ARG(value));
+        buffer_print(out, "%.*s:%.*s", SLICE_ARG(key), SLICE_ARG(value));
+        return;
     }
-    bool done = buffer_try_print(out, "%.*s:\"", SLICE_ARG(key));
-    for (; done && bytes < end; bytes++) {
-        done = *bytes == '"' ? buffer_try_append(out, "\"\"", 2) : buffer_try_append(out, bytes, 1);
+    buffer_print(out, "%.*s:\"", SLICE_ARG(key));
+    for (; bytes < end; bytes++) {
+        if (*bytes == '"') {
+            buffer_append(out, "\"\"", 2);
+        } else {
+            buffer_append(out, bytes, 1);
+        }
     }
-    return done && buffer_try_append(out, "\"", 1);
+    buffer_append(out, "\"", 1);
 }

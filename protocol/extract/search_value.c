@@ -110,7 +110,8 @@ static bool is_question(enum record_key_kind kind, struct slice text)
 {
     struct arena arena = {0};
     struct record_key_list keys;
-    bool found = !failed(record_question(kind, text, &arena, &keys)) && keys.count > 0;
+    record_question(kind, text, &arena, &keys);
+    bool found = keys.count > 0;
     arena_release(&arena);
     return found;
 }
@@ -288,14 +289,14 @@ struct status search_choice_check(struct search_choice choice, struct slice name
     return is_question(choice.kind, choice.text) ? OK : refuse(choice.kind, name);
 }
 
-/* Add the choice if it is a question. False when memory runs out. */
-static bool offer(struct search_term *term, enum record_key_kind kind, const char *prefix,
+/* Add the choice if it is a question. */
+static void offer(struct search_term *term, enum record_key_kind kind, const char *prefix,
                   struct slice text, struct arena *arena)
 {
     char joined[RECORD_KEY_SIZE_MAX + 1];
     int size = snprintf(joined, sizeof joined, "%s%.*s", prefix, SLICE_ARG(text));
     if (size < 0 || (size_t)size >= sizeof joined) {
-        return true;
+        return;
     }
     const bool is_lower = key_row_get(kind)->form == FORM_TERM;
     for (int i = 0; is_lower && i < size; i++) {
@@ -304,29 +305,28 @@ static bool offer(struct search_term *term, enum record_key_kind kind, const cha
     /* A mistyped verdict would find nothing, which reads as "there was none". */
     if (!is_question(kind, slice_of(joined)) ||
         (kind == RECORD_KEY_VERDICT && !record_verdict_is_class(slice_of(joined)))) {
-        return true;
+        return;
     }
-    const struct slice kept = arena_try_copy(arena, slice_of(joined));
+    const struct slice kept = arena_copy(arena, slice_of(joined));
     term->choices[term->count++] = (struct search_choice){.kind = kind, .text = kept};
-    return kept.data != NULL;
 }
 
 /* "ann.lee" and "example.com" look alike, so a person is asked for as both. */
-static bool offer_kind(struct search_term *term, enum record_key_kind kind, struct slice value,
+static void offer_kind(struct search_term *term, enum record_key_kind kind, struct slice value,
                        struct arena *arena)
 {
     bool is_person =
         kind == RECORD_KEY_SENDER || kind == RECORD_KEY_RECIPIENT || kind == RECORD_KEY_FROM;
-    if (is_person && is_domain(value) && !offer(term, kind, "@", value, arena)) {
-        return false;
+    if (is_person && is_domain(value)) {
+        offer(term, kind, "@", value, arena);
     }
-    if (kind == RECORD_KEY_CATEGORY && web_category_code(value).size > 0 &&
-        !offer(term, kind, "", web_category_code(value), arena)) {
-        return false;
+    if (kind == RECORD_KEY_CATEGORY && web_category_code(value).size > 0) {
+        offer(term, kind, "", web_category_code(value), arena);
     }
     if (kind == RECORD_KEY_URL && !is_key_of(kind, value) && is_domain(before(value, '/'))) {
-        return offer(term, kind, "https://", value, arena) &&
-               offer(term, kind, "http://", value, arena);
+        offer(term, kind, "https://", value, arena);
+        offer(term, kind, "http://", value, arena);
+        return;
     }
     if (kind == RECORD_KEY_PARENT_DOMAIN && is_link(value)) {
         value = is_key_of(RECORD_KEY_URL, value) ? record_url_host(value) : before(value, '/');
@@ -334,7 +334,7 @@ static bool offer_kind(struct search_term *term, enum record_key_kind kind, stru
     if (kind == RECORD_KEY_PARENT_DOMAIN && value.size > 1 && *(const char *)value.data == '@') {
         value = (struct slice){(const char *)value.data + 1, value.size - 1};
     }
-    return offer(term, kind, "", value, arena);
+    offer(term, kind, "", value, arena);
 }
 
 struct status search_value_add(struct search_term *term, const char *key, struct slice value,
@@ -348,9 +348,7 @@ struct status search_value_add(struct search_term *term, const char *key, struct
             break;
         }
         last = row.takes_first ? row.kinds[i] : last;
-        if (!offer_kind(term, row.kinds[i], value, arena)) {
-            return fail(STATUS_NO_MEMORY, "read a search");
-        }
+        offer_kind(term, row.kinds[i], value, arena);
     }
     return term->count > count ? OK : refuse(last, slice_of(key));
 }

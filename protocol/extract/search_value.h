@@ -17,7 +17,7 @@ const char *search_key_find(struct slice name);
 struct slice search_value_refang(struct slice text, struct arena *arena);
 
 /* Add the choices of a value to a term that has space for SEARCH_VALUE_CHOICES_MAX more. `key` is
- * from search_key_find(). STATUS_INVALID gives an example. STATUS_NO_MEMORY. */
+ * from search_key_find(). STATUS_INVALID gives an example. */
 MUST_USE struct status search_value_add(struct search_term *term, const char *key,
                                         struct slice value, struct arena *arena);
 

@@ -38,11 +38,7 @@ static void add_normalised(struct observables *list, enum record_key_kind kind, 
         list->cut = true;
         return;
     }
-    struct slice kept = arena_try_copy(list->arena, value);
-    if (kept.data == NULL) {
-        list->no_memory = true;
-        return;
-    }
+    struct slice kept = arena_copy(list->arena, value);
     list->items[list->count] = (struct record_observable){
         .type = type,
         .value = kept,

@@ -359,8 +359,8 @@ struct key_adder {
     bool repeats;
 };
 
-/* A text that is not of its kind, such as an address without a domain, is no key. False when memory runs out. */
-static bool add_key(const struct key_adder *adder, enum record_key_kind kind, struct slice text)
+/* A text that is not of its kind, such as an address without a domain, is no key. */
+static void add_key(const struct key_adder *adder, enum record_key_kind kind, struct slice text)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal;
@@ -368,41 +368,36 @@ static bool add_key(const struct key_adder *adder, enum record_key_kind kind, st
                       ? record_key_normalise(kind, text, room, &normal)
                       : record_key_as_logged(kind, text, room, &normal);
     if (!is_key || (!adder->repeats && has_key(adder->list, kind, normal))) {
-        return true;
+        return;
     }
-    struct slice kept = arena_try_copy(adder->arena, normal);
-    if (kept.data == NULL) {
-        return false;
-    }
+    struct slice kept = arena_copy(adder->arena, normal);
     adder->list->items[adder->list->count++] = (struct record_key){.kind = kind, .value = kept};
-    return true;
 }
 
-static bool add_recipient(const struct key_adder *adder, struct slice address)
+static void add_recipient(const struct key_adder *adder, struct slice address)
 {
-    return add_key(adder, RECORD_KEY_RECIPIENT, address) &&
-           (adder->level < MESSAGE_ROUTE_LEVEL ||
-            add_key(adder, RECORD_KEY_RECIPIENT_DOMAIN, record_address_domain(address)));
+    add_key(adder, RECORD_KEY_RECIPIENT, address);
+    if (adder->level >= MESSAGE_ROUTE_LEVEL) {
+        add_key(adder, RECORD_KEY_RECIPIENT_DOMAIN, record_address_domain(address));
+    }
 }
 
 /* Who was rejected is no recipient of the message, but is asked for. Most outcomes repeat the list. */
-static bool add_recipients(const struct key_adder *adder, const struct message_record *record)
+static void add_recipients(const struct key_adder *adder, const struct message_record *record)
 {
     const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
     const size_t count_max = adder->level >= MESSAGE_ROUTE_LEVEL
                                  ? SIZE_MAX
                                  : RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX;
-    bool added = true;
-    for (size_t i = 0; added && i < record->recipients.count; i++) {
-        added = add_recipient(adder, recipients[i]);
+    for (size_t i = 0; i < record->recipients.count; i++) {
+        add_recipient(adder, recipients[i]);
     }
-    for (size_t i = 0; added && i < record->outcomes.count && adder->list->count < count_max; i++) {
-        added =
-            (i < record->recipients.count && slice_equal(outcomes[i].recipient, recipients[i])) ||
+    for (size_t i = 0; i < record->outcomes.count && adder->list->count < count_max; i++) {
+        if (i >= record->recipients.count || !slice_equal(outcomes[i].recipient, recipients[i])) {
             add_recipient(adder, outcomes[i].recipient);
+        }
     }
-    return added;
 }
 
 static int compare_keys(const void *left, const void *right)
@@ -413,15 +408,13 @@ static int compare_keys(const void *left, const void *right)
 }
 
 /* Thousands are too many to compare each with each. */
-static bool add_roster(struct key_adder adder, const struct message_record *record)
+static void add_roster(struct key_adder adder, const struct message_record *record)
 {
     struct record_key_list *list = adder.list;
     const size_t first = list->count;
     size_t count = first;
     adder.repeats = true;
-    if (!add_recipients(&adder, record)) {
-        return false;
-    }
+    add_recipients(&adder, record);
     qsort(list->items + first, list->count - first, sizeof *list->items, compare_keys);
     for (size_t i = first; i < list->count; i++) {
         if (count == first || compare_keys(&list->items[count - 1], &list->items[i]) != 0) {
@@ -429,44 +422,45 @@ static bool add_roster(struct key_adder adder, const struct message_record *reco
         }
     }
     list->count = count;
-    return true;
 }
 
-static bool add_sender(const struct key_adder *adder, struct slice address)
+static void add_sender(const struct key_adder *adder, struct slice address)
 {
     const struct slice untagged = sender_strip_batv(address);
-    return add_key(adder, RECORD_KEY_SENDER, address) &&
-           (adder->level < RECORD_LINKS_LEVEL || untagged.size == address.size ||
-            add_key(adder, RECORD_KEY_SENDER, untagged));
+    add_key(adder, RECORD_KEY_SENDER, address);
+    if (adder->level >= RECORD_LINKS_LEVEL && untagged.size != address.size) {
+        add_key(adder, RECORD_KEY_SENDER, untagged);
+    }
 }
 
-static bool add_keys(const struct key_adder *adder, const struct message_record *record,
+static void add_keys(const struct key_adder *adder, const struct message_record *record,
                      bool has_roster)
 {
     const struct record_observable *observables = record->observables.items;
     char mid[RECORD_ID_SIZE]; /* "icid N" is no MID, and gives no key. */
-    bool added = true;
-    for (size_t i = 0; added && i < record->observables.count; i++) {
+    for (size_t i = 0; i < record->observables.count; i++) {
         enum record_key_kind kind;
-        added =
-            !observable_kind(&observables[i], &kind) || add_key(adder, kind, observables[i].value);
+        if (observable_kind(&observables[i], &kind)) {
+            add_key(adder, kind, observables[i].value);
+        }
     }
-    return added && add_sender(adder, record->sender) &&
-           (has_roster || add_recipients(adder, record)) &&
-           add_key(adder, RECORD_KEY_MID, slice_of(message_record_id(record, mid))) &&
-           add_key(adder, RECORD_KEY_MESSAGE_ID, record->message_id);
+    add_sender(adder, record->sender);
+    if (!has_roster) {
+        add_recipients(adder, record);
+    }
+    add_key(adder, RECORD_KEY_MID, slice_of(message_record_id(record, mid)));
+    add_key(adder, RECORD_KEY_MESSAGE_ID, record->message_id);
 }
 
-static bool add_target_keys(const struct key_adder *adder, const struct codec_list *targets)
+static void add_target_keys(const struct key_adder *adder, const struct codec_list *targets)
 {
     const struct slice *urls = targets->items;
-    bool added = true;
-    for (size_t i = 0; added && i < targets->count; i++) {
+    for (size_t i = 0; i < targets->count; i++) {
         const struct slice host = record_url_host(urls[i]);
-        added = add_key(adder, RECORD_KEY_URL, urls[i]) &&
-                add_key(adder, RECORD_KEY_DOMAIN, host) && add_key(adder, RECORD_KEY_IP, host);
+        add_key(adder, RECORD_KEY_URL, urls[i]);
+        add_key(adder, RECORD_KEY_DOMAIN, host);
+        add_key(adder, RECORD_KEY_IP, host);
     }
-    return added;
 }
 
 /* Keys of one record for the parents of its addresses' domains, see record_narrow_keys(). They are
@@ -495,8 +489,7 @@ static bool move_to_parent(struct slice *domain)
     return memchr(domain->data, '.', domain->size) != NULL;
 }
 
-/* False when memory runs out. */
-static bool add_parents(struct record_key_list *parents, struct slice domain, struct arena *arena)
+static void add_parents(struct record_key_list *parents, struct slice domain, struct arena *arena)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     while (parents->count < PARENT_KEYS_MAX && move_to_parent(&domain)) {
@@ -504,18 +497,14 @@ static bool add_parents(struct record_key_list *parents, struct slice domain, st
         if (has_key(parents, RECORD_KEY_MAILBOX, value)) {
             break;
         }
-        const struct slice kept = arena_try_copy(arena, value);
-        if (kept.data == NULL) {
-            return false;
-        }
+        const struct slice kept = arena_copy(arena, value);
         parents->items[parents->count++] =
             (struct record_key){.kind = RECORD_KEY_MAILBOX, .value = kept};
     }
-    return true;
 }
 
 /* For the domains that the list has so far. Those of a roster come later. */
-static bool add_parent_keys(const struct key_adder *adder, bool has_roster)
+static void add_parent_keys(const struct key_adder *adder, bool has_roster)
 {
     struct record_key_list *list = adder->list;
     struct record_key_list parents = {.items = list->items + list->count};
@@ -525,9 +514,7 @@ static bool add_parent_keys(const struct key_adder *adder, bool has_roster)
         if (key->kind != RECORD_KEY_SENDER_DOMAIN && key->kind != RECORD_KEY_RECIPIENT_DOMAIN) {
             continue;
         }
-        if (!add_parents(&parents, key->value, adder->arena)) {
-            return false;
-        }
+        add_parents(&parents, key->value, adder->arena);
         is_complete = parents.count < PARENT_KEYS_MAX &&
                       !slice_equal(key->value, slice_of(RECORD_KEY_OVERFLOW));
     }
@@ -536,11 +523,10 @@ static bool add_parent_keys(const struct key_adder *adder, bool has_roster)
     } else {
         list->items[list->count++] = any_parent;
     }
-    return true;
 }
 
-struct status record_narrow_keys(enum record_key_kind kind, struct slice text, struct arena *arena,
-                                 struct record_key_list *out)
+void record_narrow_keys(enum record_key_kind kind, struct slice text, struct arena *arena,
+                        struct record_key_list *out)
 {
     char normal[RECORD_KEY_SIZE_MAX + 1];
     char buffer[RECORD_KEY_SIZE_MAX + 1];
@@ -548,23 +534,19 @@ struct status record_narrow_keys(enum record_key_kind kind, struct slice text, s
         record_key_is_person(kind) ? record_domain_asked(text, normal) : (struct slice){0};
     *out = (struct record_key_list){0};
     if (domain.size == 0) {
-        return OK;
+        return;
     }
-    const struct slice parent = arena_try_copy(arena, parent_value(domain, buffer));
-    struct record_key *keys = arena_try_alloc(arena, RECORD_NARROW_KEY_COUNT, sizeof *keys);
-    if (parent.data == NULL || keys == NULL) {
-        return fail(STATUS_NO_MEMORY, "read a question");
-    }
+    const struct slice parent = arena_copy(arena, parent_value(domain, buffer));
+    struct record_key *keys = arena_alloc(arena, RECORD_NARROW_KEY_COUNT, sizeof *keys);
     keys[0] = (struct record_key){.kind = kind == RECORD_KEY_SENDER ? RECORD_KEY_SENDER_DOMAIN
                                                                     : RECORD_KEY_RECIPIENT_DOMAIN,
                                   .value = record_address_domain(parent)};
     keys[1] = (struct record_key){.kind = RECORD_KEY_MAILBOX, .value = parent};
     keys[2] = any_parent;
     *out = (struct record_key_list){.items = keys, .count = RECORD_NARROW_KEY_COUNT};
-    return OK;
 }
 
-bool record_link_targets(const struct message_record *record, struct arena *arena,
+void record_link_targets(const struct message_record *record, struct arena *arena,
                          struct codec_list *out)
 {
     const struct record_observable *observables = record->observables.items;
@@ -576,44 +558,44 @@ bool record_link_targets(const struct message_record *record, struct arena *aren
             continue;
         }
         if (out->items == NULL) {
-            out->items = arena_try_alloc(arena, record->observables.count, sizeof target);
+            out->items = arena_alloc(arena, record->observables.count, sizeof target);
         }
-        target = arena_try_copy(arena, target);
-        if (out->items == NULL || target.data == NULL) {
-            return false;
-        }
+        target = arena_copy(arena, target);
         ((struct slice *)out->items)[out->count++] = target;
     }
-    return true;
 }
 
-struct status record_keys_at_level(const struct message_record *record, uint64_t level,
-                                   struct arena *arena, struct record_key_list *out)
+void record_keys_at_level(const struct message_record *record, uint64_t level, struct arena *arena,
+                          struct record_key_list *out)
 {
     const size_t single = 4; /* The sender with and without a tag, MID and Message-ID. */
     const struct key_adder adder = {.list = out, .arena = arena, .level = level};
     const bool has_roster = level >= MESSAGE_ROUTE_LEVEL && record->roster.size > 0;
     struct message_record whole = *record;
     struct codec_list targets = {0};
-    const bool is_read =
-        (!has_roster || roster_expand(&whole, arena)) &&
-        (level < RECORD_LINKS_LEVEL || record_link_targets(record, arena, &targets));
+    if (has_roster) {
+        roster_expand(&whole, arena);
+    }
+    if (level >= RECORD_LINKS_LEVEL) {
+        record_link_targets(record, arena, &targets);
+    }
     const size_t count_max = whole.observables.count + single + RECORD_DERIVED_KEYS_MAX +
                              PARENT_KEYS_MAX +
                              2 * (targets.count + whole.recipients.count + whole.outcomes.count);
-    *out =
-        (struct record_key_list){.items = arena_try_reserve(arena, count_max, sizeof(*out->items))};
-    if (!is_read || out->items == NULL || !add_keys(&adder, &whole, has_roster) ||
-        !record_derived_keys(&whole, &targets, level, arena, out) ||
-        (level >= MESSAGE_ROUTE_LEVEL && !add_parent_keys(&adder, has_roster)) ||
-        !add_target_keys(&adder, &targets) || (has_roster && !add_roster(adder, &whole))) {
-        return fail(STATUS_NO_MEMORY, "list the keys of a record");
+    *out = (struct record_key_list){.items = arena_alloc(arena, count_max, sizeof(*out->items))};
+    add_keys(&adder, &whole, has_roster);
+    record_derived_keys(&whole, &targets, level, arena, out);
+    if (level >= MESSAGE_ROUTE_LEVEL) {
+        add_parent_keys(&adder, has_roster);
     }
-    return OK;
+    add_target_keys(&adder, &targets);
+    if (has_roster) {
+        add_roster(adder, &whole);
+    }
 }
 
-struct status record_keys(const struct message_record *record, struct arena *arena,
-                          struct record_key_list *out)
+void record_keys(const struct message_record *record, struct arena *arena,
+                 struct record_key_list *out)
 {
-    return record_keys_at_level(record, RECORD_KEYS_LEVEL_MAX, arena, out);
+    record_keys_at_level(record, RECORD_KEYS_LEVEL_MAX, arena, out);
 }

@@ -100,8 +100,8 @@ static bool has_all_keys(const struct message_record *record, enum record_key_ki
 {
     struct arena arena = {0};
     struct record_key_list asked;
-    bool found = !failed(record_question(kind, text, &arena, &asked)) && asked.count > 0 &&
-                 record_has_keys(record, &arena, &asked);
+    record_question(kind, text, &arena, &asked);
+    bool found = asked.count > 0 && record_has_keys(record, &arena, &asked);
     arena_release(&arena);
     return found;
 }

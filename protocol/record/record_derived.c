@@ -59,7 +59,6 @@ struct collector {
     bool
         only_looks; /* Nothing is added; `seen` gets a bit for each key of the list that comes by. */
     uint32_t seen;
-    bool no_memory;
 };
 
 /* One of 64 bits, the same for equal keys: most new keys need not be compared with the list. */
@@ -89,11 +88,7 @@ static void collect(struct collector *to, enum record_key_kind kind, struct slic
         to->overflow |= UINT64_C(1) << (unsigned)kind;
         return;
     }
-    struct slice kept = arena_try_copy(to->arena, value);
-    if (kept.data == NULL) {
-        to->no_memory = true;
-        return;
-    }
+    struct slice kept = arena_copy(to->arena, value);
     to->list->items[to->list->count] = (struct record_key){.kind = kind, .value = kept};
     to->list->count++;
     to->kinds |= UINT64_C(1) << (unsigned)kind;
@@ -655,7 +650,7 @@ static void derive(struct collector *to, const struct message_record *stored,
 {
     struct message_record shown = *stored;
     const struct message_record *record = &shown;
-    to->no_memory = to->no_memory || !record_add_caption(&shown, to->arena);
+    record_add_caption(&shown, to->arena);
     const struct record_observable *observables = record->observables.items;
     const struct slice *urls = targets->items;
     collect_results(to, record);
@@ -718,7 +713,7 @@ static void mark_overflow(struct collector *to)
     }
 }
 
-bool record_derived_keys(const struct message_record *record, const struct codec_list *targets,
+void record_derived_keys(const struct message_record *record, const struct codec_list *targets,
                          uint64_t level, struct arena *arena, struct record_key_list *out)
 {
     const bool is_released = level < RECORD_KEYS_LEVEL;
@@ -732,7 +727,6 @@ bool record_derived_keys(const struct message_record *record, const struct codec
                            .size_max = RECORD_DERIVED_KEYS_SIZE_MAX};
     derive(&to, record, targets);
     mark_overflow(&to);
-    return !to.no_memory;
 }
 
 bool record_has_keys(const struct message_record *record, struct arena *arena,
@@ -743,9 +737,10 @@ bool record_has_keys(const struct message_record *record, struct arena *arena,
     struct record_key_list stored;
     struct codec_list targets;
     if (record_key_may_be_missing(asked->items[0].kind)) {
-        (void)record_link_targets(record, arena, &targets);
+        record_link_targets(record, arena, &targets);
         derive(&to, record, &targets);
-    } else if (!failed(record_keys(record, arena, &stored))) {
+    } else {
+        record_keys(record, arena, &stored);
         for (size_t i = 0; i < stored.count; i++) {
             collect(&to, stored.items[i].kind, stored.items[i].value);
         }
@@ -914,14 +909,14 @@ static void drop_single_letters(struct record_key_list *words)
     words->count = count > 0 ? count : words->count;
 }
 
-struct status record_question(enum record_key_kind kind, struct slice text, struct arena *arena,
-                              struct record_key_list *out)
+void record_question(enum record_key_kind kind, struct slice text, struct arena *arena,
+                     struct record_key_list *out)
 {
     struct collector to = {
         .list = out, .arena = arena, .count_max = QUESTION_KEYS_MAX, .size_max = SIZE_MAX};
     *out = (struct record_key_list){0};
-    out->items = arena_try_alloc(arena, QUESTION_KEYS_MAX, sizeof(*out->items));
-    if (out->items != NULL && slice_is_text(text)) {
+    out->items = arena_alloc(arena, QUESTION_KEYS_MAX, sizeof(*out->items));
+    if (slice_is_text(text)) {
         collect_question(&to, kind, text);
     }
     if (kind == RECORD_KEY_WORD || kind == RECORD_KEY_FROM) {
@@ -929,20 +924,19 @@ struct status record_question(enum record_key_kind kind, struct slice text, stru
     }
     for (size_t i = 0; i < out->count; i++) {
         char room[RECORD_KEY_SIZE_MAX + 1];
-        out->items[i].older = arena_try_copy(arena, record_key_older(&out->items[i], text, room));
-        to.no_memory = to.no_memory || out->items[i].older.data == NULL;
+        out->items[i].older = arena_copy(arena, record_key_older(&out->items[i], text, room));
     }
-    return out->items == NULL || to.no_memory ? fail(STATUS_NO_MEMORY, "read a question") : OK;
 }
 
 bool record_question_needs_letters(enum record_key_kind kind, struct slice text)
 {
+    if ((kind != RECORD_KEY_WORD && kind != RECORD_KEY_FROM) || is_single_letter(text)) {
+        return false;
+    }
     struct arena arena = {0};
     struct record_key_list keys;
-    const bool needs = (kind == RECORD_KEY_WORD || kind == RECORD_KEY_FROM) &&
-                       !is_single_letter(text) &&
-                       !failed(record_question(kind, text, &arena, &keys)) && keys.count > 0 &&
-                       is_single_letter(keys.items[0].value);
+    record_question(kind, text, &arena, &keys);
+    const bool needs = keys.count > 0 && is_single_letter(keys.items[0].value);
     arena_release(&arena);
     return needs;
 }
@@ -991,8 +985,8 @@ size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
     if (form != FORM_PARTS) {
         return copy_text(text, RECORD_SERIAL_SIZE_MAX, room);
     }
-    if (!failed(record_question(kind, text, &arena, &keys)) && keys.count == 1 &&
-        is_whole_question(kind, text, keys.items[0].value)) {
+    record_question(kind, text, &arena, &keys);
+    if (keys.count == 1 && is_whole_question(kind, text, keys.items[0].value)) {
         value = keys.items[0].value;
         memcpy(room, value.data, value.size);
     }

@@ -9,16 +9,15 @@
 #include "protocol/record.h"
 
 /* Append them, at most RECORD_DERIVED_KEYS_MAX; the list has room for them. `targets` is of
- * record_link_targets(). False when memory runs out. */
-bool record_derived_keys(const struct message_record *record, const struct codec_list *targets,
+ * record_link_targets(). */
+void record_derived_keys(const struct message_record *record, const struct codec_list *targets,
                          uint64_t level, struct arena *arena, struct record_key_list *out);
 
 /* The one key that stands for a text of a derived kind, into `room`; 0 if none does. */
 size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
                                 char room[RECORD_KEY_SIZE_MAX + 1]);
 
-/* Whether a record has all these keys of record_question(), or would without a limit on derived keys. False, too,
- * when memory runs out. */
+/* Whether a record has all these keys of record_question(), or would without a limit on derived keys. */
 bool record_has_keys(const struct message_record *record, struct arena *arena,
                      struct record_key_list *asked);
 

@@ -59,7 +59,7 @@ bool record_is_file_verdict(const struct message_record *record)
     return record->mid == 0 && slice_equal(record->direction, slice_of(RECORD_DIRECTION_FILE));
 }
 
-bool record_add_caption(struct message_record *record, struct arena *arena)
+void record_add_caption(struct message_record *record, struct arena *arena)
 {
     const struct proxy_request *request = &record->request;
     char text[MESSAGE_TEXT_SIZE_MAX + RECORD_KEY_SIZE_MAX + 2];
@@ -67,16 +67,15 @@ bool record_add_caption(struct message_record *record, struct arena *arena)
         record->subject = *(const struct slice *)record->verdicts.items;
     }
     if (request->url.size == 0) {
-        return true;
+        return;
     }
     (void)snprintf(text, sizeof(text), "%.*s %.*s", SLICE_ARG(request->method),
                    SLICE_ARG(request->url));
-    record->subject = arena_try_copy(arena, slice_cut(slice_of(text), MESSAGE_SUBJECT_SIZE_MAX));
+    record->subject = arena_copy(arena, slice_cut(slice_of(text), MESSAGE_SUBJECT_SIZE_MAX));
     (void)snprintf(text, sizeof(text), "%.*s/%03u", SLICE_ARG(request->result),
                    (unsigned)request->status);
-    record->response = arena_try_copy(arena, slice_cut(slice_of(text), MESSAGE_TEXT_SIZE_MAX));
+    record->response = arena_copy(arena, slice_cut(slice_of(text), MESSAGE_TEXT_SIZE_MAX));
     record->from = request->user;
     record->sbrs = request->reputation;
     record->sender_group = request->identity;
-    return record->subject.data != NULL && record->response.data != NULL;
 }

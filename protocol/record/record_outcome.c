@@ -458,19 +458,15 @@ static struct message_outcome overall_of(const struct message_record *record)
                                               .at_ms = record->last_ms};
 }
 
-struct status message_outcomes_merge(const struct message_record *one,
-                                     const struct message_record *other, struct arena *arena,
-                                     struct message_record *out)
+void message_outcomes_merge(const struct message_record *one, const struct message_record *other,
+                            struct arena *arena, struct message_record *out)
 {
     size_t second = one->outcomes.count;
     size_t count = second + other->outcomes.count;
     const struct message_outcome *lists[] = {one->outcomes.items, other->outcomes.items};
     const struct message_outcome overall[] = {overall_of(one), overall_of(other)};
-    struct message_outcome *outcomes = arena_try_alloc(arena, count, sizeof(*outcomes));
-    bool *paired = arena_try_alloc(arena, count, sizeof(*paired));
-    if (outcomes == NULL || paired == NULL) {
-        return fail(STATUS_NO_MEMORY, "put a message together");
-    }
+    struct message_outcome *outcomes = arena_alloc(arena, count, sizeof(*outcomes));
+    bool *paired = arena_alloc(arena, count, sizeof(*paired));
     for (size_t i = 0; i < count; i++) {
         outcomes[i] = i < second ? lists[0][i] : lists[1][i - second];
         paired[i] = false;
@@ -489,5 +485,4 @@ struct status message_outcomes_merge(const struct message_record *one,
             outcomes[out->outcomes.count++] = outcomes[i];
         }
     }
-    return OK;
 }

@@ -309,7 +309,7 @@ static bool is_same(const struct record_result *one, const struct record_result 
            slice_equal(one->response, other->response);
 }
 
-static bool add_outcome(const struct message_record *record, const struct message_outcome *outcome,
+static void add_outcome(const struct message_record *record, const struct message_outcome *outcome,
                         struct arena *arena, struct codec_list *list)
 {
     struct record_result *results = list->items;
@@ -321,30 +321,27 @@ static bool add_outcome(const struct message_record *record, const struct messag
     struct codec_list *recipients = &results[at].recipients;
     if (at == list->count) {
         results[list->count++] = result;
-        recipients->items = arena_try_alloc(arena, record->outcomes.count, sizeof(struct slice));
+        recipients->items = arena_alloc(arena, record->outcomes.count, sizeof(struct slice));
     }
     results[at].at_ms = result.at_ms > results[at].at_ms ? result.at_ms : results[at].at_ms;
-    if (recipients->items != NULL && outcome->recipient.size > 0) {
+    if (outcome->recipient.size > 0) {
         ((struct slice *)recipients->items)[recipients->count++] = outcome->recipient;
     }
-    return recipients->items != NULL;
 }
 
-bool record_results(const struct message_record *record, struct arena *arena,
+void record_results(const struct message_record *record, struct arena *arena,
                     struct codec_list *out)
 {
     const struct message_outcome *outcomes = record->outcomes.items;
-    struct record_result *results =
-        arena_try_alloc(arena, record->outcomes.count + 1, sizeof *results);
-    bool done = results != NULL;
+    struct record_result *results = arena_alloc(arena, record->outcomes.count + 1, sizeof *results);
     *out = (struct codec_list){.items = results};
-    for (size_t i = 0; done && i < record->outcomes.count; i++) {
-        done = add_outcome(record, &outcomes[i], arena, out);
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        add_outcome(record, &outcomes[i], arena, out);
     }
-    if (done && record_form_of(record)->kind == RECORD_WEB) {
+    if (record_form_of(record)->kind == RECORD_WEB) {
         results[0] = result_of_request(record);
         out->count = 1;
-    } else if (done && out->count == 0) {
+    } else if (out->count == 0) {
         /* A rejected connection, or a record of release 0.1.0, which has one outcome for all. */
         results[out->count++] =
             result_of(record, &(struct message_outcome){.disposition = record->disposition,
@@ -352,20 +349,18 @@ bool record_results(const struct message_record *record, struct arena *arena,
                                                         .at_ms = record->last_ms});
         results[0].recipients = record->recipients;
     }
-    return done;
 }
 
-bool record_findings(const struct message_record *record, struct arena *arena,
+void record_findings(const struct message_record *record, struct arena *arena,
                      struct codec_list *out)
 {
     const struct slice *verdicts = record->verdicts.items;
-    struct slice *findings = arena_try_alloc(arena, record->verdicts.count, sizeof *findings);
+    struct slice *findings = arena_alloc(arena, record->verdicts.count, sizeof *findings);
     *out = (struct codec_list){.items = findings};
-    for (size_t i = 0; findings != NULL && i < record->verdicts.count; i++) {
+    for (size_t i = 0; i < record->verdicts.count; i++) {
         const char *finding = record_verdict_class(verdicts[i]);
         if (finding != NULL && !record_verdicts_have(verdicts, i, finding)) {
             findings[out->count++] = slice_of(finding);
         }
     }
-    return findings != NULL;
 }

@@ -121,18 +121,15 @@ bool roster_is_valid(struct slice text)
     return size == text.size;
 }
 
-/* No data when memory runs out. */
 static struct slice complete(struct slice mailbox, struct slice domain, struct arena *arena)
 {
-    char *whole = arena_try_alloc(arena, mailbox.size + domain.size, 1);
-    if (whole != NULL) {
-        memcpy(mempcpy(whole, mailbox.data, mailbox.size), domain.data, domain.size);
-    }
+    char *whole = arena_alloc(arena, mailbox.size + domain.size, 1);
+    memcpy(mempcpy(whole, mailbox.data, mailbox.size), domain.data, domain.size);
     return (struct slice){.data = whole, .size = mailbox.size + domain.size};
 }
 
-/* Append `count` lines, of count_lines(). False when memory runs out. */
-static bool read_lines(struct slice text, size_t count, struct arena *arena, struct entries *out)
+/* Append `count` lines, of count_lines(). */
+static void read_lines(struct slice text, size_t count, struct arena *arena, struct entries *out)
 {
     struct reader reader = {.rest = text};
     struct entry entry;
@@ -141,12 +138,8 @@ static bool read_lines(struct slice text, size_t count, struct arena *arena, str
         if (domain.size > 0) {
             entry.address = complete(entry.address, domain, arena);
         }
-        if (entry.address.data == NULL) {
-            return false;
-        }
         out->items[out->count++] = entry;
     }
-    return true;
 }
 
 /* ---- Joining and writing ---- */
@@ -259,30 +252,28 @@ static void add_outcomes(const struct codec_list *list, struct entries *out)
     }
 }
 
-/* No data when memory runs out. */
 static struct slice write_lines(const struct entries *all, struct arena *arena)
 {
     struct buffer text = {0};
     struct slice last_domain = {0};
     uint64_t next_rid = 0;
-    bool done = true;
-    for (size_t i = 0; done && i < all->count && text.size < ROSTER_SIZE_MAX; i++) {
+    for (size_t i = 0; i < all->count && text.size < ROSTER_SIZE_MAX; i++) {
         const struct entry *entry = &all->items[i];
         const struct slice domain = domain_of(entry->address);
         const size_t left_out =
             domain.size > 0 && slice_equal(domain, last_domain) ? domain.size - 1 : 0;
-        done = (entry->rid == next_rid ||
-                buffer_try_print(&text, "%llu", (unsigned long long)entry->rid)) &&
-               buffer_try_print(
-                   &text, "%c%.*s\n", states[entry->state].letter,
-                   SLICE_ARG(((struct slice){entry->address.size > 0 ? entry->address.data : "",
-                                             entry->address.size - left_out})));
+        if (entry->rid != next_rid) {
+            buffer_print(&text, "%llu", (unsigned long long)entry->rid);
+        }
+        buffer_print(&text, "%c%.*s\n", states[entry->state].letter,
+                     SLICE_ARG(((struct slice){entry->address.size > 0 ? entry->address.data : "",
+                                               entry->address.size - left_out})));
         last_domain = domain.size > 0 ? domain : last_domain;
         next_rid = entry->rid + 1;
     }
     struct slice kept = buffer_slice(&text);
     (void)count_lines(buffer_slice(&text), &kept.size);
-    kept = done ? arena_try_copy(arena, kept) : (struct slice){0};
+    kept = arena_copy(arena, kept);
     buffer_release(&text);
     return kept;
 }
@@ -349,22 +340,19 @@ static bool update_outcome(const struct message_record *record, const struct ent
     return true;
 }
 
-bool roster_expand(struct message_record *record, struct arena *arena)
+void roster_expand(struct message_record *record, struct arena *arena)
 {
     if (record->roster.size == 0) {
-        return true;
+        return;
     }
     size_t size;
     const size_t line_count = count_lines(record->roster, &size);
     const struct message_outcome *listed = record->outcomes.items;
-    struct entries all = {.items = arena_try_alloc(arena, line_count, sizeof *all.items)};
+    struct entries all = {.items = arena_alloc(arena, line_count, sizeof *all.items)};
     struct message_outcome *outcomes =
-        arena_try_alloc(arena, record->outcomes.count + line_count, sizeof *outcomes);
+        arena_alloc(arena, record->outcomes.count + line_count, sizeof *outcomes);
     size_t count = 0;
-    if (all.items == NULL || outcomes == NULL ||
-        !read_lines(record->roster, line_count, arena, &all)) {
-        return false;
-    }
+    read_lines(record->roster, line_count, arena, &all);
     for (size_t i = 0; i < record->outcomes.count; i++) {
         outcomes[count] = listed[i];
         count += update_outcome(record, &all, &outcomes[count]);
@@ -376,34 +364,28 @@ bool roster_expand(struct message_record *record, struct arena *arena)
     }
     record->outcomes = (struct codec_list){.items = outcomes, .count = count};
     message_record_settle(record);
-    return true;
 }
 
-bool roster_fold(struct message_record *record, struct slice other, const struct codec_list *more,
+void roster_fold(struct message_record *record, struct slice other, const struct codec_list *more,
                  struct arena *arena)
 {
     const struct codec_list none = {0};
     size_t size;
     const size_t counts[] = {count_lines(record->roster, &size), count_lines(other, &size)};
     more = more != NULL ? more : &none;
-    struct entries all = {.items = arena_try_alloc(
-                              arena, counts[0] + counts[1] + record->outcomes.count + more->count,
-                              sizeof *all.items)};
-    if (all.items == NULL || !read_lines(record->roster, counts[0], arena, &all) ||
-        !read_lines(other, counts[1], arena, &all)) {
-        return false;
-    }
+    struct entries all = {
+        .items = arena_alloc(arena, counts[0] + counts[1] + record->outcomes.count + more->count,
+                             sizeof *all.items)};
+    read_lines(record->roster, counts[0], arena, &all);
+    read_lines(other, counts[1], arena, &all);
     add_outcomes(&record->outcomes, &all);
     add_outcomes(more, &all);
     join_numbers(&all);
     const size_t named = join_addresses(&all);
     record->recipient_count = named > record->recipient_count ? named : record->recipient_count;
     record->roster = write_lines(&all, arena);
-    if (record->roster.data == NULL || !roster_expand(record, arena)) {
-        return false;
-    }
+    roster_expand(record, arena);
     /* Its response is that of an outcome that is still listed. */
     (void)message_outcomes_cut(record);
     message_record_settle(record);
-    return true;
 }

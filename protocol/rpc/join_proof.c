@@ -33,10 +33,13 @@ static struct status derive_key(const struct join_token *token, EVP_PKEY **out)
 
 static bool gather(struct slice binding, struct slice statement, struct buffer *out)
 {
-    return binding.size == RPC_BINDING_SIZE &&
-           buffer_try_append(out, proof_context, sizeof proof_context) &&
-           buffer_try_append(out, binding.data, binding.size) &&
-           buffer_try_append(out, statement.data, statement.size);
+    if (binding.size != RPC_BINDING_SIZE) {
+        return false;
+    }
+    buffer_append(out, proof_context, sizeof proof_context);
+    buffer_append(out, binding.data, binding.size);
+    buffer_append(out, statement.data, statement.size);
+    return true;
 }
 
 struct status join_proof_key(const struct join_token *token, uint8_t out[RPC_SECRET_SIZE])

@@ -46,32 +46,29 @@ static bool address_is_valid(const char *address, size_t size)
     return port > 0 && port <= PORT_MAX;
 }
 
-static bool append_addresses(const struct join_token *token, struct buffer *out)
+static void append_addresses(const struct join_token *token, struct buffer *out)
 {
     for (size_t i = 0; i < token->address_count; i++) {
         uint8_t size = (uint8_t)strnlen(token->addresses[i], sizeof(token->addresses[i]));
-        if (!buffer_try_append(out, &size, 1) ||
-            !buffer_try_append(out, token->addresses[i], size) ||
-            (token->named && !buffer_try_append(out, token->keys[i], KEY_SIZE))) {
-            return false;
+        buffer_append(out, &size, 1);
+        buffer_append(out, token->addresses[i], size);
+        if (token->named) {
+            buffer_append(out, token->keys[i], KEY_SIZE);
         }
     }
-    return true;
 }
 
-static bool append_bytes(const struct join_token *token, struct buffer *out)
+static void append_bytes(const struct join_token *token, struct buffer *out)
 {
-    if (!buffer_try_append(out, token->id, sizeof(token->id)) ||
-        !buffer_try_append(out, token->secret, sizeof(token->secret)) ||
-        !buffer_try_append(out, token->ca_fingerprint, sizeof(token->ca_fingerprint)) ||
-        !buffer_try_append(out, token->cluster_id, sizeof(token->cluster_id)) ||
-        !append_addresses(token, out)) {
-        return false;
-    }
+    buffer_append(out, token->id, sizeof(token->id));
+    buffer_append(out, token->secret, sizeof(token->secret));
+    buffer_append(out, token->ca_fingerprint, sizeof(token->ca_fingerprint));
+    buffer_append(out, token->cluster_id, sizeof(token->cluster_id));
+    append_addresses(token, out);
     uint32_t crc = crc32c(0, buffer_slice(out));
     uint8_t crc_bytes[CRC_SIZE] = {(uint8_t)(crc >> 24U), (uint8_t)(crc >> 16U),
                                    (uint8_t)(crc >> 8U), (uint8_t)crc};
-    return buffer_try_append(out, crc_bytes, sizeof(crc_bytes));
+    buffer_append(out, crc_bytes, sizeof(crc_bytes));
 }
 
 static void wipe_and_release(struct buffer *bytes)
@@ -97,10 +94,11 @@ struct status join_token_format(const struct join_token *token, struct buffer *o
     size_t size_before = out->size;
     struct buffer bytes = {0};
     /* All of it at once, so that growing leaves no copy of the secret behind. */
-    bool done = buffer_try_reserve(&bytes, RPC_JOIN_TOKEN_SIZE_MAX) &&
-                buffer_try_reserve(out, RPC_JOIN_TOKEN_SIZE_MAX) && append_bytes(token, &bytes) &&
-                buffer_try_append(out, token->named ? PREFIX : PREFIX_BARE, PREFIX_SIZE) &&
-                base64url_encode(buffer_slice(&bytes), out);
+    buffer_reserve(&bytes, RPC_JOIN_TOKEN_SIZE_MAX);
+    buffer_reserve(out, RPC_JOIN_TOKEN_SIZE_MAX);
+    append_bytes(token, &bytes);
+    buffer_append(out, token->named ? PREFIX : PREFIX_BARE, PREFIX_SIZE);
+    bool done = base64url_encode(buffer_slice(&bytes), out);
     wipe_and_release(&bytes);
     if (!done) {
         out->size = size_before;
@@ -182,9 +180,7 @@ struct status join_token_parse(struct slice text, struct join_token *out)
     struct slice encoded = {.data = (const char *)text.data + PREFIX_SIZE,
                             .size = text.size - PREFIX_SIZE};
     struct buffer bytes = {0};
-    if (!buffer_try_reserve(&bytes, RPC_JOIN_TOKEN_SIZE_MAX)) {
-        return fail(STATUS_NO_MEMORY, "read a join token");
-    }
+    buffer_reserve(&bytes, RPC_JOIN_TOKEN_SIZE_MAX);
     struct status status = base64url_decode(encoded, &bytes);
     if (status.code == STATUS_INVALID) {
         status =

@@ -276,9 +276,7 @@ static const char statement_context[] = "muster admit statement 1";
 struct status rpc_admit_statement(const struct rpc_admit *admit, struct buffer *out)
 {
     size_t size_before = out->size;
-    if (!buffer_try_append(out, statement_context, sizeof(statement_context))) {
-        return fail(STATUS_NO_MEMORY, "state who joins");
-    }
+    buffer_append(out, statement_context, sizeof(statement_context));
     struct status status = codec_encode(&statement_codec, CODEC_TAGS, admit, out);
     if (failed(status)) {
         out->size = size_before;

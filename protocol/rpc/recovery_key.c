@@ -36,8 +36,9 @@ struct status recovery_key_format(struct slice key, struct buffer *out)
     memcpy(bytes + key.size, &sum, CRC_SIZE);
     struct slice all = {.data = bytes, .size = key.size + CRC_SIZE};
     /* A buffer that grows leaves copies behind. */
-    bool good = buffer_try_reserve(out, RECOVERY_KEY_TEXT_SIZE_MAX) &&
-                buffer_try_append(out, prefix, PREFIX_SIZE) && base64url_encode(all, out);
+    buffer_reserve(out, RECOVERY_KEY_TEXT_SIZE_MAX);
+    buffer_append(out, prefix, PREFIX_SIZE);
+    bool good = base64url_encode(all, out);
     secret_wipe(bytes, sizeof bytes);
     return good ? OK : fail(STATUS_NO_MEMORY, "write the recovery key");
 }

@@ -189,36 +189,48 @@ struct status rpc_frame_parse(struct slice bytes, struct rpc_frame *out, bool *i
     return OK;
 }
 
-static bool append_byte(struct buffer *out, unsigned byte)
+static void append_byte(struct buffer *out, unsigned byte)
 {
     uint8_t value = (uint8_t)byte;
-    return buffer_try_append(out, &value, 1);
+    buffer_append(out, &value, 1);
 }
 
-static bool append_u32(struct buffer *out, uint32_t number)
+static void append_u32(struct buffer *out, uint32_t number)
 {
     const uint8_t bytes[5] = {0xCE, (uint8_t)(number >> 24U), (uint8_t)(number >> 16U),
                               (uint8_t)(number >> 8U), (uint8_t)number};
-    return buffer_try_append(out, bytes, sizeof bytes);
+    buffer_append(out, bytes, sizeof bytes);
 }
 
 static bool append_text(struct buffer *out, struct slice text)
 {
     const uint8_t header[3] = {0xDA, (uint8_t)(text.size >> 8U), (uint8_t)text.size};
-    return text.size <= UINT16_MAX && buffer_try_append(out, header, sizeof header) &&
-           buffer_try_append(out, text.data, text.size);
+    if (text.size > UINT16_MAX) {
+        return false;
+    }
+    buffer_append(out, header, sizeof header);
+    buffer_append(out, text.data, text.size);
+    return true;
 }
 
 bool rpc_frame_begin_request(struct buffer *out, uint32_t id, const char *method)
 {
-    return append_byte(out, 0x94) && append_byte(out, 0) && append_u32(out, id) &&
-           append_text(out, slice_of(method)) && append_byte(out, 0x91);
+    append_byte(out, 0x94);
+    append_byte(out, 0);
+    append_u32(out, id);
+    if (!append_text(out, slice_of(method))) {
+        return false;
+    }
+    append_byte(out, 0x91);
+    return true;
 }
 
-bool rpc_frame_begin_result(struct buffer *out, uint32_t id)
+void rpc_frame_begin_result(struct buffer *out, uint32_t id)
 {
-    return append_byte(out, 0x94) && append_byte(out, 1) && append_u32(out, id) &&
-           append_byte(out, 0xC0);
+    append_byte(out, 0x94);
+    append_byte(out, 1);
+    append_u32(out, id);
+    append_byte(out, 0xC0);
 }
 
 struct rpc_failure rpc_failure_of(const struct status *status)
@@ -235,10 +247,11 @@ struct rpc_failure rpc_failure_of(const struct status *status)
 static bool append_failure(struct buffer *out, const struct rpc_failure *failure)
 {
     if (failure->name.size == 0) {
-        return append_byte(out, 0xC0);
+        append_byte(out, 0xC0);
+        return true;
     }
-    bool good =
-        append_byte(out, 0x91 + (unsigned)failure->value_count) && append_text(out, failure->name);
+    append_byte(out, 0x91 + (unsigned)failure->value_count);
+    bool good = append_text(out, failure->name);
     for (size_t i = 0; good && i < failure->value_count; i++) {
         good = append_text(out, failure->values[i]);
     }
@@ -248,9 +261,12 @@ static bool append_failure(struct buffer *out, const struct rpc_failure *failure
 bool rpc_frame_named_error(struct buffer *out, uint32_t id, uint64_t error, struct slice message,
                            const struct rpc_failure *failure)
 {
-    return append_byte(out, 0x94) && append_byte(out, 1) && append_u32(out, id) &&
-           append_byte(out, 0x92) && append_u32(out, (uint32_t)error) &&
-           append_text(out, message) && append_failure(out, failure);
+    append_byte(out, 0x94);
+    append_byte(out, 1);
+    append_u32(out, id);
+    append_byte(out, 0x92);
+    append_u32(out, (uint32_t)error);
+    return append_text(out, message) && append_failure(out, failure);
 }
 
 bool rpc_frame_error(struct buffer *out, uint32_t id, uint64_t error, struct slice message)

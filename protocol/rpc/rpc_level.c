@@ -44,9 +44,11 @@ static bool is_new_key(struct slice name, struct slice value)
     if (!record_key_kind_parse(name, &kind)) {
         return false;
     }
-    bool is_new = kind > RECORD_KEY_MESSAGE_ID ||
-                  failed(record_question(kind, value, &arena, &keys)) ||
-                  (keys.count > 0 && keys.items[0].kind != kind);
+    if (kind > RECORD_KEY_MESSAGE_ID) {
+        return true;
+    }
+    record_question(kind, value, &arena, &keys);
+    const bool is_new = keys.count > 0 && keys.items[0].kind != kind;
     arena_release(&arena);
     return is_new;
 }
@@ -66,8 +68,10 @@ static bool has_older_form(struct slice name, struct slice value)
         slice_equal(name, slice_of(SEARCH_KEY_ADDRESS))) {
         return true;
     }
-    bool found =
-        record_key_kind_parse(name, &kind) && failed(record_question(kind, value, &arena, &keys));
+    if (record_key_kind_parse(name, &kind)) {
+        record_question(kind, value, &arena, &keys);
+    }
+    bool found = false;
     for (size_t i = 0; !found && i < keys.count; i++) {
         /* Earlier releases know outcomes and classes only by their stored names. */
         bool is_named = kind == RECORD_KEY_DISPOSITION || kind == RECORD_KEY_CLASS;

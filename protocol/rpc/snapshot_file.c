@@ -68,10 +68,10 @@ struct status snapshot_header_encode(const struct snapshot_header *header, struc
     if (!failed(status) && body.size > SNAPSHOT_HEADER_SIZE_MAX) {
         status = fail(STATUS_INVALID, "a snapshot header of %zu bytes", body.size);
     }
-    if (!failed(status) && (!buffer_try_append(out, magic, sizeof magic) ||
-                            !buffer_try_append(out, &size, sizeof size) ||
-                            !buffer_try_append(out, body.data, body.size))) {
-        status = fail(STATUS_NO_MEMORY, "write a snapshot's header");
+    if (!failed(status)) {
+        buffer_append(out, magic, sizeof magic);
+        buffer_append(out, &size, sizeof size);
+        buffer_append(out, body.data, body.size);
     }
     buffer_release(&body);
     return status;
@@ -202,10 +202,7 @@ static struct status read_header(int fd, uint64_t file_size, struct arena *arena
 {
     size_t most = SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX;
     size_t size = file_size < most ? (size_t)file_size : most;
-    uint8_t *bytes = arena_try_alloc(arena, most, 1);
-    if (bytes == NULL) {
-        return fail(STATUS_NO_MEMORY, "read the snapshot");
-    }
+    uint8_t *bytes = arena_alloc(arena, most, 1);
     struct status status = read_at(fd, bytes, size, 0);
     struct slice read = {.data = bytes, .size = size};
     return failed(status) ? status : snapshot_header_decode(read, arena, out, lead_size);

@@ -47,8 +47,8 @@ static bool print_line(struct buffer *out, const struct rpc_access *entry)
         }
     }
     const size_t size = good ? json_dumpb(line, NULL, 0, JSON_COMPACT) : 0;
-    good = size > 0 && buffer_try_reserve(out, size + 1) &&
-           json_dumpb(line, out->data + out->size, size, JSON_COMPACT) == size;
+    buffer_reserve(out, size + 1);
+    good = size > 0 && json_dumpb(line, out->data + out->size, size, JSON_COMPACT) == size;
     if (good) {
         out->data[out->size + size] = '\n';
         out->size += size + 1;
@@ -431,13 +431,9 @@ struct status access_files_read(const struct access_files *files,
                         .lost = reading->lost,
                         .lost_at_ms = reading->lost > 0 ? clock_now_ms() : 0};
     *out = (struct rpc_accesses){
-        .entries.items = arena_try_alloc(arena, reading->query.limit, sizeof(struct rpc_access)),
-        .gaps.items =
-            arena_try_alloc(arena, RPC_ACCESS_NODE_GAPS_MAX, sizeof(struct rpc_access_gap)),
+        .entries.items = arena_alloc(arena, reading->query.limit, sizeof(struct rpc_access)),
+        .gaps.items = arena_alloc(arena, RPC_ACCESS_NODE_GAPS_MAX, sizeof(struct rpc_access_gap)),
     };
-    if (out->entries.items == NULL || out->gaps.items == NULL) {
-        return fail(STATUS_NO_MEMORY, "read the access log");
-    }
     (void)slice_to_text(reading->query.actor, scan.actor, sizeof scan.actor);
     (void)slice_to_text(reading->query.text, scan.text, sizeof scan.text);
     const struct status status = scan_files(&scan, files);

@@ -39,11 +39,10 @@ struct note {
 /* Add "key:value", as a search is typed. */
 static void add(struct note *note, struct slice key, struct slice value)
 {
-    if (value.size > 0 &&
-        !buffer_try_print(&note->target, "%s%.*s%s%.*s", note->target.size > 0 ? " " : "",
-                          (int)key.size, key.size > 0 ? (const char *)key.data : "",
-                          key.size > 0 ? ":" : "", SLICE_ARG(value))) {
-        note->is_incomplete = true;
+    if (value.size > 0) {
+        buffer_print(&note->target, "%s%.*s%s%.*s", note->target.size > 0 ? " " : "", (int)key.size,
+                     key.size > 0 ? (const char *)key.data : "", key.size > 0 ? ":" : "",
+                     SLICE_ARG(value));
     }
 }
 
@@ -274,7 +273,7 @@ static void finish_target(struct note *note)
     const size_t room = RPC_ACCESS_TARGET_SIZE_MAX - strlen(CUT_MARK);
     if (note->is_incomplete || note->target.size > room) {
         note->target.size = slice_cut(buffer_slice(&note->target), room).size;
-        (void)buffer_try_append(&note->target, CUT_MARK, strlen(CUT_MARK));
+        buffer_append(&note->target, CUT_MARK, strlen(CUT_MARK));
     }
     note->entry.target = buffer_slice(&note->target);
 }
@@ -295,9 +294,8 @@ static void on_result(struct call *call, struct slice result)
     };
     const struct slice bytes =
         call->params.size > 0 ? buffer_slice(&call->params) : (struct slice){&empty_map, 1};
-    void *params = arena_try_alloc(&note.arena, 1, call->row->params->size);
-    if (params == NULL ||
-        failed(codec_decode(call->row->params, CODEC_NAMES, bytes, &note.arena, params))) {
+    void *params = arena_alloc(&note.arena, 1, call->row->params->size);
+    if (failed(codec_decode(call->row->params, CODEC_NAMES, bytes, &note.arena, params))) {
         note.is_incomplete = true;
     } else {
         row->describe(&note, params);

@@ -54,8 +54,8 @@ static void cut_page(struct rpc_accesses *page, size_t limit)
     page->entries.count = count;
 }
 
-struct status access_pages_merge(const struct rpc_accesses *pages, size_t count, size_t limit,
-                                 struct arena *arena, struct rpc_accesses *out)
+void access_pages_merge(const struct rpc_accesses *pages, size_t count, size_t limit,
+                        struct arena *arena, struct rpc_accesses *out)
 {
     size_t entry_count = 0;
     size_t gap_count = 0;
@@ -64,12 +64,9 @@ struct status access_pages_merge(const struct rpc_accesses *pages, size_t count,
         gap_count += pages[i].gaps.count;
     }
     *out = (struct rpc_accesses){
-        .entries.items = arena_try_alloc(arena, entry_count, sizeof(struct rpc_access)),
-        .gaps.items = arena_try_alloc(arena, gap_count, sizeof(struct rpc_access_gap)),
+        .entries.items = arena_alloc(arena, entry_count, sizeof(struct rpc_access)),
+        .gaps.items = arena_alloc(arena, gap_count, sizeof(struct rpc_access_gap)),
     };
-    if (out->entries.items == NULL || out->gaps.items == NULL) {
-        return fail(STATUS_NO_MEMORY, "merge the access logs");
-    }
     for (size_t i = 0; i < count; i++) {
         append(&out->entries, &pages[i].entries, sizeof(struct rpc_access));
         append(&out->gaps, &pages[i].gaps, sizeof(struct rpc_access_gap));
@@ -77,7 +74,6 @@ struct status access_pages_merge(const struct rpc_accesses *pages, size_t count,
     }
     qsort(out->entries.items, entry_count, sizeof(struct rpc_access), newest_first);
     cut_page(out, limit);
-    return OK;
 }
 
 /* ---- Asking ---- */
@@ -115,14 +111,9 @@ static void finish_one(struct access_review *review)
         link = &(*link)->next;
     }
     *link = review->next;
-    const struct status status =
-        access_pages_merge(review->pages, review->count + 1,
-                           (size_t)review->read.reading.query.limit, &call->arena, &page);
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_reply(call, &page);
-    }
+    access_pages_merge(review->pages, review->count + 1, (size_t)review->read.reading.query.limit,
+                       &call->arena, &page);
+    call_reply(call, &page);
     arena_release(&review->read.arena);
     call_release(call);
 }
@@ -130,8 +121,7 @@ static void finish_one(struct access_review *review)
 static void note_gap(struct part *part, const char *cause, const char *detail)
 {
     part->gap.cause = slice_of(cause);
-    part->gap.detail = arena_try_copy(&part->review->call->arena, slice_of(detail));
-    part->gap.detail.size = part->gap.detail.data == NULL ? 0 : part->gap.detail.size;
+    part->gap.detail = arena_copy(&part->review->call->arena, slice_of(detail));
     *part->page = (struct rpc_accesses){.gaps = {&part->gap, 1}};
 }
 
@@ -221,11 +211,8 @@ static struct status make_parts(struct access_review *review, bool asks_others)
     }
     const struct member *members = list.items;
     review->count = list.count;
-    review->parts = arena_try_alloc(&call->arena, list.count + 1, sizeof *review->parts);
-    review->pages = arena_try_alloc(&call->arena, list.count + 1, sizeof *review->pages);
-    if (review->parts == NULL || review->pages == NULL) {
-        return fail(STATUS_NO_MEMORY, "read the access log");
-    }
+    review->parts = arena_alloc(&call->arena, list.count + 1, sizeof *review->parts);
+    review->pages = arena_alloc(&call->arena, list.count + 1, sizeof *review->pages);
     for (size_t i = 0; i <= list.count; i++) {
         review->parts[i] = (struct part){
             .review = review,
@@ -240,11 +227,7 @@ static struct status make_parts(struct access_review *review, bool asks_others)
 void access_review_begin(struct call *call, struct rpc_access_query query, bool asks_others)
 {
     struct access_log *log = call->daemon->access_log;
-    struct access_review *review = arena_try_alloc(&call->arena, 1, sizeof *review);
-    if (review == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "read the access log"));
-        return;
-    }
+    struct access_review *review = arena_alloc(&call->arena, 1, sizeof *review);
     query.limit = query.limit == 0 ? LIMIT_DEFAULT : query.limit;
     *review = (struct access_review){
         .read = {.reading = {.query = query,

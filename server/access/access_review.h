@@ -21,8 +21,7 @@ void access_reviews_step(struct access_log *log, uint64_t now_ms);
  * Merge the pages of `count` nodes into one of at most `limit` entries. It ends where the page of any
  * node does, and never between entries of one position, so that `next` skips none.
  */
-MUST_USE struct status access_pages_merge(const struct rpc_accesses *pages, size_t count,
-                                          size_t limit, struct arena *arena,
-                                          struct rpc_accesses *out);
+void access_pages_merge(const struct rpc_accesses *pages, size_t count, size_t limit,
+                        struct arena *arena, struct rpc_accesses *out);
 
 #endif

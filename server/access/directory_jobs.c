@@ -126,24 +126,21 @@ void directory_jobs_step(struct directory_jobs *jobs, uint64_t now_ms)
     }
 }
 
-static bool copy_texts(struct directory_job *job, struct codec_list names)
+static void copy_texts(struct directory_job *job, struct codec_list names)
 {
     struct directory_place *place = &job->view.place;
     struct slice *const texts[] = {
         &place->urls,   &place->ca_pem, &place->user,      &place->base,    &place->attribute,
         &place->filter, &place->admins, &place->operators, &place->viewers, &place->helpdesk};
-    job->users = arena_try_alloc(&job->arena, names.count, sizeof *job->users);
+    job->users = arena_alloc(&job->arena, names.count, sizeof *job->users);
     job->user_count = names.count;
-    bool good = job->users != NULL;
-    for (size_t i = 0; good && i < sizeof texts / sizeof texts[0]; i++) {
-        *texts[i] = arena_try_copy(&job->arena, *texts[i]);
-        good = texts[i]->data != NULL;
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        *texts[i] = arena_copy(&job->arena, *texts[i]);
     }
-    for (size_t i = 0; good && i < names.count; i++) {
+    for (size_t i = 0; i < names.count; i++) {
         (void)slice_to_text(((const struct slice *)names.items)[i], job->users[i].name,
                             sizeof job->users[i].name);
     }
-    return good;
 }
 
 static struct status take_settings(struct directory_job *job, struct daemon *daemon,
@@ -196,10 +193,7 @@ static struct status enqueue(struct directory_jobs *jobs, struct directory_job *
 struct status directory_ask(struct directory_jobs *jobs, struct daemon *daemon,
                             const struct directory_question *question)
 {
-    struct directory_job *job = alloc_try_zeroed(1, sizeof *job);
-    if (job == NULL) {
-        return fail(STATUS_NO_MEMORY, "ask the directory");
-    }
+    struct directory_job *job = alloc_zeroed(1, sizeof *job);
     *job = (struct directory_job){
         .context = question->context,
         .work = {.data = job, .loop = daemon->loop},
@@ -211,8 +205,8 @@ struct status directory_ask(struct directory_jobs *jobs, struct daemon *daemon,
     };
     directory_link_init(&job->link, 0);
     struct status status = take_settings(job, daemon, question);
-    if (!failed(status) && !copy_texts(job, question->names)) {
-        status = fail(STATUS_NO_MEMORY, "ask the directory");
+    if (!failed(status)) {
+        copy_texts(job, question->names);
     }
     if (!failed(status) && question->password.size > 0) {
         status = secret_copy(&job->password, question->password);

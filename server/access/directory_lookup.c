@@ -40,9 +40,11 @@ static bool print_equal(struct directory_link *link, struct buffer *out, const c
     (void)snprintf(copy, sizeof copy, "%s", value);
     struct berval plain = {.bv_len = strlen(copy), .bv_val = copy};
     struct berval escaped = {0};
-    const bool good = link->ldap->bv2escaped_filter_value(&plain, &escaped) == 0 &&
-                      escaped.bv_val != NULL &&
-                      buffer_try_print(out, "(%s=%s)", attribute, escaped.bv_val);
+    const bool good =
+        link->ldap->bv2escaped_filter_value(&plain, &escaped) == 0 && escaped.bv_val != NULL;
+    if (good) {
+        buffer_print(out, "(%s=%s)", attribute, escaped.bv_val);
+    }
     link->ldap->memfree(escaped.bv_val);
     return good;
 }
@@ -58,11 +60,13 @@ static bool print_name(struct directory_link *link, const struct directory_place
         return print_equal(link, out, attribute, name);
     }
     const char *account = backslash != NULL && backslash[1] != '\0' ? backslash + 1 : name;
-    return buffer_try_print(out, "(|") && print_equal(link, out, attribute, name) &&
-           print_equal(link, out,
-                       strchr(name, '@') != NULL ? "userPrincipalName" : "sAMAccountName",
-                       account) &&
-           buffer_try_print(out, ")");
+    buffer_print(out, "(|");
+    const bool good =
+        print_equal(link, out, attribute, name) &&
+        print_equal(link, out, strchr(name, '@') != NULL ? "userPrincipalName" : "sAMAccountName",
+                    account);
+    buffer_print(out, ")");
+    return good;
 }
 
 /* The filter for the user of this name; with NULL for any. It ends with a zero byte. */
@@ -70,13 +74,19 @@ static bool print_user_filter(struct directory_link *link, const struct director
                               const char *name, struct buffer *out)
 {
     const unsigned long long now_ticks = (clock_now_ms() + AD_EPOCH_MS) * AD_TICKS_PER_MS;
-    return buffer_try_print(out, "(&") &&
-           (name == NULL ? buffer_try_print(out, "(%s=*)", (const char *)place->attribute.data)
-                         : print_name(link, place, name, out)) &&
-           buffer_try_print(out, "%s", (const char *)place->filter.data) &&
-           (!place->active_directory ||
-            buffer_try_print(out, AD_ENABLED AD_UNEXPIRED, now_ticks)) &&
-           buffer_try_print(out, ")") && buffer_try_append(out, "", 1);
+    buffer_print(out, "(&");
+    if (name == NULL) {
+        buffer_print(out, "(%s=*)", (const char *)place->attribute.data);
+    } else if (!print_name(link, place, name, out)) {
+        return false;
+    }
+    buffer_print(out, "%s", (const char *)place->filter.data);
+    if (place->active_directory) {
+        buffer_print(out, AD_ENABLED AD_UNEXPIRED, now_ticks);
+    }
+    buffer_print(out, ")");
+    buffer_append(out, "", 1);
+    return true;
 }
 
 /* At most two entries below the base, with their names; `*has_more` says that the server left some
@@ -119,17 +129,20 @@ static struct status test_member(struct directory_link *link, const struct direc
                                  const struct directory_user *user, const char *group, bool *out)
 {
     struct buffer filter = {0};
-    const bool is_printed = place->active_directory
-                                ? print_equal(link, &filter, AD_MEMBER_OF, group)
-                                : buffer_try_print(&filter, "(|") &&
-                                      print_equal(link, &filter, "member", user->dn) &&
-                                      print_equal(link, &filter, "uniqueMember", user->dn) &&
-                                      print_equal(link, &filter, "memberUid", user->name) &&
-                                      buffer_try_print(&filter, ")");
+    bool is_printed;
+    if (place->active_directory) {
+        is_printed = print_equal(link, &filter, AD_MEMBER_OF, group);
+    } else {
+        buffer_print(&filter, "(|");
+        is_printed = print_equal(link, &filter, "member", user->dn) &&
+                     print_equal(link, &filter, "uniqueMember", user->dn) &&
+                     print_equal(link, &filter, "memberUid", user->name);
+        buffer_print(&filter, ")");
+    }
+    buffer_append(&filter, "", 1);
     const struct status status =
-        is_printed && buffer_try_append(&filter, "", 1)
-            ? test_entry(link, place->active_directory ? user->dn : group, filter.data, out)
-            : fail(STATUS_NO_MEMORY, "ask for a group");
+        is_printed ? test_entry(link, place->active_directory ? user->dn : group, filter.data, out)
+                   : fail(STATUS_NO_MEMORY, "ask for a group");
     buffer_release(&filter);
     return status;
 }

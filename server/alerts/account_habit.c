@@ -48,8 +48,8 @@ static const char *class_of(struct search_choice account)
 
 bool account_print(struct search_choice account, struct buffer *out)
 {
-    return search_value_print(out, slice_of(key_row_get(account.kind)->text_name), account.text) &&
-           buffer_try_print(out, " class:%s", class_of(account));
+    search_value_print(out, slice_of(key_row_get(account.kind)->text_name), account.text);
+    return buffer_try_print(out, " class:%s", class_of(account));
 }
 
 void account_activity_add(struct account_activity *activity, const struct message_record *message)
@@ -174,11 +174,11 @@ static struct status add_key(struct record_query *query, struct search_choice ch
                              struct arena *arena)
 {
     struct record_key_list keys = {0};
-    const struct status status = record_question(choice.kind, choice.text, arena, &keys);
-    if (!failed(status) && keys.count > 0) {
+    record_question(choice.kind, choice.text, arena, &keys);
+    if (keys.count > 0) {
         search_query_add_key(query, &keys.items[0]);
     }
-    return status;
+    return OK;
 }
 
 /* The archive also has what the cluster still keeps, so the two peaks are not added. */

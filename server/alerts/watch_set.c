@@ -44,8 +44,9 @@ static struct status add_entry(struct watch_set *set, struct watch_entry entry, 
 {
     struct arena scratch = {0};
     struct record_key_list keys = {0};
-    struct status status = record_question(entry.choice.kind, entry.choice.text, &scratch, &keys);
-    if (!failed(status) && keys.count > 0) {
+    record_question(entry.choice.kind, entry.choice.text, &scratch, &keys);
+    struct status status = OK;
+    if (keys.count > 0) {
         entry.key.kind = keys.items[0].kind;
         entry.key.value = arena_try_copy(arena, keys.items[0].value);
         set->entries[set->entry_count++] = entry;
@@ -183,11 +184,13 @@ struct status watch_set_match(const struct watch_set *set, const struct record_v
                           search_terms_match(&set->terms[i], message);
     }
     struct record_key_list keys = {0};
-    const struct status status = set->entry_count > 0 ? record_keys(message, arena, &keys) : OK;
-    for (size_t i = 0; !failed(status) && i < keys.count; i++) {
+    if (set->entry_count > 0) {
+        record_keys(message, arena, &keys);
+    }
+    for (size_t i = 0; i < keys.count; i++) {
         match_key(set, record, message, keys.items[i], hits);
     }
-    return status;
+    return OK;
 }
 
 bool watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
@@ -197,11 +200,12 @@ bool watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit
     const bool is_address =
         indicator->kind == RECORD_KEY_SENDER || indicator->kind == RECORD_KEY_FROM;
     const char *key = is_address ? "from" : key_row_get(indicator->kind)->text_name;
-    const bool done = watch->search.size > 0
-                          ? buffer_try_append(out, watch->search.data, watch->search.size)
-                          : search_value_print(out, slice_of(key), indicator->text);
-    return done &&
-           buffer_try_print(out, " class:%s", is_web ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL);
+    if (watch->search.size > 0) {
+        buffer_append(out, watch->search.data, watch->search.size);
+    } else {
+        search_value_print(out, slice_of(key), indicator->text);
+    }
+    return buffer_try_print(out, " class:%s", is_web ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL);
 }
 
 /* ---- What people give ---- */

@@ -69,9 +69,9 @@ static struct slice user_of(const struct rpc_entry_add *params)
 static struct status read_ssh(const struct rpc_entry_add *params, struct arena *arena,
                               struct entry_access *out)
 {
-    const char *text = arena_try_copy(arena, params->ssh).data;
+    const char *text = arena_copy(arena, params->ssh).data;
     out->ssh_port = SSH_PORT;
-    const char *rest = text == NULL ? NULL : read_address(text, &out->ssh_host, &out->ssh_port);
+    const char *rest = read_address(text, &out->ssh_host, &out->ssh_port);
     if (rest == NULL || rest[0] != '\0') {
         return fail(STATUS_INVALID, "the address for SSH must be HOST, HOST:PORT or [IPV6]:PORT");
     }
@@ -103,10 +103,10 @@ static struct status read_rest(const struct rpc_entry_add *params, struct arena 
                                struct entry_access *out)
 {
     static const char scheme[] = "https://";
-    const char *text = arena_try_copy(arena, params->rest_url).data;
+    const char *text = arena_copy(arena, params->rest_url).data;
     struct slice host = {0};
     uint64_t port = REST_PORT;
-    const char *path = text != NULL && strncmp(text, scheme, strlen(scheme)) == 0
+    const char *path = strncmp(text, scheme, strlen(scheme)) == 0
                            ? read_address(text + strlen(scheme), &host, &port)
                            : NULL;
     const char *base = path == NULL ? NULL : base_of(path);

@@ -27,26 +27,20 @@
 
 /* ---- Calling ---- */
 
-/* Remembers that memory ran out, so that there is one check at the end. */
-struct path {
-    struct buffer text;
-    bool has_failed;
-};
-
 /* `value` is escaped. */
-static void append(struct path *path, const char *text, struct slice value)
+static void append(struct buffer *path, const char *text, struct slice value)
 {
-    path->has_failed |=
-        !buffer_try_print(&path->text, "%s", text) || !url_escape(value, &path->text);
+    buffer_print(path, "%s", text);
+    url_escape(value, path);
 }
 
-static void append_text(struct path *path, const char *text)
+static void append_text(struct buffer *path, const char *text)
 {
     append(path, text, slice_of(""));
 }
 
 /* Searches take whole minutes only. */
-static void append_minute(struct path *path, const char *text, uint64_t at_ms)
+static void append_minute(struct buffer *path, const char *text, uint64_t at_ms)
 {
     const time_t seconds = (time_t)((at_ms < LAST_MINUTE_MS ? at_ms : LAST_MINUTE_MS) / 1000);
     char minute[sizeof "2026-01-31T08:00:00.000Z"];
@@ -56,7 +50,7 @@ static void append_minute(struct path *path, const char *text, uint64_t at_ms)
     append_text(path, minute);
 }
 
-static void append_span(struct path *path, uint64_t from_ms, uint64_t to_ms)
+static void append_span(struct buffer *path, uint64_t from_ms, uint64_t to_ms)
 {
     append_minute(path, "&startDate=", from_ms);
     append_minute(path, "&endDate=", to_ms < LAST_MINUTE_MS ? to_ms + MINUTE_MS - 1 : to_ms);
@@ -78,17 +72,16 @@ static struct status judge(const struct rest_answer *answer)
 
 /* Releases `path`. */
 static struct status send_request(struct visit *visit, struct rest_request request,
-                                  struct path *path, struct rest_answer *out)
+                                  struct buffer *path, struct rest_answer *out)
 {
     *out = (struct rest_answer){0};
-    request.path = buffer_slice(&path->text);
-    const struct status status = path->has_failed ? fail(STATUS_NO_MEMORY, "call its REST API")
-                                                  : rest_call(visit, request, out);
-    buffer_release(&path->text);
+    request.path = buffer_slice(path);
+    const struct status status = rest_call(visit, request, out);
+    buffer_release(path);
     return failed(status) ? status : judge(out);
 }
 
-static struct status get(struct visit *visit, struct path *path, struct rest_answer *out)
+static struct status get(struct visit *visit, struct buffer *path, struct rest_answer *out)
 {
     struct status status = send_request(visit, (struct rest_request){.method = "GET"}, path, out);
     status.code = status.code == STATUS_UNKNOWN ? STATUS_IO : status.code;
@@ -96,14 +89,18 @@ static struct status get(struct visit *visit, struct path *path, struct rest_ans
 }
 
 /* Releases `body`, which is NULL if it could not be made. */
-static struct status change(struct visit *visit, const char *method, struct path *path,
+static struct status change(struct visit *visit, const char *method, struct buffer *path,
                             json_t *body, struct rest_answer *out)
 {
     char *text = body == NULL ? NULL : json_dumps(body, JSON_COMPACT);
-    path->has_failed |= text == NULL;
+    if (text == NULL) {
+        *out = (struct rest_answer){0};
+        json_decref(body);
+        buffer_release(path);
+        return fail(STATUS_NO_MEMORY, "call its REST API");
+    }
     const struct status status = send_request(
-        visit, (struct rest_request){.method = method, .body = slice_of(text == NULL ? "" : text)},
-        path, out);
+        visit, (struct rest_request){.method = method, .body = slice_of(text)}, path, out);
     free(text);
     json_decref(body);
     return status;
@@ -116,7 +113,8 @@ static struct status not_confirmed(void)
 
 /* ---- Dictionaries ---- */
 
-static void append_level(struct path *path, const struct visit *visit, enum dictionary_level level)
+static void append_level(struct buffer *path, const struct visit *visit,
+                         enum dictionary_level level)
 {
     const struct entry_access *access = &visit->entry.access;
     append_text(path, "?device_type=esa");
@@ -127,10 +125,10 @@ static void append_level(struct path *path, const struct visit *visit, enum dict
     }
 }
 
-static struct path dictionary_path(const struct visit *visit, struct dictionary_place place,
-                                   const char *part)
+static struct buffer dictionary_path(const struct visit *visit, struct dictionary_place place,
+                                     const char *part)
 {
-    struct path path = {0};
+    struct buffer path = {0};
     append(&path, "/config/dictionaries/", slice_of(place.name));
     append_text(&path, part);
     append_level(&path, visit, place.level);
@@ -141,7 +139,7 @@ static struct path dictionary_path(const struct visit *visit, struct dictionary_
 static struct status explain_missing(struct visit *visit, struct dictionary_place place,
                                      struct status refusal, struct dictionary *out)
 {
-    struct path path = {0};
+    struct buffer path = {0};
     struct rest_answer answer;
     append_text(&path, "/config/dictionaries");
     append_level(&path, visit, place.level);
@@ -164,7 +162,7 @@ static struct status explain_missing(struct visit *visit, struct dictionary_plac
 struct status dictionary_read(struct visit *visit, struct dictionary_place place,
                               struct arena *arena, struct dictionary *out)
 {
-    struct path path = dictionary_path(visit, place, "");
+    struct buffer path = dictionary_path(visit, place, "");
     struct rest_answer answer;
     const struct status status = get(visit, &path, &answer);
     *out = (struct dictionary){0};
@@ -190,7 +188,7 @@ static struct status change_term(struct visit *visit, struct dictionary_place pl
     if (term.size == 0 || !slice_is_text(term)) {
         return fail(STATUS_INVALID, "a term must be text");
     }
-    struct path path = dictionary_path(visit, place, "/words");
+    struct buffer path = dictionary_path(visit, place, "/words");
     struct rest_answer answer;
     json_t *body = json_pack(is_adding ? "{s:{s:[[s%]]}}" : "{s:{s:[s%]}}", "data", "words",
                              term.data, term.size);
@@ -217,7 +215,7 @@ struct status dictionary_delete(struct visit *visit, struct dictionary_place pla
 static struct status read_filters_at(struct visit *visit, enum dictionary_level level,
                                      struct arena *arena, struct filters *out)
 {
-    struct path path = {0};
+    struct buffer path = {0};
     struct rest_answer answer;
     append_text(&path, "/config/message_filters");
     append_level(&path, visit, level);
@@ -256,12 +254,11 @@ static struct status search(struct visit *visit, const struct quarantine_query *
                             struct arena *arena, struct quarantine_rows *out)
 {
     const bool is_spam = query->quarantine.size == 0;
-    struct path path = {0};
+    struct buffer path = {0};
     struct rest_answer answer;
     /* With half of either pair, offset and limit or orderBy and orderDir, no data comes. */
-    path.has_failed =
-        !buffer_try_print(&path.text, "/quarantine/messages?offset=0&limit=%d&orderDir=desc",
-                          query->is_trial ? 1 : QUARANTINE_ROWS_MAX);
+    buffer_print(&path, "/quarantine/messages?offset=0&limit=%d&orderDir=desc",
+                 query->is_trial ? 1 : QUARANTINE_ROWS_MAX);
     append(&path,
            is_spam ? "&orderBy=date&quarantineType=spam"
                    : "&orderBy=received&quarantineType=pvo&quarantines=",
@@ -320,11 +317,11 @@ struct status quarantine_act(struct visit *visit, enum quarantine_action action,
                              struct slice quarantine, uint64_t mid)
 {
     const bool is_release = action == QUARANTINE_RELEASE;
-    const char *name = arena_try_copy(&visit->arena, without_mark(quarantine)).data;
+    const char *name = arena_copy(&visit->arena, without_mark(quarantine)).data;
     if (mid > INT64_MAX || !slice_is_text(quarantine)) {
         return fail(STATUS_INVALID, "no quarantine has such a name or number");
     }
-    struct path path = {.has_failed = name == NULL};
+    struct buffer path = {0};
     struct rest_answer answer;
     append_text(&path, "/quarantine/messages");
     json_t *body =
@@ -350,7 +347,7 @@ struct status quarantine_act(struct visit *visit, enum quarantine_action action,
 static void read_serial(struct visit *visit, char out[STORE_SERIAL_SIZE_MAX + 1])
 {
     const uint64_t now_ms = clock_now_ms();
-    struct path path = {0};
+    struct buffer path = {0};
     struct rest_answer answer;
     append_text(&path, "/message-tracking/messages?searchOption=messages&ciscoHost=All_Hosts"
                        "&offset=0&limit=1");

@@ -111,11 +111,12 @@ static struct status read_dictionary(const json_t *data, struct arena *arena,
     if (announced > count) {
         return not_understood();
     }
-    bool has_memory = terms != NULL;
-    for (size_t i = 0; has_memory && i < count; i++) {
-        terms[i] = arena_try_copy(arena, first_text(json_array_get(words, i)));
-        has_memory = terms[i].data != NULL;
-        if (has_memory && terms[i].size == 0) {
+    if (terms == NULL) {
+        return fail(STATUS_NO_MEMORY, "read a dictionary");
+    }
+    for (size_t i = 0; i < count; i++) {
+        terms[i] = arena_copy(arena, first_text(json_array_get(words, i)));
+        if (terms[i].size == 0) {
             return not_understood();
         }
     }
@@ -126,7 +127,7 @@ static struct status read_dictionary(const json_t *data, struct arena *arena,
         .is_case_sensitive = is_set(data, "ignorecase", false),
         .matches_whole_words = is_set(data, "wholewords", true),
     };
-    return has_memory ? OK : fail(STATUS_NO_MEMORY, "read a dictionary");
+    return OK;
 }
 
 struct status gateway_reply_dictionary(struct slice body, const char *name, struct arena *arena,
@@ -175,7 +176,7 @@ static struct slice copy_printable(struct arena *arena, struct slice text)
 {
     char printable[JSON_ERROR_SIZE];
     json_quote(text, printable);
-    return arena_try_copy(arena, slice_of(printable));
+    return arena_copy(arena, slice_of(printable));
 }
 
 static struct status read_filter(const json_t *item, struct arena *arena, struct filter *out)
@@ -184,12 +185,9 @@ static struct status read_filter(const json_t *item, struct arena *arena, struct
     *out = (struct filter){
         .name = copy_printable(arena, json_text(item, "name")),
         .invalid_reason = copy_printable(arena, json_text(item, "invalid_reason")),
-        .rules = arena_try_copy(arena, rules).data,
+        .rules = arena_copy(arena, rules).data,
         .order = json_number(item, "order", 0),
     };
-    if (out->name.data == NULL || out->invalid_reason.data == NULL || out->rules == NULL) {
-        return fail(STATUS_NO_MEMORY, "read the filters");
-    }
     return rules.size > 0 && read_flag(item, "active", &out->is_active) &&
                    read_flag(item, "valid", &out->is_valid)
                ? OK
@@ -237,22 +235,15 @@ static uint64_t read_time_ms(struct slice text)
     return 0;
 }
 
-/* Remembers that memory ran out, so that there is one check at the end. */
-struct copier {
-    struct arena *arena;
-    bool has_failed;
-};
-
-static struct slice copy_slice(struct copier *copier, struct slice text)
+static struct slice copy_slice(struct arena *arena, struct slice text)
 {
-    const struct slice copy = arena_try_copy(copier->arena, slice_cut(text, GATEWAY_TEXT_SIZE_MAX));
-    copier->has_failed |= copy.data == NULL;
+    const struct slice copy = arena_copy(arena, slice_cut(text, GATEWAY_TEXT_SIZE_MAX));
     return copy;
 }
 
-static struct slice copy_text(struct copier *copier, const json_t *value)
+static struct slice copy_text(struct arena *arena, const json_t *value)
 {
-    return copy_slice(copier, first_text(value));
+    return copy_slice(arena, first_text(value));
 }
 
 /* Of "Name <address>". The name may look like another address, and fill all that is shown. */
@@ -272,28 +263,27 @@ static const json_t *either(const json_t *object, const char *key, const char *s
     return value != NULL ? value : json_object_get(object, spam_key);
 }
 
-static struct quarantine_row read_row(struct copier *copier, const json_t *item)
+static struct quarantine_row read_row(struct arena *arena, const json_t *item)
 {
     const json_t *attributes = json_object_get(item, "attributes");
     const json_t *listed = either(attributes, "recipient", "envelopeRecipient");
     const size_t total = json_array_size(listed);
     const size_t count = total < QUARANTINE_RECIPIENTS_MAX ? total : QUARANTINE_RECIPIENTS_MAX;
-    struct slice *recipients = arena_try_alloc(copier->arena, count, sizeof *recipients);
-    copier->has_failed |= recipients == NULL;
-    for (size_t i = 0; recipients != NULL && i < count; i++) {
-        recipients[i] = copy_text(copier, json_array_get(listed, i));
+    struct slice *recipients = arena_alloc(arena, count, sizeof *recipients);
+    for (size_t i = 0; i < count; i++) {
+        recipients[i] = copy_text(arena, json_array_get(listed, i));
     }
     return (struct quarantine_row){
         .mid = json_number(item, "mid", 0),
         .esa_mid = json_number(attributes, "esaMid", 0),
-        .esa_host = copy_text(copier, json_object_get(attributes, "esaHostName")),
-        .quarantines = copy_text(copier, json_object_get(attributes, "inQuarantines")),
-        .sender = copy_slice(copier, address_of(either(attributes, "sender", "fromAddress"))),
+        .esa_host = copy_text(arena, json_object_get(attributes, "esaHostName")),
+        .quarantines = copy_text(arena, json_object_get(attributes, "inQuarantines")),
+        .sender = copy_slice(arena, address_of(either(attributes, "sender", "fromAddress"))),
         .recipients = recipients,
         .recipient_count = count,
         .recipient_total = total,
-        .subject = copy_text(copier, json_object_get(attributes, "subject")),
-        .size = copy_text(copier, json_object_get(attributes, "size")),
+        .subject = copy_text(arena, json_object_get(attributes, "subject")),
+        .size = copy_text(arena, json_object_get(attributes, "size")),
         .received_ms = read_time_ms(first_text(either(attributes, "received", "date"))),
     };
 }
@@ -305,19 +295,15 @@ static struct status read_rows(const json_t *reply, struct arena *arena,
     const uint64_t total = json_number(json_object_get(reply, "meta"), "totalCount", UINT64_MAX);
     const size_t listed = json_array_size(data);
     const size_t count = listed < QUARANTINE_ROWS_MAX ? listed : QUARANTINE_ROWS_MAX;
-    struct quarantine_row *rows = arena_try_alloc(arena, count, sizeof *rows);
-    struct copier copier = {arena, rows == NULL};
+    struct quarantine_row *rows = arena_alloc(arena, count, sizeof *rows);
     if (!json_is_array(data) && total != 0 && !is_empty_reply(reply)) {
         return not_understood();
     }
-    for (size_t i = 0; !copier.has_failed && i < count; i++) {
-        rows[i] = read_row(&copier, json_array_get(data, i));
+    for (size_t i = 0; i < count; i++) {
+        rows[i] = read_row(arena, json_array_get(data, i));
         if (rows[i].mid == 0) {
             return not_understood();
         }
-    }
-    if (copier.has_failed) {
-        return fail(STATUS_NO_MEMORY, "read a quarantine");
     }
     /* A full page counts as cut, because `totalCount` may be that of the page. */
     *out = (struct quarantine_rows){.rows = rows,

@@ -511,7 +511,7 @@ static struct slice explain_unread(struct arena *arena, const struct lookup_visi
                               : slice_of("the time ran out");
     }
     (void)snprintf(text, sizeof text, "%s: %.*s", own->visit.name, SLICE_ARG(why));
-    return arena_try_copy(arena, slice_of(text));
+    return arena_copy(arena, slice_of(text));
 }
 
 /* A gateway and a management appliance may each hold a message that looks the same. */
@@ -583,13 +583,8 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
 
 static void finish(const struct lookup *lookup)
 {
-    struct rpc_held_copy *copies =
-        arena_try_alloc(&lookup->call->arena, lookup->count, sizeof *copies);
+    struct rpc_held_copy *copies = arena_alloc(&lookup->call->arena, lookup->count, sizeof *copies);
     size_t count = 0;
-    if (copies == NULL) {
-        call_fail(lookup->call, fail(STATUS_NO_MEMORY, "look for held copies"));
-        return;
-    }
     /* The last message of which a policy, virus or outbreak quarantine has a copy. */
     const struct rpc_wave_message *last = NULL;
     for (size_t i = 0; i < lookup->count; i++) {
@@ -616,16 +611,16 @@ static void on_visited(struct visit *visit)
     call_release(lookup->call);
 }
 
-/* The entry gets a visit if it may hold one of the messages. False when memory runs out. */
-static bool add_visit(struct lookup *lookup, const struct entry_access *access)
+/* The entry gets a visit if it may hold one of the messages. */
+static void add_visit(struct lookup *lookup, const struct entry_access *access)
 {
     struct lookup_visit *own = &lookup->visits[lookup->visit_count];
     bool is_needed = false;
     own->lookup = lookup;
     own->serial = access->serial;
     own->is_manager = entry_is_manager(access);
-    own->findings = arena_try_alloc(&lookup->call->arena, lookup->count, sizeof *own->findings);
-    for (size_t i = 0; own->findings != NULL && i < lookup->count; i++) {
+    own->findings = arena_alloc(&lookup->call->arena, lookup->count, sizeof *own->findings);
+    for (size_t i = 0; i < lookup->count; i++) {
         if (may_hold(own, &lookup->messages[i])) {
             own->findings[i].state = COPY_UNREAD;
             is_needed = true;
@@ -636,7 +631,6 @@ static bool add_visit(struct lookup *lookup, const struct entry_access *access)
     own->visit.done = on_visited;
     (void)slice_to_text(access->name, own->visit.name, sizeof own->visit.name);
     lookup->visit_count += is_needed;
-    return own->findings != NULL;
 }
 
 static struct status plan_visits(struct lookup *lookup)
@@ -652,21 +646,18 @@ static struct status plan_visits(struct lookup *lookup)
         return status;
     }
     const struct appliance_entry *entries = view.entries.items;
-    lookup->visits = arena_try_alloc(arena, view.entries.count, sizeof *lookup->visits);
-    bool done = lookup->visits != NULL;
-    for (size_t i = 0; i < view.entries.count && done; i++) {
-        done = !entry_has_rest(&entries[i]) || add_visit(lookup, &entries[i].access);
+    lookup->visits = arena_alloc(arena, view.entries.count, sizeof *lookup->visits);
+    for (size_t i = 0; i < view.entries.count; i++) {
+        if (entry_has_rest(&entries[i])) {
+            add_visit(lookup, &entries[i].access);
+        }
     }
-    return done ? OK : fail(STATUS_NO_MEMORY, "look for held copies");
+    return OK;
 }
 
 void held_copies_find(struct call *call, struct codec_list messages, held_copies_found found)
 {
-    struct lookup *lookup = arena_try_alloc(&call->arena, 1, sizeof *lookup);
-    if (lookup == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "look for held copies"));
-        return;
-    }
+    struct lookup *lookup = arena_alloc(&call->arena, 1, sizeof *lookup);
     *lookup = (struct lookup){
         .call = call, .messages = messages.items, .count = messages.count, .found = found};
     const struct status status = plan_visits(lookup);

@@ -27,10 +27,7 @@ struct status origins_load(struct store *store, struct arena *arena, struct orig
     if (failed(status)) {
         return status;
     }
-    out->all = arena_try_alloc(arena, 2 * view.entries.count + logging.count, sizeof *out->all);
-    if (out->all == NULL) {
-        return fail(STATUS_NO_MEMORY, "name the gateways");
-    }
+    out->all = arena_alloc(arena, 2 * view.entries.count + logging.count, sizeof *out->all);
     const struct appliance_entry *entries = view.entries.items;
     for (size_t i = 0; i < view.entries.count; i++) {
         const struct entry_access *access = &entries[i].access;

@@ -240,15 +240,7 @@ static void describe_job(struct remedy_job *job, const struct action_view *actio
     arena_release(&arena);
 }
 
-static void abandon_jobs(struct remedy_job *first)
-{
-    for (struct remedy_job *job = first; job != NULL; job = job->next) {
-        job->phase = JOB_OVER;
-    }
-}
-
-/* All or none. False when memory runs out. */
-static bool add_jobs(struct daemon *daemon, const struct action_view *action,
+static void add_jobs(struct daemon *daemon, const struct action_view *action,
                      const struct entries_view *entries)
 {
     const struct remedy_outcome *outcomes = action->outcomes.items;
@@ -261,11 +253,7 @@ static bool add_jobs(struct daemon *daemon, const struct action_view *action,
         if (outcomes[i].state != ACTION_ASKED) {
             continue;
         }
-        struct remedy_job *job = alloc_try_zeroed(1, sizeof *job);
-        if (job == NULL) {
-            abandon_jobs(*end);
-            return false;
-        }
+        struct remedy_job *job = alloc_zeroed(1, sizeof *job);
         const struct appliance_entry *entry = entry_find(entries, outcomes[i].appliance);
         job->daemon = daemon;
         job->visit.run = run_job;
@@ -279,7 +267,6 @@ static bool add_jobs(struct daemon *daemon, const struct action_view *action,
         *link = job;
         link = &job->next;
     }
-    return true;
 }
 
 static bool read_newest(struct daemon *daemon, uint64_t *number)
@@ -305,9 +292,11 @@ static void follow_actions(struct daemon *daemon)
         remedies->followed = newest - STORE_ACTIONS_MAX;
     }
     for (unsigned i = 0; goes_on && remedies->followed < newest && i < FOLLOW_MAX; i++) {
-        goes_on = !failed(store_action(daemon->store, &arena, remedies->followed + 1, &action)) &&
-                  add_jobs(daemon, &action, &entries);
-        remedies->followed += goes_on;
+        goes_on = !failed(store_action(daemon->store, &arena, remedies->followed + 1, &action));
+        if (goes_on) {
+            add_jobs(daemon, &action, &entries);
+            remedies->followed++;
+        }
     }
     arena_release(&arena);
 }

@@ -214,10 +214,7 @@ static struct status exchange(struct visit *visit, struct rest_request request,
     if (failed(status)) {
         return status;
     }
-    if (!buffer_try_print(&url, "%.*s%.*s%c", SLICE_ARG(access->rest_url), SLICE_ARG(request.path),
-                          '\0')) {
-        return fail(STATUS_NO_MEMORY, "call its REST API");
-    }
+    buffer_print(&url, "%.*s%.*s%c", SLICE_ARG(access->rest_url), SLICE_ARG(request.path), '\0');
     write_authorization(visit, authorization);
     struct http_call call = {
         .method = request.method,
@@ -313,8 +310,8 @@ static struct status read_pin(CURL *easy, char out[REST_PIN_SIZE])
 
 struct status rest_identify(struct visit *visit, struct slice url, char out[REST_PIN_SIZE])
 {
-    struct http_call call = {.method = "GET", .url = arena_try_copy(&visit->arena, url).data};
-    const bool is_ready = call.url != NULL && set_up(visit, &call) && ignore_issuer(call.easy) &&
+    struct http_call call = {.method = "GET", .url = arena_copy(&visit->arena, url).data};
+    const bool is_ready = set_up(visit, &call) && ignore_issuer(call.easy) &&
                           curl_easy_setopt(call.easy, CURLOPT_CONNECT_ONLY, 1L) == CURLE_OK &&
                           curl_easy_setopt(call.easy, CURLOPT_CERTINFO, 1L) == CURLE_OK;
     const CURLcode code = is_ready ? curl_easy_perform(call.easy) : CURLE_OUT_OF_MEMORY;

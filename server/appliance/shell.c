@@ -281,11 +281,7 @@ void shell_look(struct visit *visit, struct buffer *transcript)
         return;
     }
     struct shell shell = {.visit = visit};
-    struct dialogue *dialogue = arena_try_alloc(&visit->arena, 1, sizeof *dialogue);
-    if (dialogue == NULL) {
-        visit->status = fail(STATUS_NO_MEMORY, "look at an appliance");
-        return;
-    }
+    struct dialogue *dialogue = arena_alloc(&visit->arena, 1, sizeof *dialogue);
     dialogue->serial = access->serial;
     dialogue->machine = access->machine;
     struct status status = log_in(&shell);
@@ -304,8 +300,8 @@ void shell_look(struct visit *visit, struct buffer *transcript)
         .is_clustered = dialogue->is_clustered,
         .is_login_refused = status.code == STATUS_UNAUTHORIZED,
     };
-    if (transcript != NULL && !buffer_try_print(transcript, "%s", dialogue->transcript)) {
-        visit->status = fail(STATUS_NO_MEMORY, "keep the transcript");
+    if (transcript != NULL) {
+        buffer_print(transcript, "%s", dialogue->transcript);
     }
 }
 

@@ -52,11 +52,10 @@ static void continue_round(struct survey_rounds *rounds, struct daemon *daemon,
         if (slice_compare(all[i].access.name, slice_of(rounds->name)) <= 0) {
             continue;
         }
-        struct round_visit *own =
-            begun_count++ < STEP_VISITS_MAX ? alloc_try_zeroed(1, sizeof *own) : NULL;
-        if (own == NULL) {
+        if (begun_count++ == STEP_VISITS_MAX) {
             return;
         }
+        struct round_visit *own = alloc_zeroed(1, sizeof *own);
         *own = (struct round_visit){{.run = run_round, .done = on_round_visited}, rounds};
         (void)slice_to_text(all[i].access.name, rounds->name, sizeof rounds->name);
         memcpy(own->visit.name, rounds->name, sizeof rounds->name);
@@ -140,11 +139,10 @@ void survey_before(struct call *call, struct slice serial, void (*next)(struct c
 {
     struct entries_view view = {0};
     const struct status status = store_entries(call->daemon->store, &call->arena, &view);
-    struct survey *survey = arena_try_alloc(&call->arena, 1, sizeof *survey);
-    struct survey_visit *visits = arena_try_alloc(&call->arena, view.entries.count, sizeof *visits);
-    if (failed(status) || survey == NULL || visits == NULL) {
-        call_fail_unchanged(call,
-                            failed(status) ? status : fail(STATUS_NO_MEMORY, "look at appliances"));
+    struct survey *survey = arena_alloc(&call->arena, 1, sizeof *survey);
+    struct survey_visit *visits = arena_alloc(&call->arena, view.entries.count, sizeof *visits);
+    if (failed(status)) {
+        call_fail_unchanged(call, status);
         return;
     }
     *survey = (struct survey){.call = call, .next = next};

@@ -121,8 +121,8 @@ static struct status normalise_sender(struct slice value, struct arena *arena,
         !slice_equal(domain, domain_of(value))) {
         return fail(STATUS_INVALID, "the value is not a valid address");
     }
-    *out = (struct record_observable){.value = arena_try_copy(arena, value)};
-    return out->value.data != NULL ? OK : fail(STATUS_NO_MEMORY, "read an address");
+    *out = (struct record_observable){.value = arena_copy(arena, value)};
+    return OK;
 }
 
 static bool is_one_of(char c, const char *set)

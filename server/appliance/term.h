@@ -54,7 +54,7 @@ struct term {
     char older[TERM_SIZE_MAX + 1];
 };
 
-/* The value is allocated in `arena`. STATUS_INVALID says why there is no term. STATUS_NO_MEMORY. */
+/* The value is allocated in `arena`. STATUS_INVALID says why there is no term. */
 MUST_USE struct status term_make(struct slice type, struct slice value, struct arena *arena,
                                  struct term *out);
 

@@ -72,16 +72,13 @@ static void remember_stop(const struct visit *visit)
 }
 
 /* As if this visit had been refused: it does not log in, and tries again to store that. */
-static struct status recall_stop(struct visit *visit)
+static void recall_stop(struct visit *visit)
 {
     const struct unstored_stop *found = visit->is_retry ? NULL : find_stop(visit);
     if (found == NULL || found->term == 0) {
-        return OK;
+        return;
     }
-    struct unstored_stop *stop = arena_try_alloc(&visit->arena, 1, sizeof *stop);
-    if (stop == NULL) {
-        return fail(STATUS_NO_MEMORY, "visit an appliance");
-    }
+    struct unstored_stop *stop = arena_alloc(&visit->arena, 1, sizeof *stop);
     *stop = *found;
     if (stop->of_ssh[0] != '\0') {
         visit->look = (struct entry_look){
@@ -91,7 +88,6 @@ static struct status recall_stop(struct visit *visit)
         visit->reply = (struct entry_reply){
             .is_tried = true, .error = slice_of(stop->of_rest), .is_stopped = true};
     }
-    return OK;
 }
 
 static void finish(struct visit *visit)
@@ -263,7 +259,10 @@ static struct status load_entry(struct visit *visit)
     if (!failed(status) && entry_has_rest(entry)) {
         status = keyring_open(keys, &of_password, entry->access.sealed_password, &visit->password);
     }
-    return failed(status) ? status : recall_stop(visit);
+    if (!failed(status)) {
+        recall_stop(visit);
+    }
+    return status;
 }
 
 static bool is_late(const struct visit *visit, uint64_t now_ms)

@@ -103,7 +103,7 @@ static void write_keys(struct json_writer *json, const struct message_record *me
 {
     struct arena arena = {0};
     struct record_key_list keys = {0};
-    json->failed = failed(record_keys(message, &arena, &keys)) || json->failed;
+    record_keys(message, &arena, &keys);
     json_key(json, "keys");
     json_open(json, '{');
     for (int kind = 1; kind < RECORD_KEY_KIND_END && !json->failed; kind++) {

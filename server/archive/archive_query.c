@@ -172,10 +172,9 @@ struct status archive_hit_story(const struct archive_hit *hit, struct arena *are
         return OK;
     }
     /* 0.3.0 could put two uses of a MID into one document, which is found by the keys of both. */
-    status = message_merge(&first->whole, &first[stories.count - 1].whole, arena, &out->whole);
-    return failed(status) || roster_expand(&out->whole, arena)
-               ? status
-               : fail(STATUS_NO_MEMORY, "merge messages");
+    message_merge(&first->whole, &first[stories.count - 1].whole, arena, &out->whole);
+    roster_expand(&out->whole, arena);
+    return OK;
 }
 
 json_t *archive_query_newest(size_t count_max)

@@ -41,7 +41,7 @@ static void settle_rejected(struct bundle *bundle, struct bundle_entity *entity,
 {
     if (!entity->settled) {
         entity->rejected = true;
-        entity->reason = alloc_try_text(reason);
+        entity->reason = alloc_text(reason);
         bundle->refused_count += entity->size > 0 ? 1 : 0;
     }
     settle(bundle, entity);
@@ -171,12 +171,8 @@ struct status bundle_fill(struct bundle *bundle, struct slice cluster_id, uint64
 
     bundle->from = from;
     bundle->to = from;
-    bundle->entities = alloc_try_zeroed(count, sizeof bundle->entities[0]);
-    bundle->by_digest = alloc_try_zeroed(count, sizeof bundle->by_digest[0]);
-    if (bundle->entities == NULL || bundle->by_digest == NULL) {
-        bundle_release(bundle);
-        return fail(STATUS_NO_MEMORY, "fill a bundle");
-    }
+    bundle->entities = alloc_zeroed(count, sizeof bundle->entities[0]);
+    bundle->by_digest = alloc_zeroed(count, sizeof bundle->by_digest[0]);
     struct status status = add_records(bundle, cluster_id, records);
     if (failed(status)) {
         bundle_release(bundle);
@@ -465,16 +461,12 @@ enum bundle_progress bundle_on_refused(struct bundle *bundle, const char *reason
 
 /* ---- The end ---- */
 
-struct status bundle_rejects(const struct bundle *bundle, struct arena *arena,
-                             struct codec_list *out)
+void bundle_rejects(const struct bundle *bundle, struct arena *arena, struct codec_list *out)
 {
     assert(bundle->entities != NULL);
     struct export_reject *items =
-        arena_try_alloc(arena, bundle->entity_count, sizeof(struct export_reject));
+        arena_alloc(arena, bundle->entity_count, sizeof(struct export_reject));
 
-    if (items == NULL) {
-        return fail(STATUS_NO_MEMORY, "list a bundle's rejects");
-    }
     *out = (struct codec_list){.items = items};
     for (size_t i = 0; i < bundle->entity_count; i++) {
         const struct bundle_entity *entity = &bundle->entities[i];
@@ -485,7 +477,6 @@ struct status bundle_rejects(const struct bundle *bundle, struct arena *arena,
             };
         }
     }
-    return OK;
 }
 
 void bundle_release(struct bundle *bundle)

@@ -50,7 +50,7 @@ struct bundle_entity {
     bool passed_over;  /* Not selected: settled from the start, and never sent. */
     bool put_off;      /* By an error that may pass, in the last answer. */
     unsigned left_out; /* Answers that named others and not this one, or only an unknown error. */
-    char *reason;      /* Of the rejection; NULL only when memory ran out. */
+    char *reason;      /* Of the rejection. */
 };
 
 /* Entities `first` to `end` - 1, as far as they are not settled. */
@@ -109,10 +109,8 @@ enum bundle_progress bundle_on_taken(struct bundle *bundle, struct slice body);
 /* The request was refused whole, for this reason. */
 enum bundle_progress bundle_on_refused(struct bundle *bundle, const char *reason);
 
-/* The rejected ones, ascending; the list is from `arena`, the reasons are the bundle's. Fails with
- * STATUS_NO_MEMORY. */
-MUST_USE struct status bundle_rejects(const struct bundle *bundle, struct arena *arena,
-                                      struct codec_list *out);
+/* The rejected ones, ascending; the list is from `arena`, the reasons are the bundle's. */
+void bundle_rejects(const struct bundle *bundle, struct arena *arena, struct codec_list *out);
 
 void bundle_release(struct bundle *bundle);
 

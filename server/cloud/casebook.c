@@ -152,21 +152,16 @@ static bool is_withheld(const struct case_work *work, const struct observable *o
 }
 
 /* The observables of the case that must not be written. Older members cannot be told of them. */
-static struct status list_withheld(const struct case_work *work, struct arena *arena,
-                                   struct codec_list *out)
+static void list_withheld(const struct case_work *work, struct arena *arena, struct codec_list *out)
 {
     const struct case_observable *all = work->view.observables.items;
-    struct observable *items = arena_try_alloc(arena, work->view.observables.count, sizeof *items);
+    struct observable *items = arena_alloc(arena, work->view.observables.count, sizeof *items);
     *out = (struct codec_list){.items = items};
-    if (items == NULL) {
-        return fail(STATUS_NO_MEMORY, "list withheld observables");
-    }
     for (size_t i = 0; i < work->view.observables.count && work->level >= WITHHELD_LEVEL; i++) {
         if (is_withheld(work, &all[i].observable)) {
             items[out->count++] = all[i].observable;
         }
     }
-    return OK;
 }
 
 /* Complete a command about the case from what the state has now, and propose it. */
@@ -180,8 +175,8 @@ static struct status propose_with_case(struct casebook *casebook, struct command
     struct status status =
         casebook->ops->load(casebook->context, casebook->id, &arena, &work, &cluster_id);
     if (!failed(status)) {
-        status = list_withheld(&work, &arena,
-                               merges ? &merge->withheld : &command->body.case_begin.withheld);
+        list_withheld(&work, &arena,
+                      merges ? &merge->withheld : &command->body.case_begin.withheld);
     }
     if (!failed(status) && merges && slice_equal(work.view.title, merge->content.cloud_id)) {
         casebook_supply_title(&merge->content);

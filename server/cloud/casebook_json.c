@@ -61,15 +61,18 @@ static uint64_t read_tlp(struct slice name)
 static bool read_item(const json_t *item, const char *key, size_t size_max, struct arena *arena,
                       struct slice *out)
 {
-    *out = arena_try_copy(arena, json_text(item, key));
-    return out->data != NULL && out->size <= size_max && json_object_get(item, key) != NULL;
+    *out = arena_copy(arena, json_text(item, key));
+    return out->size <= size_max && json_object_get(item, key) != NULL;
 }
 
 static bool read_observables(const json_t *array, struct arena *arena, struct codec_list *out)
 {
     size_t count = json_array_size(array);
-    struct observable *items = arena_try_alloc(arena, count, sizeof *items);
-    bool good = items != NULL && count <= STORE_CASE_OBSERVABLES_MAX;
+    if (count > STORE_CASE_OBSERVABLES_MAX) {
+        return false;
+    }
+    struct observable *items = arena_alloc(arena, count, sizeof *items);
+    bool good = true;
     for (size_t i = 0; i < count && good; i++) {
         const json_t *item = json_array_get(array, i);
         good = read_item(item, "type", STORE_NAME_SIZE_MAX, arena, &items[i].type) &&
@@ -82,8 +85,11 @@ static bool read_observables(const json_t *array, struct arena *arena, struct co
 static bool read_texts(const json_t *array, struct arena *arena, struct codec_list *out)
 {
     size_t count = json_array_size(array);
-    struct case_text *items = arena_try_alloc(arena, count, sizeof *items);
-    bool good = items != NULL && count <= STORE_CASE_NOTES_MAX;
+    if (count > STORE_CASE_NOTES_MAX) {
+        return false;
+    }
+    struct case_text *items = arena_alloc(arena, count, sizeof *items);
+    bool good = true;
     size_t kept = 0;
     for (size_t i = 0; i < count && good; i++) {
         const json_t *item = json_array_get(array, i);
@@ -114,8 +120,8 @@ static struct status read_content(const json_t *object, struct arena *arena,
                                   struct case_content *out)
 {
     *out = (struct case_content){
-        .title = arena_try_copy(arena, json_text(object, "title")),
-        .description = arena_try_copy(arena, json_text(object, "description")),
+        .title = arena_copy(arena, json_text(object, "title")),
+        .description = arena_copy(arena, json_text(object, "description")),
         .tlp = read_tlp(json_text(object, "tlp")),
     };
     if (!read_observables(json_object_get(object, "observables"), arena, &out->observables) ||
@@ -134,7 +140,7 @@ struct status casebook_read(const json_t *object, struct arena *arena, struct ca
         return fail(STATUS_INVALID, "the cloud answered with something other than a casebook");
     }
     struct status status = read_content(object, arena, out);
-    out->cloud_id = arena_try_copy(arena, id);
+    out->cloud_id = arena_copy(arena, id);
     return status;
 }
 
@@ -177,16 +183,13 @@ void casebook_external_id(struct slice cluster_id, struct slice key,
                    SIGHTING_CLUSTER_DIGITS, (const char *)cluster_id.data, hex);
 }
 
-static bool ctim_of(const struct case_content *content, struct arena *arena,
+static void ctim_of(const struct case_content *content, struct arena *arena,
                     struct ctim_casebook *out)
 {
     const struct observable *observables = content->observables.items;
     const struct case_text *texts = content->texts.items;
     size_t count = content->observables.count;
-    struct ctim_pair *pairs = arena_try_alloc(arena, count + content->texts.count, sizeof *pairs);
-    if (pairs == NULL) {
-        return false;
-    }
+    struct ctim_pair *pairs = arena_alloc(arena, count + content->texts.count, sizeof *pairs);
     for (size_t i = 0; i < count; i++) {
         pairs[i] = (struct ctim_pair){observables[i].type, observables[i].value};
     }
@@ -202,7 +205,6 @@ static bool ctim_of(const struct case_content *content, struct arena *arena,
         .texts = pairs + count,
         .text_count = content->texts.count,
     };
-    return true;
 }
 
 static void write_operation(struct json_writer *json, const char *operation,
@@ -242,9 +244,7 @@ bool casebook_write_step(const struct case_work *work, const char *external_id,
     struct json_writer json = {.out = out};
     struct ctim_casebook casebook;
     const char *list = "";
-    if (!ctim_of(&step->content, &arena, &casebook)) {
-        return false;
-    }
+    ctim_of(&step->content, &arena, &casebook);
     buffer_clear(out);
     if (step->kind == CASE_STEP_CREATE) {
         casebook.external_id = slice_of(external_id);

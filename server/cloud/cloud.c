@@ -58,11 +58,8 @@ static void on_proposed(void *argument, struct status status, struct apply_outco
 struct status cloud_propose(struct cloud *cloud, const struct command *command, cloud_done done)
 {
     struct command stamped = *command;
-    struct cloud_proposal *proposal = alloc_try_bytes(sizeof *proposal);
+    struct cloud_proposal *proposal = alloc_bytes(sizeof *proposal);
 
-    if (proposal == NULL) {
-        return fail(STATUS_NO_MEMORY, "propose");
-    }
     *proposal = (struct cloud_proposal){.cloud = cloud, .done = done};
     stamped.stamp = (struct stamp){
         .at_ms = cloud_now_ms(cloud),
@@ -267,10 +264,7 @@ static struct status copy_endpoints(struct cloud_endpoints *copy, const struct e
     if (failed(status)) {
         return status;
     }
-    if (from->ca_pem.size > 0 &&
-        !buffer_try_append(&copy->ca_pem, from->ca_pem.data, from->ca_pem.size)) {
-        return fail(STATUS_NO_MEMORY, "keep an endpoint's CA");
-    }
+    buffer_append(&copy->ca_pem, from->ca_pem.data, from->ca_pem.size);
     copy->row.ca_pem = buffer_slice(&copy->ca_pem);
     return OK;
 }
@@ -297,11 +291,8 @@ static struct status prepare_cloud(struct cloud *cloud, const struct cloud_conte
 
 struct status cloud_create(const struct cloud_context *context, struct cloud **out)
 {
-    struct cloud *cloud = alloc_try_zeroed(1, sizeof *cloud);
+    struct cloud *cloud = alloc_zeroed(1, sizeof *cloud);
 
-    if (cloud == NULL) {
-        return fail(STATUS_NO_MEMORY, "create the cloud's workers");
-    }
     cloud->context = *context;
     struct status status = prepare_cloud(cloud, context);
     if (failed(status)) {

@@ -68,35 +68,33 @@ static void on_answer(struct visibility_call *call, const struct visibility_answ
 /* ---- Sending ---- */
 
 /* Our own host and path, the observable that a person chose, and the module's own parameters. */
-static bool write_path(const struct action_view *action, struct buffer *out)
+static void write_path(const struct action_view *action, struct buffer *out)
 {
     const char *bytes = action->action.data;
     const char *mark = memchr(bytes, '?', action->action.size);
     size_t size = mark != NULL ? (size_t)(mark - bytes) : action->action.size;
     struct slice more = {bytes + size, action->action.size - size};
 
-    bool done = buffer_try_print(out, TRIGGER_PATH "%.*s?observable_type=", (int)size, bytes) &&
-                url_escape(action->type, out) && buffer_try_print(out, "&observable_value=") &&
-                url_escape(action->value, out);
-    if (done && more.size > 0) {
-        done = buffer_try_print(out, "&%.*s", (int)more.size - 1, bytes + size + 1);
+    buffer_print(out, TRIGGER_PATH "%.*s?observable_type=", (int)size, bytes);
+    url_escape(action->type, out);
+    buffer_print(out, "&observable_value=");
+    url_escape(action->value, out);
+    if (more.size > 0) {
+        buffer_print(out, "&%.*s", (int)more.size - 1, bytes + size + 1);
     }
-    return done && buffer_try_append(out, "", 1);
+    buffer_append(out, "", 1);
 }
 
 static struct status post(struct cloud_trigger *trigger, const struct action_view *action)
 {
     struct buffer path = {0};
 
-    struct status status =
-        write_path(action, &path) ? OK : fail(STATUS_NO_MEMORY, "ask for a response action");
-    if (!failed(status)) {
-        const struct visibility_request request = {
-            .path = path.data, .timeout_ms = TRIGGER_TIMEOUT_MS, .once = true};
-        trigger->call.context = trigger;
-        status = cloud_start_call(trigger->cloud, &trigger->call, "response/trigger:write",
-                                  &request, on_answer);
-    }
+    write_path(action, &path);
+    const struct visibility_request request = {
+        .path = path.data, .timeout_ms = TRIGGER_TIMEOUT_MS, .once = true};
+    trigger->call.context = trigger;
+    struct status status = cloud_start_call(trigger->cloud, &trigger->call,
+                                            "response/trigger:write", &request, on_answer);
     buffer_release(&path);
     return status;
 }

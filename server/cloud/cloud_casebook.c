@@ -251,8 +251,7 @@ void cloud_ask_casebooks(struct cloud *cloud, const char *path, cloud_answered d
         status = casebook_gate_status(&closed);
     }
     if (!failed(status)) {
-        question = alloc_try_zeroed(1, sizeof *question);
-        status = question == NULL ? fail(STATUS_NO_MEMORY, "ask the cloud") : OK;
+        question = alloc_zeroed(1, sizeof *question);
     }
     if (failed(status)) {
         done(argument, status, (struct slice){0});

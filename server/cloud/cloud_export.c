@@ -349,13 +349,11 @@ static struct status advance(void *context, const struct bundle *bundle)
                                 .not_selected = bundle->passed_over_count},
     };
 
-    struct status status =
-        fault_fires(FAULT_EXPORT_ADVANCE)
-            ? fail(STATUS_NO_MEMORY, "move the mark")
-            : bundle_rejects(bundle, &arena, &command.body.export_advance.rejects);
-    if (!failed(status)) {
-        status = cloud_propose(context, &command, on_advanced);
+    if (fault_fires(FAULT_EXPORT_ADVANCE)) {
+        return fail(STATUS_NO_MEMORY, "move the mark");
     }
+    bundle_rejects(bundle, &arena, &command.body.export_advance.rejects);
+    const struct status status = cloud_propose(context, &command, on_advanced);
     arena_release(&arena);
     return status;
 }

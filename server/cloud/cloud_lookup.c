@@ -215,12 +215,8 @@ static void answer_deferred(const struct cloud_deferred *deferred)
 
 void cloud_defer(struct cloud *cloud, struct cloud_deferred answer)
 {
-    struct cloud_deferred *deferred = alloc_try_bytes(sizeof *deferred);
+    struct cloud_deferred *deferred = alloc_bytes(sizeof *deferred);
 
-    if (deferred == NULL) {
-        answer_deferred(&answer);
-        return;
-    }
     *deferred = answer;
     deferred->next = cloud->deferred;
     cloud->deferred = deferred;

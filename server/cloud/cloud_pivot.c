@@ -328,11 +328,9 @@ static struct cloud_kept *find_kept(struct cloud *cloud, const struct cloud_ask 
 
 static struct status read_kept(const struct cloud_kept *kept, struct cloud_ask *ask)
 {
-    struct slice bytes = arena_try_copy(ask->arena, buffer_slice(&kept->bytes));
+    struct slice bytes = arena_copy(ask->arena, buffer_slice(&kept->bytes));
 
-    return bytes.data == NULL
-               ? fail(STATUS_NO_MEMORY, "read a cached answer")
-               : codec_decode(topics[ask->topic].codec, CODEC_TAGS, bytes, ask->arena, ask->result);
+    return codec_decode(topics[ask->topic].codec, CODEC_TAGS, bytes, ask->arena, ask->result);
 }
 
 /* In the place of the oldest. What cannot be kept is asked for again. */

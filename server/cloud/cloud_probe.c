@@ -152,10 +152,7 @@ struct status cloud_begin_probe(struct cloud *cloud, enum probe_mode mode, const
         return fail(STATUS_BUSY, "a check of the cloud is under way; try again when it has ended");
     }
     cloud_end_probe(cloud);
-    struct probe_run *run = cloud->probe = alloc_try_zeroed(1, sizeof *run);
-    if (run == NULL) {
-        return fail(STATUS_NO_MEMORY, "check the cloud");
-    }
+    struct probe_run *run = cloud->probe = alloc_zeroed(1, sizeof *run);
     struct status status = read_facts(cloud, run, &facts);
     if (failed(status)) {
         cloud_end_probe(cloud);
@@ -167,16 +164,15 @@ struct status cloud_begin_probe(struct cloud *cloud, enum probe_mode mode, const
     return OK;
 }
 
-struct status cloud_view_probe(const struct cloud *cloud, struct arena *arena,
-                               struct rpc_probe *out)
+void cloud_view_probe(const struct cloud *cloud, struct arena *arena, struct rpc_probe *out)
 {
     const struct probe_run *run = cloud->probe;
     *out = (struct rpc_probe){0};
     if (run == NULL) {
-        return OK;
+        return;
     }
     out->started_ms = run->probe.facts.now_ms;
     out->version = slice_of(MUSTER_VERSION);
     out->region = slice_of(region_name(run->region));
-    return probe_view(&run->probe, arena, out);
+    probe_view(&run->probe, arena, out);
 }

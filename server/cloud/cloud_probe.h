@@ -16,8 +16,7 @@ MUST_USE struct status cloud_begin_probe(struct cloud *cloud, enum probe_mode mo
                                          const char *portal_url);
 
 /* The latest run; all zero if there is none. Valid until the loop turns. */
-MUST_USE struct status cloud_view_probe(const struct cloud *cloud, struct arena *arena,
-                                        struct rpc_probe *out);
+void cloud_view_probe(const struct cloud *cloud, struct arena *arena, struct rpc_probe *out);
 
 /* For cloud.c. */
 void cloud_continue_probe(struct cloud *cloud);

@@ -316,7 +316,7 @@ void cloud_note_answer(struct cloud *cloud, const struct visibility_answer *answ
 MUST_USE struct status cloud_status_of(const struct visibility_answer *answer);
 void cloud_end_trials(struct cloud *cloud, const char *reason);
 
-/* Answer a question later, with this failure. If memory runs out: at once. */
+/* Answer a question later, with this failure. */
 void cloud_defer(struct cloud *cloud, struct cloud_deferred answer);
 void cloud_answer_deferred(struct cloud *cloud);
 

@@ -181,7 +181,7 @@ static struct status write_body(struct connector_call *call, const struct connec
     struct json_writer json = {.out = &text};
 
     /* All at once, so that growing leaves no copies of the token behind. */
-    json.failed = !buffer_try_reserve(&text, 4096);
+    buffer_reserve(&text, 4096);
     if (call->step == CONNECTOR_CREATE) {
         write_context(&json, client);
     } else if (call->step == CONNECTOR_ACTIVATE) {

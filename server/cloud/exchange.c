@@ -233,10 +233,7 @@ static struct status keep_identity(struct exchange_call *call, const struct exch
     if (target->key.size == 0) {
         return OK;
     }
-    if (!buffer_try_append(&call->certificate, target->certificate.data,
-                           target->certificate.size)) {
-        return fail(STATUS_NO_MEMORY, "keep the device certificate");
-    }
+    buffer_append(&call->certificate, target->certificate.data, target->certificate.size);
     return secret_copy(&call->key, target->key);
 }
 
@@ -254,7 +251,7 @@ static struct status write_registration(const struct exchange_device *device, st
     struct json_writer json = {.out = &text};
 
     /* All at once, so that growing leaves no copies of the token behind. */
-    json.failed = !buffer_try_reserve(&text, 4096 + 2 * (csr.size + token.size));
+    buffer_reserve(&text, 4096 + 2 * (csr.size + token.size));
     json_open(&json, '{');
     json_member(&json, "token", token);
     json_key(&json, "device");

@@ -88,7 +88,8 @@ struct status instance_write(const struct keyring *keys, const struct cluster_vi
         return status;
     }
     /* A buffer that grew would leave a copy of the secret behind. */
-    struct json_writer json = {.out = out, .failed = !buffer_try_reserve(out, BODY_SIZE_MAX)};
+    buffer_reserve(out, BODY_SIZE_MAX);
+    struct json_writer json = {.out = out};
     json_open(&json, '{');
     if (type_id != NULL) {
         char name[STORE_NAME_SIZE_MAX + sizeof "muster "];

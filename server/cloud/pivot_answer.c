@@ -36,7 +36,7 @@ static enum disposition disposition_of(const json_t *document)
 /* Cut at a character, without controls and changes of direction, without blanks around it. */
 static struct slice tidy(struct arena *arena, struct slice text, size_t size_max)
 {
-    struct slice copy = arena_try_copy(arena, text);
+    struct slice copy = arena_copy(arena, text);
     char *bytes = (char *)(uintptr_t)copy.data;
     size_t kept = 0;
 
@@ -92,10 +92,9 @@ static void *add_row(struct codec_list *list, size_t size)
     return list->count < PIVOT_ROWS_MAX ? (char *)list->items + list->count++ * size : NULL;
 }
 
-static bool make_list(struct arena *arena, struct codec_list *list, size_t size)
+static void make_list(struct arena *arena, struct codec_list *list, size_t size)
 {
-    *list = (struct codec_list){.items = arena_try_alloc(arena, PIVOT_ROWS_MAX, size)};
-    return list->items != NULL;
+    *list = (struct codec_list){.items = arena_alloc(arena, PIVOT_ROWS_MAX, size)};
 }
 
 static void add_fault(struct codec_list *faults, struct slice module, struct slice what)
@@ -106,13 +105,11 @@ static void add_fault(struct codec_list *faults, struct slice module, struct sli
     }
 }
 
-struct status pivot_read_faults(const json_t *answer, struct arena *arena, struct codec_list *out)
+void pivot_read_faults(const json_t *answer, struct arena *arena, struct codec_list *out)
 {
     const json_t *errors = json_object_get(answer, "errors");
 
-    if (!make_list(arena, out, sizeof(struct rpc_pivot_fault))) {
-        return fail(STATUS_NO_MEMORY, "read what modules say");
-    }
+    make_list(arena, out, sizeof(struct rpc_pivot_fault));
     for (size_t i = 0; i < json_array_size(errors) && out->count < PIVOT_ROWS_MAX; i++) {
         const json_t *item = json_array_get(errors, i);
         struct slice what = text_of(arena, item, "message", PIVOT_ABOUT_SIZE_MAX);
@@ -121,7 +118,6 @@ struct status pivot_read_faults(const json_t *answer, struct arena *arena, struc
         }
         add_fault(out, module_of(arena, item), what.size > 0 ? what : slice_of("it failed"));
     }
-    return OK;
 }
 
 /* ---- Verdicts ---- */
@@ -227,11 +223,9 @@ struct status pivot_read_links(const json_t *answer, struct arena *arena, void *
     const json_t *items = json_object_get(answer, "data");
 
     *menu = (struct rpc_pivot_menu){0};
-    if (!make_list(arena, &menu->links, sizeof(struct rpc_pivot_link))) {
-        return fail(STATUS_NO_MEMORY, "read links");
-    }
-    struct status status = pivot_read_faults(answer, arena, &menu->faults);
-    for (size_t i = 0; !failed(status) && i < json_array_size(items); i++) {
+    make_list(arena, &menu->links, sizeof(struct rpc_pivot_link));
+    pivot_read_faults(answer, arena, &menu->faults);
+    for (size_t i = 0; i < json_array_size(items); i++) {
         const json_t *item = json_array_get(items, i);
         struct slice url = json_text(item, "url");
         struct slice module = module_of(arena, item);
@@ -248,47 +242,48 @@ struct status pivot_read_links(const json_t *answer, struct arena *arena, void *
             .module = module,
             .title = text_of(arena, item, "title", PIVOT_TITLE_SIZE_MAX),
             .about = text_of(arena, item, "description", PIVOT_ABOUT_SIZE_MAX),
-            .url = arena_try_copy(arena, url),
+            .url = arena_copy(arena, url),
         };
     }
-    return status;
+    return OK;
 }
 
 /* ---- Actions ---- */
 
 /* "name=value", escaped already as far as it must be; what else may not stand in a URL is escaped now. */
-static bool append_parameter(struct slice parameter, struct buffer *out)
+static void append_parameter(struct slice parameter, struct buffer *out)
 {
     const char *bytes = parameter.data;
-    bool done = buffer_try_append(out, memchr(out->data, '?', out->size) != NULL ? "&" : "?", 1);
+    buffer_append(out, memchr(out->data, '?', out->size) != NULL ? "&" : "?", 1);
 
-    for (size_t i = 0; done && i < parameter.size; i++) {
+    for (size_t i = 0; i < parameter.size; i++) {
         struct slice byte = {&bytes[i], 1};
-        done = bytes[i] != '\0' && strchr("=%+", bytes[i]) != NULL
-                   ? buffer_try_append(out, byte.data, 1)
-                   : url_escape(byte, out);
+        if (bytes[i] != '\0' && strchr("=%+", bytes[i]) != NULL) {
+            buffer_append(out, byte.data, 1);
+        } else {
+            url_escape(byte, out);
+        }
     }
-    return done;
 }
 
 /* A module's own parameters, from the address that it gave. What it says of the observable is not taken: the
  * one that a person chose counts. */
-static bool append_parameters(struct slice url, struct buffer *out)
+static void append_parameters(struct slice url, struct buffer *out)
 {
     static const char ours[] = "observable_";
     const char *at = url.size == 0 ? NULL : memchr(url.data, '?', url.size);
     const char *end = (const char *)url.data + url.size;
-    bool done = true;
 
-    while (done && at != NULL) {
+    while (at != NULL) {
         const char *name = at + 1;
         at = memchr(name, '&', (size_t)(end - name));
         struct slice parameter = {name, (size_t)((at != NULL ? at : end) - name)};
         bool is_ours =
             parameter.size >= sizeof ours - 1 && memcmp(name, ours, sizeof ours - 1) == 0;
-        done = parameter.size == 0 || is_ours || append_parameter(parameter, out);
+        if (parameter.size > 0 && !is_ours) {
+            append_parameter(parameter, out);
+        }
     }
-    return done;
 }
 
 /* Not empty, and no step to another folder. */
@@ -299,21 +294,21 @@ static bool is_id(struct slice id)
 
 /* "<instance>/<action>[?parameters]": what follows /respond/trigger/ on our own host. Empty if it has no ids, or
  * is too long. */
-static struct status name_action(const json_t *item, struct arena *arena, struct slice *out)
+static void name_action(const json_t *item, struct arena *arena, struct slice *out)
 {
     struct slice instance = json_text(item, "module_instance_id");
     struct slice action = json_text(item, "id");
     struct buffer text = {0};
 
     *out = (struct slice){0};
-    bool done = url_escape(instance, &text) && buffer_try_append(&text, "/", 1) &&
-                url_escape(action, &text) && append_parameters(json_text(item, "url"), &text);
-    if (done && is_id(instance) && is_id(action) && text.size <= PIVOT_ACTION_SIZE_MAX) {
-        *out = arena_try_copy(arena, buffer_slice(&text));
-        done = out->data != NULL;
+    url_escape(instance, &text);
+    buffer_append(&text, "/", 1);
+    url_escape(action, &text);
+    append_parameters(json_text(item, "url"), &text);
+    if (is_id(instance) && is_id(action) && text.size <= PIVOT_ACTION_SIZE_MAX) {
+        *out = arena_copy(arena, buffer_slice(&text));
     }
     buffer_release(&text);
-    return done ? OK : fail(STATUS_NO_MEMORY, "read actions");
 }
 
 struct status pivot_read_actions(const json_t *answer, struct arena *arena, void *out)
@@ -322,20 +317,18 @@ struct status pivot_read_actions(const json_t *answer, struct arena *arena, void
     const json_t *items = json_object_get(answer, "data");
 
     *menu = (struct rpc_pivot_menu){0};
-    if (!make_list(arena, &menu->actions, sizeof(struct rpc_pivot_action))) {
-        return fail(STATUS_NO_MEMORY, "read actions");
-    }
-    struct status status = pivot_read_faults(answer, arena, &menu->faults);
-    for (size_t i = 0; !failed(status) && i < json_array_size(items); i++) {
+    make_list(arena, &menu->actions, sizeof(struct rpc_pivot_action));
+    pivot_read_faults(answer, arena, &menu->faults);
+    for (size_t i = 0; i < json_array_size(items); i++) {
         const json_t *item = json_array_get(items, i);
         struct slice name;
-        status = name_action(item, arena, &name);
-        if (!failed(status) && name.size == 0) {
+        name_action(item, arena, &name);
+        if (name.size == 0) {
             add_fault(&menu->faults, module_of(arena, item),
                       slice_of("one of its actions has no usable identifier"));
             continue;
         }
-        struct rpc_pivot_action *row = failed(status) ? NULL : add_row(&menu->actions, sizeof *row);
+        struct rpc_pivot_action *row = add_row(&menu->actions, sizeof *row);
         if (row == NULL) {
             break;
         }
@@ -346,7 +339,7 @@ struct status pivot_read_actions(const json_t *answer, struct arena *arena, void
             .about = text_of(arena, item, "description", PIVOT_ABOUT_SIZE_MAX),
         };
     }
-    return status;
+    return OK;
 }
 
 /* ---- What else sources know ---- */
@@ -430,11 +423,9 @@ struct status pivot_read_report(const json_t *answer, struct arena *arena, void 
     struct rpc_pivot_report *report = out;
     const json_t *modules = json_object_get(answer, "data");
 
-    if (!make_list(arena, &report->judgements, sizeof(struct rpc_judgement)) ||
-        !make_list(arena, &report->sightings, sizeof(struct rpc_pivot_sighting)) ||
-        !make_list(arena, &report->indicators, sizeof(struct rpc_indicator))) {
-        return fail(STATUS_NO_MEMORY, "read what sources say");
-    }
+    make_list(arena, &report->judgements, sizeof(struct rpc_judgement));
+    make_list(arena, &report->sightings, sizeof(struct rpc_pivot_sighting));
+    make_list(arena, &report->indicators, sizeof(struct rpc_indicator));
     for (size_t i = 0; i < json_array_size(modules); i++) {
         const json_t *item = json_array_get(modules, i);
         struct slice module = module_of(arena, item);
@@ -442,7 +433,8 @@ struct status pivot_read_report(const json_t *answer, struct arena *arena, void 
         read_sightings(item, arena, module, &report->sightings);
         read_indicators(item, arena, module, &report->indicators);
     }
-    return pivot_read_faults(answer, arena, &report->faults);
+    pivot_read_faults(answer, arena, &report->faults);
+    return OK;
 }
 
 /* ---- Inspect ---- */
@@ -452,10 +444,10 @@ struct status pivot_read_found(const json_t *answer, struct arena *arena, void *
     struct rpc_pivot_found *found = out;
     size_t count = json_array_size(answer);
     count = count > PIVOT_FOUND_MAX ? PIVOT_FOUND_MAX : count;
-    struct rpc_found *rows = arena_try_alloc(arena, count, sizeof *rows);
+    struct rpc_found *rows = arena_alloc(arena, count, sizeof *rows);
 
     *found = (struct rpc_pivot_found){.found.items = rows, .more = json_array_size(answer) > count};
-    for (size_t i = 0; rows != NULL && i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         const json_t *item = json_array_get(answer, i);
         struct record_observable one;
         if (failed(
@@ -465,5 +457,5 @@ struct status pivot_read_found(const json_t *answer, struct arena *arena, void *
         rows[found->found.count++] = (struct rpc_found){
             .type = one.type, .value = one.value, .internal = one.internal, .stood = one.value};
     }
-    return rows != NULL ? OK : fail(STATUS_NO_MEMORY, "read observables");
+    return OK;
 }

@@ -6,7 +6,7 @@
  * text. So texts are cut and freed of characters that a terminal obeys, links must be plain https, and what
  * does not fit is left out and named as a fault of its module.
  *
- * Everything is allocated from the arena, or lives for ever. A failure is STATUS_NO_MEMORY.
+ * Everything is allocated from the arena, or lives for ever.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -43,8 +43,7 @@ void pivot_read_verdict(const json_t *answer, const struct record_observable *ob
                         struct pivot_verdict *out);
 
 /* errors[]: a list of rpc_pivot_fault. */
-MUST_USE struct status pivot_read_faults(const json_t *answer, struct arena *arena,
-                                         struct codec_list *out);
+void pivot_read_faults(const json_t *answer, struct arena *arena, struct codec_list *out);
 
 /* enrich/refer: `links` and `faults`. respond/observables: `actions` and `faults`. `*out` is struct
  * rpc_pivot_menu. */

@@ -387,25 +387,22 @@ static void view_questions(const struct probe *probe, struct arena *arena,
                    all[FAMILY_PRIVATE_INTEL]);
     out[3] = question("Do successful answers carry X-Ratelimit-Org-Remaining?",
                       all[FAMILY_VISIBILITY] + all[FAMILY_PRIVATE_INTEL] > 0,
-                      arena_try_copy(arena, slice_of(text)));
+                      arena_copy(arena, slice_of(text)));
     (void)snprintf(text, sizeof text, "At least %llu days: the oldest one has that age.",
                    (unsigned long long)probe->oldest_days);
     out[4] = question("How long are private sightings kept?", false,
-                      probe->oldest_days > 0 ? arena_try_copy(arena, slice_of(text))
+                      probe->oldest_days > 0 ? arena_copy(arena, slice_of(text))
                                              : slice_of("None older than a day was found."));
 }
 
-struct status probe_view(const struct probe *probe, struct arena *arena, struct rpc_probe *out)
+void probe_view(const struct probe *probe, struct arena *arena, struct rpc_probe *out)
 {
     static const char *const outcomes[] = {[PROBE_OK] = "ok",
                                            [PROBE_DIFFERS] = "differs",
                                            [PROBE_FAILED] = "failed",
                                            [PROBE_SKIPPED] = "skipped"};
     struct rpc_probe_row *rows =
-        arena_try_alloc(arena, probe->row_count + QUESTION_COUNT, sizeof *rows);
-    if (rows == NULL) {
-        return fail(STATUS_NO_MEMORY, "show the check");
-    }
+        arena_alloc(arena, probe->row_count + QUESTION_COUNT, sizeof *rows);
     for (size_t i = 0; i < probe->row_count; i++) {
         const struct probe_row *row = &probe->rows[i];
         rows[i] = (struct rpc_probe_row){.name = slice_of(row->name),
@@ -425,5 +422,4 @@ struct status probe_view(const struct probe *probe, struct arena *arena, struct 
     for (size_t i = 0; i < PROBE_KIND_COUNT; i++) {
         out->data_left = out->data_left || probe->items[i].left;
     }
-    return OK;
 }

@@ -109,8 +109,7 @@ bool probe_next(struct probe *probe, struct probe_request *out);
 /* True: wait PROBE_PAUSE_MS before the next call. */
 bool probe_on_answer(struct probe *probe, const struct probe_answer *answer);
 
-/* Fills in `done`, `calls`, `questions` and `data_left`, which borrow from the probe. STATUS_NO_MEMORY. */
-MUST_USE struct status probe_view(const struct probe *probe, struct arena *arena,
-                                  struct rpc_probe *out);
+/* Fills in `done`, `calls`, `questions` and `data_left`, which borrow from the probe. */
+void probe_view(const struct probe *probe, struct arena *arena, struct rpc_probe *out);
 
 #endif

@@ -75,7 +75,8 @@ const json_t *probe_find_marked(const struct probe *probe, const json_t *list)
 static bool write_text(const struct probe *probe, struct buffer *out)
 {
     (void)probe;
-    return buffer_try_print(out, "{\"content\":\"mail from " ADDRESS " for " PROBE_DOMAIN "\"}");
+    buffer_print(out, "{\"content\":\"mail from " ADDRESS " for " PROBE_DOMAIN "\"}");
+    return true;
 }
 
 static const char *judge_inspect(struct probe *probe, const json_t *body)
@@ -89,7 +90,8 @@ static const char *judge_inspect(struct probe *probe, const json_t *body)
 static bool write_observables(const struct probe *probe, struct buffer *out)
 {
     (void)probe;
-    return buffer_try_print(out, OBSERVABLES);
+    buffer_print(out, OBSERVABLES);
+    return true;
 }
 
 /* Each item of `data` has these keys, of which NULL is the last. */
@@ -186,7 +188,10 @@ static bool write_bundle(const struct probe *probe, struct buffer *out)
 {
     json_t *bundle = json_pack("{ss s[o]}", "source", "muster", "sightings", make_sighting(probe));
     char *text = json_dumps(bundle, JSON_COMPACT);
-    bool written = text != NULL && buffer_try_print(out, "%s", text);
+    const bool written = text != NULL;
+    if (written) {
+        buffer_print(out, "%s", text);
+    }
     free(text);
     json_decref(bundle);
     return written;
@@ -247,13 +252,15 @@ static const char *judge_new_casebook(struct probe *probe, const json_t *body)
 static bool write_addition(const struct probe *probe, struct buffer *out)
 {
     (void)probe;
-    return buffer_try_print(out, "{\"operation\":\"add\",\"observables\":" ADDED "}");
+    buffer_print(out, "{\"operation\":\"add\",\"observables\":" ADDED "}");
+    return true;
 }
 
 static bool write_removal(const struct probe *probe, struct buffer *out)
 {
     (void)probe;
-    return buffer_try_print(out, "{\"operation\":\"remove\",\"observables\":" ADDED "}");
+    buffer_print(out, "{\"operation\":\"remove\",\"observables\":" ADDED "}");
+    return true;
 }
 
 static const char *judge_added(struct probe *probe, const json_t *body)
@@ -268,13 +275,15 @@ static const char *judge_added(struct probe *probe, const json_t *body)
 static bool write_note(const struct probe *probe, struct buffer *out)
 {
     (void)probe;
-    return buffer_try_print(out, "{\"operation\":\"add\",\"texts\":" NOTE "}");
+    buffer_print(out, "{\"operation\":\"add\",\"texts\":" NOTE "}");
+    return true;
 }
 
 static bool write_title(const struct probe *probe, struct buffer *out)
 {
     (void)probe;
-    return buffer_try_print(out, "{\"title\":\"" EDITED_TITLE "\"}");
+    buffer_print(out, "{\"title\":\"" EDITED_TITLE "\"}");
+    return true;
 }
 
 static const char *judge_edited(struct probe *probe, const json_t *body)

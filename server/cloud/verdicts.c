@@ -48,7 +48,7 @@ static void answer_none(const struct verdict_question *question, struct verdict_
     want->step = VERDICT_ANSWERED;
     want->verdict.why = slice_of(gate->why);
     want->verdict.until_ms = gate->until_ms;
-    want->verdict.what = arena_try_copy(question->arena, slice_of(gate->what)); /* Or no words. */
+    want->verdict.what = arena_copy(question->arena, slice_of(gate->what));
 }
 
 /* All values of all open questions, one by one. */
@@ -102,19 +102,16 @@ static size_t find(const struct verdict_batch *batch, const struct verdict_key *
     return VERDICTS_BATCH_MAX;
 }
 
-/* False when it is full, or memory runs out. */
+/* False when it is full. */
 static bool add(struct verdict_batch *batch, const struct verdict_want *want)
 {
     if (batch->count == VERDICTS_BATCH_MAX) {
         return false;
     }
     struct record_observable copy = {
-        .type = arena_try_copy(&batch->arena, want->observable.type),
-        .value = arena_try_copy(&batch->arena, want->observable.value),
+        .type = arena_copy(&batch->arena, want->observable.type),
+        .value = arena_copy(&batch->arena, want->observable.value),
     };
-    if (copy.type.data == NULL || copy.value.data == NULL) {
-        return false;
-    }
     batch->observables[batch->count] = copy;
     batch->keys[batch->count++] = want->key;
     return true;

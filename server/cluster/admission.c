@@ -225,13 +225,10 @@ enum cloud_check admission_of_cloud(struct store *store, enum cloud_check answer
     return ours ? CLOUD_CHECK_UNREGISTERED : answer;
 }
 
-bool admission_problems(const struct admission *admission, struct arena *arena,
+void admission_problems(const struct admission *admission, struct arena *arena,
                         struct codec_list *out)
 {
-    struct rpc_problem *problems = arena_try_alloc(arena, admission->count, sizeof *problems);
-    if (problems == NULL) {
-        return false;
-    }
+    struct rpc_problem *problems = arena_alloc(arena, admission->count, sizeof *problems);
     for (size_t i = 0; i < admission->count; i++) {
         problems[i] = (struct rpc_problem){
             .what = slice_of(refusal_reason(admission->reasons[i])),
@@ -239,7 +236,6 @@ bool admission_problems(const struct admission *admission, struct arena *arena,
         };
     }
     *out = (struct codec_list){.items = problems, .count = admission->count};
-    return true;
 }
 
 /* Append what `all` does not have yet; room was made. */
@@ -258,33 +254,28 @@ static size_t add_new(struct rpc_problem *all, size_t count, const struct codec_
     return count;
 }
 
-bool admission_merge(const struct admission *own, const struct codec_list *theirs,
+void admission_merge(const struct admission *own, const struct codec_list *theirs,
                      struct arena *arena, struct codec_list *out)
 {
     struct codec_list first;
-    struct rpc_problem *all = arena_try_alloc(arena, own->count + theirs->count, sizeof *all);
-    if (all == NULL || !admission_problems(own, arena, &first)) {
-        return false;
-    }
+    struct rpc_problem *all = arena_alloc(arena, own->count + theirs->count, sizeof *all);
+    admission_problems(own, arena, &first);
     size_t count = add_new(all, 0, &first);
     *out = (struct codec_list){.items = all, .count = add_new(all, count, theirs)};
-    return true;
 }
 
 void admission_message(const struct admission *admission, char *out, size_t out_size)
 {
     struct buffer text = {0};
     for (size_t i = 0; i < admission->count; i++) {
-        (void)buffer_try_print(&text, "%s[%s] %s", i == 0 ? "" : " ",
-                               refusal_name(admission->reasons[i]),
-                               refusal_reason(admission->reasons[i]));
+        buffer_print(&text, "%s[%s] %s", i == 0 ? "" : " ", refusal_name(admission->reasons[i]),
+                     refusal_reason(admission->reasons[i]));
     }
     if (admission->look.size > 0) {
-        (void)buffer_try_print(&text, " Last look: %.*s.", SLICE_ARG(admission->look));
+        buffer_print(&text, " Last look: %.*s.", SLICE_ARG(admission->look));
     }
     for (size_t i = 0; i < admission->count; i++) {
-        (void)buffer_try_print(&text, "%s%s", i == 0 ? "\n" : " ",
-                               refusal_remedy(admission->reasons[i]));
+        buffer_print(&text, "%s%s", i == 0 ? "\n" : " ", refusal_remedy(admission->reasons[i]));
     }
     (void)snprintf(out, out_size, "%.*s", SLICE_ARG(buffer_slice(&text)));
     buffer_release(&text);

@@ -77,12 +77,12 @@ MUST_USE struct status admission_of_appliance(struct store *store, const struct 
 enum cloud_check admission_of_cloud(struct store *store, enum cloud_check answer,
                                     const char *device_id);
 
-/* As a list of struct rpc_problem, in the arena. False when memory runs out. */
-bool admission_problems(const struct admission *admission, struct arena *arena,
+/* As a list of struct rpc_problem, in the arena. */
+void admission_problems(const struct admission *admission, struct arena *arena,
                         struct codec_list *out);
 
 /* The same, followed by the problems that another node found; each once. */
-bool admission_merge(const struct admission *own, const struct codec_list *theirs,
+void admission_merge(const struct admission *own, const struct codec_list *theirs,
                      struct arena *arena, struct codec_list *out);
 
 /* Answer the call with all reasons, of which there is one at least: "[registered] ... [name_exists]

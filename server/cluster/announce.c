@@ -36,18 +36,14 @@ struct announcer {
     bool stopped;
 };
 
-struct status announcer_create(struct daemon *daemon, struct announcer **out)
+struct announcer *announcer_create(struct daemon *daemon)
 {
-    struct announcer *announcer = alloc_try_zeroed(1, sizeof *announcer);
-    if (announcer == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the announcer");
-    }
+    struct announcer *announcer = alloc_zeroed(1, sizeof *announcer);
     announcer->daemon = daemon;
     for (size_t i = 0; i < AT_ONCE; i++) {
         announcer->questions[i].announcer = announcer;
     }
-    *out = announcer;
-    return OK;
+    return announcer;
 }
 
 void announcer_stop(struct announcer *announcer)
@@ -96,7 +92,7 @@ static void take_news(struct daemon *daemon, const struct rpc_announce *said)
     }
 }
 
-/* All that this node knows, itself first; false without memory. */
+/* All that this node knows, itself first; false if the members cannot be read. */
 static bool tell(struct daemon *daemon, struct arena *arena, struct rpc_announce *out)
 {
     struct codec_list members;
@@ -104,10 +100,7 @@ static bool tell(struct daemon *daemon, struct arena *arena, struct rpc_announce
         return false;
     }
     const struct member *all = members.items;
-    struct rpc_address_news *news = arena_try_alloc(arena, members.count + 1, sizeof *news);
-    if (news == NULL) {
-        return false;
-    }
+    struct rpc_address_news *news = arena_alloc(arena, members.count + 1, sizeof *news);
     size_t count = 0;
     news[count++] = (struct rpc_address_news){
         .node_id = daemon->identity.node_id,

@@ -27,7 +27,7 @@ struct store;
  * version can then raise: the state refuses a level above a member's. */
 uint64_t announce_level(const struct config *config, struct store *store);
 
-MUST_USE struct status announcer_create(struct daemon *daemon, struct announcer **out);
+struct announcer *announcer_create(struct daemon *daemon);
 
 /* Give up what is under way; NULL is ignored. What was proposed may still come back:
  * announcer_destroy() only after consensus has closed. */

@@ -55,15 +55,11 @@ struct doubt {
     char denial[RPC_TEXT_SIZE_MAX + 1];
 };
 
-struct status doubt_create(struct daemon *daemon, struct doubt **out)
+struct doubt *doubt_create(struct daemon *daemon)
 {
-    struct doubt *doubt = alloc_try_zeroed(1, sizeof *doubt);
-    if (doubt == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the doubt");
-    }
+    struct doubt *doubt = alloc_zeroed(1, sizeof *doubt);
     doubt->daemon = daemon;
-    *out = doubt;
-    return OK;
+    return doubt;
 }
 
 void doubt_destroy(struct doubt *doubt)

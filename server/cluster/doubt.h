@@ -27,7 +27,7 @@
 struct daemon;
 struct doubt;
 
-MUST_USE struct status doubt_create(struct daemon *daemon, struct doubt **out);
+struct doubt *doubt_create(struct daemon *daemon);
 
 /* Give up what is under way; NULL is ignored. */
 void doubt_destroy(struct doubt *doubt);

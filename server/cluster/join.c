@@ -84,15 +84,11 @@ static void become(struct joiner *joiner, enum joiner_state next)
     joiner->state = next;
 }
 
-struct status joiner_create(struct daemon *daemon, struct joiner **out)
+struct joiner *joiner_create(struct daemon *daemon)
 {
-    struct joiner *joiner = alloc_try_zeroed(1, sizeof *joiner);
-    if (joiner == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the joiner");
-    }
+    struct joiner *joiner = alloc_zeroed(1, sizeof *joiner);
     joiner->daemon = daemon;
-    *out = joiner;
-    return OK;
+    return joiner;
 }
 
 /* The call, if somebody waits, so that it can be answered; the joiner forgets it. */
@@ -316,10 +312,9 @@ static void on_checked(void *context, struct status status, uint64_t error, stru
     if (!failed(status)) {
         status = codec_decode(&rpc_admitted_codec, CODEC_NAMES, result, &arena, &admitted);
     }
-    if (!failed(status) &&
-        (!join_obstacles_append(&joiner->obstacles, &arena, &admitted.problems) ||
-         !admission_merge(&joiner->own, &admitted.problems, &arena, &joined.problems))) {
-        status = fail(STATUS_NO_MEMORY, "check a join");
+    if (!failed(status)) {
+        join_obstacles_append(&joiner->obstacles, &arena, &admitted.problems);
+        admission_merge(&joiner->own, &admitted.problems, &arena, &joined.problems);
     }
     if (failed(status) && error != 0) {
         call_error(call, error, result);

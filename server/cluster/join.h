@@ -23,7 +23,7 @@ struct identity;
 struct joiner;
 struct rpc_join;
 
-MUST_USE struct status joiner_create(struct daemon *daemon, struct joiner **out);
+struct joiner *joiner_create(struct daemon *daemon);
 
 /* Give up what is under way and answer who waits; NULL is ignored. What was proposed may still come
  * back: joiner_destroy() only after consensus has closed. */

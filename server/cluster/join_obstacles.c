@@ -109,17 +109,14 @@ void join_obstacles_add_no_route(struct join_obstacles *obstacles, const char *a
                    "Check that firewalls let this host connect to that port of every member.");
 }
 
-bool join_obstacles_append(const struct join_obstacles *obstacles, struct arena *arena,
+void join_obstacles_append(const struct join_obstacles *obstacles, struct arena *arena,
                            struct codec_list *problems)
 {
     if (obstacles->count == 0) {
-        return true;
+        return;
     }
     const size_t count = problems->count + obstacles->count;
-    struct rpc_problem *all = arena_try_alloc(arena, count, sizeof *all);
-    if (all == NULL) {
-        return false;
-    }
+    struct rpc_problem *all = arena_alloc(arena, count, sizeof *all);
     for (size_t i = 0; i < problems->count; i++) {
         all[i] = ((const struct rpc_problem *)problems->items)[i];
     }
@@ -128,18 +125,17 @@ bool join_obstacles_append(const struct join_obstacles *obstacles, struct arena 
             .what = slice_of(obstacles->all[i].what), .remedy = slice_of(obstacles->all[i].remedy)};
     }
     *problems = (struct codec_list){.items = all, .count = count};
-    return true;
 }
 
 void join_obstacles_message(const struct join_obstacles *obstacles, char out[RPC_ERROR_SIZE_MAX])
 {
     struct buffer text = {0};
     for (size_t i = 0; i < obstacles->count; i++) {
-        (void)buffer_try_print(&text, "%s ", obstacles->all[i].what);
+        buffer_print(&text, "%s ", obstacles->all[i].what);
     }
-    (void)buffer_try_print(&text, "Nothing was changed.\n");
+    buffer_print(&text, "Nothing was changed.\n");
     for (size_t i = 0; i < obstacles->count; i++) {
-        (void)buffer_try_print(&text, "%s ", obstacles->all[i].remedy);
+        buffer_print(&text, "%s ", obstacles->all[i].remedy);
     }
     (void)snprintf(out, RPC_ERROR_SIZE_MAX, "%.*sThen join with the same token.",
                    SLICE_ARG(buffer_slice(&text)));
@@ -158,13 +154,12 @@ static void print_remedy_for_token(const struct join_token *token, struct buffer
     for (size_t i = 0; i < token->address_count; i++) {
         const char *kind = address_local_kind(token->addresses[i]);
         if (kind != NULL) {
-            (void)buffer_try_print(
-                text,
-                "%s is a %s address, which leads to this host. If the cluster is on "
-                "another one, set rpc_address and peer_address there (by default "
-                "rpc_listen and peer_listen), restart musterd, and create a new "
-                "token. ",
-                token->addresses[i], kind);
+            buffer_print(text,
+                         "%s is a %s address, which leads to this host. If the cluster is on "
+                         "another one, set rpc_address and peer_address there (by default "
+                         "rpc_listen and peer_listen), restart musterd, and create a new "
+                         "token. ",
+                         token->addresses[i], kind);
             return;
         }
     }
@@ -176,17 +171,15 @@ void join_obstacles_explain_token(const struct join_token *token, struct status 
     struct buffer text = {0};
     const bool is_impostor = reason.code == STATUS_UNAUTHORIZED;
     if (is_impostor) {
-        (void)buffer_try_print(&text, "%s; nothing secret was sent\n", reason.message);
+        buffer_print(&text, "%s; nothing secret was sent\n", reason.message);
     } else {
         for (size_t i = 0; i < token->address_count; i++) {
-            (void)buffer_try_print(&text, "%s%s, ", i == 0 ? "cannot reach " : "",
-                                   token->addresses[i]);
+            buffer_print(&text, "%s%s, ", i == 0 ? "cannot reach " : "", token->addresses[i]);
         }
-        (void)buffer_try_print(&text, "%s %s; nothing was changed\n",
-                               token->address_count == 1
-                                   ? "the address in the token:"
-                                   : "the addresses in the token; at the last:",
-                               cause_of(&reason));
+        buffer_print(&text, "%s %s; nothing was changed\n",
+                     token->address_count == 1 ? "the address in the token:"
+                                               : "the addresses in the token; at the last:",
+                     cause_of(&reason));
     }
     print_remedy_for_token(token, &text);
     (void)snprintf(

@@ -51,8 +51,8 @@ void join_obstacles_add_unreached(struct join_obstacles *obstacles, const struct
 void join_obstacles_add_no_route(struct join_obstacles *obstacles, const char *address,
                                  struct status reason);
 
-/* Append them to a list of struct rpc_problem, which then borrows their text. False when memory runs out. */
-bool join_obstacles_append(const struct join_obstacles *obstacles, struct arena *arena,
+/* Append them to a list of struct rpc_problem, which then borrows their text. */
+void join_obstacles_append(const struct join_obstacles *obstacles, struct arena *arena,
                            struct codec_list *problems);
 
 /* Answer the call with all of them, of which there is one at least. */

@@ -159,12 +159,8 @@ static void begin_attempt(struct attempt *attempt, struct slice address, struct 
 void join_probe_start(struct call *call, const struct rpc_admit *admit,
                       struct join_obstacles *obstacles, void (*next)(struct call *call))
 {
-    struct join_probe *probe = arena_try_alloc(&call->arena, 1, sizeof *probe);
+    struct join_probe *probe = arena_alloc(&call->arena, 1, sizeof *probe);
     struct tls_context *tls = NULL;
-    if (probe == NULL) {
-        call_fail_unchanged(call, fail(STATUS_NO_MEMORY, "connect to the joining node"));
-        return;
-    }
     *probe = (struct join_probe){
         .call = call, .obstacles = obstacles, .next = next, .began_at_ms = clock_monotonic_ms()};
     const struct tls_options options = {

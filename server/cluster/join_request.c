@@ -68,9 +68,8 @@ struct status join_request(struct daemon *daemon, const struct join_token *token
     }
     if (!failed(status)) {
         admit.signature = buffer_slice(&signature);
-        status = rpc_frame_begin_request(out, 1, rpc_methods[RPC_CLUSTER_ADMIT].name)
-                     ? codec_encode(&rpc_admit_codec, CODEC_NAMES, &admit, out)
-                     : fail(STATUS_NO_MEMORY, "ask to join");
+        (void)rpc_frame_begin_request(out, 1, rpc_methods[RPC_CLUSTER_ADMIT].name);
+        status = codec_encode(&rpc_admit_codec, CODEC_NAMES, &admit, out);
     }
     buffer_release(&request);
     buffer_release(&statement);
@@ -123,13 +122,12 @@ struct status join_identity(struct daemon *daemon, const struct join_token *toke
         return fail(STATUS_INVALID, "the token is for another cluster, not the one that answered");
     }
     if (admitted->cluster_key.size != RPC_SECRET_SIZE ||
-        !slice_to_text(admitted->cluster_id, staged->cluster_id, sizeof staged->cluster_id) ||
-        !buffer_try_append(&staged->ca_certificate, admitted->ca_certificate.data,
-                           admitted->ca_certificate.size) ||
-        !buffer_try_append(&staged->certificate, admitted->certificate.data,
-                           admitted->certificate.size)) {
+        !slice_to_text(admitted->cluster_id, staged->cluster_id, sizeof staged->cluster_id)) {
         return fail(STATUS_INVALID, "the cluster's answer is not complete");
     }
+    buffer_append(&staged->ca_certificate, admitted->ca_certificate.data,
+                  admitted->ca_certificate.size);
+    buffer_append(&staged->certificate, admitted->certificate.data, admitted->certificate.size);
     struct status status = check_authority(token, admitted);
     if (!failed(status)) {
         status = secret_copy(&staged->keys.key, admitted->cluster_key);

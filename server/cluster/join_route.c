@@ -67,10 +67,7 @@ struct status join_route_start(struct uv_loop_s *loop, struct tls_context *tls, 
 {
     static const struct stream_handlers handlers = {
         .on_open = on_open, .on_read = on_read, .on_close = on_close};
-    struct join_route *route = alloc_try_zeroed(1, sizeof *route);
-    if (route == NULL) {
-        return fail(STATUS_NO_MEMORY, "connect to the leader");
-    }
+    struct join_route *route = alloc_zeroed(1, sizeof *route);
     *route = (struct join_route){.context = context, .done = done};
     const struct stream_options options = {
         .loop = loop,

@@ -22,7 +22,7 @@ _Static_assert(KEY_CHECK_SIZE == STORE_HASH_SIZE, "the state keeps a check as a 
 
 static struct slice copy_wrapped(struct arena *arena, struct buffer *wrapped)
 {
-    struct slice copy = arena_try_copy(arena, buffer_slice(wrapped));
+    struct slice copy = arena_copy(arena, buffer_slice(wrapped));
     buffer_release(wrapped);
     return copy;
 }
@@ -50,7 +50,7 @@ static struct status wrap_to(const struct key_context *context, const struct mem
         return wrap(status, "%.*s", SLICE_ARG(member->name));
     }
     *out = copy_wrapped(arena, &wrapped);
-    return out->data == NULL ? fail(STATUS_NO_MEMORY, "wrap the cluster key") : OK;
+    return OK;
 }
 
 static struct status wrap_to_all(const struct key_context *context, struct arena *arena,
@@ -58,12 +58,11 @@ static struct status wrap_to_all(const struct key_context *context, struct arena
 {
     struct codec_list members;
     struct status status = store_members(context->store, arena, &members);
-    const struct member *all = members.items;
-    struct key_holder *holders =
-        failed(status) ? NULL : arena_try_alloc(arena, members.count, sizeof *holders);
-    if (!failed(status) && holders == NULL) {
-        status = fail(STATUS_NO_MEMORY, "wrap the cluster key");
+    if (failed(status)) {
+        return status;
     }
+    const struct member *all = members.items;
+    struct key_holder *holders = arena_alloc(arena, members.count, sizeof *holders);
     size_t count = 0;
     for (size_t i = 0; !failed(status) && i < members.count; i++) {
         if (all[i].standing != STANDING_REMOVED) {
@@ -93,9 +92,8 @@ struct status key_rotate_make(const struct key_context *context, struct arena *a
         status = key_check(secret_slice(&key), check);
     }
     if (!failed(status)) {
-        out->check = arena_try_copy(arena, (struct slice){.data = check, .size = sizeof check});
-        status = out->check.data == NULL ? fail(STATUS_NO_MEMORY, "make a cluster key")
-                                         : wrap_to_all(context, arena, secret_slice(&key), out);
+        out->check = arena_copy(arena, (struct slice){.data = check, .size = sizeof check});
+        status = wrap_to_all(context, arena, secret_slice(&key), out);
     }
     secret_release(&key);
     return failed(status) ? wrap(status, "rotate the cluster key") : OK;
@@ -115,8 +113,7 @@ static struct status reseal_one(const struct keyring *keys, const struct sealed_
     }
     secret_release(&plain);
     *out = copy_wrapped(arena, &sealed);
-    return !failed(status) && out->data == NULL ? fail(STATUS_NO_MEMORY, "reseal a secret")
-                                                : status;
+    return status;
 }
 
 /* Everything that is sealed in the state, sealed by the next key instead. The state must be the one that
@@ -129,19 +126,18 @@ static struct status make_reseal(const struct key_context *context,
     uint8_t before[STORE_HASH_SIZE];
     struct codec_list sealed;
     struct status status = store_sealed(context->store, arena, &sealed, before);
-    const struct sealed_view *views = sealed.items;
-    struct resealed *values =
-        failed(status) ? NULL : arena_try_alloc(arena, sealed.count, sizeof *values);
-    if (!failed(status) && values == NULL) {
-        status = fail(STATUS_NO_MEMORY, "reseal a secret");
+    if (failed(status)) {
+        return wrap(status, "reseal the secrets");
     }
+    const struct sealed_view *views = sealed.items;
+    struct resealed *values = arena_alloc(arena, sealed.count, sizeof *values);
     for (size_t i = 0; !failed(status) && i < sealed.count; i++) {
         status = reseal_one(keys, &views[i], arena, &values[i].sealed);
     }
     *out = (struct key_reseal){
         .epoch = rotation->epoch,
         .check = rotation->check,
-        .before = arena_try_copy(arena, (struct slice){.data = before, .size = sizeof before}),
+        .before = arena_copy(arena, (struct slice){.data = before, .size = sizeof before}),
         .values = {.items = values, .count = sealed.count},
     };
     return failed(status) ? wrap(status, "reseal the secrets") : OK;

@@ -110,10 +110,8 @@ static struct status wrap_with(EVP_PKEY *ephemeral, EVP_PKEY *member,
     }
     random_bytes(nonce, sizeof nonce);
     struct status status = derive(ephemeral, member, points, &wrapping);
-    if (!failed(status) && !buffer_try_append(out, points, POINT_SIZE)) {
-        status = fail(STATUS_NO_MEMORY, "no memory");
-    }
     if (!failed(status)) {
+        buffer_append(out, points, POINT_SIZE);
         status =
             seal_close(secret_slice(&wrapping), (uint32_t)purpose->epoch, &bound, nonce, key, out);
     }

@@ -84,15 +84,11 @@ static void become(struct leaver *leaver, enum leaver_state next)
     leaver->state = next;
 }
 
-struct status leaver_create(struct daemon *daemon, struct leaver **out)
+struct leaver *leaver_create(struct daemon *daemon)
 {
-    struct leaver *leaver = alloc_try_zeroed(1, sizeof *leaver);
-    if (leaver == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the leaver");
-    }
+    struct leaver *leaver = alloc_zeroed(1, sizeof *leaver);
     leaver->daemon = daemon;
-    *out = leaver;
-    return OK;
+    return leaver;
 }
 
 static void give_up(struct leaver *leaver, uint64_t error, struct slice message)

@@ -14,7 +14,7 @@ struct daemon;
 struct leaver;
 struct rpc_reset;
 
-MUST_USE struct status leaver_create(struct daemon *daemon, struct leaver **out);
+struct leaver *leaver_create(struct daemon *daemon);
 
 /* Give up what is under way and answer who waits; NULL is ignored. What was proposed may still come
  * back: leaver_destroy() only after consensus has closed. */

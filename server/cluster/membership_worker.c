@@ -181,8 +181,8 @@ static bool look(struct membership *membership, struct arena *arena, struct memb
     uint64_t now_ms = clock_monotonic_ms();
     struct cluster_view cluster;
     struct codec_list members;
-    struct consensus_status *raft = arena_try_alloc(arena, 1, sizeof *raft);
-    if (raft == NULL || failed(store_cluster(daemon->store, arena, &cluster)) ||
+    struct consensus_status *raft = arena_alloc(arena, 1, sizeof *raft);
+    if (failed(store_cluster(daemon->store, arena, &cluster)) ||
         failed(store_members(daemon->store, arena, &members)) || members.count == 0) {
         return false;
     }
@@ -331,15 +331,11 @@ struct slice membership_why_not_out(struct membership *membership, uint64_t node
                           "back first");
 }
 
-struct status membership_create(struct daemon *daemon, struct membership **out)
+struct membership *membership_create(struct daemon *daemon)
 {
-    struct membership *membership = alloc_try_zeroed(1, sizeof *membership);
-    if (membership == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the membership worker");
-    }
+    struct membership *membership = alloc_zeroed(1, sizeof *membership);
     membership->daemon = daemon;
-    *out = membership;
-    return OK;
+    return membership;
 }
 
 void membership_destroy(struct membership *membership)

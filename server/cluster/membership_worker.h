@@ -17,7 +17,7 @@ struct call;
 struct daemon;
 struct membership;
 
-MUST_USE struct status membership_create(struct daemon *daemon, struct membership **out);
+struct membership *membership_create(struct daemon *daemon);
 void membership_destroy(struct membership *membership); /* After consensus has closed. */
 
 /* Why a member that asked to be let out still is in raft's configuration; may be empty. */

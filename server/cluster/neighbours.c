@@ -62,15 +62,11 @@ struct neighbours {
     struct row rows[CONSENSUS_NODES_MAX]; /* node_id 0: free. */
 };
 
-struct status neighbours_create(struct daemon *daemon, struct neighbours **out)
+struct neighbours *neighbours_create(struct daemon *daemon)
 {
-    struct neighbours *neighbours = alloc_try_zeroed(1, sizeof *neighbours);
-    if (neighbours == NULL) {
-        return fail(STATUS_NO_MEMORY, "track the other members");
-    }
+    struct neighbours *neighbours = alloc_zeroed(1, sizeof *neighbours);
     neighbours->daemon = daemon;
-    *out = neighbours;
-    return OK;
+    return neighbours;
 }
 
 void neighbours_destroy(struct neighbours *neighbours)

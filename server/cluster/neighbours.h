@@ -58,7 +58,7 @@ struct neighbour_clock {
 /* A clock or a setting is remembered across a reboot, so that its problem does not end and begin again. */
 #define NEIGHBOUR_MEMORY_MS 600000U
 
-MUST_USE struct status neighbours_create(struct daemon *daemon, struct neighbours **out);
+struct neighbours *neighbours_create(struct daemon *daemon);
 
 /* Give up what is under way; NULL is ignored. */
 void neighbours_destroy(struct neighbours *neighbours);

@@ -67,12 +67,11 @@ struct status reset_view(struct daemon *daemon, struct arena *arena, bool check,
 {
     struct discarded list = {
         .arena = arena,
-        .items = arena_try_alloc(arena, RPC_DISCARDED_MAX, sizeof *list.items),
+        .items = arena_alloc(arena, RPC_DISCARDED_MAX, sizeof *list.items),
     };
     struct cluster_view cluster = {0};
     struct export_view export = {0};
-    struct status status = list.items == NULL ? fail(STATUS_NO_MEMORY, "list what a reset discards")
-                                              : store_cluster(daemon->store, arena, &cluster);
+    struct status status = store_cluster(daemon->store, arena, &cluster);
     if (!failed(status)) {
         status = store_export(daemon->store, arena, &export);
     }

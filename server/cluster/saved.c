@@ -55,17 +55,13 @@ struct saved {
     uint64_t not_before_ms;
 };
 
-struct status saved_create(struct daemon *daemon, struct saved **out)
+struct saved *saved_create(struct daemon *daemon)
 {
-    struct saved *saved = alloc_try_zeroed(1, sizeof *saved);
-    if (saved == NULL) {
-        return fail(STATUS_NO_MEMORY, "manage the saved data");
-    }
+    struct saved *saved = alloc_zeroed(1, sizeof *saved);
     saved->daemon = daemon;
     saved->work.data = saved;
     saved_note_remove(daemon->identity.path);
-    *out = saved;
-    return OK;
+    return saved;
 }
 
 void saved_stop(struct saved *saved)
@@ -248,10 +244,7 @@ static struct status read_batch(struct saved *saved, struct arena *arena, struct
     if (failed(status)) {
         return status;
     }
-    struct message_record *records = arena_try_alloc(arena, found.count, sizeof *records);
-    if (records == NULL) {
-        return fail(STATUS_NO_MEMORY, "read saved records");
-    }
+    struct message_record *records = arena_alloc(arena, found.count, sizeof *records);
     for (size_t i = 0; !failed(status) && i < found.count; i++) {
         const struct record_view *view =
             dead ? &((const struct dead_letter_view *)found.items)[i].record

@@ -14,7 +14,7 @@
 struct daemon;
 struct saved;
 
-MUST_USE struct status saved_create(struct daemon *daemon, struct saved **out);
+struct saved *saved_create(struct daemon *daemon);
 
 /* Give up what is under way; NULL is ignored. saved_destroy() only after the loop has ended. */
 void saved_stop(struct saved *saved);

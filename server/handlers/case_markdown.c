@@ -38,13 +38,13 @@ static void put(struct writer *writer, const char *words)
 
 static void put_text(struct writer *writer, struct slice text)
 {
-    writer->has_failed |= !markdown_append(writer->out, text);
+    markdown_append(writer->out, text);
 }
 
 static void put_cell(struct writer *writer, const char *before, struct slice text)
 {
     put(writer, before);
-    writer->has_failed |= !markdown_append_cell(writer->out, text);
+    markdown_append_cell(writer->out, text);
 }
 
 static void put_number(struct writer *writer, const char *before, uint64_t number)

@@ -267,10 +267,9 @@ static struct status reply_admitted(struct call *call, bool with_secrets)
     struct cluster_view cluster = {0};
     struct rpc_admitted admitted = {0};
     struct status status = store_cluster(daemon->store, &call->arena, &cluster);
-    if (!failed(status) &&
-        (!admission_problems(&state->admission, &call->arena, &admitted.problems) ||
-         !join_obstacles_append(&state->obstacles, &call->arena, &admitted.problems))) {
-        status = fail(STATUS_NO_MEMORY, "admit");
+    if (!failed(status)) {
+        admission_problems(&state->admission, &call->arena, &admitted.problems);
+        join_obstacles_append(&state->obstacles, &call->arena, &admitted.problems);
     }
     if (!failed(status) && with_secrets) {
         consensus_status(daemon->consensus, raft);

@@ -192,7 +192,8 @@ static struct slice wanted_text(struct slice text, char room[RECORD_KEY_SIZE_MAX
 static struct slice older_link(struct arena *arena, struct slice text)
 {
     struct record_key_list keys = {0};
-    bool is_link = !failed(record_question(RECORD_KEY_URL, text, arena, &keys)) && keys.count > 0;
+    record_question(RECORD_KEY_URL, text, arena, &keys);
+    bool is_link = keys.count > 0;
     return is_link ? keys.items[0].older : (struct slice){0};
 }
 

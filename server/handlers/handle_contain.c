@@ -174,9 +174,10 @@ static bool print_criterion(struct buffer *out, struct slice key, struct slice v
         buffer_append(out, value.data, value.size);
         return true;
     }
-    return search_value_print(
+    search_value_print(
         out, record_key_kind_parse(key, &kind) ? slice_of(key_row_get(kind)->text_name) : key,
         value);
+    return true;
 }
 
 static struct slice print_search(struct arena *arena, const struct rpc_search *search)

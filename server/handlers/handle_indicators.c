@@ -76,9 +76,8 @@ static struct slice query_of(const struct record_observable *indicator, struct a
     } else if (slice_equal(key, slice_of("ipv6"))) {
         key = slice_of("ip");
     }
-    const struct slice query = search_value_print(&text, key, indicator->value)
-                                   ? arena_copy(arena, buffer_slice(&text))
-                                   : (struct slice){0};
+    search_value_print(&text, key, indicator->value);
+    const struct slice query = arena_copy(arena, buffer_slice(&text));
     buffer_release(&text);
     return query;
 }

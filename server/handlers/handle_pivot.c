@@ -92,14 +92,11 @@ static void on_inspected(struct cloud_ask *ask, struct status status)
 struct status handle_pivot_find(struct call *call, const struct rpc_pivot_find *in)
 {
     struct find_state *state = arena_alloc(&call->arena, 1, sizeof *state);
-    struct status status = pivot_find(in->text, &call->arena, &state->found);
-    if (failed(status)) {
-        return status;
-    }
+    pivot_find(in->text, &call->arena, &state->found);
     if (!in->cloud) {
         return call_reply(call, &state->found);
     }
-    status = check_cloud_leader(call);
+    const struct status status = check_cloud_leader(call);
     if (failed(status)) {
         return status;
     }

@@ -14,8 +14,8 @@ static const char *const modes[] = {
 static struct status show(struct call *call)
 {
     struct rpc_probe view;
-    const struct status status = cloud_view_probe(call->daemon->cloud, &call->arena, &view);
-    return failed(status) ? status : call_reply(call, &view);
+    cloud_view_probe(call->daemon->cloud, &call->arena, &view);
+    return call_reply(call, &view);
 }
 
 static struct status on_audited(struct call *call)

@@ -127,16 +127,14 @@ static json_t *make_link(const char *page_url, const char *key,
 {
     struct buffer escaped = {0};
     json_t *list = NULL;
-    if (url_escape(asked->value, &escaped)) {
-        const struct slice value = buffer_slice(&escaped);
-        list = json_pack(
-            "[{so ss ss so s[ss]}]", "id",
-            json_sprintf("ref-muster-search-%.*s-%.*s", SLICE_ARG(asked->type), SLICE_ARG(value)),
-            "title", "Search in muster", "description",
-            "Mail and web requests with this observable", "url",
-            json_sprintf("%s/#/messages?%s=%.*s", page_url, key, SLICE_ARG(value)), "categories",
-            "muster", "Search");
-    }
+    url_escape(asked->value, &escaped);
+    const struct slice value = buffer_slice(&escaped);
+    list = json_pack(
+        "[{so ss ss so s[ss]}]", "id",
+        json_sprintf("ref-muster-search-%.*s-%.*s", SLICE_ARG(asked->type), SLICE_ARG(value)),
+        "title", "Search in muster", "description", "Mail and web requests with this observable",
+        "url", json_sprintf("%s/#/messages?%s=%.*s", page_url, key, SLICE_ARG(value)), "categories",
+        "muster", "Search");
     buffer_release(&escaped);
     return list;
 }

@@ -152,7 +152,8 @@ static struct status add_case(struct job *job, struct slice name)
                                     : "the search has too many criteria");
     }
     terms->items[terms->count++] = term;
-    return search_plan_branch(&job->plan, arena);
+    search_plan_branch(&job->plan, arena);
+    return OK;
 }
 
 static struct status check_list(struct slice name)

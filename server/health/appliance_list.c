@@ -60,14 +60,13 @@ static bool is_silent_alone(const struct appliance_view *view, const struct sour
            (source->feed.size == 0 || now_ms < source->last_arrival_ms + FEED_SILENCE_MAX_MS);
 }
 
-/* Empty if memory runs out. */
 static struct codec_list silent_logs(struct arena *arena, const struct appliance_view *view,
                                      uint64_t now_ms)
 {
     const struct source_view *sources = view->sources.items;
-    struct rpc_silent_log *logs = arena_try_alloc(arena, view->sources.count, sizeof *logs);
+    struct rpc_silent_log *logs = arena_alloc(arena, view->sources.count, sizeof *logs);
     size_t count = 0;
-    for (size_t i = 0; logs != NULL && i < view->sources.count; i++) {
+    for (size_t i = 0; i < view->sources.count; i++) {
         if (is_silent_alone(view, &sources[i], now_ms)) {
             logs[count++] = (struct rpc_silent_log){slice_of(arrivals_log_name(sources[i].log)),
                                                     sources[i].feed, sources[i].last_arrival_ms};
@@ -115,10 +114,7 @@ struct status appliance_list(struct store *store, struct arena *arena, uint64_t 
     if (failed(status)) {
         return status;
     }
-    struct rpc_appliance *rows = arena_try_alloc(arena, stored.count, sizeof *rows);
-    if (rows == NULL) {
-        return fail(STATUS_NO_MEMORY, "list appliances");
-    }
+    struct rpc_appliance *rows = arena_alloc(arena, stored.count, sizeof *rows);
     const struct appliance_view *views = stored.items;
     for (size_t i = 0; i < stored.count; i++) {
         const struct appliance_view *view = &views[i];

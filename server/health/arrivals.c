@@ -43,9 +43,9 @@ const char *arrivals_log_name(uint64_t log)
 
 struct codec_list arrivals_log_names(struct arena *arena, uint64_t logs)
 {
-    struct slice *names = arena_try_alloc(arena, LOG_COUNT, sizeof *names);
+    struct slice *names = arena_alloc(arena, LOG_COUNT, sizeof *names);
     size_t count = 0;
-    for (size_t i = 0; names != NULL && i < LOG_COUNT; i++) {
+    for (size_t i = 0; i < LOG_COUNT; i++) {
         if ((logs >> i & 1U) != 0) {
             names[count++] = slice_of(log_names[i]);
         }

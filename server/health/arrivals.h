@@ -67,7 +67,7 @@ void arrivals_step(struct arrivals *arrivals, struct daemon *daemon, uint64_t mo
 /* The name of the kind of log with this bit. */
 const char *arrivals_log_name(uint64_t log);
 
-/* The names of the kinds of log whose bits are set, as texts. Empty if memory runs out. */
+/* The names of the kinds of log whose bits are set, as texts. */
 struct codec_list arrivals_log_names(struct arena *arena, uint64_t logs);
 
 #endif

@@ -19,13 +19,12 @@ enum verdict {
     VERDICT_FAILURE,
 };
 
-struct status findings_init(struct findings *findings, struct arena *arena)
+void findings_init(struct findings *findings, struct arena *arena)
 {
     *findings = (struct findings){
         .arena = arena,
-        .items = arena_try_alloc(arena, RPC_FINDINGS_MAX, sizeof *findings->items),
+        .items = arena_alloc(arena, RPC_FINDINGS_MAX, sizeof *findings->items),
     };
-    return findings->items != NULL ? OK : fail(STATUS_NO_MEMORY, "check this node");
 }
 
 static struct slice verdict_name(enum verdict verdict)
@@ -45,7 +44,7 @@ static void add(struct findings *findings, const char *subject, enum verdict ver
     if (findings->count < RPC_FINDINGS_MAX) {
         findings->items[findings->count++] = (struct rpc_finding){
             .group = slice_of(findings->group),
-            .subject = arena_try_copy(findings->arena, slice_of(subject)),
+            .subject = arena_copy(findings->arena, slice_of(subject)),
             .verdict = verdict_name(verdict),
             .code = slice_of(code),
             .what = what,

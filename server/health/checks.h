@@ -24,8 +24,7 @@ struct findings {
     const char *group; /* Of those that are added now. */
 };
 
-/* STATUS_NO_MEMORY. */
-MUST_USE struct status findings_init(struct findings *findings, struct arena *arena);
+void findings_init(struct findings *findings, struct arena *arena);
 
 /* ---- The cloud ---- */
 

@@ -144,12 +144,9 @@ static void answer(struct checkup *checkup)
     struct daemon *daemon = checkup->daemon;
     struct call *call = checkup->call;
     struct findings findings;
-    struct status status = findings_init(&findings, &call->arena);
-    if (call->answered) {
-        /* Its deadline has passed. */
-    } else if (failed(status)) {
-        call_fail(call, status);
-    } else {
+    findings_init(&findings, &call->arena);
+    /* A call is answered already if its deadline has passed. */
+    if (!call->answered) {
         report_hosts(checkup, &findings);
         report_disk(checkup, &findings);
         checkup_node(daemon, &findings);
@@ -304,10 +301,7 @@ static void on_synced(uv_work_t *work, int code)
 
 static struct status look_at_disk(struct checkup *checkup)
 {
-    struct sync_job *job = alloc_try_zeroed(1, sizeof *job);
-    if (job == NULL) {
-        return fail(STATUS_NO_MEMORY, "check the disk");
-    }
+    struct sync_job *job = alloc_zeroed(1, sizeof *job);
     job->work.data = job;
     job->checkup = checkup;
     memcpy(job->folder, checkup->daemon->config.data_directory, sizeof job->folder);
@@ -350,14 +344,11 @@ static struct status start(struct checkup *checkup, struct slice region_name)
 void checkup_begin(struct call *call, const struct rpc_check *in)
 {
     struct daemon *daemon = call->daemon;
-    struct checkup *checkup = daemon->checkup == NULL ? alloc_try_zeroed(1, sizeof *checkup) : NULL;
-    if (checkup == NULL) {
-        call_fail(call,
-                  daemon->checkup != NULL
-                      ? fail(STATUS_BUSY, "a check of this node is already running; try again")
-                      : fail(STATUS_NO_MEMORY, "check this node"));
+    if (daemon->checkup != NULL) {
+        call_fail(call, fail(STATUS_BUSY, "a check of this node is already running; try again"));
         return;
     }
+    struct checkup *checkup = alloc_zeroed(1, sizeof *checkup);
     *checkup = (struct checkup){
         .daemon = daemon, .call = call, .started_ms = clock_monotonic_ms(), .open = 1};
     (void)uv_timer_init(daemon->loop, &checkup->timer);

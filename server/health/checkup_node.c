@@ -90,12 +90,10 @@ static void look_at_libraries(struct findings *findings, struct daemon *daemon)
 {
     const curl_version_info_data *curl = curl_version_info(CURLVERSION_NOW);
     char text[STATUS_MESSAGE_SIZE];
-    struct consensus_status *raft = arena_try_alloc(findings->arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_alloc(findings->arena, 1, sizeof *raft);
     checks_library(findings, "musterd", MUSTER_VERSION, 0, 0);
-    if (raft != NULL) {
-        consensus_status(daemon->consensus, raft);
-        checks_library(findings, "libraft", raft->library, 0, 0);
-    }
+    consensus_status(daemon->consensus, raft);
+    checks_library(findings, "libraft", raft->library, 0, 0);
     checks_library(findings, "libcurl", curl->version, LIBCURL_VERSION_NUM, curl->version_num);
     (void)snprintf(text, sizeof text, "%s", curl->ssl_version);
     checks_library(findings, "TLS", text, 0, 0);

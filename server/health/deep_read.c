@@ -70,11 +70,11 @@ void deep_read_begin(struct call *call, enum deep_read_kind kind, deep_read_done
         return;
     }
     struct status status = store_flush(daemon->store);
-    struct job *job = failed(status) ? NULL : alloc_try_zeroed(1, sizeof *job);
-    if (job == NULL) {
-        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "read everything"));
+    if (failed(status)) {
+        call_fail(call, status);
         return;
     }
+    struct job *job = alloc_zeroed(1, sizeof *job);
     job->work.data = job;
     job->call = call;
     job->store = daemon->store;

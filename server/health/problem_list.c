@@ -85,7 +85,7 @@ static struct slice lower_case(struct arena *arena, const char *code)
     for (; code[size] != '\0' && size < sizeof text; size++) {
         text[size] = (char)tolower((unsigned char)code[size]);
     }
-    return arena_try_copy(arena, (struct slice){text, size});
+    return arena_copy(arena, (struct slice){text, size});
 }
 
 /* The build has checked that the table's sentences name no other holes. */
@@ -156,7 +156,7 @@ static struct slice fill(struct arena *arena, const char *words,
             append_value(arena, &out, hole, values);
         }
     }
-    return arena_try_copy(arena, (struct slice){out.text, out.size});
+    return arena_copy(arena, (struct slice){out.text, out.size});
 }
 
 static struct rpc_problem_value value_of(struct arena *arena, const struct hole *hole,
@@ -168,7 +168,7 @@ static struct rpc_problem_value value_of(struct arena *arena, const struct hole 
     case HOLE_TEXT:
     case HOLE_ENGLISH:
         value.text =
-            arena_try_copy(arena, beginning_of(*(const struct slice *)place, RPC_TEXT_SIZE_MAX));
+            arena_copy(arena, beginning_of(*(const struct slice *)place, RPC_TEXT_SIZE_MAX));
         break;
     case HOLE_COUNT:
     case HOLE_NUMBER: value.count = *(const uint64_t *)place; break;
@@ -185,14 +185,14 @@ static struct rpc_problem_value value_of(struct arena *arena, const struct hole 
 static bool list_values(struct arena *arena, const struct problem_values *values,
                         struct codec_list *out)
 {
-    struct rpc_problem_value *items = arena_try_alloc(arena, RPC_PROBLEM_VALUES_MAX, sizeof *items);
+    struct rpc_problem_value *items = arena_alloc(arena, RPC_PROBLEM_VALUES_MAX, sizeof *items);
     size_t count = 0;
     for (size_t i = 0; i < sizeof holes / sizeof holes[0]; i++) {
         const struct rpc_problem_value value = value_of(arena, &holes[i], values);
         if (value.text.size == 0 && value.count == 0 && value.at_ms == 0) {
             continue;
         }
-        if (items == NULL || count == RPC_PROBLEM_VALUES_MAX) {
+        if (count == RPC_PROBLEM_VALUES_MAX) {
             return false;
         }
         items[count++] = value;

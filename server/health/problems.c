@@ -377,16 +377,13 @@ static struct codec_list appliances_to_judge(struct daemon *daemon, struct arena
     return is_known ? appliances : (struct codec_list){0};
 }
 
-struct status problems_list(struct daemon *daemon, struct arena *arena,
-                            const struct consensus_status *raft, struct rpc_cluster_status *out)
+void problems_list(struct daemon *daemon, struct arena *arena, const struct consensus_status *raft,
+                   struct rpc_cluster_status *out)
 {
     struct problem_list list = {
         .arena = arena,
-        .items = arena_try_alloc(arena, RPC_PROBLEMS_MAX, sizeof *list.items),
+        .items = arena_alloc(arena, RPC_PROBLEMS_MAX, sizeof *list.items),
     };
-    if (list.items == NULL) {
-        return fail(STATUS_NO_MEMORY, "list problems");
-    }
     list.about = "node";
     look_at_suspension(daemon, &list);
     look_at_disk(daemon, raft, &list);
@@ -428,5 +425,4 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     problems_mail(daemon, &list, out);
     out->problems = (struct codec_list){.items = list.items, .count = list.count};
     out->not_storing = slice_of(problems_not_storing(out, appliances, clock_now_ms()));
-    return OK;
 }

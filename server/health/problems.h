@@ -10,9 +10,8 @@
 #include "protocol/protocol.h"
 
 /* Fill out->problems from everything else in `out`. */
-MUST_USE struct status problems_list(struct daemon *daemon, struct arena *arena,
-                                     const struct consensus_status *raft,
-                                     struct rpc_cluster_status *out);
+void problems_list(struct daemon *daemon, struct arena *arena, const struct consensus_status *raft,
+                   struct rpc_cluster_status *out);
 
 /* Leave only the kind and severity of each problem: their words and values may quote mail. */
 void problems_withhold_words(struct codec_list problems);

@@ -32,10 +32,7 @@ static struct status view_leftovers(struct store *store, struct arena *arena,
 {
     struct entries_view entries;
     const struct registration_leftover *all = leftovers->items;
-    struct rpc_leftover *rows = arena_try_alloc(arena, leftovers->count, sizeof *rows);
-    if (rows == NULL) {
-        return fail(STATUS_NO_MEMORY, "list forgotten registrations");
-    }
+    struct rpc_leftover *rows = arena_alloc(arena, leftovers->count, sizeof *rows);
     struct status status = store_entries(store, arena, &entries);
     *out = (struct codec_list){.items = rows};
     for (size_t i = 0; !failed(status) && i < leftovers->count; i++) {

@@ -84,10 +84,7 @@ struct status view_members(struct daemon *daemon, struct arena *arena,
         return status;
     }
     const struct member *all = members.items;
-    struct rpc_member *rows = arena_try_alloc(arena, members.count, sizeof *rows);
-    if (rows == NULL) {
-        return fail(STATUS_NO_MEMORY, "list members");
-    }
+    struct rpc_member *rows = arena_alloc(arena, members.count, sizeof *rows);
     for (size_t i = 0; i < members.count; i++) {
         rows[i] = (struct rpc_member){
             .node_id = all[i].node_id,
@@ -230,13 +227,13 @@ struct status view_export(struct daemon *daemon, struct arena *arena, bool stale
         .outbox_max = view.outbox_max,
         .exporter = daemon_name_of(daemon, arena, daemon->event.leader_id),
         .state = slice_of(state.state),
-        .last_error = arena_try_copy(arena, slice_of(state.last_error)),
+        .last_error = arena_copy(arena, slice_of(state.last_error)),
         .bundles_sent = state.bundles_sent,
         .quota_remaining = state.quota_remaining,
         .quota_limit = state.quota_limit,
         .calls_last_hour = state.calls_last_hour,
         .enabled = export_enabled_words(&view),
-        .omitted = arena_try_copy(arena, slice_of(sighting_omitted_words(view.omitted, omitted))),
+        .omitted = arena_copy(arena, slice_of(sighting_omitted_words(view.omitted, omitted))),
         .freshness = daemon_freshness(daemon, stale),
     };
     return OK;
@@ -337,17 +334,15 @@ struct slice view_standing(struct daemon *daemon, struct arena *arena)
 struct status view_cluster(struct daemon *daemon, struct arena *arena, bool stale,
                            struct rpc_cluster_status *out)
 {
-    struct consensus_status *raft = arena_try_alloc(arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_alloc(arena, 1, sizeof *raft);
     struct cluster_view cluster = {0};
     struct store_digest digest;
     struct store_size size;
-    if (raft == NULL) {
-        return fail(STATUS_NO_MEMORY, "describe the cluster");
-    }
     consensus_status(daemon->consensus, raft);
     if (daemon->store == NULL) {
         view_closed(daemon, raft, out);
-        return problems_list(daemon, arena, raft, out);
+        problems_list(daemon, arena, raft, out);
+        return OK;
     }
     store_digest(daemon->store, &digest);
     store_size(daemon->store, &size);
@@ -387,5 +382,8 @@ struct status view_cluster(struct daemon *daemon, struct arena *arena, bool stal
     if (!failed(status)) {
         status = view_export(daemon, arena, stale, &out->export);
     }
-    return failed(status) ? status : problems_list(daemon, arena, raft, out);
+    if (!failed(status)) {
+        problems_list(daemon, arena, raft, out);
+    }
+    return status;
 }

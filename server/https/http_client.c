@@ -226,11 +226,8 @@ static int set_timer(CURLM *multi, long timeout_ms, void *context)
 
 static struct http_socket *watch(struct http_client *client, curl_socket_t fd)
 {
-    struct http_socket *socket = alloc_try_zeroed(1, sizeof *socket);
+    struct http_socket *socket = alloc_zeroed(1, sizeof *socket);
 
-    if (socket == NULL) {
-        return NULL;
-    }
     if (uv_poll_init(client->loop, &socket->poll, fd) != 0) {
         free(socket);
         return NULL;
@@ -330,11 +327,11 @@ struct status http_start(struct http_client *client, struct http_call *call, htt
         call->response_size_max = HTTP_RESPONSE_SIZE_DEFAULT;
     }
     CURLcode code = http_setup(easy, call, client->user_agent, client->proxy_url, on_bytes);
-    if (code != CURLE_OK || !buffer_try_reserve(&call->received, RECEIVE_SIZE_FIRST)) {
+    if (code != CURLE_OK) {
         curl_easy_cleanup(easy);
-        return fail(code == CURLE_OK ? STATUS_NO_MEMORY : STATUS_INVALID, "start an HTTPS call: %s",
-                    curl_easy_strerror(code));
+        return fail(STATUS_INVALID, "start an HTTPS call: %s", curl_easy_strerror(code));
     }
+    buffer_reserve(&call->received, RECEIVE_SIZE_FIRST);
 
     bool open = client->multi != NULL || open_multi(client);
     CURLMcode added = open ? curl_multi_add_handle(client->multi, easy) : CURLM_OUT_OF_MEMORY;
@@ -406,16 +403,11 @@ struct status http_client_open(struct uv_loop_s *loop, const char *user_agent,
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
         return fail(STATUS_IO, "start libcurl");
     }
-    struct http_client *client = alloc_try_zeroed(1, sizeof *client);
-    if (client == NULL) {
-        curl_global_cleanup();
-        return fail(STATUS_NO_MEMORY, "open the HTTPS client");
-    }
+    struct http_client *client = alloc_zeroed(1, sizeof *client);
     client->loop = loop;
-    client->user_agent = alloc_try_text(user_agent);
-    client->proxy_url = proxy_url != NULL ? alloc_try_text(proxy_url) : NULL;
-    bool copied = client->user_agent != NULL && (client->proxy_url != NULL) == (proxy_url != NULL);
-    if (!copied || !open_multi(client)) {
+    client->user_agent = alloc_text(user_agent);
+    client->proxy_url = proxy_url != NULL ? alloc_text(proxy_url) : NULL;
+    if (!open_multi(client)) {
         free_client(client);
         return fail(STATUS_NO_MEMORY, "open the HTTPS client");
     }

@@ -10,26 +10,27 @@
 #define CASEBOOK_PREFIX "casebook-"
 #define UUID_SIZE 36U
 
-bool url_escape(struct slice text, struct buffer *out)
+void url_escape(struct slice text, struct buffer *out)
 {
     const unsigned char *bytes = text.data;
-    bool done = true;
 
-    for (size_t i = 0; done && i < text.size; i++) {
+    for (size_t i = 0; i < text.size; i++) {
         bool plain = (bytes[i] >= '0' && bytes[i] <= '9') || (bytes[i] >= 'a' && bytes[i] <= 'z') ||
                      (bytes[i] >= 'A' && bytes[i] <= 'Z') ||
                      (bytes[i] != '\0' && strchr("-._~", bytes[i]) != NULL);
-        done = plain ? buffer_try_append(out, &bytes[i], 1)
-                     : buffer_try_print(out, "%%%02X", bytes[i]);
+        if (plain) {
+            buffer_append(out, &bytes[i], 1);
+        } else {
+            buffer_print(out, "%%%02X", bytes[i]);
+        }
     }
-    return done;
 }
 
-static struct slice keep(struct buffer *url, bool good, struct arena *arena)
+static struct slice keep(struct buffer *url, struct arena *arena)
 {
     struct slice kept = {0};
-    if (good && url->size <= INVESTIGATE_URL_SIZE_MAX) {
-        kept = arena_try_copy(arena, buffer_slice(url));
+    if (url->size <= INVESTIGATE_URL_SIZE_MAX) {
+        kept = arena_copy(arena, buffer_slice(url));
     }
     buffer_release(url);
     return kept;
@@ -44,8 +45,9 @@ struct slice investigate_casebook(const char *portal, struct slice cloud_id, str
         return (struct slice){0};
     }
     const struct slice uuid = {.data = (const char *)cloud_id.data + prefix, .size = UUID_SIZE};
-    bool good = buffer_try_print(&url, "%s/investigate?spid=", portal) && url_escape(uuid, &url);
-    return keep(&url, good, arena);
+    buffer_print(&url, "%s/investigate?spid=", portal);
+    url_escape(uuid, &url);
+    return keep(&url, arena);
 }
 
 /* In a bare URL the cloud finds the host, too; and it finds an observable that it does not know by its form
@@ -61,23 +63,31 @@ static bool needs_type(struct slice type)
     return true;
 }
 
-static bool append_observable(struct buffer *url, const struct investigated *observable)
+static void append_observable(struct buffer *url, const struct investigated *observable)
 {
     if (!needs_type(observable->type)) {
-        return url_escape(observable->value, url);
+        url_escape(observable->value, url);
+        return;
     }
-    return url_escape(observable->type, url) && url_escape(slice_of(":\""), url) &&
-           url_escape(observable->value, url) && url_escape(slice_of("\""), url);
+    url_escape(observable->type, url);
+    url_escape(slice_of(":\""), url);
+    url_escape(observable->value, url);
+    url_escape(slice_of("\""), url);
 }
 
 struct slice investigate_observables(const char *portal, const struct investigated *observables,
                                      size_t count, struct arena *arena)
 {
     struct buffer url = {0};
-    bool good = count > 0 && buffer_try_print(&url, "%s/investigate?q=", portal);
-    for (size_t i = 0; good && i < count && url.size <= INVESTIGATE_URL_SIZE_MAX; i++) {
-        good =
-            (i == 0 || buffer_try_print(&url, "%%0A")) && append_observable(&url, &observables[i]);
+    if (count == 0) {
+        return (struct slice){0};
     }
-    return keep(&url, good, arena);
+    buffer_print(&url, "%s/investigate?q=", portal);
+    for (size_t i = 0; i < count && url.size <= INVESTIGATE_URL_SIZE_MAX; i++) {
+        if (i != 0) {
+            buffer_print(&url, "%%0A");
+        }
+        append_observable(&url, &observables[i]);
+    }
+    return keep(&url, arena);
 }

@@ -19,8 +19,8 @@ struct investigated {
     struct slice value;
 };
 
-/* Append a text as it may stand in the path or query of a URL. False when memory runs out. */
-bool url_escape(struct slice text, struct buffer *out);
+/* Append a text as it may stand in the path or query of a URL. */
+void url_escape(struct slice text, struct buffer *out);
 
 /* Of a casebook, "casebook-<uuid>"; in the arena, empty if that is not one. */
 struct slice investigate_casebook(const char *portal, struct slice cloud_id, struct arena *arena);

@@ -28,29 +28,24 @@ struct revisions {
     size_t count;
 };
 
-static struct status no_memory(void)
-{
-    return fail(STATUS_NO_MEMORY, "give a scan to a message's copies");
-}
-
-static bool add_waiting(struct copy_scans *scans, struct slice serial, uint64_t mid)
+static void add_waiting(struct copy_scans *scans, struct slice serial, uint64_t mid)
 {
     const struct original original = {serial, mid};
-    return mid == 0 || buffer_try_append(&scans->waiting, &original, sizeof original);
+    if (mid != 0) {
+        buffer_append(&scans->waiting, &original, sizeof original);
+    }
 }
 
-struct status copy_scans_note(struct copy_scans *scans, const struct record_batch *batch)
+void copy_scans_note(struct copy_scans *scans, const struct record_batch *batch)
 {
-    bool done = true;
-    for (size_t i = 0; done && i < batch->count; i++) {
+    for (size_t i = 0; i < batch->count; i++) {
         const struct message_record *merged = batch->found[i].merged;
         const struct slice serial = batch->records[i].serial;
         if (merged != NULL) {
-            done = add_waiting(scans, serial, message_first_copy(merged) != 0 ? merged->mid : 0) &&
-                   add_waiting(scans, serial, message_original(merged));
+            add_waiting(scans, serial, message_first_copy(merged) != 0 ? merged->mid : 0);
+            add_waiting(scans, serial, message_original(merged));
         }
     }
-    return done ? OK : no_memory();
 }
 
 /* ---- One original ---- */
@@ -65,8 +60,8 @@ static struct status read_revisions(struct revision_reader *reader, struct origi
     struct status status = revision_walk_next(&walk, &part);
     while (!failed(status)) {
         part.serial = named.serial;
-        status = buffer_try_append(memory, &part, sizeof part) ? revision_walk_next(&walk, &part)
-                                                               : no_memory();
+        buffer_append(memory, &part, sizeof part);
+        status = revision_walk_next(&walk, &part);
     }
     *out = (struct revisions){(void *)memory->data, memory->size / sizeof part};
     return status.code == STATUS_NOT_FOUND ? OK : status;
@@ -80,16 +75,17 @@ static bool is_scan_of(const struct message_record *part, const struct message_r
            part->start_ms <= original->last_ms + message_scan_reach_ms(part);
 }
 
-static bool add_unless_stored(struct copy_scans *scans, const struct revisions *stored,
+static void add_unless_stored(struct copy_scans *scans, const struct revisions *stored,
                               const struct message_record *part)
 {
     for (size_t i = 0; i < stored->count; i++) {
         if (stored->items[i].revision == part->revision) {
-            return true;
+            return;
         }
     }
-    return failed(message_record_check(part)) ||
-           buffer_try_append(&scans->parts, part, sizeof *part);
+    if (!failed(message_record_check(part))) {
+        buffer_append(&scans->parts, part, sizeof *part);
+    }
 }
 
 /* An original that has copies, with the revisions of its MID. */
@@ -101,11 +97,11 @@ struct family {
 };
 
 /* The copy gets each scan at its own start, under the scan's revision. */
-static bool give_scans(struct copy_scans *scans, struct family *family,
+static void give_scans(struct copy_scans *scans, struct family *family,
                        const struct message_record *copy, const struct revisions *stored)
 {
-    bool done = add_waiting(scans, copy->serial, copy->mid);
-    for (size_t i = 0; done && i < family->revisions.count; i++) {
+    add_waiting(scans, copy->serial, copy->mid);
+    for (size_t i = 0; i < family->revisions.count; i++) {
         const struct message_record *scan = &family->revisions.items[i];
         if (is_scan_of(scan, family->original) &&
             scan->start_ms <= copy->start_ms + message_scan_reach_ms(scan)) {
@@ -124,10 +120,9 @@ static bool give_scans(struct copy_scans *scans, struct family *family,
                 .observables = scan->observables,
             };
             family->is_passed[i] = true;
-            done = add_unless_stored(scans, stored, &part);
+            add_unless_stored(scans, stored, &part);
         }
     }
-    return done;
 }
 
 static struct status examine_copy(struct copy_scans *scans, struct revision_reader *reader,
@@ -139,7 +134,7 @@ static struct status examine_copy(struct copy_scans *scans, struct revision_read
         read_revisions(reader, (struct original){family->original->serial, mid}, &memory, &stored);
     for (size_t i = 0; !failed(status) && i < stored.count; i++) {
         if (message_is_copy_of(&stored.items[i], family->original)) {
-            status = give_scans(scans, family, &stored.items[i], &stored) ? OK : no_memory();
+            give_scans(scans, family, &stored.items[i], &stored);
             break;
         }
     }
@@ -148,14 +143,11 @@ static struct status examine_copy(struct copy_scans *scans, struct revision_read
 }
 
 /* Reports count an original for a finding that its copies lack, so it must say that they have this one. */
-static struct status note_passed(struct copy_scans *scans, const struct family *family,
-                                 const struct message_record *scan)
+static void note_passed(struct copy_scans *scans, const struct family *family,
+                        const struct message_record *scan)
 {
     struct message_record passed;
-    const struct status status = message_pass_on(scan, scan, &scans->arena, &passed);
-    if (failed(status)) {
-        return status;
-    }
+    message_pass_on(scan, scan, &scans->arena, &passed);
     const struct slice *findings = passed.passed_on.items;
     bool is_new = false;
     for (size_t i = 0; i < passed.passed_on.count; i++) {
@@ -164,7 +156,9 @@ static struct status note_passed(struct copy_scans *scans, const struct family *
     struct message_record note = *scan;
     note.passed_on = passed.passed_on;
     note.revision--;
-    return !is_new || add_unless_stored(scans, &family->revisions, &note) ? OK : no_memory();
+    if (is_new) {
+        add_unless_stored(scans, &family->revisions, &note);
+    }
 }
 
 static struct status examine_family(struct copy_scans *scans, struct revision_reader *reader,
@@ -183,7 +177,9 @@ static struct status examine_family(struct copy_scans *scans, struct revision_re
         }
     }
     for (size_t i = 0; !failed(status) && i < revisions->count; i++) {
-        status = family->is_passed[i] ? note_passed(scans, family, &revisions->items[i]) : OK;
+        if (family->is_passed[i]) {
+            note_passed(scans, family, &revisions->items[i]);
+        }
     }
     return status;
 }

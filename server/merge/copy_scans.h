@@ -27,8 +27,8 @@ struct copy_scans {
 };
 
 /* Note the originals that a batch concerns; it is applied before the first step. Borrows the serials of its
- * records. STATUS_NO_MEMORY. */
-MUST_USE struct status copy_scans_note(struct copy_scans *scans, const struct record_batch *batch);
+ * records. */
+void copy_scans_note(struct copy_scans *scans, const struct record_batch *batch);
 
 bool copy_scans_is_done(const struct copy_scans *scans);
 

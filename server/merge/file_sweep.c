@@ -120,7 +120,7 @@ static void note_delivery(struct file_sweep *sweep, const struct message_story *
     }
 }
 
-bool file_sweep_describe(const struct file_sweep *sweep, struct buffer *out)
+void file_sweep_describe(const struct file_sweep *sweep, struct buffer *out)
 {
     struct slice verdicts[FILE_VERDICTS_MAX];
     struct slice names[RECORD_NAMES_MAX];
@@ -129,12 +129,11 @@ bool file_sweep_describe(const struct file_sweep *sweep, struct buffer *out)
     bool has_name = record_names(&named, RECORD_NAME_THREAT, names) > 0;
     struct slice threat = has_name ? slice_cut(names[0], THREAT_SIZE_MAX) : slice_of("");
     bool has_recipients = sweep->recipients[0] != '\0';
-    return buffer_try_print(out, "malware%s%.*s%s%s was delivered to %s%s (%zu message%s)",
-                            has_name ? " " : "", SLICE_ARG(threat),
-                            sweep->file_name[0] != '\0' ? " in " : "", sweep->file_name,
-                            has_recipients ? sweep->recipients : "unknown recipients",
-                            has_recipients && sweep->has_more_recipients ? " and others" : "",
-                            sweep->delivered_count, sweep->delivered_count == 1 ? "" : "s");
+    buffer_print(out, "malware%s%.*s%s%s was delivered to %s%s (%zu message%s)",
+                 has_name ? " " : "", SLICE_ARG(threat), sweep->file_name[0] != '\0' ? " in " : "",
+                 sweep->file_name, has_recipients ? sweep->recipients : "unknown recipients",
+                 has_recipients && sweep->has_more_recipients ? " and others" : "",
+                 sweep->delivered_count, sweep->delivered_count == 1 ? "" : "s");
 }
 
 /* ---- Which messages lack the verdict ---- */
@@ -171,14 +170,11 @@ struct part_lists {
 };
 
 /* The part has the message's own times: it stays where it is in lists and reports. */
-static struct status add_part(struct file_sweep *sweep, struct file_step *step,
-                              const struct message_story *story)
+static void add_part(struct file_sweep *sweep, struct file_step *step,
+                     const struct message_story *story)
 {
     const struct message_record *message = &story->whole;
-    struct part_lists *lists = arena_try_alloc(&step->arena, 1, sizeof *lists);
-    if (lists == NULL) {
-        return fail(STATUS_NO_MEMORY, "add a verdict");
-    }
+    struct part_lists *lists = arena_alloc(&step->arena, 1, sizeof *lists);
     *lists = (struct part_lists){
         .attachment = {.sha256 = sweep->sha256},
         .observable = {.type = slice_of("sha256"), .value = sweep->sha256},
@@ -199,22 +195,18 @@ static struct status add_part(struct file_sweep *sweep, struct file_step *step,
         .passed_on = {.items = &lists->finding, .count = message_first_copy(message) != 0},
     };
     sweep->has_changed = true;
-    return OK;
 }
 
-struct status file_sweep_recall(struct file_sweep *sweep, struct file_step *step,
-                                const struct message_story *story)
+void file_sweep_recall(struct file_sweep *sweep, struct file_step *step,
+                       const struct message_story *story)
 {
     if (story->newest.revision > RECORD_NUMBER_MAX - REVISION_STEP) {
-        return OK;
+        return;
     }
-    struct status status = add_part(sweep, step, story);
-    if (failed(status)) {
-        return status;
-    }
+    add_part(sweep, step, story);
     struct message_record *whole = &step->parts[step->part_count - 1];
     const struct message_record part = *whole;
-    status = message_merge(&story->whole, &part, &step->arena, whole);
+    message_merge(&story->whole, &part, &step->arena, whole);
     whole->revision = part.revision;
     /* A message too large for one record gets the verdict alone, and the archiver joins the two. */
     struct buffer body = {0};
@@ -224,7 +216,6 @@ struct status file_sweep_recall(struct file_sweep *sweep, struct file_step *step
         *whole = part;
     }
     buffer_release(&body);
-    return status;
 }
 
 /* The newest revision decides, because that is what the cloud got last. */
@@ -242,7 +233,10 @@ static struct status check_message(struct file_sweep *sweep, struct file_step *s
     /* A scan in another zone stays above the part that is added. */
     const struct message_record *told =
         message_dates_scan(&story->whole, &newest) ? &story->whole : &newest;
-    return lacks_note || lacks_verdict(sweep, told) ? add_part(sweep, step, story) : OK;
+    if (lacks_note || lacks_verdict(sweep, told)) {
+        add_part(sweep, step, story);
+    }
+    return OK;
 }
 
 static struct status read_stories(struct file_step *step, const struct story_query *query,

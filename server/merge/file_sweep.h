@@ -66,10 +66,10 @@ MUST_USE struct status file_step_find(struct file_step *step, struct record_quer
 MUST_USE struct status file_sweep_continue(struct file_sweep *sweep, struct file_step *step);
 
 /* Add to the step a message that the cluster has deleted: all of it, with the sweep's verdicts. */
-MUST_USE struct status file_sweep_recall(struct file_sweep *sweep, struct file_step *step,
-                                         const struct message_story *story);
+void file_sweep_recall(struct file_sweep *sweep, struct file_step *step,
+                       const struct message_story *story);
 
-/* Append the alert's sentence for a sweep that has ended. False when memory runs out. */
-bool file_sweep_describe(const struct file_sweep *sweep, struct buffer *out);
+/* Append the alert's sentence for a sweep that has ended. */
+void file_sweep_describe(const struct file_sweep *sweep, struct buffer *out);
 
 #endif

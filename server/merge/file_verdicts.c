@@ -153,7 +153,7 @@ static void table_evict(struct file_table *table)
             (table->count - oldest) * sizeof(struct malicious_file *));
 }
 
-/* The file with this digest, added if need be. NULL when memory runs out. */
+/* The file with this digest, added if need be. */
 static struct malicious_file *table_add(struct file_table *table, struct slice sha256)
 {
     size_t position = 0;
@@ -161,10 +161,7 @@ static struct malicious_file *table_add(struct file_table *table, struct slice s
     if (file != NULL) {
         return file;
     }
-    file = alloc_try_zeroed(1, sizeof *file);
-    if (file == NULL) {
-        return NULL;
-    }
+    file = alloc_zeroed(1, sizeof *file);
     if (table->count == FILE_VERDICTS_FILES_MAX) {
         table_evict(table);
         (void)table_find(table, sha256, &position);
@@ -201,21 +198,19 @@ static void enqueue(struct file_table *table, struct malicious_file *file, unsig
 
 /* ---- Loading ---- */
 
-/* Verdicts beyond the limit are dropped. False when memory runs out. */
-static bool add_verdict(struct malicious_file *file, struct slice verdict)
+/* Verdicts beyond the limit are dropped. */
+static void add_verdict(struct malicious_file *file, struct slice verdict)
 {
     for (size_t i = 0; i < file->verdict_count; i++) {
         if (slice_equal(buffer_slice(&file->verdicts[i]), verdict)) {
-            return true;
+            return;
         }
     }
     if (file->verdict_count == FILE_VERDICTS_MAX) {
-        return true;
+        return;
     }
-    bool added =
-        buffer_try_append(&file->verdicts[file->verdict_count], verdict.data, verdict.size);
-    file->verdict_count += added;
-    return added;
+    buffer_append(&file->verdicts[file->verdict_count], verdict.data, verdict.size);
+    file->verdict_count++;
 }
 
 static struct status load_record(struct file_verdicts *worker, const struct record_view *view)
@@ -234,9 +229,7 @@ static struct status load_record(struct file_verdicts *worker, const struct reco
         return OK;
     }
     struct malicious_file *file = table_add(&worker->table, sha256);
-    if (file == NULL || !add_verdict(file, *(const struct slice *)record.verdicts.items)) {
-        return fail(STATUS_NO_MEMORY, "load a verdict");
-    }
+    add_verdict(file, *(const struct slice *)record.verdicts.items);
     file->sequence = view->sequence > file->sequence ? view->sequence : file->sequence;
     file->is_unasked = true;
     enqueue(&worker->table, file, 0);
@@ -296,7 +289,7 @@ static void start_sweep(struct file_verdicts *worker)
 }
 
 /* A sweep that changed messages is repeated: the next one confirms them, and finds their copies. */
-static struct status end_sweep(struct file_verdicts *worker)
+static void end_sweep(struct file_verdicts *worker)
 {
     struct malicious_file *file = worker->table.swept;
     worker->table.swept = NULL;
@@ -305,9 +298,9 @@ static struct status end_sweep(struct file_verdicts *worker)
     }
     buffer_clear(&file->alert);
     file->changed_ms = worker->sweep.changed_ms;
-    bool done =
-        worker->sweep.delivered_count == 0 || file_sweep_describe(&worker->sweep, &file->alert);
-    return done ? OK : fail(STATUS_NO_MEMORY, "describe a verdict");
+    if (worker->sweep.delivered_count != 0) {
+        file_sweep_describe(&worker->sweep, &file->alert);
+    }
 }
 
 /* Load and sweep until the step's budget is spent, or the parts of one file are to be submitted. */
@@ -321,7 +314,9 @@ static struct status work(struct file_verdicts *worker)
         if (table->swept != NULL) {
             worker->submitted = table->swept;
             status = file_sweep_continue(&worker->sweep, &worker->step);
-            status = !failed(status) && worker->sweep.has_ended ? end_sweep(worker) : status;
+            if (!failed(status) && worker->sweep.has_ended) {
+                end_sweep(worker);
+            }
         } else if (worker->step.part_count > 0 || (!may_load && table->queued_count == 0)) {
             break;
         } else if (may_load) {
@@ -520,7 +515,7 @@ bool file_verdicts_can_recall(const struct file_verdicts *worker)
 }
 
 /* The message gets the verdicts of its first malicious file. The sweeps add those of the others. */
-static struct status recall_message(struct file_verdicts *worker, const struct message_story *story)
+static void recall_message(struct file_verdicts *worker, const struct message_story *story)
 {
     const struct record_observable *observables = story->whole.observables.items;
     struct malicious_file *first = NULL;
@@ -530,14 +525,11 @@ static struct status recall_message(struct file_verdicts *worker, const struct m
         first = first == NULL ? file : first;
     }
     if (first == NULL) {
-        return OK;
+        return;
     }
-    struct file_sweep *sweep = arena_try_alloc(&worker->step.arena, 1, sizeof *sweep);
-    if (sweep == NULL) {
-        return fail(STATUS_NO_MEMORY, "add a verdict");
-    }
+    struct file_sweep *sweep = arena_alloc(&worker->step.arena, 1, sizeof *sweep);
     prepare_sweep(first, sweep);
-    return file_sweep_recall(sweep, &worker->step, story);
+    file_sweep_recall(sweep, &worker->step, story);
 }
 
 void file_verdicts_recall(struct file_verdicts *worker, struct arena *arena,
@@ -548,10 +540,10 @@ void file_verdicts_recall(struct file_verdicts *worker, struct arena *arena,
     worker->step.arena = *arena;
     *arena = (struct arena){0};
     worker->is_recalling = true;
-    for (size_t i = 0; i < stories->count && !failed(status); i++) {
-        status = recall_message(worker, (const struct message_story *)stories->items + i);
+    for (size_t i = 0; i < stories->count; i++) {
+        recall_message(worker, (const struct message_story *)stories->items + i);
     }
-    if (!failed(status) && worker->step.part_count > 0) {
+    if (worker->step.part_count > 0) {
         status = submit(worker);
     }
     if (worker->state == WORKER_IDLE) {
@@ -593,17 +585,12 @@ size_t file_verdicts_alerts(const struct file_verdicts *worker, uint64_t now_ms,
     return count;
 }
 
-struct status file_verdicts_create(const struct file_verdicts_options *options,
-                                   struct file_verdicts **out)
+void file_verdicts_create(const struct file_verdicts_options *options, struct file_verdicts **out)
 {
-    *out = alloc_try_zeroed(1, sizeof **out);
-    if (*out == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the worker for verdicts on files");
-    }
+    *out = alloc_zeroed(1, sizeof **out);
     (*out)->options = *options;
     options->list->on_batch_ended = on_batch_ended;
     options->list->context = *out;
-    return OK;
 }
 
 void file_verdicts_destroy(struct file_verdicts *worker)

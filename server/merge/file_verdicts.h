@@ -59,9 +59,7 @@ struct file_verdicts_options {
     void *context;
 };
 
-/* STATUS_NO_MEMORY. */
-MUST_USE struct status file_verdicts_create(const struct file_verdicts_options *options,
-                                            struct file_verdicts **out);
+void file_verdicts_create(const struct file_verdicts_options *options, struct file_verdicts **out);
 
 /* No proposal may be in flight. Takes NULL. */
 void file_verdicts_destroy(struct file_verdicts *worker);

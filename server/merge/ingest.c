@@ -122,7 +122,7 @@ static struct status propose(struct ingest *ingest, enum ingest_state state)
                                      &ingest->expired);
     }
     if (!failed(status) && state == INGEST_STORING) {
-        status = copy_scans_note(&ingest->scans, &ingest->batch);
+        copy_scans_note(&ingest->scans, &ingest->batch);
     }
     if (!failed(status)) {
         status = request->ops->propose(request->context, &command);
@@ -158,10 +158,8 @@ static struct status collect_raised(struct ingest *ingest)
         }
         record.revision = choice.revision;
         ingest->is_accepted[index] = ingest->is_accepted[index] || choice.was_stored;
-        if (!buffer_try_append(&ingest->raised, &record, sizeof record) ||
-            !buffer_try_append(&ingest->raised_from, &index, sizeof index)) {
-            return fail(STATUS_NO_MEMORY, "compare records");
-        }
+        buffer_append(&ingest->raised, &record, sizeof record);
+        buffer_append(&ingest->raised_from, &index, sizeof index);
     }
     ingest->round = (struct codec_list){.items = ingest->raised.data,
                                         .count = ingest->raised.size / sizeof *records};

@@ -88,21 +88,16 @@ static struct slice or_else(struct slice own, struct slice inherited)
     return own.size > 0 ? own : inherited;
 }
 
-/* The recipients that the original still had, under their numbers. False when memory runs out. */
-static bool inherit_recipients(struct message_record expanded, struct arena *arena,
+/* The recipients that the original still had, under their numbers. */
+static void inherit_recipients(struct message_record expanded, struct arena *arena,
                                struct message_record *out)
 {
     const struct message_record *original = &expanded;
-    if (!roster_expand(&expanded, arena)) {
-        return false;
-    }
+    roster_expand(&expanded, arena);
     const struct message_outcome *before = original->outcomes.items;
     struct message_outcome *outcomes =
-        arena_try_alloc(arena, original->outcomes.count, sizeof *outcomes);
-    struct slice *recipients = arena_try_alloc(arena, original->outcomes.count, sizeof *recipients);
-    if (outcomes == NULL || recipients == NULL) {
-        return false;
-    }
+        arena_alloc(arena, original->outcomes.count, sizeof *outcomes);
+    struct slice *recipients = arena_alloc(arena, original->outcomes.count, sizeof *recipients);
     size_t count = 0;
     for (size_t i = 0; i < original->outcomes.count; i++) {
         enum message_disposition disposition = disposition_of_name(before[i].disposition);
@@ -122,19 +117,17 @@ static bool inherit_recipients(struct message_record expanded, struct arena *are
     out->outcomes = (struct codec_list){.items = outcomes, .count = count};
     /* Those that the original does not list were not seen to leave it. */
     out->recipient_count = count + original->recipient_count - message_listed_count(original);
-    return original->roster.size == 0 || roster_fold(out, (struct slice){0}, NULL, arena);
+    if (original->roster.size != 0) {
+        roster_fold(out, (struct slice){0}, NULL, arena);
+    }
 }
 
-struct status message_inherit_rejections(struct message_record original, bool is_last_copy,
-                                         struct arena *arena, struct message_record *copy)
+void message_inherit_rejections(struct message_record original, bool is_last_copy,
+                                struct arena *arena, struct message_record *copy)
 {
+    roster_expand(&original, arena);
     struct message_outcome *rejected =
-        roster_expand(&original, arena)
-            ? arena_try_alloc(arena, original.outcomes.count, sizeof *rejected)
-            : NULL;
-    if (rejected == NULL) {
-        return fail(STATUS_NO_MEMORY, "merge a message");
-    }
+        arena_alloc(arena, original.outcomes.count, sizeof *rejected);
     const struct message_outcome *outcomes = original.outcomes.items;
     const struct message_record own = *copy;
     struct message_record note = blank_of(copy);
@@ -152,14 +145,13 @@ struct status message_inherit_rejections(struct message_record original, bool is
         (find_related(copy, replaces_original) == original.mid || own.recipient_count >= remaining);
     /* Alone, they would say that the copy was rejected. */
     if (note.outcomes.count == 0 || own.outcomes.count == 0 || !(is_last_copy || takes_all)) {
-        return OK;
+        return;
     }
-    return message_merge(&note, &own, arena, copy);
+    message_merge(&note, &own, arena, copy);
 }
 
-struct status message_inherit(const struct message_record *copy,
-                              const struct message_record *original, struct arena *arena,
-                              struct message_record *out)
+void message_inherit(const struct message_record *copy, const struct message_record *original,
+                     struct arena *arena, struct message_record *out)
 {
     struct message_record content = blank_of(copy);
     content.sender = or_else(copy->sender, original->sender);
@@ -186,23 +178,18 @@ struct status message_inherit(const struct message_record *copy,
     content.attachments = original->attachments;
     content.names_raw = original->names_raw;
     content.observables = original->observables;
-    if (copy->recipient_count == 0 && find_related(copy, keeps_recipients) != 0 &&
-        !inherit_recipients(*original, arena, &content)) {
-        return fail(STATUS_NO_MEMORY, "merge a message");
+    if (copy->recipient_count == 0 && find_related(copy, keeps_recipients) != 0) {
+        inherit_recipients(*original, arena, &content);
     }
-    const struct status status = message_merge(&content, copy, arena, out);
-    return failed(status) ? status : message_inherit_rejections(*original, false, arena, out);
+    message_merge(&content, copy, arena, out);
+    message_inherit_rejections(*original, false, arena, out);
 }
 
-struct status message_pass_on(const struct message_record *original,
-                              const struct message_record *earlier, struct arena *arena,
-                              struct message_record *out)
+void message_pass_on(const struct message_record *original, const struct message_record *earlier,
+                     struct arena *arena, struct message_record *out)
 {
     const struct slice *verdicts = earlier->verdicts.items;
-    struct slice *findings = arena_try_alloc(arena, earlier->verdicts.count, sizeof *findings);
-    if (findings == NULL) {
-        return fail(STATUS_NO_MEMORY, "merge a message");
-    }
+    struct slice *findings = arena_alloc(arena, earlier->verdicts.count, sizeof *findings);
     struct message_record note = blank_of(original);
     note.passed_on.items = findings;
     for (size_t i = 0; i < earlier->verdicts.count; i++) {
@@ -211,5 +198,5 @@ struct status message_pass_on(const struct message_record *original,
             findings[note.passed_on.count++] = finding;
         }
     }
-    return message_merge(&note, original, arena, out);
+    message_merge(&note, original, arena, out);
 }

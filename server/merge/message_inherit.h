@@ -24,20 +24,18 @@ uint64_t message_first_copy(const struct message_record *record);
 const struct message_relation *message_find_last_copy(const struct message_record *record);
 
 /* The copy with the connection, content and verdicts of its original; a rewritten copy that names
- * no recipients also with those of the original. Borrows and fails as message_merge() does. */
-MUST_USE struct status message_inherit(const struct message_record *copy,
-                                       const struct message_record *original, struct arena *arena,
-                                       struct message_record *out);
+ * no recipients also with those of the original. Borrows as message_merge() does. */
+void message_inherit(const struct message_record *copy, const struct message_record *original,
+                     struct arena *arena, struct message_record *out);
 
 /* Add the original's rejected recipients to a copy that takes all its other ones, or is the last of
- * the copies that replace it. Borrows and fails as message_merge() does. */
-MUST_USE struct status message_inherit_rejections(struct message_record original, bool is_last_copy,
-                                                  struct arena *arena, struct message_record *copy);
+ * the copies that replace it. Borrows as message_merge() does. */
+void message_inherit_rejections(struct message_record original, bool is_last_copy,
+                                struct arena *arena, struct message_record *copy);
 
-/* The original, with the findings of an `earlier` record of it listed in `passed_on`. Borrows and
- * fails as message_merge() does. */
-MUST_USE struct status message_pass_on(const struct message_record *original,
-                                       const struct message_record *earlier, struct arena *arena,
-                                       struct message_record *out);
+/* The original, with the findings of an `earlier` record of it listed in `passed_on`. Borrows
+ * as message_merge() does. */
+void message_pass_on(const struct message_record *original, const struct message_record *earlier,
+                     struct arena *arena, struct message_record *out);
 
 #endif

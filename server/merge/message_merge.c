@@ -472,25 +472,21 @@ static void cut_list(const struct item_rules *rules, struct message_record *reco
 }
 
 /* A list that includes the other stays as it is, in the order of the log. */
-static struct status unite(const struct item_rules *rules, const struct codec_list *one,
-                           const struct codec_list *other, struct arena *arena,
-                           struct message_record *record, struct codec_list *out)
+static void unite(const struct item_rules *rules, const struct codec_list *one,
+                  const struct codec_list *other, struct arena *arena,
+                  struct message_record *record, struct codec_list *out)
 {
     bool one_includes_all = list_includes_all(rules, one, other);
     bool other_includes_all = list_includes_all(rules, other, one);
     if (one_includes_all && (!other_includes_all || is_preferred(rules, one, other))) {
         *out = *one;
-        return OK;
+        return;
     }
     if (other_includes_all) {
         *out = *other;
-        return OK;
+        return;
     }
-    *out = (struct codec_list){.items =
-                                   arena_try_alloc(arena, one->count + other->count, rules->size)};
-    if (out->items == NULL) {
-        return fail(STATUS_NO_MEMORY, "merge a message");
-    }
+    *out = (struct codec_list){.items = arena_alloc(arena, one->count + other->count, rules->size)};
     add_missing(rules, one, other, out);
     add_missing(rules, other, one, out);
     qsort(out->items, out->count, rules->size, rules->compare);
@@ -500,44 +496,34 @@ static struct status unite(const struct item_rules *rules, const struct codec_li
                : list_includes_all(rules, other, out) ? *other
                                                       : *out;
     }
-    return OK;
 }
 
 /* A part lists quarantine events only once the message has left a quarantine. Until then, its
  * overall outcome says where it is held and why. The release in `other` will replace that. */
-static struct status events_of(const struct message_record *part,
-                               const struct message_record *other, struct arena *arena,
-                               struct codec_list *out)
+static void events_of(const struct message_record *part, const struct message_record *other,
+                      struct arena *arena, struct codec_list *out)
 {
     const struct message_outcome *held = &part->overall;
     *out = part->quarantine_events;
     if (out->count > 0 || other->quarantine_events.count == 0 || held->response.size == 0 ||
         disposition_of_name(held->disposition) != MESSAGE_QUARANTINED) {
-        return OK;
+        return;
     }
-    struct quarantine_event *event = arena_try_alloc(arena, 1, sizeof *event);
-    if (event == NULL) {
-        return fail(STATUS_NO_MEMORY, "merge a message");
-    }
+    struct quarantine_event *event = arena_alloc(arena, 1, sizeof *event);
     *event = (struct quarantine_event){
         .at_ms = held->at_ms, .action = held->disposition, .text = held->response};
     *out = (struct codec_list){.items = event, .count = 1};
-    return OK;
 }
 
 /* Set the outcomes that only repeat that the message was rejected or aborted back to pending. */
-static struct status reopen_outcomes(struct message_record *part, struct arena *arena)
+static void reopen_outcomes(struct message_record *part, struct arena *arena)
 {
     const struct message_outcome *overall = &part->overall;
     enum message_disposition disposition = disposition_of_name(overall->disposition);
     if (disposition != MESSAGE_REJECTED && disposition != MESSAGE_ABORTED) {
-        return OK;
+        return;
     }
-    struct message_outcome *outcomes =
-        arena_try_alloc(arena, part->outcomes.count, sizeof *outcomes);
-    if (outcomes == NULL) {
-        return fail(STATUS_NO_MEMORY, "merge a message");
-    }
+    struct message_outcome *outcomes = arena_alloc(arena, part->outcomes.count, sizeof *outcomes);
     for (size_t i = 0; i < part->outcomes.count; i++) {
         outcomes[i] = ((const struct message_outcome *)part->outcomes.items)[i];
         if (slice_equal(outcomes[i].disposition, overall->disposition) &&
@@ -547,26 +533,23 @@ static struct status reopen_outcomes(struct message_record *part, struct arena *
         }
     }
     part->outcomes.items = outcomes;
-    return OK;
 }
 
 /* A rejected recipient is never paired with an accepted one. If only one part knows that the whole
  * message was rejected, its recipients would be listed twice. So they are paired as pending, and get
  * the overall outcome again when the result is settled. */
-static struct status merge_outcomes(const struct message_record *one,
-                                    const struct message_record *other, struct arena *arena,
-                                    struct message_record *out)
+static void merge_outcomes(const struct message_record *one, const struct message_record *other,
+                           struct arena *arena, struct message_record *out)
 {
     if ((disposition_of_name(one->overall.disposition) == MESSAGE_REJECTED) ==
         (disposition_of_name(other->overall.disposition) == MESSAGE_REJECTED)) {
-        return message_outcomes_merge(one, other, arena, out);
+        message_outcomes_merge(one, other, arena, out);
+        return;
     }
     struct message_record parts[] = {*one, *other};
-    struct status status = reopen_outcomes(&parts[0], arena);
-    if (!failed(status)) {
-        status = reopen_outcomes(&parts[1], arena);
-    }
-    return failed(status) ? status : message_outcomes_merge(&parts[0], &parts[1], arena, out);
+    reopen_outcomes(&parts[0], arena);
+    reopen_outcomes(&parts[1], arena);
+    message_outcomes_merge(&parts[0], &parts[1], arena, out);
 }
 
 /* A part that saw the message leave one quarantine cannot know that another still holds it. */
@@ -593,17 +576,12 @@ static bool is_bare_scan(const struct message_record *part)
            part->overall.disposition.size == 0;
 }
 
-struct status message_merge(const struct message_record *one, const struct message_record *other,
-                            struct arena *arena, struct message_record *out)
+void message_merge(const struct message_record *one, const struct message_record *other,
+                   struct arena *arena, struct message_record *out)
 {
     struct codec_list events[2];
-    struct status status = events_of(one, other, arena, &events[0]);
-    if (!failed(status)) {
-        status = events_of(other, one, arena, &events[1]);
-    }
-    if (failed(status)) {
-        return status;
-    }
+    events_of(one, other, arena, &events[0]);
+    events_of(other, one, arena, &events[1]);
     const struct {
         const struct item_rules *rules;
         const struct codec_list *one;
@@ -623,12 +601,9 @@ struct status message_merge(const struct message_record *one, const struct messa
     };
     *out = (struct message_record){0};
     merge_scalars(one, other, out);
-    status = merge_outcomes(one, other, arena, out);
-    for (size_t i = 0; !failed(status) && i < sizeof(lists) / sizeof(lists[0]); i++) {
-        status = unite(lists[i].rules, lists[i].one, lists[i].other, arena, out, lists[i].out);
-    }
-    if (failed(status)) {
-        return status;
+    merge_outcomes(one, other, arena, out);
+    for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
+        unite(lists[i].rules, lists[i].one, lists[i].other, arena, out, lists[i].out);
     }
     out->recipient_count = larger(out->recipient_count, out->recipients.count);
     keep_held(out);
@@ -636,13 +611,11 @@ struct status message_merge(const struct message_record *one, const struct messa
         out->roster = is_bare_scan(one) ? other->roster : one->roster;
     } else if (one->roster.size > 0 || other->roster.size > 0) {
         out->roster = one->roster;
-        return roster_fold(out, other->roster, NULL, arena)
-                   ? OK
-                   : fail(STATUS_NO_MEMORY, "merge a message");
+        roster_fold(out, other->roster, NULL, arena);
+        return;
     }
     message_record_settle(out);
     if (message_outcomes_cut(out)) {
         message_record_settle(out); /* Its response is that of an outcome that is still listed. */
     }
-    return OK;
 }

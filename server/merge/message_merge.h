@@ -37,11 +37,9 @@ bool message_continues(const struct message_record *earlier, const struct messag
 /*
  * Two parts of a message as one record: all that either knows and, of what changes with time, the
  * latest. The result does not depend on the order of the parts, nor on how often one is merged.
- * `out` borrows texts and lists from both; new lists are allocated from `arena`. Fails with
- * STATUS_NO_MEMORY only.
+ * `out` borrows texts and lists from both; new lists are allocated from `arena`.
  */
-MUST_USE struct status message_merge(const struct message_record *one,
-                                     const struct message_record *other, struct arena *arena,
-                                     struct message_record *out);
+void message_merge(const struct message_record *one, const struct message_record *other,
+                   struct arena *arena, struct message_record *out);
 
 #endif

@@ -21,8 +21,8 @@ static bool still_holds(const struct message_record *record, const struct messag
 }
 
 /* Add the outcomes that the next revision replaced to the history, except a bare "pending". */
-static struct status add_history(const struct message_record *earlier, struct arena *arena,
-                                 struct message_story *story)
+static void add_history(const struct message_record *earlier, struct arena *arena,
+                        struct message_story *story)
 {
     const struct message_outcome *outcomes = earlier->outcomes.items;
     struct codec_list *history = &story->history;
@@ -34,14 +34,10 @@ static struct status add_history(const struct message_record *earlier, struct ar
             continue;
         }
         if (history->items == NULL) {
-            history->items = arena_try_alloc(arena, MESSAGE_OUTCOMES_MAX, sizeof *outcomes);
-        }
-        if (history->items == NULL) {
-            return fail(STATUS_NO_MEMORY, "merge messages");
+            history->items = arena_alloc(arena, MESSAGE_OUTCOMES_MAX, sizeof *outcomes);
         }
         ((struct message_outcome *)history->items)[history->count++] = outcomes[i];
     }
-    return OK;
 }
 
 static struct status decode_all(const struct codec_list *revisions, struct arena *arena,
@@ -82,23 +78,20 @@ static bool continues(const struct message_record *message, const struct message
 }
 
 /* Add the first of `count` revisions, to the last message or as the first of another. */
-static struct status add_revision(const struct record_view *view,
-                                  const struct message_record *records, size_t count,
-                                  struct arena *arena, struct codec_list *stories)
+static void add_revision(const struct record_view *view, const struct message_record *records,
+                         size_t count, struct arena *arena, struct codec_list *stories)
 {
     struct message_story *story = (struct message_story *)stories->items + stories->count;
-    struct status status = OK;
     if (stories->count > 0 && continues(&story[-1].whole, records, count)) {
         struct message_record earlier = (--story)->whole;
-        status = message_merge(&earlier, records, arena, &story->whole);
-        status = failed(status) ? status : add_history(&earlier, arena, story);
+        message_merge(&earlier, records, arena, &story->whole);
+        add_history(&earlier, arena, story);
     } else {
         stories->count++;
         *story = (struct message_story){.whole = records[0]};
     }
     story->newest = *view;
     story->revision_count++;
-    return status;
 }
 
 /* A scan that was stored before its message has a time of its own, or the time and keys of another message. */
@@ -130,22 +123,17 @@ struct status message_stories_group(const struct codec_list *revisions, struct a
 {
     const struct record_view *views = revisions->items;
     *out = (struct codec_list){
-        .items = arena_try_alloc(arena, revisions->count, sizeof(struct message_story))};
-    struct message_record *records = arena_try_alloc(arena, revisions->count, sizeof *records);
-    if (out->items == NULL || records == NULL) {
-        return fail(STATUS_NO_MEMORY, "merge messages");
-    }
+        .items = arena_alloc(arena, revisions->count, sizeof(struct message_story))};
+    struct message_record *records = arena_alloc(arena, revisions->count, sizeof *records);
     struct status status = decode_all(revisions, arena, records);
     for (size_t i = 0; i < revisions->count && !failed(status); i++) {
-        status = add_revision(&views[i], &records[i], revisions->count - i, arena, out);
+        add_revision(&views[i], &records[i], revisions->count - i, arena, out);
     }
     struct message_story *stories = out->items;
     for (size_t i = 0, first = 0; i < out->count && !failed(status);
          first += stories[i++].revision_count) {
         find_place(&stories[i], &views[first], &records[first]);
-        if (!roster_expand(&stories[i].whole, arena)) {
-            status = fail(STATUS_NO_MEMORY, "merge messages");
-        }
+        roster_expand(&stories[i].whole, arena);
     }
     return status;
 }

@@ -48,7 +48,7 @@ bool record_lookup_is_spent(const struct record_lookup *lookup)
 
 static struct message_record *new_record(const struct record_lookup *lookup)
 {
-    return arena_try_alloc(lookup->reader.arena, 1, sizeof(struct message_record));
+    return arena_alloc(lookup->reader.arena, 1, sizeof(struct message_record));
 }
 
 static void note_shift(const struct message_record *part, const struct message_record *record,
@@ -84,23 +84,20 @@ static bool is_of_message(const struct message_record *part, struct lookup_resul
 }
 
 /* Merge `part` into what was found for a record, unless it is of another message with the MID. */
-static struct status merge_part(struct record_lookup *lookup, size_t index,
-                                const struct message_record *part, uint64_t top_revision)
+static void merge_part(struct record_lookup *lookup, size_t index,
+                       const struct message_record *part, uint64_t top_revision)
 {
     struct lookup_result *found = &lookup->batch->found[index];
     const struct message_record *known = found->merged;
     note_shift(part, &lookup->batch->records[index], found);
     if (!is_of_message(part, found)) {
-        return OK;
+        return;
     }
     struct message_record *both = new_record(lookup);
-    if (both == NULL) {
-        return fail(STATUS_NO_MEMORY, "merge a message");
-    }
     found->merged = both;
     found->top_revision = top_revision > found->top_revision ? top_revision : found->top_revision;
     lookup->roster_size += known->roster.size;
-    return message_merge(part, known, lookup->reader.arena, both);
+    message_merge(part, known, lookup->reader.arena, both);
 }
 
 /* ---- Parts that are not applied yet ---- */
@@ -122,12 +119,11 @@ static bool have_same_id(const struct message_record *one, const struct message_
            slice_equal(one->serial, other->serial) && record_form_of(one) == record_form_of(other);
 }
 
-static bool enter_records(struct record_lookup *lookup, const struct record_batch *batch,
+static void enter_records(struct record_lookup *lookup, const struct record_batch *batch,
                           size_t first, size_t end)
 {
-    struct lookup_entry *entries =
-        arena_try_alloc(lookup->reader.arena, end - first, sizeof *entries);
-    for (size_t i = first; entries != NULL && i < end; i++) {
+    struct lookup_entry *entries = arena_alloc(lookup->reader.arena, end - first, sizeof *entries);
+    for (size_t i = first; i < end; i++) {
         struct lookup_entry **bucket = bucket_of(lookup, &batch->records[i]);
         entries[i - first] = (struct lookup_entry){.record = &batch->records[i],
                                                    .merged = batch->found[i].merged,
@@ -135,23 +131,20 @@ static bool enter_records(struct record_lookup *lookup, const struct record_batc
                                                    .older = *bucket};
         *bucket = &entries[i - first];
     }
-    return entries != NULL;
 }
 
-/* Enter all records that were submitted before this one. False when memory runs out. */
-static bool enter_earlier(struct record_lookup *lookup, size_t index)
+/* Enter all records that were submitted before this one. */
+static void enter_earlier(struct record_lookup *lookup, size_t index)
 {
     if (lookup->buckets == NULL) {
-        lookup->buckets = arena_try_alloc(lookup->reader.arena, lookup->batch->count,
-                                          sizeof(struct lookup_entry *));
+        lookup->buckets =
+            arena_alloc(lookup->reader.arena, lookup->batch->count, sizeof(struct lookup_entry *));
     }
-    bool done = lookup->buckets != NULL;
-    for (; done && lookup->in_flight != NULL; lookup->in_flight = lookup->in_flight->newer) {
-        done = enter_records(lookup, lookup->in_flight, 0, lookup->in_flight->count);
+    for (; lookup->in_flight != NULL; lookup->in_flight = lookup->in_flight->newer) {
+        enter_records(lookup, lookup->in_flight, 0, lookup->in_flight->count);
     }
-    done = done && enter_records(lookup, lookup->batch, lookup->entered_count, index);
+    enter_records(lookup, lookup->batch, lookup->entered_count, index);
     lookup->entered_count = index;
-    return done;
 }
 
 static bool is_duplicate(const struct record_lookup *lookup, const struct message_record *record)
@@ -182,9 +175,6 @@ static struct status copy_merged(struct record_lookup *lookup, struct lookup_res
 {
     const struct message_record *borrowing = found->merged;
     struct message_record *copy = new_record(lookup);
-    if (copy == NULL) {
-        return fail(STATUS_NO_MEMORY, "merge a message");
-    }
     found->merged = copy;
     return copy_record(lookup, borrowing, copy);
 }
@@ -251,24 +241,21 @@ static void list_unapplied(const struct record_lookup *lookup, const struct mess
 }
 
 /* Go on down to `revision`. */
-static struct status merge_unapplied(struct record_lookup *lookup, size_t index,
-                                     struct unapplied_parts *parts, uint64_t revision)
+static void merge_unapplied(struct record_lookup *lookup, size_t index,
+                            struct unapplied_parts *parts, uint64_t revision)
 {
     const struct lookup_result *found = &lookup->batch->found[index];
-    struct status status = OK;
-    while (!failed(status) && parts->next < parts->count &&
-           parts->items[parts->next].record->revision >= revision) {
+    while (parts->next < parts->count && parts->items[parts->next].record->revision >= revision) {
         const struct unapplied_part *part = &parts->items[parts->next++];
         const struct message_record *before = found->merged;
-        status = part->age > parts->age_max
-                     ? OK
-                     : merge_part(lookup, index, part->record, part->top_revision);
+        if (part->age <= parts->age_max) {
+            merge_part(lookup, index, part->record, part->top_revision);
+        }
         if (found->merged != before) {
             parts->any_taken = true;
             parts->age_max = part->is_merged ? part->age : parts->age_max;
         }
     }
-    return status;
 }
 
 /* ---- Stored parts ---- */
@@ -288,12 +275,9 @@ static struct status merge_stored(struct record_lookup *lookup, size_t index,
     walk.query.fits = &stored_as_late;
     struct status status = revision_walk_next(&walk, &part);
     while (!failed(status)) {
-        status = merge_unapplied(lookup, index, unapplied, part.revision);
+        merge_unapplied(lookup, index, unapplied, part.revision);
         const struct message_record *before = found->merged;
-        status = failed(status) ? status : merge_part(lookup, index, &part, part.revision);
-        if (failed(status)) {
-            return status;
-        }
+        merge_part(lookup, index, &part, part.revision);
         bool was_late = walk.sequence > lowest_sequence;
         if (!was_late && !walk.is_out_of_order) {
             lowest_sequence = walk.sequence;
@@ -312,7 +296,7 @@ static struct status merge_parts(struct record_lookup *lookup, size_t index)
     list_unapplied(lookup, &lookup->batch->records[index], &unapplied);
     struct status status = merge_stored(lookup, index, &unapplied);
     if (!failed(status)) {
-        status = merge_unapplied(lookup, index, &unapplied, 0);
+        merge_unapplied(lookup, index, &unapplied, 0);
     }
     return !failed(status) && unapplied.any_taken
                ? copy_merged(lookup, &lookup->batch->found[index])
@@ -412,12 +396,13 @@ static struct status merge_original(struct record_lookup *lookup, size_t index, 
         return status;
     }
     struct message_record *merged = new_record(lookup);
-    if (merged == NULL) {
-        return fail(STATUS_NO_MEMORY, "merge a message");
-    }
     lookup->batch->found[index].merged = merged;
-    return record->mid != mid ? message_inherit(known, &original, lookup->reader.arena, merged)
-                              : message_pass_on(known, &original, lookup->reader.arena, merged);
+    if (record->mid != mid) {
+        message_inherit(known, &original, lookup->reader.arena, merged);
+    } else {
+        message_pass_on(known, &original, lookup->reader.arena, merged);
+    }
+    return OK;
 }
 
 static struct status merge_relatives(struct record_lookup *lookup, size_t index)
@@ -503,11 +488,8 @@ static struct status merge_rejections(struct record_lookup *lookup, struct looku
             break;
         }
         was_split = was_split || is_to_split_copy(last);
-        const struct status status =
-            was_split ? message_inherit_rejections(original, true, lookup->reader.arena, &merged)
-                      : OK;
-        if (failed(status)) {
-            return status;
+        if (was_split) {
+            message_inherit_rejections(original, true, lookup->reader.arena, &merged);
         }
     }
     if (merged.outcomes.items == found->merged->outcomes.items) {
@@ -524,9 +506,7 @@ static struct status merge_rejections(struct record_lookup *lookup, struct looku
 struct status record_lookup(struct record_lookup *lookup, size_t index)
 {
     const struct message_record *record = &lookup->batch->records[index];
-    if (!enter_earlier(lookup, index)) {
-        return fail(STATUS_NO_MEMORY, "look up records");
-    }
+    enter_earlier(lookup, index);
     lookup->batch->found[index] =
         (struct lookup_result){.later_start_ms = UINT64_MAX,
                                .merged = record,

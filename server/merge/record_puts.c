@@ -34,18 +34,12 @@ struct maker {
     struct buffer packed;
 };
 
-static struct status index_record(const struct message_record *record, uint64_t level, bool is_late,
-                                  struct arena *arena, struct codec_list *out)
+static void index_record(const struct message_record *record, uint64_t level, bool is_late,
+                         struct arena *arena, struct codec_list *out)
 {
     struct record_key_list keys;
-    struct status status = record_keys_at_level(record, level, arena, &keys);
-    if (failed(status)) {
-        return status;
-    }
-    struct index_key *index = arena_try_alloc(arena, keys.count + 1, sizeof *index);
-    if (index == NULL) {
-        return fail(STATUS_NO_MEMORY, "take a record");
-    }
+    record_keys_at_level(record, level, arena, &keys);
+    struct index_key *index = arena_alloc(arena, keys.count + 1, sizeof *index);
     for (size_t i = 0; i < keys.count; i++) {
         index[i] = (struct index_key){.kind = keys.items[i].kind, .value = keys.items[i].value};
     }
@@ -53,7 +47,6 @@ static struct status index_record(const struct message_record *record, uint64_t 
         index[keys.count++] = STORE_KEY_LATE;
     }
     *out = (struct codec_list){.items = index, .count = keys.count};
-    return OK;
 }
 
 /* The same keys as references into the body, which the put must have already. */
@@ -62,20 +55,20 @@ static struct status pack_keys(struct maker *maker, const struct message_record 
 {
     struct buffer *packed = &maker->packed;
     struct codec_list keys = {0};
-    struct status status =
-        index_record(record, maker->options->level, is_late, &maker->keys, &keys);
+    index_record(record, maker->options->level, is_late, &maker->keys, &keys);
     const struct index_key *items = keys.items;
-    bool done = buffer_try_reserve(packed, USUAL_SIZE);
+    buffer_reserve(packed, USUAL_SIZE);
+    bool done = true;
     for (size_t i = 0; done && i < keys.count; i++) {
         /* Only a roster of international names can grow so much, and its keys come last. */
         const bool fits = packed->size + (size_t)2 * STORE_KEY_SIZE_MAX < STORE_KEYS_SIZE_MAX;
         done = !(fits || items[i].kind == STORE_KEY_LATE.kind) ||
                record_put_pack_key(put, &items[i], packed);
     }
-    put->packed_keys = arena_try_copy(maker->options->arena, buffer_slice(packed));
+    put->packed_keys = arena_copy(maker->options->arena, buffer_slice(packed));
     buffer_clear(packed);
     arena_reset(&maker->keys);
-    return done && put->packed_keys.data != NULL ? status : fail(STATUS_NO_MEMORY, "take a record");
+    return done ? OK : fail(STATUS_NO_MEMORY, "take a record");
 }
 
 /* STATUS_INVALID if the record exceeds the limits of a body. */
@@ -112,13 +105,10 @@ static struct status make_put(struct maker *maker, const struct message_record *
     *out = (struct record_put){
         .kind = record_form_of(record)->kind,
         .serial = record->serial,
-        .id = arena_try_copy(options->arena, slice_of(message_record_id(record, id))),
+        .id = arena_copy(options->arena, slice_of(message_record_id(record, id))),
         .revision = record->revision,
         .observed_at_ms = merged->start_ms,
     };
-    if (out->id.data == NULL) {
-        return fail(STATUS_NO_MEMORY, "take a record");
-    }
     const struct message_record *body = record_stored_body(record, merged);
     struct status status = write_body(options, *body);
     if (status.code == STATUS_INVALID && body != record) {
@@ -133,9 +123,11 @@ static struct status make_put(struct maker *maker, const struct message_record *
     /* The buffer may still move; record_puts_make() sets `data` again at the end. */
     out->body = (struct slice){.data = options->bodies->data + start,
                                .size = options->bodies->size - start};
-    return options->level >= STORE_LEVEL_PACKED_KEYS
-               ? pack_keys(maker, merged, is_late, out)
-               : index_record(merged, options->level, is_late, options->arena, &out->keys);
+    if (options->level >= STORE_LEVEL_PACKED_KEYS) {
+        return pack_keys(maker, merged, is_late, out);
+    }
+    index_record(merged, options->level, is_late, options->arena, &out->keys);
+    return OK;
 }
 
 /* An upper bound of the bytes that the put takes in a command. */
@@ -229,16 +221,15 @@ struct status record_puts_make(const struct record_puts_options *options,
                                const struct codec_list *records, struct record_batch *batch,
                                struct codec_list *out)
 {
-    struct record_put *puts = arena_try_alloc(options->arena, records->count, sizeof *puts);
+    struct record_put *puts = arena_alloc(options->arena, records->count, sizeof *puts);
     size_t offset = options->bodies->size;
     *out = (struct codec_list){.items = puts};
     *batch = (struct record_batch){
         .records = records->items,
-        .found = arena_try_alloc(options->arena, records->count, sizeof *batch->found),
+        .found = arena_alloc(options->arena, records->count, sizeof *batch->found),
         .count = records->count,
     };
-    if (puts == NULL || batch->found == NULL ||
-        !buffer_try_reserve(options->bodies, records->count * USUAL_SIZE)) {
+    if (!buffer_try_reserve(options->bodies, records->count * USUAL_SIZE)) {
         return fail(STATUS_NO_MEMORY, "take records");
     }
     struct maker maker = {.options = options};

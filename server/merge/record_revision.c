@@ -94,13 +94,8 @@ static struct status compare(struct revision_reader *reader, const struct messag
     /* Merging also sorts lists, so the stored record is merged with itself. */
     struct message_record before;
     struct message_record after;
-    struct status status = message_merge(stored, stored, reader->arena, &before);
-    if (!failed(status)) {
-        status = message_merge(stored, record, reader->arena, &after);
-    }
-    if (failed(status)) {
-        return status;
-    }
+    message_merge(stored, stored, reader->arena, &before);
+    message_merge(stored, record, reader->arena, &after);
     /* MESSAGE_PASSED_ON_EARLIER says nothing new about the message. */
     if (!record->started) {
         after.passed_on = before.passed_on;

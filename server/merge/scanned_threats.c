@@ -25,9 +25,10 @@ static struct status merge_body(struct store *store, struct arena *arena,
     for (size_t i = 0; !failed(status) && i < list.count; i++) {
         if (stories[i].newest.revision >= view->revision && record_is_threat(&stories[i].whole)) {
             record = stories[i].whole;
-            return record.roster.size == 0 || roster_fold(&record, (struct slice){0}, NULL, arena)
-                       ? codec_encode(&message_record_codec, CODEC_SHORT, &record, body)
-                       : fail(STATUS_NO_MEMORY, "merge a message");
+            if (record.roster.size != 0) {
+                roster_fold(&record, (struct slice){0}, NULL, arena);
+            }
+            return codec_encode(&message_record_codec, CODEC_SHORT, &record, body);
         }
     }
     return status;
@@ -43,8 +44,7 @@ struct status scanned_threats_complete(struct store *store, struct arena *arena,
         struct buffer body = {0};
         status = merge_body(store, &scratch, &views[i], &body);
         if (!failed(status) && body.size > 0) {
-            views[i].body = arena_try_copy(arena, buffer_slice(&body));
-            status = views[i].body.data != NULL ? OK : fail(STATUS_NO_MEMORY, "merge a message");
+            views[i].body = arena_copy(arena, buffer_slice(&body));
         }
         buffer_release(&body);
         arena_release(&scratch);

@@ -23,18 +23,14 @@ static void take_time(uint64_t *at_ms, uint64_t first_ms)
 }
 
 /* The lists are copied, because `copy` shares them with the submitted record. */
-static bool take_times(struct message_record *copy, const struct message_record *first,
+static void take_times(struct message_record *copy, const struct message_record *first,
                        struct arena *arena)
 {
-    struct message_outcome *outcomes =
-        arena_try_alloc(arena, copy->outcomes.count, sizeof *outcomes);
+    struct message_outcome *outcomes = arena_alloc(arena, copy->outcomes.count, sizeof *outcomes);
     struct quarantine_event *events =
-        arena_try_alloc(arena, copy->quarantine_events.count, sizeof *events);
+        arena_alloc(arena, copy->quarantine_events.count, sizeof *events);
     const struct message_outcome *first_outcomes = first->outcomes.items;
     const struct quarantine_event *first_events = first->quarantine_events.items;
-    if (outcomes == NULL || events == NULL) {
-        return false;
-    }
     for (size_t i = 0; i < copy->outcomes.count; i++) {
         outcomes[i] = ((const struct message_outcome *)copy->outcomes.items)[i];
         take_time(&outcomes[i].at_ms, first_outcomes[i].at_ms);
@@ -49,7 +45,6 @@ static bool take_times(struct message_record *copy, const struct message_record 
     take_time(&copy->start_ms, first->start_ms);
     copy->last_ms = first->last_ms;
     copy->revision = first->revision;
-    return true;
 }
 
 /* Merging also sorts lists, so records are compared after it. */
@@ -58,8 +53,8 @@ static struct status encode_merged(const struct message_record *one,
                                    struct buffer *out)
 {
     struct message_record merged;
-    struct status status = message_merge(one, other, arena, &merged);
-    return failed(status) ? status : codec_encode(&message_record_codec, CODEC_TAGS, &merged, out);
+    message_merge(one, other, arena, &merged);
+    return codec_encode(&message_record_codec, CODEC_TAGS, &merged, out);
 }
 
 static bool may_be_first(const struct message_record *first, const struct message_record *record)
@@ -86,9 +81,8 @@ static struct status align(struct revision_reader *reader, struct arena *arena,
     struct message_record copy = *record;
     struct buffer before = {0};
     struct buffer after = {0};
-    struct status status = take_times(&copy, first, arena)
-                               ? encode_merged(first, first, reader->arena, &before)
-                               : fail(STATUS_NO_MEMORY, "compare records");
+    take_times(&copy, first, arena);
+    struct status status = encode_merged(first, first, reader->arena, &before);
     status = failed(status) ? status : encode_merged(first, &copy, reader->arena, &after);
     bool is_copy = !failed(status) && slice_equal(buffer_slice(&before), buffer_slice(&after)) &&
                    !failed(message_record_check(&copy));

@@ -168,46 +168,22 @@ static struct status propose_while_running(void *context, const struct command *
 
 static struct status open_workers(struct daemon *daemon)
 {
-    struct status status = membership_create(daemon, &daemon->membership);
+    daemon->membership = membership_create(daemon);
+    daemon->joiner = joiner_create(daemon);
+    daemon->doubt = doubt_create(daemon);
+    daemon->announcer = announcer_create(daemon);
+    daemon->neighbours = neighbours_create(daemon);
+    daemon->leaver = leaver_create(daemon);
+    daemon->saved = saved_create(daemon);
+    daemon->recoverer = recoverer_create(daemon);
+    struct status status = snapshotter_create(daemon, &daemon->snapshotter);
     if (!failed(status)) {
-        status = joiner_create(daemon, &daemon->joiner);
-    }
-    if (!failed(status)) {
-        status = doubt_create(daemon, &daemon->doubt);
-    }
-    if (!failed(status)) {
-        status = announcer_create(daemon, &daemon->announcer);
-    }
-    if (!failed(status)) {
-        status = neighbours_create(daemon, &daemon->neighbours);
-    }
-    if (!failed(status)) {
-        status = leaver_create(daemon, &daemon->leaver);
-    }
-    if (!failed(status)) {
-        status = saved_create(daemon, &daemon->saved);
-    }
-    if (!failed(status)) {
-        status = recoverer_create(daemon, &daemon->recoverer);
-    }
-    if (!failed(status)) {
-        status = snapshotter_create(daemon, &daemon->snapshotter);
-    }
-    if (!failed(status)) {
-        status = restorer_create(daemon, &daemon->restorer);
-    }
-    if (!failed(status)) {
-        status = rebuild_create(daemon, &daemon->rebuild);
-    }
-    if (!failed(status)) {
-        status = comparer_create(daemon, &daemon->comparer);
-    }
-    if (!failed(status)) {
+        daemon->restorer = restorer_create(daemon);
+        daemon->rebuild = rebuild_create(daemon);
+        daemon->comparer = comparer_create(daemon);
         const struct file_verdicts_options options = {
             .list = daemon->ingests, .propose = propose_while_running, .context = daemon};
-        status = file_verdicts_create(&options, &daemon->file_verdicts);
-    }
-    if (!failed(status)) {
+        file_verdicts_create(&options, &daemon->file_verdicts);
         daemon->forwarder = forwarder_create(daemon);
         status = open_cloud(daemon);
     }
@@ -266,9 +242,10 @@ static struct status open_quarantine(struct daemon *daemon)
     struct status status = damage_load(daemon->identity.path, daemon->damage);
     damage_load_contacts(daemon->identity.path, &daemon->identity);
     if (!failed(status)) {
-        status = rebuild_create(daemon, &daemon->rebuild);
+        daemon->rebuild = rebuild_create(daemon);
+        daemon->resetter = resetter_create(daemon);
     }
-    return failed(status) ? status : resetter_create(daemon, &daemon->resetter);
+    return status;
 }
 
 struct status life_open_suspended(struct life *life)

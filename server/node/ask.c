@@ -222,9 +222,8 @@ static void on_begin(uv_timer_t *timer)
 struct status ask_start(struct uv_loop_s *loop, struct tls_context *tls,
                         const struct ask_question *question, struct ask **out)
 {
-    struct ask *ask = alloc_try_zeroed(1, sizeof *ask);
-    if (ask == NULL ||
-        !buffer_try_append(&ask->request, question->request.data, question->request.size)) {
+    struct ask *ask = alloc_zeroed(1, sizeof *ask);
+    if (!buffer_try_append(&ask->request, question->request.data, question->request.size)) {
         free(ask);
         return fail(STATUS_NO_MEMORY, "ask another node");
     }
@@ -244,9 +243,8 @@ struct status ask_method(struct daemon *daemon, enum rpc_method method, const vo
     const struct rpc_method_row *row = &rpc_methods[method];
     struct ask_question asked = *question;
     struct buffer request = {0};
-    struct status status = rpc_frame_begin_request(&request, 1, row->name)
-                               ? codec_encode(row->params, CODEC_NAMES, params, &request)
-                               : fail(STATUS_NO_MEMORY, "ask another node");
+    (void)rpc_frame_begin_request(&request, 1, row->name); /* The name is short. */
+    struct status status = codec_encode(row->params, CODEC_NAMES, params, &request);
     *out = NULL;
     if (!failed(status)) {
         asked.request = buffer_slice(&request);

@@ -172,10 +172,9 @@ struct status call_reply(struct call *call, const void *result)
         return OK;
     }
     struct buffer frame = {0};
-    const bool has_begun = rpc_frame_begin_result(&frame, call->id);
+    rpc_frame_begin_result(&frame, call->id);
     const size_t start = frame.size;
-    struct status status = has_begun ? codec_encode(call->row->result, CODEC_NAMES, result, &frame)
-                                     : fail(STATUS_NO_MEMORY, "answer %s", call->row->name);
+    struct status status = codec_encode(call->row->result, CODEC_NAMES, result, &frame);
     if (!failed(status) && frame.size > RPC_FRAME_SIZE_MAX) {
         status = fail(STATUS_BUSY,
                       "the answer to %s is larger than a message may be: ask for fewer "
@@ -209,8 +208,8 @@ void call_relay(struct call *call, struct slice result)
         return;
     }
     struct buffer frame = {0};
-    if (!rpc_frame_begin_result(&frame, call->id) ||
-        !buffer_try_append(&frame, result.data, result.size)) {
+    rpc_frame_begin_result(&frame, call->id);
+    if (!buffer_try_append(&frame, result.data, result.size)) {
         call_fail(call, fail(STATUS_NO_MEMORY, "relay an answer"));
     } else {
         send_result(call, &frame, frame.size - result.size);

@@ -389,7 +389,7 @@ static struct status parse_file(cfg_t *cfg, const char *path)
     replace_no_break_spaces(&text);
     FILE *file = failed(status) || text.size == 0 ? NULL : fmemopen(text.data, text.size, "r");
     if (!failed(status) && text.size > 0) {
-        cfg->filename = alloc_try_text(path); /* For its messages; cfg_free() frees it. */
+        cfg->filename = alloc_text(path); /* For its messages; cfg_free() frees it. */
         bool parsed = file != NULL && cfg_parse_fp(cfg, file) == CFG_SUCCESS;
         if (!parsed && parse_error[0] != '\0') {
             status = fail(STATUS_INVALID, "%s", parse_error);

@@ -46,10 +46,7 @@ struct status daemon_no_leader(struct daemon *daemon)
     size_t used = 0;
     unsigned voters = 0;
     unsigned reached = 0;
-    struct consensus_status *raft = arena_try_alloc(&arena, 1, sizeof *raft);
-    if (raft == NULL) {
-        return fail(STATUS_NO_MEMORY, "find the leader");
-    }
+    struct consensus_status *raft = arena_alloc(&arena, 1, sizeof *raft);
     if (daemon->removed) {
         arena_release(&arena);
         return fail_as(

@@ -17,11 +17,8 @@ static struct status make_tls(struct daemon *daemon, struct slice certificate,
     const struct identity *identity = &daemon->identity;
     struct buffer chain = {0};
     /* The CA stands last in the chain, for joining nodes that know only its fingerprint. */
-    if (!buffer_try_append(&chain, certificate.data, certificate.size) ||
-        !buffer_try_append(&chain, identity->ca_certificate.data, identity->ca_certificate.size)) {
-        buffer_release(&chain);
-        return fail(STATUS_NO_MEMORY, "open TLS");
-    }
+    buffer_append(&chain, certificate.data, certificate.size);
+    buffer_append(&chain, identity->ca_certificate.data, identity->ca_certificate.size);
     struct tls_options options = {
         .verify = TLS_VERIFY_REQUESTED,
         .times_ignored = true,

@@ -27,10 +27,7 @@ struct status file_read(const char *path, size_t size_max, struct buffer *out)
     struct status status = OK;
     size_t size_before = out->size;
     for (;;) {
-        if (!buffer_try_reserve(out, 4096)) {
-            status = fail(STATUS_NO_MEMORY, "read %s", path);
-            break;
-        }
+        buffer_reserve(out, 4096);
         ssize_t got = read(fd, out->data + out->size, 4096);
         if (got < 0 && errno == EINTR) {
             continue;

@@ -95,12 +95,6 @@ static struct status open_under_root(const struct secret *root, const char *what
     return status;
 }
 
-static struct status copy_buffer(struct slice bytes, struct buffer *out)
-{
-    return buffer_try_append(out, bytes.data, bytes.size) ? OK
-                                                          : fail(STATUS_NO_MEMORY, "copy identity");
-}
-
 static void take_members(struct slice bytes, struct identity *out)
 {
     const uint8_t *at = bytes.data;
@@ -148,16 +142,10 @@ static struct status take_file(const struct identity_file *file, const struct se
     }
     out->contacts.count = file->contacts.count;
     take_members(file->members, out);
-    struct status status = copy_buffer(file->ca_certificate, &out->ca_certificate);
-    if (!failed(status)) {
-        status = copy_buffer(file->certificate, &out->certificate);
-    }
-    if (!failed(status)) {
-        status = copy_buffer(file->sealed_ca_key, &out->sealed_ca_key);
-    }
-    if (!failed(status)) {
-        status = open_under_root(root, "node key", file->sealed_node_key, &out->node_key);
-    }
+    buffer_append(&out->ca_certificate, file->ca_certificate.data, file->ca_certificate.size);
+    buffer_append(&out->certificate, file->certificate.data, file->certificate.size);
+    buffer_append(&out->sealed_ca_key, file->sealed_ca_key.data, file->sealed_ca_key.size);
+    struct status status = open_under_root(root, "node key", file->sealed_node_key, &out->node_key);
     if (!failed(status)) {
         status = open_under_root(root, "cluster key", file->sealed_cluster_key, &out->keys.key);
     }
@@ -383,10 +371,8 @@ struct status identity_renew(const char *data_directory, const char *root_secret
 {
     struct buffer before = identity->certificate;
     identity->certificate = (struct buffer){0};
-    struct status status = copy_buffer(certificate, &identity->certificate);
-    if (!failed(status)) {
-        status = identity_rewrite(data_directory, root_secret_file, identity);
-    }
+    buffer_append(&identity->certificate, certificate.data, certificate.size);
+    struct status status = identity_rewrite(data_directory, root_secret_file, identity);
     if (failed(status)) {
         buffer_release(&identity->certificate);
         identity->certificate = before;

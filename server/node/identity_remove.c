@@ -66,10 +66,7 @@ static void on_removed(uv_work_t *work, int error)
 struct status identity_remove_later(struct uv_loop_s *loop, const char *data_directory,
                                     const char *lineage)
 {
-    struct removal *removal = alloc_try_zeroed(1, sizeof *removal);
-    if (removal == NULL) {
-        return fail(STATUS_NO_MEMORY, "remove %s", lineage);
-    }
+    struct removal *removal = alloc_zeroed(1, sizeof *removal);
     removal->work.data = removal;
     struct status status = remove_identity(data_directory, lineage, removal->path);
     if (failed(status)) {

@@ -66,13 +66,10 @@ static struct status machine_apply(void *context, uint64_t index, const struct s
     /* The two rooms do not know each other's outcome; they are the same two numbers. */
     _Static_assert(sizeof(struct outcome) == sizeof(struct apply_outcome), "two numbers each");
     struct apply_outcome applied[APPLY_BATCH];
-    struct apply_outcome *all = count <= APPLY_BATCH ? applied : NULL;
+    struct apply_outcome *all = applied;
     struct arena arena = {0};
-    if (all == NULL) {
-        all = arena_try_alloc(&arena, count, sizeof *all);
-    }
-    if (all == NULL) {
-        return fail(STATUS_NO_MEMORY, "apply entry %llu", (unsigned long long)index);
+    if (count > APPLY_BATCH) {
+        all = arena_alloc(&arena, count, sizeof *all);
     }
     struct status status = store_apply(daemon->store, index, commands, count, all);
     for (size_t i = 0; !failed(status) && i < count; i++) {
@@ -214,9 +211,8 @@ static struct status salvage_apply(void *context, uint64_t index, const struct s
                                    size_t count, struct outcome *outcomes)
 {
     struct arena arena = {0};
-    struct apply_outcome *applied = arena_try_alloc(&arena, count, sizeof *applied);
-    struct status status = applied == NULL ? fail(STATUS_NO_MEMORY, "apply")
-                                           : store_apply(context, index, commands, count, applied);
+    struct apply_outcome *applied = arena_alloc(&arena, count, sizeof *applied);
+    struct status status = store_apply(context, index, commands, count, applied);
     for (size_t i = 0; !failed(status) && i < count; i++) {
         outcomes[i] = (struct outcome){.code = applied[i].refusal, .value = applied[i].value};
     }

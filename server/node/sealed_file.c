@@ -41,10 +41,9 @@ struct status sealed_file_write(const char *path, struct slice content)
 {
     struct buffer bytes = {0};
     uint32_t stored = htobe32(sealed_file_checksum(content));
-    struct status status = buffer_try_append(&bytes, content.data, content.size) &&
-                                   buffer_try_append(&bytes, &stored, sizeof stored)
-                               ? file_write(path, buffer_slice(&bytes))
-                               : fail(STATUS_NO_MEMORY, "write %s", path);
+    buffer_append(&bytes, content.data, content.size);
+    buffer_append(&bytes, &stored, sizeof stored);
+    struct status status = file_write(path, buffer_slice(&bytes));
     secret_wipe_buffer(&bytes);
     return status;
 }

@@ -19,7 +19,7 @@ struct slice view_text(struct arena *arena, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    return arena_try_copy(arena, slice_of(text));
+    return arena_copy(arena, slice_of(text));
 }
 
 struct slice view_digest(const struct store_digest *digest, struct arena *arena)

@@ -11,7 +11,7 @@
 
 struct store_digest;
 
-/* Formatted, RPC_TEXT_SIZE_MAX at most; empty when memory runs out. */
+/* Formatted, RPC_TEXT_SIZE_MAX at most. */
 struct slice view_text(struct arena *arena, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* "INDEX:hex" */

@@ -69,15 +69,11 @@ enum verdict comparer_judge(const uint8_t ours[STORE_DIGEST_SIZE], const struct 
     return 2 * same > member_count ? VERDICT_RIGHT : VERDICT_OPEN;
 }
 
-struct status comparer_create(struct daemon *daemon, struct comparer **out)
+struct comparer *comparer_create(struct daemon *daemon)
 {
-    struct comparer *comparer = alloc_try_zeroed(1, sizeof *comparer);
-    if (comparer == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the comparer");
-    }
+    struct comparer *comparer = alloc_zeroed(1, sizeof *comparer);
     comparer->daemon = daemon;
-    *out = comparer;
-    return OK;
+    return comparer;
 }
 
 void comparer_destroy(struct comparer *comparer)

@@ -34,7 +34,7 @@ struct opinion {
 enum verdict comparer_judge(const uint8_t ours[STORE_DIGEST_SIZE], const struct opinion *opinions,
                             size_t opinion_count, size_t member_count);
 
-MUST_USE struct status comparer_create(struct daemon *daemon, struct comparer **out);
+struct comparer *comparer_create(struct daemon *daemon);
 void comparer_destroy(struct comparer *comparer); /* NULL is ignored. */
 
 void comparer_on_tick(struct comparer *comparer, uint64_t now_ms);

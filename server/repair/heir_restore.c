@@ -102,13 +102,12 @@ static struct status take_cluster(struct heir *heir, const struct cluster_view *
     staged->node_id = heir->before.node_id;
     /* A cluster of one that others cannot join begins as every standalone node did. */
     staged->bootstrap = cluster->name.size == 0;
-    if (!slice_to_text(cluster->cluster_id, staged->cluster_id, sizeof staged->cluster_id) ||
-        !buffer_try_append(&staged->ca_certificate, cluster->ca_certificate.data,
-                           cluster->ca_certificate.size) ||
-        !buffer_try_append(&staged->sealed_ca_key, cluster->sealed_ca_key.data,
-                           cluster->sealed_ca_key.size)) {
-        return fail(STATUS_NO_MEMORY, "take the cluster's identity");
+    if (!slice_to_text(cluster->cluster_id, staged->cluster_id, sizeof staged->cluster_id)) {
+        return fail(STATUS_CORRUPT, "take the cluster's identity");
     }
+    buffer_append(&staged->ca_certificate, cluster->ca_certificate.data,
+                  cluster->ca_certificate.size);
+    buffer_append(&staged->sealed_ca_key, cluster->sealed_ca_key.data, cluster->sealed_ca_key.size);
     struct status status = secret_copy(&staged->node_key, secret_slice(&heir->before.node_key));
     if (!failed(status)) {
         status = secret_copy(&staged->keys.key, snapshot_cluster_key(&heir->order->cluster_key));

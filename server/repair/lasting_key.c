@@ -102,11 +102,11 @@ struct status lasting_key_wrap(struct slice public_key, struct slice secret, str
     memcpy(keys.recipient, public_key.data, public_key.size);
     random_bytes(nonce, sizeof nonce);
     EVP_PKEY *ephemeral = EVP_PKEY_Q_keygen(NULL, NULL, "X25519");
-    struct status status = public_of(ephemeral, keys.ephemeral) &&
-                                   buffer_try_append(out, keys.ephemeral, sizeof keys.ephemeral)
+    struct status status = public_of(ephemeral, keys.ephemeral)
                                ? derive(ephemeral, keys.recipient, &keys, &wrapping)
                                : fail(STATUS_NO_MEMORY, "make an ephemeral key");
     if (!failed(status)) {
+        buffer_append(out, keys.ephemeral, sizeof keys.ephemeral);
         status = seal_close(secret_slice(&wrapping), WRAP_EPOCH, &purpose, nonce, secret, out);
     }
     EVP_PKEY_free(ephemeral);

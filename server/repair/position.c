@@ -11,12 +11,9 @@
 
 struct status position_of(struct daemon *daemon, struct arena *arena, struct rpc_position *out)
 {
-    struct consensus_status *raft = arena_try_alloc(arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_alloc(arena, 1, sizeof *raft);
     struct cluster_view cluster = {.lineage = 1};
     struct member self = {.standing = STANDING_JOINING};
-    if (raft == NULL) {
-        return fail(STATUS_NO_MEMORY, "tell the position");
-    }
     consensus_status(daemon->consensus, raft);
     struct status status = store_cluster(daemon->store, arena, &cluster);
     if (!failed(status)) {

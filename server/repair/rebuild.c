@@ -46,15 +46,11 @@ struct rebuild {
     char words[RPC_TEXT_SIZE_MAX];
 };
 
-struct status rebuild_create(struct daemon *daemon, struct rebuild **out)
+struct rebuild *rebuild_create(struct daemon *daemon)
 {
-    struct rebuild *rebuild = alloc_try_zeroed(1, sizeof *rebuild);
-    if (rebuild == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the rebuild");
-    }
+    struct rebuild *rebuild = alloc_zeroed(1, sizeof *rebuild);
     rebuild->daemon = daemon;
-    *out = rebuild;
-    return OK;
+    return rebuild;
 }
 
 void rebuild_destroy(struct rebuild *rebuild)

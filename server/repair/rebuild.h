@@ -16,7 +16,7 @@
 struct daemon;
 struct rebuild;
 
-MUST_USE struct status rebuild_create(struct daemon *daemon, struct rebuild **out);
+struct rebuild *rebuild_create(struct daemon *daemon);
 
 /* Give up what is under way; NULL is ignored. */
 void rebuild_destroy(struct rebuild *rebuild);

@@ -48,15 +48,11 @@ struct recoverer {
     bool starting; /* Questions are still being asked. */
 };
 
-struct status recoverer_create(struct daemon *daemon, struct recoverer **out)
+struct recoverer *recoverer_create(struct daemon *daemon)
 {
-    struct recoverer *recoverer = alloc_try_zeroed(1, sizeof *recoverer);
-    if (recoverer == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the recoverer");
-    }
+    struct recoverer *recoverer = alloc_zeroed(1, sizeof *recoverer);
     recoverer->daemon = daemon;
-    *out = recoverer;
-    return OK;
+    return recoverer;
 }
 
 static struct call *take_call(struct recoverer *recoverer)

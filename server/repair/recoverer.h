@@ -15,7 +15,7 @@ struct daemon;
 struct recoverer;
 struct rpc_recover;
 
-MUST_USE struct status recoverer_create(struct daemon *daemon, struct recoverer **out);
+struct recoverer *recoverer_create(struct daemon *daemon);
 
 /* Give up what is under way and answer who waits; NULL is ignored. */
 void recoverer_stop(struct recoverer *recoverer);

@@ -58,11 +58,8 @@ struct status plan_begin(struct plan *plan, struct daemon *daemon, struct arena 
     *plan = (struct plan){
         .daemon = daemon,
         .arena = arena,
-        .raft = arena_try_alloc(arena, 1, sizeof *plan->raft),
+        .raft = arena_alloc(arena, 1, sizeof *plan->raft),
     };
-    if (plan->raft == NULL) {
-        return fail(STATUS_NO_MEMORY, "plan a recovery");
-    }
     consensus_status(daemon->consensus, plan->raft);
     struct status status = store_cluster(daemon->store, arena, &plan->cluster);
     if (status.code == STATUS_NOT_FOUND) {
@@ -264,8 +261,8 @@ static struct rpc_survivor view_member(const struct plan *plan, const struct pla
 
 void plan_view(const struct plan *plan, struct rpc_recovery *out)
 {
-    struct rpc_survivor *rows = arena_try_alloc(plan->arena, plan->count, sizeof *rows);
-    for (size_t i = 0; rows != NULL && i < plan->count; i++) {
+    struct rpc_survivor *rows = arena_alloc(plan->arena, plan->count, sizeof *rows);
+    for (size_t i = 0; i < plan->count; i++) {
         rows[i] = view_member(plan, &plan->members[i]);
     }
     bool good = plan->objections.problem_count == 0;
@@ -279,7 +276,7 @@ void plan_view(const struct plan *plan, struct rpc_recovery *out)
         .term = plan->own.last_term,
         .produced = plan->export.produced,
         .pending = plan->export.pending,
-        .members = {.items = rows, .count = rows == NULL ? 0 : plan->count},
+        .members = {.items = rows, .count = plan->count},
         .message = slice_of(good ? "this node can continue as the only member; nothing was changed"
                                  : "this node must not continue alone; nothing was changed"),
     };

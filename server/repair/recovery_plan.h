@@ -43,7 +43,7 @@ struct plan {
     struct objections objections;
 };
 
-/* What this node knows by itself. STATUS_NO_MEMORY, or the store's. */
+/* What this node knows by itself. Fails as the store does. */
 MUST_USE struct status plan_begin(struct plan *plan, struct daemon *daemon, struct arena *arena);
 
 /* With the members' answers in: every problem, and the losses. */

@@ -22,15 +22,11 @@ struct resetter {
     bool check;
 };
 
-struct status resetter_create(struct daemon *daemon, struct resetter **out)
+struct resetter *resetter_create(struct daemon *daemon)
 {
-    struct resetter *resetter = alloc_try_zeroed(1, sizeof *resetter);
-    if (resetter == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the resetter");
-    }
+    struct resetter *resetter = alloc_zeroed(1, sizeof *resetter);
     resetter->daemon = daemon;
-    *out = resetter;
-    return OK;
+    return resetter;
 }
 
 void resetter_destroy(struct resetter *resetter)
@@ -47,15 +43,12 @@ void resetter_destroy(struct resetter *resetter)
     free(resetter);
 }
 
-static struct status write_view(const struct resetter *resetter, struct slice reason,
-                                struct rpc_discarded *out)
+static void write_view(const struct resetter *resetter, struct slice reason,
+                       struct rpc_discarded *out)
 {
     const struct identity *identity = &resetter->daemon->identity;
     struct arena *arena = &resetter->call->arena;
-    struct slice *items = arena_try_alloc(arena, 3, sizeof *items);
-    if (items == NULL) {
-        return fail(STATUS_NO_MEMORY, "list what a reset discards");
-    }
+    struct slice *items = arena_alloc(arena, 3, sizeof *items);
     items[0] = slice_of("its damaged copy of the cluster's state and log");
     items[1] = slice_of("its certificate and the cluster's key");
     items[2] = view_text(arena, "the folder %s", identity->path);
@@ -67,15 +60,15 @@ static struct status write_view(const struct resetter *resetter, struct slice re
             slice_of(resetter->check ? "nothing was changed"
                                      : "reset; this node is restarting as a standalone node"),
     };
-    return OK;
 }
 
 /* No member any more: the damage is of a life that is over. */
 static void reset(struct resetter *resetter, struct slice reason)
 {
     struct rpc_discarded view;
-    struct status status = write_view(resetter, reason, &view);
-    if (!failed(status) && !resetter->check) {
+    write_view(resetter, reason, &view);
+    struct status status = OK;
+    if (!resetter->check) {
         status = leave_become_standalone(resetter->daemon);
     }
     if (failed(status)) {

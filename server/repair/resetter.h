@@ -15,7 +15,7 @@ struct daemon;
 struct resetter;
 struct rpc_reset;
 
-MUST_USE struct status resetter_create(struct daemon *daemon, struct resetter **out);
+struct resetter *resetter_create(struct daemon *daemon);
 
 /* Answers who waits; NULL is ignored. */
 void resetter_destroy(struct resetter *resetter);

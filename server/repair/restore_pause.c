@@ -204,8 +204,8 @@ struct status restore_pause_settings(struct store *store, struct arena *arena,
         add_registration, add_export, add_archive, add_retention,
         add_access,       add_tokens, add_watches, add_keys};
     struct settings settings = {.store = store, .arena = arena};
-    settings.items = arena_try_alloc(arena, RPC_RESUMED_SETTINGS_MAX, sizeof *settings.items);
-    struct status status = settings.items == NULL ? fail(STATUS_NO_MEMORY, "list settings") : OK;
+    settings.items = arena_alloc(arena, RPC_RESUMED_SETTINGS_MAX, sizeof *settings.items);
+    struct status status = OK;
     for (size_t i = 0; !failed(status) && i < sizeof parts / sizeof parts[0]; i++) {
         status = parts[i](&settings);
     }

@@ -40,19 +40,15 @@ struct restorer {
     struct status result;
 };
 
-struct status restorer_create(struct daemon *daemon, struct restorer **out)
+struct restorer *restorer_create(struct daemon *daemon)
 {
-    struct restorer *restorer = alloc_try_zeroed(1, sizeof *restorer);
-    if (restorer == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the restorer");
-    }
+    struct restorer *restorer = alloc_zeroed(1, sizeof *restorer);
     restorer->daemon = daemon;
     restorer->file = -1;
     (void)snprintf(restorer->path, sizeof restorer->path, "%.400s/" RESTORER_FILE_NAME,
                    daemon->config.data_directory);
     (void)unlink(restorer->path); /* Of an upload that came to nothing, or was restored. */
-    *out = restorer;
-    return OK;
+    return restorer;
 }
 
 void restorer_stop(struct restorer *restorer)

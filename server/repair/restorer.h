@@ -19,7 +19,7 @@ struct rpc_snapshot_upload;
 
 #define RESTORER_FILE_NAME "restore.part" /* In the data folder. */
 
-MUST_USE struct status restorer_create(struct daemon *daemon, struct restorer **out);
+struct restorer *restorer_create(struct daemon *daemon);
 void restorer_stop(struct restorer *restorer);    /* Answers who waits; NULL is ignored. */
 void restorer_destroy(struct restorer *restorer); /* After the loop has ended. */
 

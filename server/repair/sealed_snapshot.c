@@ -182,10 +182,9 @@ static struct status put_all(struct pack *pack, int image, const struct snapshot
 static struct status keep_sealed(struct status status, struct buffer *sealed, struct arena *arena,
                                  struct slice *out)
 {
-    *out = arena_try_copy(arena, buffer_slice(sealed));
+    *out = arena_copy(arena, buffer_slice(sealed));
     buffer_release(sealed);
-    return !failed(status) && out->data == NULL ? fail(STATUS_NO_MEMORY, "seal the snapshot's keys")
-                                                : status;
+    return status;
 }
 
 static struct status seal_to_temporary(const struct secret *keys, struct arena *arena,
@@ -211,11 +210,8 @@ static struct status fill_keys(const struct snapshot_sealing *sealing, struct ar
 {
     const struct backup_key *lasting = sealing->lasting_keys.items;
     const size_t count = sealing->lasting_keys.count;
-    struct snapshot_recipient *recipients = arena_try_alloc(arena, count + 1, sizeof *recipients);
-    uint8_t *salt = arena_try_alloc(arena, SNAPSHOT_SALT_SIZE, 1);
-    if (recipients == NULL || salt == NULL) {
-        return fail(STATUS_NO_MEMORY, "seal the snapshot's keys");
-    }
+    struct snapshot_recipient *recipients = arena_alloc(arena, count + 1, sizeof *recipients);
+    uint8_t *salt = arena_alloc(arena, SNAPSHOT_SALT_SIZE, 1);
     random_bytes(salt, SNAPSHOT_SALT_SIZE);
     header->salt = (struct slice){.data = salt, .size = SNAPSHOT_SALT_SIZE};
     header->sealed_key = slice_of("");

@@ -77,10 +77,7 @@ struct snapshotter {
 
 struct status snapshotter_create(struct daemon *daemon, struct snapshotter **out)
 {
-    struct snapshotter *snapshotter = alloc_try_zeroed(1, sizeof *snapshotter);
-    if (snapshotter == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the snapshotter");
-    }
+    struct snapshotter *snapshotter = alloc_zeroed(1, sizeof *snapshotter);
     snapshotter->daemon = daemon;
     snapshotter->file = -1;
     (void)snprintf(snapshotter->folder, sizeof snapshotter->folder, "%.400s/" SPOOL_NAME,

@@ -36,11 +36,6 @@ static void note_step(const struct heir *heir, const char *step)
 
 /* ---- Identity ---- */
 
-static bool copy_bytes(const struct buffer *from, struct buffer *to)
-{
-    return from->size == 0 || buffer_try_append(to, from->data, from->size);
-}
-
 /* The same node of the same cluster; who admitted it, long ago, does not matter any more. */
 static struct status make_identity(struct heir *heir)
 {
@@ -49,10 +44,9 @@ static struct status make_identity(struct heir *heir)
     staged->node_id = before->node_id;
     (void)snprintf(staged->cluster_id, sizeof staged->cluster_id, "%s", before->cluster_id);
     (void)snprintf(staged->aside, sizeof staged->aside, "%s", before->lineage);
-    if (!copy_bytes(&before->ca_certificate, &staged->ca_certificate) ||
-        !copy_bytes(&before->certificate, &staged->certificate)) {
-        return fail(STATUS_NO_MEMORY, "copy the identity");
-    }
+    buffer_append(&staged->ca_certificate, before->ca_certificate.data,
+                  before->ca_certificate.size);
+    buffer_append(&staged->certificate, before->certificate.data, before->certificate.size);
     struct status status = secret_copy(&staged->node_key, secret_slice(&before->node_key));
     if (!failed(status)) {
         status = keyring_copy(&before->keys, &staged->keys);

@@ -180,7 +180,7 @@ static enum familiarity find_under_tags(struct report *report, const struct sear
                   .count = 2},
         .period = plan->period};
     struct arena arena = {0};
-    report->status = search_plan_branch(&tagged, &arena);
+    search_plan_branch(&tagged, &arena);
     const enum familiarity found = find_any(report, &tagged, &plan->terms);
     arena_release(&arena);
     return found;
@@ -227,7 +227,7 @@ enum familiarity affected_probe_choices(struct report *report, struct search_cho
     struct search_plan plan = {
         .terms = {.items = {{.choices = choices, .count = count}}, .count = 1}, .period = period};
     if (!failed(report->status)) {
-        report->status = search_plan_branch(&plan, &arena);
+        search_plan_branch(&plan, &arena);
     }
     const enum familiarity found = affected_probe(report, &plan);
     arena_release(&arena);

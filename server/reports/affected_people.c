@@ -275,9 +275,9 @@ static struct status add_request(struct gathering *gathering, const struct messa
     }
     struct arena arena = {0};
     struct codec_list results;
-    const bool done = record_results(record, &arena, &results);
+    record_results(record, &arena, &results);
     const struct record_result *result = results.items;
-    if (done && !slice_equal(result->cause, slice_of("login"))) {
+    if (!slice_equal(result->cause, slice_of("login"))) {
         affected_tally_add(
             &gathering->tally,
             (struct meeting){
@@ -291,7 +291,7 @@ static struct status add_request(struct gathering *gathering, const struct messa
     }
     arena_release(&arena);
     gathering->finder.is_full = gathering->tally.is_full;
-    return done ? gathering->report->status : fail(STATUS_NO_MEMORY, "list the affected people");
+    return gathering->report->status;
 }
 
 static struct status visit_click(void *context, const struct message_story *story)
@@ -598,7 +598,7 @@ static void walk_link(struct gathering *gathering, struct affected_link *link,
         plan.period.from_ms = before(start_of_wave(gathering), CLOCK_SLACK_MS);
     }
     if (!failed(report->status)) {
-        report->status = search_plan_branch(&plan, &arena);
+        search_plan_branch(&plan, &arena);
     }
     gathering->link = link;
     walk(gathering, &plan, report->end_at_ms, visit);

@@ -99,7 +99,7 @@ static void count_in_cluster(struct trend *trend, struct search_term term, uint6
     }
     observable->days.count = RPC_CASE_DAYS;
     if (report_goes_on(&trend->report)) {
-        trend->report.status = search_plan_branch(&plan, &arena);
+        search_plan_branch(&plan, &arena);
     }
     if (failed(trend->report.status) || !add_messages(trend, &plan, observable)) {
         clear_counts(observable);
@@ -146,7 +146,7 @@ static void count_all(struct trend *trend, const struct search_term *term,
     uint64_t cut_ms = 0;
     if (trend->job.reach.complete_from_ms[search_archive_scope(&plan)] > 0) {
         report->reach = &trend->job.reach;
-        report->status = search_plan_branch(&plan, &report->arena);
+        search_plan_branch(&plan, &report->arena);
         cut_ms = report_archive_totals(report, &plan, trend->days_from_ms, observables);
         /* Without the archive's answer nothing is counted, and the case is shown all the same. */
         if (cut_ms == 0) {

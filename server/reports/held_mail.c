@@ -142,7 +142,7 @@ static struct status visit(void *context, const struct message_story *story)
     struct holding *holding = context;
     struct arena arena = {0};
     struct codec_list list = {0};
-    holding->no_memory = holding->no_memory || !record_results(&story->whole, &arena, &list);
+    record_results(&story->whole, &arena, &list);
     for (size_t i = 0; i < list.count && !holding->no_memory; i++) {
         const struct record_result *result = (const struct record_result *)list.items + i;
         const struct slice *recipients = result->recipients.items;
@@ -173,7 +173,9 @@ static void walk(struct holding *holding, struct search_plan plan, uint64_t span
     bool is_complete = false;
     struct status status = report->status;
     status = failed(status) ? status : search_terms_add(&plan.terms, result, &report->arena);
-    status = failed(status) ? status : search_plan_branch(&plan, &report->arena);
+    if (!failed(status)) {
+        search_plan_branch(&plan, &report->arena);
+    }
     report->status = failed(status) ? status : message_finder_run(&finder, &is_complete);
     holding->out->complete = holding->out->complete && is_complete;
 }
@@ -203,8 +205,8 @@ static void finish_place(struct holding *holding, struct rpc_held_place *place)
     const bool is_quarantine = is_held(place->disposition);
     bool done = buffer_try_print(&text, "result:%.*s", SLICE_ARG(place->disposition));
     if (place->place.size > 0 && is_quarantine) {
-        done = done && buffer_try_append(&text, " ", 1) &&
-               search_value_print(&text, slice_of("quarantine"), place->place);
+        done = done && buffer_try_append(&text, " ", 1);
+        search_value_print(&text, slice_of("quarantine"), place->place);
     } else if (place->place.size > 0) {
         done = done && buffer_try_print(&text, " to:@%.*s", SLICE_ARG(place->place));
     }

@@ -280,7 +280,7 @@ static bool may_have_match(const struct link_history *history, struct affected_l
     struct match_walk walk = {.terms = &history->search->terms,
                               .finder = {.context = &walk, .visit = stop_at_match}};
     if (!failed(report->status)) {
-        report->status = search_plan_branch(&plan, &arena);
+        search_plan_branch(&plan, &arena);
     }
     bool has_ended = false;
     if (period.from_ms < archive_reach_cut_ms(reach, ARCHIVE_MAIL)) {

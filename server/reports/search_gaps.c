@@ -66,7 +66,7 @@ static struct search_count count(struct report *report, struct search_plan *plan
 {
     const bool has_any = !failed(report->status) && has_candidate(report, plan);
     if (has_any && !failed(report->status)) {
-        report->status = search_plan_branch(plan, &report->arena);
+        search_plan_branch(plan, &report->arena);
     }
     return has_any && !failed(report->status) ? search_count(report, plan, READING_MS_MAX)
                                               : (struct search_count){.is_exact = true};

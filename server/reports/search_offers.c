@@ -71,10 +71,14 @@ static struct slice rewrite(struct offering *offering, size_t first, size_t end,
     for (size_t i = 0; i < offering->terms.count && done; i++) {
         const bool stays = i < first || i >= end;
         if (stays || (i == first && with.key.size > 0)) {
-            done =
-                (text.size == 0 || buffer_try_append(&text, " ", 1)) &&
-                (stays ? buffer_try_print(&text, "%.*s", SLICE_ARG(offering->terms.items[i].typed))
-                       : search_value_print(&text, with.key, with.value));
+            if (text.size > 0) {
+                buffer_append(&text, " ", 1);
+            }
+            if (stays) {
+                buffer_print(&text, "%.*s", SLICE_ARG(offering->terms.items[i].typed));
+            } else {
+                search_value_print(&text, with.key, with.value);
+            }
         }
     }
     done = done && add_time(&text, "since", offering->terms.since) &&

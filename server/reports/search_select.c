@@ -129,9 +129,11 @@ static bool find_proof(const struct selecting *selecting, const struct search_ch
         is_sender ? RECORD_KEY_SENDER_DOMAIN : RECORD_KEY_RECIPIENT_DOMAIN;
     struct record_key_list keys = {0};
     if ((!is_sender && choice->kind != RECORD_KEY_RECIPIENT) ||
-        selecting->key_level < key_row_get(kind)->level ||
-        failed(record_question(choice->kind, choice->text, selecting->selection->arena, &keys)) ||
-        keys.count != 1 || keys.items[0].kind != RECORD_KEY_PARENT_DOMAIN) {
+        selecting->key_level < key_row_get(kind)->level) {
+        return false;
+    }
+    record_question(choice->kind, choice->text, selecting->selection->arena, &keys);
+    if (keys.count != 1 || keys.items[0].kind != RECORD_KEY_PARENT_DOMAIN) {
         return false;
     }
     *out = (struct index_key){.kind = kind, .value = keys.items[0].value};
@@ -244,7 +246,7 @@ static void compare_choice(const struct selecting *selecting, const struct searc
     struct record_query query = search_plan_query(selecting->plan, NULL);
     struct record_key_list keys = {0};
     if (!failed(selection->status)) {
-        selection->status = record_question(choice->kind, choice->text, selection->arena, &keys);
+        record_question(choice->kind, choice->text, selection->arena, &keys);
     }
     for (size_t i = 0; i < keys.count; i++) {
         search_query_add_key(&query, &keys.items[i]);

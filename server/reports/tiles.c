@@ -211,11 +211,10 @@ static bool append_value(const struct filling *filling, const struct rpc_top_val
                          record_ip_is_internal(row->value))) {
         return buffer_try_print(out, "(withheld)");
     }
-    bool done =
-        withheld_append(&withheld, row->label.size > 0 ? row->label : row->value, &masked) &&
-        markdown_append_cell(out, buffer_slice(&masked));
+    withheld_append(&withheld, row->label.size > 0 ? row->label : row->value, &masked);
+    markdown_append_cell(out, buffer_slice(&masked));
     buffer_release(&masked);
-    return done;
+    return true;
 }
 
 static json_t *make_line(const struct filling *filling, const struct rpc_top_value *row)

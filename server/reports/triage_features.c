@@ -114,9 +114,7 @@ static PRINTF_LIKE(2, 3) struct slice format_text(struct report *report, const c
 static struct slice criterion(struct report *report, const char *key, struct slice value)
 {
     struct buffer text = {0};
-    if (!search_value_print(&text, slice_of(key), value)) {
-        report->status = fail(STATUS_NO_MEMORY, "triage a mail");
-    }
+    search_value_print(&text, slice_of(key), value);
     const struct slice kept = keep(report, buffer_slice(&text));
     buffer_release(&text);
     return kept;

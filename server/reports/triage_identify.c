@@ -318,7 +318,7 @@ static void try_key(struct search *search, enum triage_key key, struct period pe
     if (finder.end_at_ms > report->end_at_ms) {
         finder.end_at_ms = report->end_at_ms;
     }
-    report->status = search_plan_branch(&plan, &arena);
+    search_plan_branch(&plan, &arena);
     if (!affected_walk(report, &plan, &finder)) {
         search->best.is_complete = false;
     }

@@ -106,7 +106,7 @@ static bool was_written_to(const struct triage_features *features,
     if (feature != NULL) {
         plan.terms.items[plan.terms.count++] = *feature;
     }
-    report->status = search_plan_branch(&plan, &arena);
+    search_plan_branch(&plan, &arena);
     const bool found = affected_probe(report, &plan) == FAMILIARITY_KNOWN;
     arena_release(&arena);
     return found;

@@ -166,7 +166,7 @@ static uint64_t count_earlier(struct report *report, struct search_choice choice
                                .counted = slice_of(RECORD_CLASS_MAIL)};
     struct search_count count = {0};
     if (!failed(report->status) && clock_monotonic_ms() < report->end_at_ms) {
-        report->status = search_plan_branch(&plan, &arena);
+        search_plan_branch(&plan, &arena);
         if (!failed(report->status)) {
             count = affected_count_earlier(report, &plan, COUNT_READING_MS);
         }

@@ -134,7 +134,7 @@ static struct codec_list holds_of(struct walk *walk, const struct message_record
 {
     struct arena arena = {0};
     struct codec_list results = {0};
-    walk->has_no_memory |= !record_results(record, &arena, &results);
+    record_results(record, &arena, &results);
     const struct record_result *all = results.items;
     struct record_result *holds =
         allocate(walk, results.count + record->quarantine_events.count, sizeof *holds);

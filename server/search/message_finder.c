@@ -231,11 +231,8 @@ static struct status find_hits(const struct message_finder *finder, size_t count
                                struct arena *arena, struct codec_list *out,
                                struct record_position *next)
 {
-    struct hit *hits = arena_try_alloc(arena, finder->plan->branch_count * count_max, sizeof *hits);
+    struct hit *hits = arena_alloc(arena, finder->plan->branch_count * count_max, sizeof *hits);
     size_t count = 0;
-    if (hits == NULL) {
-        return fail(STATUS_NO_MEMORY, "search records");
-    }
     for (size_t branch = 0; branch < finder->plan->branch_count; branch++) {
         struct codec_list found = {0};
         struct record_position stop;
@@ -290,11 +287,8 @@ static struct status add_overlap(struct archive_reach *reach, const struct codec
                                  struct arena *arena)
 {
     const struct hit *hits = list->items;
-    struct record_view *records = arena_try_alloc(arena, list->count, sizeof *records);
+    struct record_view *records = arena_alloc(arena, list->count, sizeof *records);
     size_t count = 0;
-    if (records == NULL) {
-        return fail(STATUS_NO_MEMORY, "search records");
-    }
     for (size_t i = 0; i < list->count; i++) {
         const bool is_web = hits[i].record->kind == RECORD_WEB;
         if (hits[i].at.time_ms < archive_reach_cut_ms(reach, is_web ? ARCHIVE_WEB : ARCHIVE_MAIL)) {
@@ -336,10 +330,7 @@ static struct status add_documents(const struct message_finder *finder, size_t c
         return status;
     }
     const struct archive_hit *documents = found.items;
-    struct hit *hits = arena_try_alloc(arena, list->count + found.count, sizeof *hits);
-    if (hits == NULL) {
-        return fail(STATUS_NO_MEMORY, "search records");
-    }
+    struct hit *hits = arena_alloc(arena, list->count + found.count, sizeof *hits);
     for (size_t i = 0; i < list->count; i++) {
         hits[i] = ((const struct hit *)list->items)[i];
     }

@@ -73,22 +73,16 @@ static void cut_results(struct codec_list *list)
 }
 
 /* A row has no roster. Its results count all recipients, and its lists begin with those that were
- * asked for. False when memory runs out. */
-static bool shorten(const struct search_terms *terms, struct rpc_record *row, struct arena *arena)
+ * asked for. */
+static void shorten(const struct search_terms *terms, struct rpc_record *row, struct arena *arena)
 {
     struct message_record *record = &row->record;
-    struct message_outcome *outcomes =
-        arena_try_alloc(arena, record->outcomes.count, sizeof *outcomes);
-    struct slice *recipients = arena_try_alloc(arena, MESSAGE_RECIPIENTS_MAX, sizeof *recipients);
-    if (outcomes == NULL || recipients == NULL) {
-        return false;
-    }
+    struct message_outcome *outcomes = arena_alloc(arena, record->outcomes.count, sizeof *outcomes);
+    struct slice *recipients = arena_alloc(arena, MESSAGE_RECIPIENTS_MAX, sizeof *recipients);
     const size_t asked = put_asked_first(terms, &record->outcomes, outcomes);
     record->outcomes.items = outcomes;
     record->roster = (struct slice){0};
-    if (!record_results(record, arena, &row->results)) {
-        return false;
-    }
+    record_results(record, arena, &row->results);
     cut_results(&row->results);
     (void)message_outcomes_cut_after(record, asked);
     record->recipients = (struct codec_list){.items = recipients};
@@ -99,7 +93,6 @@ static bool shorten(const struct search_terms *terms, struct rpc_record *row, st
             recipients[record->recipients.count++] = outcomes[i].recipient;
         }
     }
-    return true;
 }
 
 /* ---- Rows ---- */
@@ -138,15 +131,15 @@ static bool has_room(struct record_page *page)
 static struct status encode_row(struct record_page *page, struct rpc_record *row)
 {
     struct arena arena = {0};
-    const bool done =
-        (row->record.roster.size > 0 ? shorten(page->terms, row, &arena)
-                                     : record_results(&row->record, &arena, &row->results)) &&
-        record_findings(&row->record, &arena, &row->findings) &&
-        record_add_caption(&row->record, &arena);
+    if (row->record.roster.size > 0) {
+        shorten(page->terms, row, &arena);
+    } else {
+        record_results(&row->record, &arena, &row->results);
+    }
+    record_findings(&row->record, &arena, &row->findings);
+    record_add_caption(&row->record, &arena);
     buffer_clear(&page->scratch);
-    const struct status status =
-        done ? codec_encode(&rpc_record_codec, CODEC_NAMES, row, &page->scratch)
-             : fail(STATUS_NO_MEMORY, "list records");
+    const struct status status = codec_encode(&rpc_record_codec, CODEC_NAMES, row, &page->scratch);
     arena_release(&arena);
     return status;
 }
@@ -183,10 +176,7 @@ struct status record_page_add(struct record_page *page, const struct message_sto
         view->next = view->records.count > 0 ? rows[view->records.count - 1].sequence : 0;
         return OK;
     }
-    struct slice kept = arena_try_copy(page->job.arena, buffer_slice(&page->scratch));
-    if (kept.data == NULL) {
-        return fail(STATUS_NO_MEMORY, "list records");
-    }
+    struct slice kept = arena_copy(page->job.arena, buffer_slice(&page->scratch));
     return codec_decode(&rpc_record_codec, CODEC_NAMES, kept, page->job.arena,
                         &rows[view->records.count++]);
 }

@@ -58,8 +58,8 @@ static json_t *keys_of(const struct search_choice *choice, bool is_loose)
 {
     struct arena arena = {0};
     struct record_key_list keys = {0};
-    json_t *all =
-        failed(record_question(choice->kind, choice->text, &arena, &keys)) ? NULL : json_array();
+    record_question(choice->kind, choice->text, &arena, &keys);
+    json_t *all = json_array();
     for (size_t i = 0; all != NULL && i < keys.count; i++) {
         const enum record_key_kind kind = keys.items[i].kind;
         json_t *key = archive_query_key(kind, keys.items[i].value);
@@ -106,9 +106,9 @@ static bool add_value(const struct term_values *values, const struct search_choi
     struct arena arena = {0};
     struct record_key_list keys = {0};
     struct record_key_list narrow = {0};
-    bool is_added = !failed(record_question(choice->kind, choice->text, &arena, &keys)) &&
-                    keys.count == 1 &&
-                    !failed(record_narrow_keys(choice->kind, choice->text, &arena, &narrow)) &&
+    record_question(choice->kind, choice->text, &arena, &keys);
+    record_narrow_keys(choice->kind, choice->text, &arena, &narrow);
+    bool is_added = keys.count == 1 &&
                     add_key(narrow.count > 0 ? values->wide : values->plain, keys.items, is_loose);
     for (size_t i = 0; is_added && i < narrow.count; i++) {
         is_added = add_key(values->narrow, &narrow.items[i], false);
@@ -187,12 +187,9 @@ static json_t *add_doubts(json_t *any, const struct search_choice *choice, uint6
     if (!search_choice_is_key(choice)) {
         return archive_query_add(any, keys_of(choice, true));
     }
-    const bool is_known = !failed(record_question(choice->kind, choice->text, &arena, &keys));
+    record_question(choice->kind, choice->text, &arena, &keys);
     const enum record_key_kind kind = keys.count > 0 ? keys.items[0].kind : choice->kind;
     arena_release(&arena);
-    if (!is_known) {
-        return archive_query_add(any, NULL);
-    }
     if (!record_key_may_be_missing(kind) || (*kinds >> (unsigned)kind & 1U) != 0) {
         return any;
     }

@@ -73,41 +73,35 @@ _Static_assert(RECORD_NARROW_KEY_COUNT == STORE_NARROW_KEY_COUNT &&
                "the store follows the keys of record_narrow_keys()");
 
 /* The query's last key is that of this choice. */
-static struct status narrow_last_key(struct record_query *query, const struct search_choice *choice,
-                                     struct arena *arena)
+static void narrow_last_key(struct record_query *query, const struct search_choice *choice,
+                            struct arena *arena)
 {
     struct record_key_list keys;
-    const struct status status = record_narrow_keys(choice->kind, choice->text, arena, &keys);
-    if (failed(status) || keys.count == 0) {
-        return status;
+    record_narrow_keys(choice->kind, choice->text, arena, &keys);
+    if (keys.count == 0) {
+        return;
     }
-    struct index_key *narrow = arena_try_alloc(arena, keys.count, sizeof *narrow);
-    if (narrow == NULL) {
-        return fail(STATUS_NO_MEMORY, "plan a search");
-    }
+    struct index_key *narrow = arena_alloc(arena, keys.count, sizeof *narrow);
     for (size_t i = 0; i < keys.count; i++) {
         narrow[i] = (struct index_key){.kind = keys.items[i].kind, .value = keys.items[i].value};
     }
     query->narrow[query->key_count - 1] = narrow;
-    return OK;
 }
 
 /* The first key of each choice, and then as many of the others as a query takes. */
-static struct status add_keys(struct search_branch *branch, size_t term_count, struct arena *arena)
+static void add_keys(struct search_branch *branch, size_t term_count, struct arena *arena)
 {
     struct record_key_list keys[SEARCH_TERMS_MAX] = {0};
     struct record_query *query = &branch->keys;
     for (size_t i = 0; i < term_count; i++) {
         const struct search_choice *choice = branch->chosen[i];
-        struct status status =
-            choice == NULL ? OK : record_question(choice->kind, choice->text, arena, &keys[i]);
-        if (!failed(status) && keys[i].count > 0 && query->key_count < STORE_QUERY_KEYS_MAX) {
+        if (choice != NULL) {
+            record_question(choice->kind, choice->text, arena, &keys[i]);
+        }
+        if (keys[i].count > 0 && query->key_count < STORE_QUERY_KEYS_MAX) {
             branch->is_sure[i] = search_choice_is_key(choice);
             search_query_add_key(query, &keys[i].items[0]);
-            status = narrow_last_key(query, choice, arena);
-        }
-        if (failed(status)) {
-            return status;
+            narrow_last_key(query, choice, arena);
         }
     }
     for (size_t key = 1; key < STORE_QUERY_KEYS_MAX; key++) {
@@ -115,23 +109,20 @@ static struct status add_keys(struct search_branch *branch, size_t term_count, s
             add_key_at(query, &keys[i], key);
         }
     }
-    return OK;
 }
 
-struct status search_plan_branch(struct search_plan *plan, struct arena *arena)
+void search_plan_branch(struct search_plan *plan, struct arena *arena)
 {
     const struct search_terms *terms = &plan->terms;
     bool is_chosen[SEARCH_TERMS_MAX] = {0};
     const size_t narrow_count = choose_terms(terms, false, 1, is_chosen);
     plan->branch_count = choose_terms(terms, true, narrow_count, is_chosen);
-    struct search_branch *branches = arena_try_alloc(arena, plan->branch_count, sizeof *branches);
-    struct status status = branches != NULL ? OK : fail(STATUS_NO_MEMORY, "plan a search");
-    for (size_t number = 0; number < plan->branch_count && !failed(status); number++) {
+    struct search_branch *branches = arena_alloc(arena, plan->branch_count, sizeof *branches);
+    for (size_t number = 0; number < plan->branch_count; number++) {
         choose_choices(terms, is_chosen, number, &branches[number]);
-        status = add_keys(&branches[number], terms->count, arena);
+        add_keys(&branches[number], terms->count, arena);
     }
     plan->branches = branches;
-    return status;
 }
 
 struct search_plan search_plan_all(struct period period, const char *counted)
@@ -186,15 +177,17 @@ struct status search_plan_of(const struct rpc_search *search, struct arena *aren
                              struct search_plan *out)
 {
     *out = (struct search_plan){.period = period_through(search->since_ms, search->until_ms),
-                                .serial = arena_try_copy(arena, search->serial)};
-    struct status status = out->serial.data != NULL ? search_terms_of(search, arena, &out->terms)
-                                                    : fail(STATUS_NO_MEMORY, "plan a search");
+                                .serial = arena_copy(arena, search->serial)};
+    struct status status = search_terms_of(search, arena, &out->terms);
     out->period = period_both(out->period, search_terms_period(&out->terms, clock_now_ms()));
     if (!failed(status) && search->hide_browsing &&
         slice_equal(search->key, slice_of(SEARCH_KEY_QUERY))) {
         status = hide_requests(out, arena);
     }
-    return failed(status) ? status : search_plan_branch(out, arena);
+    if (!failed(status)) {
+        search_plan_branch(out, arena);
+    }
+    return status;
 }
 
 struct record_query search_plan_query(const struct search_plan *plan,

@@ -54,15 +54,15 @@ struct search_plan {
 /* A plan without terms. It borrows `counted`. */
 struct search_plan search_plan_all(struct period period, const char *counted);
 
-/* The plan of a request. Everything lies in `arena`. STATUS_INVALID, STATUS_NO_MEMORY. */
+/* The plan of a request. Everything lies in `arena`. STATUS_INVALID. */
 MUST_USE struct status search_plan_of(const struct rpc_search *search, struct arena *arena,
                                       struct search_plan *out);
 
 /* Take the term of `hides_requests` off again. The branches stay as they are. */
 void search_plan_show_requests(struct search_plan *plan);
 
-/* Make the branches after `terms` were set or changed. STATUS_NO_MEMORY. */
-MUST_USE struct status search_plan_branch(struct search_plan *plan, struct arena *arena);
+/* Make the branches after `terms` were set or changed. */
+void search_plan_branch(struct search_plan *plan, struct arena *arena);
 
 /* The store's query for a branch; with NULL, for the plan's period and appliance alone. */
 struct record_query search_plan_query(const struct search_plan *plan,

@@ -183,7 +183,7 @@ static struct status read_keys(struct reader *reader, const struct outdated_reco
         status = read_message(reader, &record->view, &whole);
     }
     if (!failed(status)) {
-        status = record_keys_at_level(&whole, reader->level, reader->arena, out);
+        record_keys_at_level(&whole, reader->level, reader->arena, out);
     }
     *knows_results = !failed(status) && whole.outcomes.count > 0;
     return status.code == STATUS_INVALID ? OK : status;

@@ -155,7 +155,7 @@ static void check_settled(const struct bundle *bundle, struct arena *arena)
     }
     fuzz_must(bundle->delivered_count + rejected == bundle->entity_count,
               "delivered and rejected are all");
-    fuzz_ok(bundle_rejects(bundle, arena, &rejects));
+    bundle_rejects(bundle, arena, &rejects);
     fuzz_must(rejects.count == rejected, "what was rejected is listed");
     const struct command advance = {
         .type = COMMAND_EXPORT_ADVANCE,

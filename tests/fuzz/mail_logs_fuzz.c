@@ -38,12 +38,16 @@ static void merge_with_last(const struct message_record *record, const struct bu
     struct message_record before;
     struct message_record whole;
     struct buffer body = {0};
-    if (last->size > 0 &&
-        (failed(
-             codec_decode(&message_record_codec, CODEC_TAGS, buffer_slice(last), arena, &before)) ||
-         failed(message_merge(&before, record, arena, &whole)) ||
-         failed(message_record_check(&whole)) ||
-         failed(codec_encode(&message_record_codec, CODEC_TAGS, &whole, &body)))) {
+    if (last->size == 0) {
+        return;
+    }
+    if (failed(
+            codec_decode(&message_record_codec, CODEC_TAGS, buffer_slice(last), arena, &before))) {
+        abort();
+    }
+    message_merge(&before, record, arena, &whole);
+    if (failed(message_record_check(&whole)) ||
+        failed(codec_encode(&message_record_codec, CODEC_TAGS, &whole, &body))) {
         abort();
     }
     buffer_release(&body);
@@ -57,8 +61,11 @@ static struct status on_record(void *context, const struct message_record *recor
     struct arena arena = {0};
     struct record_key_list keys;
     (void)position;
-    if (!is_sound(record, &body) || failed(record_keys(record, &arena, &keys)) ||
-        keys.count > RECORD_KEYS_MAX) {
+    if (!is_sound(record, &body)) {
+        abort();
+    }
+    record_keys(record, &arena, &keys);
+    if (keys.count > RECORD_KEYS_MAX) {
         abort();
     }
     merge_with_last(record, &outcome->last, &arena);

@@ -25,7 +25,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (size == 0 || size > PIVOT_TEXT_SIZE_MAX || !slice_is_text(text)) {
         return 0; /* Nothing else comes by the RPC. */
     }
-    fuzz_ok(pivot_find(text, &arena, &found));
+    pivot_find(text, &arena, &found);
     for (size_t i = 0; i < found.found.count; i++) {
         check_found((const struct rpc_found *)found.found.items + i);
     }

@@ -16,7 +16,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct message_record records[] = {{.roster = texts[0]}, {.roster = texts[1]}};
     struct arena arena = {0};
     for (size_t i = 0; i < 2; i++) {
-        fuzz_must(roster_fold(&records[i], texts[1 - i], NULL, &arena), "there is memory");
+        roster_fold(&records[i], texts[1 - i], NULL, &arena);
         fuzz_must(roster_is_valid(records[i].roster), "a roster that was written is valid");
         fuzz_must(records[i].outcomes.count <= MESSAGE_OUTCOMES_MAX, "its outcomes are cut");
     }

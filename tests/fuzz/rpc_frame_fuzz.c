@@ -36,7 +36,7 @@ static void check_record(const struct message_record *record, struct arena *aren
     if (failed(message_record_check(record))) {
         return;
     }
-    fuzz_ok(record_keys(record, arena, &keys));
+    record_keys(record, arena, &keys);
     fuzz_must(keys.count <= RECORD_KEYS_MAX, "keys are limited");
     for (size_t i = 0; i < keys.count; i++) {
         fuzz_must(keys.items[i].value.size > 0 && keys.items[i].value.size <= RECORD_KEY_SIZE_MAX,
@@ -113,9 +113,11 @@ static void try_method(struct fuzz_input *input)
     void *value = arena_alloc(&arena, 1, codec->size);
     fuzz_must(value != NULL, "there is memory");
     fuzz_value(input, codec, &arena, value);
-    fuzz_must(result ? rpc_frame_begin_result(&frame, how)
-                     : rpc_frame_begin_request(&frame, how, row->name),
-              "a frame is begun");
+    if (result) {
+        rpc_frame_begin_result(&frame, how);
+    } else {
+        fuzz_must(rpc_frame_begin_request(&frame, how, row->name), "a frame is begun");
+    }
     if (!failed(codec_encode(codec, CODEC_NAMES, value, &frame)) &&
         buffer_try_reserve(&frame, 256)) {
         if (how >= 192) {

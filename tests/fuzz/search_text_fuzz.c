@@ -15,7 +15,7 @@ static void check_value(const struct rpc_search_key *value)
     const bool is_kept =
         slice_equal(value->key, slice_of("subject")) || slice_equal(value->key, slice_of("file"));
     fuzz_must(slice_is_text(value->value), "a value is text");
-    fuzz_must(search_value_print(&text, value->key, value->value), "it can be written");
+    search_value_print(&text, value->key, value->value);
     if (is_kept && text.size <= RECORD_KEY_SIZE_MAX) {
         fuzz_ok(search_terms_parse(buffer_slice(&text), &arena, &again));
         fuzz_must(again.count == 1 && again.items[0].value_count == 1 &&

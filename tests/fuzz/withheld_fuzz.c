@@ -29,12 +29,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
             (void)withheld_by(&filters[i], slice_of(types[j]), text);
         }
         buffer_clear(&masked);
-        fuzz_must(withheld_append(&filters[i], buffer_slice(&line), &masked), "memory");
+        withheld_append(&filters[i], buffer_slice(&line), &masked);
         fuzz_must(slice_is_text(buffer_slice(&masked)), "what is masked is still text");
         fuzz_must(memmem(masked.data, masked.size, "<bob@corp.test>", recipient.size + 2) == NULL,
                   "the recipient is masked");
     }
-    fuzz_must(markdown_append_cell(&cell, text), "memory");
+    markdown_append_cell(&cell, text);
     fuzz_must(slice_is_text(buffer_slice(&cell)) && memchr(cell.data, '\n', cell.size) == NULL,
               "a cell is one line of text");
     buffer_release(&cell);

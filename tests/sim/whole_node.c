@@ -236,9 +236,7 @@ static void open_file_verdicts(struct site *site)
         .list = &site->ingests, .propose = ops_propose, .context = site};
     site->ingests = (struct ingest_list){0};
     site->file_verdicts_term = 0;
-    if (failed(file_verdicts_create(&options, &site->file_verdicts))) {
-        abort();
-    }
+    file_verdicts_create(&options, &site->file_verdicts);
     if (site->node->world->options.sabotage == SABOTAGE_WATCH) {
         site->observed = site->ingests;
         site->ingests =

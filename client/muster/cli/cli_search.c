@@ -114,7 +114,8 @@ static bool append_argument(const struct cli *cli, const char *argument, struct 
     if (cli->argument_count > 1 && key_size > 0 && argument[key_size] == ':' &&
         strchr(value, ' ') != NULL && strpbrk(value, ":\"") == NULL && *value != '(' &&
         strstr(value, " or ") == NULL) {
-        return search_value_print(text, (struct slice){argument, key_size}, slice_of(value));
+        search_value_print(text, (struct slice){argument, key_size}, slice_of(value));
+        return true;
     }
     return buffer_try_print(text, "%s", argument);
 }

@@ -48,15 +48,15 @@ static void add_value(struct values *values, struct slice type, struct slice val
 static struct status add_found(struct cli *cli, struct slice text, struct values *values)
 {
     struct rpc_pivot_found found = {0};
-    struct status status = pivot_find(text, &cli->arena, &found);
+    pivot_find(text, &cli->arena, &found);
     const struct rpc_found *items = found.found.items;
     values->cut = values->cut || found.more;
-    for (size_t i = 0; i < found.found.count && !failed(status); i++) {
+    for (size_t i = 0; i < found.found.count; i++) {
         if (i == 0 || items[i].stood.data != items[i - 1].stood.data) {
             add_value(values, items[i].type, items[i].value);
         }
     }
-    return status;
+    return OK;
 }
 
 /* An argument is an observable as a whole. */

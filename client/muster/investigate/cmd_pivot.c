@@ -35,13 +35,12 @@ static bool read_value(struct cli *cli, size_t index, struct record_observable *
 {
     struct slice text = cli_argument(cli, index);
     struct rpc_pivot_found found = {0};
-    struct status status = text.size > PIVOT_TEXT_SIZE_MAX
-                               ? fail(STATUS_INVALID, "an observable has at most 2048 bytes")
-                               : pivot_find(text, &cli->arena, &found);
-    if (failed(status)) {
-        *exit_code = cli_explain_status(cli, status);
+    if (text.size > PIVOT_TEXT_SIZE_MAX) {
+        *exit_code =
+            cli_explain_status(cli, fail(STATUS_INVALID, "an observable has at most 2048 bytes"));
         return false;
     }
+    pivot_find(text, &cli->arena, &found);
     if (found.found.count == 0) {
         *exit_code =
             cli_usage(cli, "VALUE must be an IP address, a domain, a URL or a SHA-256, not %s",

@@ -421,7 +421,7 @@ static void print_terms(struct cli *cli, const struct codec_list *list)
         const struct rpc_search_key *values = term->values.items;
         for (size_t k = 0; k < term->values.count; k++) {
             (void)buffer_try_print(&text, "%s", k > 0 ? " or " : term->excludes ? " -" : " ");
-            (void)search_value_print(&text, values[k].key, values[k].value);
+            search_value_print(&text, values[k].key, values[k].value);
         }
     }
     (void)fprintf(stderr, "Searched for%s\n", output_safe(&cli->arena, buffer_slice(&text)));
@@ -480,8 +480,11 @@ static bool print_pair(struct buffer *text, struct rpc_search_key pair, bool *di
     (void)snprintf(word, sizeof word, " %.*s ", SLICE_ARG(pair.key));
     const bool is_text_key = strstr(SEARCH_TEXT_KEYS " ", word) != NULL;
     *differs = *differs || (is_text_key && !slice_equal(pair.key, name));
-    return (text->size == 0 || buffer_try_append(text, " ", 1)) &&
-           search_value_print(text, is_text_key ? pair.key : name, pair.value);
+    if (text->size > 0) {
+        buffer_append(text, " ", 1);
+    }
+    search_value_print(text, is_text_key ? pair.key : name, pair.value);
+    return true;
 }
 
 /* `from ann` found nothing, but `from:ann` asks for more. Like the other offers, it fails silently. */

@@ -77,7 +77,7 @@ struct indicator_entry {
 };
 
 /* Take the next entry off the list; it lies in `arena`. STATUS_NOT_FOUND at the end, and if the entry may go
- * on in the next part. STATUS_NO_MEMORY. Any text is safe. */
+ * on in the next part. Any text is safe. */
 MUST_USE struct status indicator_list_next(struct indicator_list *list, struct arena *arena,
                                            struct indicator_entry *out);
 

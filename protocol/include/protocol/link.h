@@ -30,8 +30,8 @@
 bool link_unwrap(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out);
 
 /* A list of texts: link_unwrap() of each wrapped link among the record's observables. They lie in
- * `arena`. False when memory runs out. */
-bool record_link_targets(const struct message_record *record, struct arena *arena,
+ * `arena`. */
+void record_link_targets(const struct message_record *record, struct arena *arena,
                          struct codec_list *out);
 
 #endif

@@ -9,11 +9,10 @@
 
 #include "base/slice.h"
 
-/* Append text within a line, never at its beginning. Control characters become blanks. False if
- * memory ran out. */
-bool markdown_append(struct buffer *out, struct slice text);
+/* Append text within a line, never at its beginning. Control characters become blanks. */
+void markdown_append(struct buffer *out, struct slice text);
 
 /* The same within a cell of a table, where "|" needs a backslash even in a code span. */
-bool markdown_append_cell(struct buffer *out, struct slice text);
+void markdown_append_cell(struct buffer *out, struct slice text);
 
 #endif

@@ -25,7 +25,6 @@ struct observables {
     /* Values get the form of record_key_normalise(), not that of record_key_as_logged(). */
     bool unifies;
     bool cut; /* One did not fit. */
-    bool no_memory;
 };
 
 /* Add what `text` is, if it is of the kind (IP, DOMAIN, URL, SHA256); else nothing happens, and it is

@@ -47,15 +47,14 @@ struct rpc_pivot_found {
 extern const struct codec rpc_pivot_found_codec;
 
 /* Find what the text names, defanged ("hxxp://evil[.]example") or not, each once. Texts of `*out` are
- * allocated from `arena`. Time and memory are linear in the text. STATUS_NO_MEMORY. */
-MUST_USE struct status pivot_find(struct slice text, struct arena *arena,
-                                  struct rpc_pivot_found *out);
+ * allocated from `arena`. Time and memory are linear in the text. */
+void pivot_find(struct slice text, struct arena *arena, struct rpc_pivot_found *out);
 
-/* "hxxp://evil[.]example" as "http://evil.example", in `arena`; `text` itself when memory runs out. */
+/* "hxxp://evil[.]example" as "http://evil.example", in `arena`. */
 struct slice pivot_refang(struct slice text, struct arena *arena);
 
 /* An observable in the one form in which it is asked about. `internal`: it is an address of no meaning outside,
- * or the URL of one. STATUS_INVALID: the value is not of that type. STATUS_NO_MEMORY. */
+ * or the URL of one. STATUS_INVALID: the value is not of that type. */
 MUST_USE struct status pivot_normalise(struct slice type, struct slice value, struct arena *arena,
                                        struct record_observable *out);
 

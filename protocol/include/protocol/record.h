@@ -145,11 +145,10 @@ bool record_key_may_be_missing(enum record_key_kind kind);
 /*
  * The keys that a record has if it answers a question, such as "word: invoice July", "network:
  * 192.0.2.64/26", "sender: ann" or "recipient: @example.com". All of them must be there; that they are does not yet make it an answer:
- * record_answers() decides. `*out` is empty if the text is no question of that kind. Fails with
- * STATUS_NO_MEMORY only.
+ * record_answers() decides. `*out` is empty if the text is no question of that kind.
  */
-MUST_USE struct status record_question(enum record_key_kind kind, struct slice text,
-                                       struct arena *arena, struct record_key_list *out);
+void record_question(enum record_key_kind kind, struct slice text, struct arena *arena,
+                     struct record_key_list *out);
 
 /* Whether it is looked up by single Japanese letters, as "第3回" is. Inside a longer word, records have
  * those keys only from RECORD_LINKS_LEVEL on. */
@@ -166,11 +165,10 @@ bool record_question_needs_letters(enum record_key_kind kind, struct slice text)
  *     mailbox "@example.com"     an address is in a subdomain
  *     mailbox "@"                the record has too many addresses to tell
  *
- * So most records need no key for this alone. `*out` is empty for any other question. Fails with
- * STATUS_NO_MEMORY only.
+ * So most records need no key for this alone. `*out` is empty for any other question.
  */
-MUST_USE struct status record_narrow_keys(enum record_key_kind kind, struct slice text,
-                                          struct arena *arena, struct record_key_list *out);
+void record_narrow_keys(enum record_key_kind kind, struct slice text, struct arena *arena,
+                        struct record_key_list *out);
 
 /* --------------------------------------------------------------------------- messages (mail) */
 
@@ -381,8 +379,8 @@ const struct record_form *record_form_of(const struct message_record *record);
 
 /* For lists of mixed kinds: fill `from`, `subject`, `response`, `sbrs` and `sender_group` of a web request with its
  * user, URL, result, reputation and identity, and `subject` of a verdict on a file with that
- * verdict. False when memory runs out. */
-bool record_add_caption(struct message_record *record, struct arena *arena);
+ * verdict. */
+void record_add_caption(struct message_record *record, struct arena *arena);
 
 /* Of the cluster, from which on the fields "since level 2" and "since level 4" can be stored. */
 #define MESSAGE_RECORD_LEVEL 2
@@ -409,14 +407,14 @@ MUST_USE struct status message_record_check(const struct message_record *record)
 
 /*
  * The search keys of a record that passed message_record_check(). Values borrow from the record or
- * are allocated from `arena`. Fails with STATUS_NO_MEMORY only.
+ * are allocated from `arena`.
  */
-MUST_USE struct status record_keys(const struct message_record *record, struct arena *arena,
-                                   struct record_key_list *out);
+void record_keys(const struct message_record *record, struct arena *arena,
+                 struct record_key_list *out);
 
 /* The keys to store in a cluster of this level: those that all its members ask for. */
-MUST_USE struct status record_keys_at_level(const struct message_record *record, uint64_t level,
-                                            struct arena *arena, struct record_key_list *out);
+void record_keys_at_level(const struct message_record *record, uint64_t level, struct arena *arena,
+                          struct record_key_list *out);
 
 /* Whether a record answers a question, see record_question(). */
 bool record_answers(const struct message_record *record, enum record_key_kind kind,

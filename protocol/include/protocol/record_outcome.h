@@ -66,10 +66,8 @@ static inline bool message_outcomes_cut(struct message_record *record)
     return message_outcomes_cut_after(record, 0);
 }
 
-/* Set `outcomes` and `overall` of `out` to those of both records, neither settled nor cut. Fails with
- * STATUS_NO_MEMORY only. */
-MUST_USE struct status message_outcomes_merge(const struct message_record *one,
-                                              const struct message_record *other,
-                                              struct arena *arena, struct message_record *out);
+/* Set `outcomes` and `overall` of `out` to those of both records, neither settled nor cut. */
+void message_outcomes_merge(const struct message_record *one, const struct message_record *other,
+                            struct arena *arena, struct message_record *out);
 
 #endif

@@ -40,13 +40,13 @@ extern const struct codec record_result_codec;
     "unopened, unreachable, removed, maybe_removed"
 
 /* A list of struct record_result, never empty, and at most one for each outcome. Texts borrow from the
- * record. False when memory runs out. */
-bool record_results(const struct message_record *record, struct arena *arena,
+ * record. */
+void record_results(const struct message_record *record, struct arena *arena,
                     struct codec_list *out);
 
-/* A list of texts: each record_verdict_class() of the record, once. False when memory runs out. */
+/* A list of texts: each record_verdict_class() of the record, once. */
 #define RECORD_FINDINGS_MAX MESSAGE_VERDICTS_MAX
-bool record_findings(const struct message_record *record, struct arena *arena,
+void record_findings(const struct message_record *record, struct arena *arena,
                      struct codec_list *out);
 
 /* The proxy's URL categories, in any case: "business" for "IW_busi", and back. Empty if not known. */

@@ -22,16 +22,15 @@
 bool roster_is_valid(struct slice text);
 
 /* Give the record an outcome for each recipient, settled. It does nothing without a roster, and
- * nothing more a second time. New lists lie in `arena`. False when memory runs out. */
-bool roster_expand(struct message_record *record, struct arena *arena);
+ * nothing more a second time. New lists lie in `arena`. */
+void roster_expand(struct message_record *record, struct arena *arena);
 
 /*
  * Make the record's roster anew, of its old one, of its outcomes, of `other`, which is a roster, and
  * of `more`, a list of struct message_outcome or NULL. The order does not matter. Then settle the
  * record, and cut its outcomes. The highest numbers are left out of a roster that is too large.
- * False when memory runs out.
  */
-bool roster_fold(struct message_record *record, struct slice other, const struct codec_list *more,
+void roster_fold(struct message_record *record, struct slice other, const struct codec_list *more,
                  struct arena *arena);
 
 #endif

@@ -45,11 +45,11 @@ struct rpc_frame {
 MUST_USE struct status rpc_frame_parse(struct slice bytes, struct rpc_frame *out, bool *id_known);
 
 /* Append the beginning of a request or of a response with a result; the caller appends the one
- * value that is missing. False when memory runs out. */
+ * value that is missing. False if the method's name has more than 65,535 bytes. */
 bool rpc_frame_begin_request(struct buffer *out, uint32_t id, const char *method);
-bool rpc_frame_begin_result(struct buffer *out, uint32_t id);
+void rpc_frame_begin_result(struct buffer *out, uint32_t id);
 
-/* Append a whole error response. False when memory runs out. */
+/* Append a whole error response. False if a text has more than 65,535 bytes. */
 bool rpc_frame_error(struct buffer *out, uint32_t id, uint64_t error, struct slice message);
 
 /* The same for a caller who has asked for `named_errors`. */

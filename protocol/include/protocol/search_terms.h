@@ -62,7 +62,7 @@ struct search_terms {
 
 /*
  * Add the terms of a text, or those of a request's `key` and `also`. They lie in `arena`.
- * STATUS_INVALID says what is wrong, and how to write it. STATUS_NO_MEMORY.
+ * STATUS_INVALID says what is wrong, and how to write it.
  */
 MUST_USE struct status search_terms_parse(struct slice text, struct arena *arena,
                                           struct search_terms *terms);
@@ -102,7 +102,7 @@ bool search_is_slip(struct slice typed, struct slice name);
 /* STATUS_INVALID for a key that is none of `names`, with the one that was probably meant. */
 MUST_USE struct status search_key_refuse(struct slice name, const char *names, const char *advice);
 
-/* Append `key:value`, in quotes if it needs them. False when memory runs out. */
-bool search_value_print(struct buffer *out, struct slice key, struct slice value);
+/* Append `key:value`, in quotes if it needs them. */
+void search_value_print(struct buffer *out, struct slice key, struct slice value);
 
 #endif

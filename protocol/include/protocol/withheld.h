@@ -39,9 +39,8 @@ struct withheld {
  * data model, such as "email" or "url". */
 uint64_t withheld_by(const struct withheld *withheld, struct slice type, struct slice value);
 
-/* Append a text with "..." in place of each withheld value, and without the passwords of its links.
- * False if memory ran out. */
-bool withheld_append(const struct withheld *withheld, struct slice text, struct buffer *out);
+/* Append a text with "..." in place of each withheld value, and without the passwords of its links. */
+void withheld_append(const struct withheld *withheld, struct slice text, struct buffer *out);
 
 /* Whether a verdict is withheld whole, because it may quote values in a form that nobody can
  * recognise. */

@@ -102,7 +102,7 @@ static struct status on_record(void *context, const struct message_record *store
     CHECK_U64(record_form_of(record)->kind, RECORD_WEB);
     CHECK_U64(stored->subject.size + stored->from.size, 0);
     CHECK(record->request.threat.size == 0 || strcmp(record_class(record), "threat") == 0);
-    CHECK(record_add_caption(&shown, &arena));
+    record_add_caption(&shown, &arena);
     const struct message_attachment *file = record->attachments.items;
     CHECK(buffer_try_print(
         out, "%.*s %.*s %.*s|%.*s||%.*s %llu %.*s %.*s/%.*s|", SLICE_ARG(record->disposition),

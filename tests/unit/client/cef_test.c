@@ -154,7 +154,7 @@ static void test_with_mail_logs(void **state)
     const struct message_record *log = &harness->records[1].record;
     CHECK(cef->revision != log->revision);
     CHECK(message_continues(log, cef) && message_continues(cef, log));
-    CHECK_OK(message_merge(cef, log, &arena, &whole));
+    message_merge(cef, log, &arena, &whole);
     const struct message_outcome *outcomes = whole.outcomes.items;
     CHECK_U64(whole.outcomes.count, 2);
     CHECK_SLICE(outcomes[0].response, slice_of("ok"));
@@ -180,8 +180,8 @@ static void test_a_bounce_outlives_delivered(void **state)
                  50);
     for (size_t first = 0; first < 2; first++) {
         struct message_record whole;
-        CHECK_OK(message_merge(&harness->records[first].record, &harness->records[1 - first].record,
-                               &arena, &whole));
+        message_merge(&harness->records[first].record, &harness->records[1 - first].record, &arena,
+                      &whole);
         CHECK_SLICE(whole.disposition, slice_of("partial"));
         CHECK_SLICE(whole.response, slice_of("gone"));
     }

@@ -103,8 +103,8 @@ static void make_answer(uint32_t id, bool with_error, struct buffer *out)
         good = rpc_frame_error(out, id, RPC_REFUSED + 5,
                                slice_of("[registered] it is registered\nDeregister it first"));
     } else {
-        good = rpc_frame_begin_result(out, id) &&
-               !failed(codec_encode(&rpc_digest_view_codec, CODEC_NAMES, &view, out));
+        rpc_frame_begin_result(out, id);
+        good = !failed(codec_encode(&rpc_digest_view_codec, CODEC_NAMES, &view, out));
     }
     if (!good) {
         abort();

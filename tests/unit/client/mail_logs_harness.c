@@ -38,7 +38,7 @@ struct status harness_on_record(void *context, const struct message_record *reco
     CHECK(kept->body.size <= RECORD_BODY_SIZE_MAX + record->roster.size);
     CHECK_OK(codec_decode(&message_record_codec, CODEC_TAGS, buffer_slice(&kept->body),
                           &kept->arena, &kept->record));
-    CHECK_OK(record_keys(&kept->record, &kept->arena, &keys));
+    record_keys(&kept->record, &kept->arena, &keys);
     CHECK(keys.count > 0 && keys.count <= RECORD_KEYS_MAX);
     return OK;
 }

@@ -108,8 +108,8 @@ static void test_any_order(void **state)
         struct message_record whole = *chapter(&story, places[0]);
         for (size_t i = 1; i < CHAPTERS; i++) {
             struct message_record next;
-            CHECK_OK(message_merge(&whole, chapter(&story, places[i]), &story.arena, &next));
-            CHECK_OK(message_merge(&next, chapter(&story, places[i]), &story.arena, &whole));
+            message_merge(&whole, chapter(&story, places[i]), &story.arena, &next);
+            message_merge(&next, chapter(&story, places[i]), &story.arena, &whole);
         }
         check_whole(&whole);
         encode(&whole, order == 0 ? &expected : &found);
@@ -151,7 +151,7 @@ static void test_release_told_once(void **state)
     struct quarantine_event event = *(struct quarantine_event *)named.quarantine_events.items;
     event.text = slice_of("released from quarantine \"Policy\" (manual)");
     named.quarantine_events.items = &event;
-    CHECK_OK(message_merge(chapter(&story, 2), &named, &story.arena, &both));
+    message_merge(chapter(&story, 2), &named, &story.arena, &both);
     CHECK_U64(both.quarantine_events.count, 1);
     CHECK_SLICE(((struct quarantine_event *)both.quarantine_events.items)->text, event.text);
     forget_story(&story);
@@ -205,10 +205,10 @@ static void test_records_of_old(void **state)
                                        .last_ms = 9000,
                                        .disposition = slice_of("delivered"),
                                        .outcomes = {.items = &delivered, .count = 1}};
-    CHECK_OK(message_merge(&now, &old, &arena, &whole));
+    message_merge(&now, &old, &arena, &whole);
     CHECK_SLICE(whole.disposition, slice_of("delivered"));
     CHECK_SLICE(whole.sender, slice_of("ann@example.com"));
-    CHECK_OK(message_merge(&old, &old, &arena, &whole));
+    message_merge(&old, &old, &arena, &whole);
     CHECK_SLICE(whole.disposition, slice_of("quarantined"));
     arena_release(&arena);
 }
@@ -221,7 +221,7 @@ static void test_reduced(void **state)
     struct buffer bytes = {0};
     struct message_record record;
     read_story(&story);
-    CHECK_OK(message_merge(chapter(&story, 0), chapter(&story, 4), &story.arena, &record));
+    message_merge(chapter(&story, 0), chapter(&story, 4), &story.arena, &record);
     message_record_reduce(&record, MESSAGE_RECORD_LEVEL);
     CHECK_U64(record.outcomes.count, 2);
     message_record_reduce(&record, MESSAGE_RECORD_LEVEL - 1);
@@ -304,8 +304,7 @@ static void test_feed_and_leader_inherit_alike(void **state)
         struct harness *both = read_log(copy_rows[i].both);
         check_row(copy_rows[i].name);
         CHECK_SLICE(harness_get(alone, 6)->sender, slice_of(""));
-        CHECK_OK(
-            message_inherit(harness_get(alone, 6), harness_get(original, 5), &arena, &by_leader));
+        message_inherit(harness_get(alone, 6), harness_get(original, 5), &arena, &by_leader);
         CHECK_SLICE(by_leader.sender, slice_of("ann@example.com"));
         check_same_story(&by_leader, harness_get(both, 6));
         arena_release(&arena);
@@ -324,7 +323,7 @@ static void test_rewritten_copy_inherits_recipients(void **state)
     struct harness *original = read_log(HEADER ORIGINAL);
     struct harness *alone =
         read_log(HEADER DAY(3) "MID 5 rewritten to MID 6 by antivirus\n" COPY_DELIVERED);
-    CHECK_OK(message_inherit(harness_get(alone, 6), harness_get(original, 5), &arena, &copy));
+    message_inherit(harness_get(alone, 6), harness_get(original, 5), &arena, &copy);
     const struct message_outcome *outcomes = copy.outcomes.items;
     CHECK_U64(copy.recipient_count, 2);
     CHECK_U64(copy.outcomes.count, 3);
@@ -369,9 +368,9 @@ static void test_rejected_message(void **state)
         struct arena arena = {0};
         struct message_record merged;
         struct harness *part = read_log(parts[i]);
-        CHECK_OK(message_merge(harness_get(part, 5), harness_get(whole, 5), &arena, &merged));
+        message_merge(harness_get(part, 5), harness_get(whole, 5), &arena, &merged);
         check_same_story(&merged, harness_get(whole, 5));
-        CHECK_OK(message_merge(harness_get(whole, 5), harness_get(part, 5), &arena, &merged));
+        message_merge(harness_get(whole, 5), harness_get(part, 5), &arena, &merged);
         check_same_story(&merged, harness_get(whole, 5));
         arena_release(&arena);
         harness_destroy(part);
@@ -395,7 +394,7 @@ static void test_rejected_message_in_two_runs(void **state)
         struct harness *head = read_log(texts[0]);
         struct harness *tail = read_log(texts[1]);
         CHECK_U64(tail->count, 1);
-        CHECK_OK(message_merge(harness_get(head, 5), harness_get(tail, 5), &arena, &merged));
+        message_merge(harness_get(head, 5), harness_get(tail, 5), &arena, &merged);
         CHECK_SLICE(merged.disposition, slice_of("rejected"));
         CHECK_SLICE(merged.response, slice_of("Message size exceeds limit"));
         CHECK_U64(merged.outcomes.count, 2);

@@ -110,7 +110,7 @@ static size_t count_keys(const struct message_record *record, uint64_t level)
     struct arena arena = {0};
     struct record_key_list keys;
     size_t count = 0;
-    CHECK_OK(record_keys_at_level(record, level, &arena, &keys));
+    record_keys_at_level(record, level, &arena, &keys);
     for (size_t i = 0; i < keys.count; i++) {
         count += memmem(keys.items[i].value.data, keys.items[i].value.size, "pay.example", 11) &&
                  !memchr(keys.items[i].value.data, '%', keys.items[i].value.size);

@@ -187,7 +187,7 @@ static void test_keys(void **state)
     struct arena arena = {0};
     struct record_key_list keys;
     CHECK_OK(message_record_check(&record));
-    CHECK_OK(record_keys(&record, &arena, &keys));
+    record_keys(&record, &arena, &keys);
     CHECK_U64(keys.count, sizeof(expected) / sizeof(expected[0]));
     for (size_t i = 0; i < keys.count; i++) {
         check_row(record_key_kind_name(expected[i].kind));
@@ -299,7 +299,7 @@ static void test_shown_words(void **state)
     }
     for (size_t i = 0; i < sizeof(no_classes) / sizeof(no_classes[0]); i++) {
         check_row(no_classes[i]);
-        CHECK_OK(record_question(RECORD_KEY_CLASS, slice_of(no_classes[i]), &arena, &keys));
+        record_question(RECORD_KEY_CLASS, slice_of(no_classes[i]), &arena, &keys);
         CHECK(keys.count == 0);
     }
     arena_release(&arena);
@@ -349,7 +349,7 @@ static void test_derived_keys_are_limited(void **state)
         subject[i] = (char)(i % 4 == 3 ? ' ' : 'a' + letter);
     }
     record.subject = (struct slice){.data = subject, .size = MESSAGE_SUBJECT_SIZE_MAX};
-    CHECK_OK(record_keys(&record, &arena, &keys));
+    record_keys(&record, &arena, &keys);
     for (size_t i = 0; i < keys.count; i++) {
         bool is_derived = record_key_may_be_missing(keys.items[i].kind);
         derived += is_derived;

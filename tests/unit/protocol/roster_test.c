@@ -50,7 +50,7 @@ static void test_joining(void **state)
         struct message_record record = {.roster = slice_of(row[i % 2])};
         check_row(row[0]);
         for (int again = 0; again < 2; again++) {
-            CHECK(roster_fold(&record, slice_of(row[1 - i % 2]), NULL, &arena));
+            roster_fold(&record, slice_of(row[1 - i % 2]), NULL, &arena);
             CHECK_SLICE(record.roster, slice_of(row[2]));
             CHECK_SLICE(record.disposition, slice_of(row[3]));
         }
@@ -76,13 +76,12 @@ static size_t keep(int digits, int domain_digits, bool has_one_domain)
         outcomes[i] =
             (struct message_outcome){.rid = i, .recipient = arena_copy(&arena, slice_of(text))};
     }
-    CHECK(roster_fold(&record, (struct slice){0}, &(struct codec_list){outcomes, RECIPIENTS},
-                      &arena));
+    roster_fold(&record, (struct slice){0}, &(struct codec_list){outcomes, RECIPIENTS}, &arena);
     CHECK_OK(message_record_check(&record));
     CHECK_OK(codec_encode(&message_record_codec, CODEC_SHORT, &record, &body));
-    CHECK_OK(record_keys_at_level(&record, MESSAGE_ROUTE_LEVEL - 1, &arena, &keys));
+    record_keys_at_level(&record, MESSAGE_ROUTE_LEVEL - 1, &arena, &keys);
     CHECK(keys.count <= RECORD_RELEASED_KEYS_MAX);
-    CHECK_OK(record_keys(&record, &arena, &keys));
+    record_keys(&record, &arena, &keys);
     CHECK(keys.count <= RECORD_KEYS_MAX);
     for (size_t i = 0; i < keys.count; i++) {
         const bool is_overflow = slice_equal(keys.items[i].value, slice_of(RECORD_KEY_OVERFLOW));
@@ -90,7 +89,8 @@ static size_t keep(int digits, int domain_digits, bool has_one_domain)
         overflows += keys.items[i].kind == RECORD_KEY_RECIPIENT && is_overflow;
     }
     CHECK_U64(overflows, 1);
-    CHECK(roster_expand(&record, &arena) && roster_expand(&record, &arena));
+    roster_expand(&record, &arena);
+    roster_expand(&record, &arena);
     CHECK_U64(record.outcomes.count, found);
     message_record_reduce(&record, MESSAGE_ROUTE_LEVEL - 1);
     CHECK_U64(record.roster.size, 0);

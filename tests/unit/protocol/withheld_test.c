@@ -113,7 +113,7 @@ static void check_return_addresses(const struct withheld *withheld)
         CHECK_U64(withheld_by(withheld, slice_of("email"), value), rows[i].omissions);
         CHECK_U64(withheld_by(withheld, slice_of("email_messageid"), value), rows[i].omissions);
     }
-    CHECK(withheld_append(withheld, slice_of("SPF: b-joe=corp.test@list.example Pass"), &out));
+    withheld_append(withheld, slice_of("SPF: b-joe=corp.test@list.example Pass"), &out);
     CHECK_SLICE(buffer_slice(&out), slice_of("SPF: ... Pass"));
     buffer_release(&out);
 }
@@ -168,7 +168,7 @@ static void test_texts(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct buffer out = {0};
         check_row(rows[i][0]);
-        CHECK(withheld_append(&(struct withheld){ALL, &record}, slice_of(rows[i][0]), &out));
+        withheld_append(&(struct withheld){ALL, &record}, slice_of(rows[i][0]), &out);
         CHECK_SLICE(buffer_slice(&out), slice_of(rows[i][1]));
         buffer_release(&out);
     }
@@ -189,7 +189,7 @@ static void test_markdown(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct buffer out = {0};
         check_row(rows[i][0]);
-        CHECK(markdown_append_cell(&out, slice_of(rows[i][0])));
+        markdown_append_cell(&out, slice_of(rows[i][0]));
         CHECK_SLICE(buffer_slice(&out), slice_of(rows[i][1]));
         buffer_release(&out);
     }

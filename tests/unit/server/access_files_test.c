@@ -96,11 +96,11 @@ static void test_merge(void **state)
     struct rpc_accesses page;
     (void)state;
     check_row("entries of one position stay together");
-    CHECK(!failed(access_pages_merge(pages, 2, 2, &arena, &page)));
+    access_pages_merge(pages, 2, 2, &arena, &page);
     CHECK_U64(page.entries.count, 3);
     CHECK_U64(page.next, 7);
     check_row("the page ends where that of a node does");
-    CHECK(!failed(access_pages_merge(pages, 2, 10, &arena, &page)));
+    access_pages_merge(pages, 2, 10, &arena, &page);
     CHECK_U64(page.entries.count, 4);
     CHECK_U64(page.next, 5);
 }

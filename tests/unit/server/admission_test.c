@@ -57,8 +57,8 @@ static void test_merged(void **state)
     admission_add(&own, REFUSAL_REGISTERED);
     admission_add(&other, REFUSAL_NAME_EXISTS);
     admission_add(&other, REFUSAL_REGISTERED);
-    CHECK(admission_problems(&other, &arena, &theirs));
-    CHECK(admission_merge(&own, &theirs, &arena, &all));
+    admission_problems(&other, &arena, &theirs);
+    admission_merge(&own, &theirs, &arena, &all);
     CHECK_U64(all.count, 2);
     const struct rpc_problem *problems = all.items;
     CHECK_SLICE(problems[0].what, slice_of(refusal_reason(REFUSAL_REGISTERED)));

@@ -107,7 +107,7 @@ static void test_refused_whole(void **state)
         enum bundle_progress progress = run(&bundle, &rows[i].poison, &requests);
         CHECK_U64(progress, rows[i].progress);
         CHECK(requests <= rows[i].requests_max);
-        CHECK_OK(bundle_rejects(&bundle, &arena, &rejects));
+        bundle_rejects(&bundle, &arena, &rejects);
         if (progress == BUNDLE_GOES_ON) {
             CHECK_U64(rejects.count, rows[i].rejects);
             check_all_poisoned(&rejects, &rows[i].poison);
@@ -137,7 +137,7 @@ static void test_exhausted_goes_on(void **state)
         (void)run(&bundle, &poison, &requests);
     }
     CHECK(bundle_settled(&bundle));
-    CHECK_OK(bundle_rejects(&bundle, &arena, &rejects));
+    bundle_rejects(&bundle, &arena, &rejects);
     CHECK_U64(rejects.count, 250);
     bundle_release(&bundle);
     arena_release(&arena);
@@ -220,7 +220,7 @@ static void test_records_without_a_form(void **state)
     CHECK_OK(bundle_fill(&bundle, slice_of(OUTBOX_CLUSTER), 6, &records));
     CHECK_OK(bundle_request(&bundle, &request));
     CHECK_U64(outbox_count(buffer_slice(&request)), 2);
-    CHECK_OK(bundle_rejects(&bundle, &arena, &rejects));
+    bundle_rejects(&bundle, &arena, &rejects);
     CHECK_U64(rejects.count, 2);
     CHECK_U64(((struct export_reject *)rejects.items)[1].sequence, 9);
     buffer_release(&request);

@@ -20,7 +20,7 @@ static void begin(const char *row)
 {
     check_row(row);
     arena_release(&arena);
-    CHECK_OK(findings_init(&findings, &arena));
+    findings_init(&findings, &arena);
 }
 
 static bool contains(struct slice text, const char *word)

@@ -89,7 +89,7 @@ static struct status advance(void *context, const struct bundle *bundle)
     struct codec_list rejects;
 
     CHECK_U64(bundle->from, world->gate.mark); /* In order, whatever was answered first. */
-    CHECK_OK(bundle_rejects(bundle, &arena, &rejects));
+    bundle_rejects(bundle, &arena, &rejects);
     world->rejects += (unsigned)rejects.count;
     arena_release(&arena);
     world->advancing_to = bundle->to;

@@ -131,10 +131,9 @@ static struct status advance(void *context, const struct bundle *bundle)
     struct arena arena = {0};
     struct codec_list rejects;
     CHECK_U64(bundle->from, world->gate.mark);
-    struct status status = fails(world, OPERATION_ADVANCE)
-                               ? fail(STATUS_NO_MEMORY, "advance")
-                               : bundle_rejects(bundle, &arena, &rejects);
+    struct status status = fails(world, OPERATION_ADVANCE) ? fail(STATUS_NO_MEMORY, "advance") : OK;
     if (!failed(status)) {
+        bundle_rejects(bundle, &arena, &rejects);
         const struct export_reject *items = rejects.items;
         memset(world->dying, 0, sizeof world->dying);
         for (size_t i = 0; i < rejects.count; i++) {

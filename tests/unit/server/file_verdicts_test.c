@@ -91,7 +91,7 @@ static int open_node(void **state)
     const struct command convert = {.type = COMMAND_INDEX_CONVERT,
                                     .body.index_convert = {.seed = 1, .steps = 1}};
     CHECK_U64(fixture_apply(&node.fixture, convert), REFUSAL_NONE);
-    CHECK_OK(file_verdicts_create(&options, &node.worker));
+    file_verdicts_create(&options, &node.worker);
     (void)settle();
     return 0;
 }

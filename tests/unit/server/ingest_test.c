@@ -307,7 +307,7 @@ static void test_head_after_whole(void **state)
     struct message_record whole;
     struct message_record head = arrival(1000);
     struct message_record parts[] = {arrival(1000), delivery(2000)};
-    CHECK_OK(message_merge(&parts[0], &parts[1], &arena, &whole));
+    message_merge(&parts[0], &parts[1], &arena, &whole);
     submit(&whole, 1, "PD", 1);
     submit(&head, 1, "PD", 0);
     check_revisions("2000 ann delivered pending");
@@ -324,7 +324,7 @@ static void test_final_state_is_last(void **state)
     struct message_record whole;
     struct message_record parts[] = {arrival(1000), delivery(2000), delivery(2000)};
     parts[2].revision = parts[2].last_ms = 3000;
-    CHECK_OK(message_merge(&parts[0], &parts[2], &arena, &whole));
+    message_merge(&parts[0], &parts[2], &arena, &whole);
     submit(&whole, 1, "PD", 1);
     submit(&parts[1], 1, "PPD", 1);
     submit(&parts[1], 1, "PD", 0);
