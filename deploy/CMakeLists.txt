@@ -11,7 +11,7 @@ foreach(page musterd.8 muster.1 muster-feed.1 muster-web.8)
     set(section ${CMAKE_MATCH_2})
     add_custom_command(OUTPUT man/${program}/${page}.gz
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/make_man.sh $<TARGET_FILE:${program}> ${section} man/${program}
-        DEPENDS ${program} make_man.sh make_man.awk examples.txt
+        DEPENDS ${program} make_man.sh make_man.awk
         VERBATIM)
     list(APPEND made man/${program}/${page}.gz)
     install(DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/man/${program}/

@@ -25,6 +25,12 @@ function print_section(title, text) {
 
 NR == 1 { synopsis = escaped(substr($0, length("Usage: ") + 1)); next }
 /^ *$/ { part = ""; next }
+/^Example:$/ { part = "examples"; next }
+part == "examples" {
+    indent = sub(/^  \$ /, "") ? "" : "    "
+    text[part] = text[part] indent escaped($0) "\n"
+    next
+}
 /^  muster / {
     part = "commands"
     text[part] = text[part] ".TP\n.BR " escaped(page_of($0)) " (1)\n"
@@ -45,18 +51,13 @@ part == "" {
 { text[part] = text[part] (part == "description" && /^ / ? ".br\n" : "") escaped($0) "\n" }
 
 END {
-    while ((getline line < examples) > 0) {
-        if (line !~ /^#/ && (page == "muster" || index(page_of(line) "-", page "-") == 1)) {
-            shown = shown escaped(line) "\n"
-        }
-    }
     printf ".TH \"%s\" %s \"\" \"%s\" \"muster\"\n.ad l\n.nh\n", toupper(page), section, version
     print_section("NAME", escaped(page) " \\- " escaped(summary) "\n")
     print_section("SYNOPSIS", synopsis "\n")
     print_section("DESCRIPTION", text["description"])
     print_section("OPTIONS", text["options"])
     print_section("COMMANDS", text["commands"])
-    print_section("EXAMPLES", shown == "" ? "" : ".nf\n" shown ".fi\n")
+    print_section("EXAMPLES", text["examples"] == "" ? "" : ".nf\n" text["examples"] ".fi\n")
     print_section("FILES", ".TP\n/etc/muster/musterd.conf\nConfiguration of musterd\n" \
         ".TP\n/run/muster/rpc.sock\nSocket of the admin RPC\n.TP\n/var/lib/muster\nData of musterd\n")
     print_section("SEE ALSO", "muster(1), muster\\-feed(1), muster\\-web(8), musterd(8)\n" \

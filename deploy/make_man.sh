@@ -25,20 +25,24 @@ export ASAN_OPTIONS=detect_leaks=0 # glibc loses two bytes in the help of a comm
 export ARGP_HELP_FMT=rmargin=10000,no-dup-args-note # One line a paragraph: man breaks the lines.
 version=$("$program" --version)
 
-write_page() { # Summary, or nothing for the first sentence of the help; then the words of a command.
-    line=$1
-    shift
-    page=$(echo "$name" "$@" | tr ' ' -)
-    help=$("$program" "$@" --help)
-    text=$(printf '%s\n' "$help" | awk -f "$here/make_man.awk" -v page="$page" -v section="$section" \
-        -v version="$version" -v summary="$line" -v examples="$here/examples.txt")
-    printf '%s\n' "$text" | gzip -9n >"$folder/$page.$section.gz"
+write_page() { # Name of the page; its summary, or nothing for the first sentence of the help; the help.
+    text=$(printf '%s\n' "$3" | awk -f "$here/make_man.awk" -v page="$1" -v section="$section" \
+        -v version="$version" -v summary="$2")
+    printf '%s\n' "$text" | gzip -9n >"$folder/$1.$section.gz"
+}
+
+write_command_pages() { # Prints their examples, which the program's own page shows, too.
+    "$program" --help | sed -nE -e 's/$/ /' -e 's/^  muster (([a-z-]+ )+).*/\1/p' | while read -r words; do
+        # shellcheck disable=SC2086  # Each word is an argument.
+        help=$("$program" $words --help)
+        write_page "$(echo "$name $words" | tr ' ' -)" '' "$help"
+        printf '%s\n' "$help" | sed -n '/^Example:$/,$p'
+    done
 }
 
 rm -rf "$folder"
 mkdir -p "$folder"
-"$program" --help | sed -nE -e 's/$/ /' -e 's/^  muster (([a-z-]+ )+).*/\1/p' | while read -r words; do
-    # shellcheck disable=SC2086  # Each word is an argument.
-    write_page '' $words
-done
-write_page "$summary"
+examples=$(write_command_pages)
+help=$("$program" --help)
+write_page "$name" "$summary" "$help
+$examples"

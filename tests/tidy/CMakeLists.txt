@@ -47,3 +47,5 @@ add_test(NAME tidy.documents_can_fail
 
 add_test(NAME tidy.terms
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/terms.py ${PROJECT_SOURCE_DIR})
+add_test(NAME tidy.options
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/options.py ${PROJECT_SOURCE_DIR})

@@ -122,15 +122,15 @@ static int run_list(struct cli *cli)
         {"UNTIL", "until_ms", COLUMN_TIME},
     };
     const size_t column_count = cli->csv || cli->wide ? sizeof columns / sizeof columns[0] : 6;
-    struct rpc_access_query query = {.actor = cli_value(cli, CLI_ACCESS_ACTOR),
-                                     .action = cli_value(cli, CLI_ACCESS_ACTION),
+    struct rpc_access_query query = {.actor = cli_value(cli, "--actor"),
+                                     .action = cli_value(cli, "--action"),
                                      .text = cli_argument(cli, 0)};
     struct rpc_accesses found = {0};
     uint64_t limit;
-    if (!cli_number(cli, CLI_BEFORE, 0, &query.before) ||
-        !cli_number(cli, CLI_LIMIT, LIMIT_DEFAULT, &limit) ||
-        !cli_time_ms(cli, CLI_SINCE, &query.since_ms) ||
-        !cli_time_ms(cli, CLI_UNTIL, &query.until_ms)) {
+    if (!cli_number(cli, "--before", 0, &query.before) ||
+        !cli_number(cli, "--limit", LIMIT_DEFAULT, &limit) ||
+        !cli_time_ms(cli, "--since", &query.since_ms) ||
+        !cli_time_ms(cli, "--until", &query.until_ms)) {
         return CLI_EXIT_USAGE;
     }
     const unsigned limit_max = cli->json ? RPC_LIST_MAX / 2 : LIMIT_MAX;
@@ -149,9 +149,19 @@ static int run_list(struct cli *cli)
 }
 
 const struct cli_command access_commands[] = {
-    {"access list", "[TEXT]", 0, 1,
-     CLI_TAKES(CLI_ACCESS_ACTOR) | CLI_TAKES(CLI_ACCESS_ACTION) | CLI_TAKES(CLI_SINCE) |
-         CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_LIMIT) | CLI_TAKES(CLI_BEFORE),
-     NULL, "Show who signed in, searched, opened and downloaded; TEXT: whose mail", run_list},
+    {
+        .words = "access list",
+        .arguments = {"[TEXT]", 0, 1},
+        .summary = "Show who signed in, searched, opened and downloaded; TEXT: whose mail",
+        .example = "muster access list --actor anna --action download --since 7d",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--actor", "TEXT", "Only users whose name contains TEXT"),
+            CLI_OPTION("--action", "ACTION",
+                       "Only sign-in, refused, search, open, report, download, relay or review"),
+            CLI_OPTION_SINCE, CLI_OPTION_UNTIL,
+            CLI_OPTION("--limit", "COUNT", "Maximum number of rows (default 100)"),
+            CLI_OPTION("--before", "SEQUENCE", "Next page: rows before this one")),
+        .run = run_list,
+    },
     {0},
 };

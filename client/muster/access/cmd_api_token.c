@@ -16,7 +16,7 @@ static int run_create(struct cli *cli)
                                           .role = cli_argument(cli, 1)};
     struct rpc_api_token created = {0};
     char until[OUTPUT_TEXT_SIZE];
-    if (!cli_number(cli, CLI_DAYS, RPC_API_TOKEN_DAYS, &params.days)) {
+    if (!cli_number(cli, "--days", RPC_API_TOKEN_DAYS, &params.days)) {
         return CLI_EXIT_USAGE;
     }
     if (params.days == 0 || params.days > RPC_API_TOKEN_DAYS_MAX) {
@@ -59,9 +59,27 @@ static int run_revoke(struct cli *cli)
 }
 
 const struct cli_command api_token_commands[] = {
-    {"api token create", "NAME ROLE", 2, 2, CLI_TAKES(CLI_DAYS), NULL,
-     "Create a token (role monitor, helpdesk, viewer, operator or admin) and print it", run_create},
-    {"api token list", NULL, 0, 0, 0, NULL, "List the tokens of the HTTP API", run_list},
-    {"api token revoke", "NAME", 1, 1, 0, NULL, "Revoke a token of the HTTP API", run_revoke},
+    {
+        .words = "api token create",
+        .arguments = {"NAME ROLE", 2, 2},
+        .summary =
+            "Create a token (role monitor, helpdesk, viewer, operator or admin) and print it",
+        .example = "muster api token create grafana monitor --days 90",
+        .options = CLI_OPTIONS(CLI_OPTION("--days", "COUNT", "Lifetime in days (default 365)")),
+        .run = run_create,
+    },
+    {
+        .words = "api token list",
+        .summary = "List the tokens of the HTTP API",
+        .example = "muster api token list",
+        .run = run_list,
+    },
+    {
+        .words = "api token revoke",
+        .arguments = {"NAME", 1, 1},
+        .summary = "Revoke a token of the HTTP API",
+        .example = "muster api token revoke grafana",
+        .run = run_revoke,
+    },
     {0},
 };

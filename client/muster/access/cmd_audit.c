@@ -81,22 +81,22 @@ static int run_audit_list(struct cli *cli)
 {
     /* Programs read JSON on from where they were; a person wants to know what happened last. */
     struct rpc_audit_query query = {
-        .actor = cli_value(cli, CLI_ACTOR),
-        .method = cli_value(cli, CLI_METHOD),
-        .newest_first = cli_has(cli, CLI_BEFORE) || (!cli->json && !cli_has(cli, CLI_AFTER)),
+        .actor = cli_value(cli, "--actor"),
+        .method = cli_value(cli, "--method"),
+        .newest_first = cli_has(cli, "--before") || (!cli->json && !cli_has(cli, "--after")),
     };
     struct rpc_audit audit = {0};
-    if (!cli_number(cli, CLI_AFTER, 0, &query.after) ||
-        !cli_number(cli, CLI_BEFORE, 0, &query.before) ||
-        !cli_number(cli, CLI_LIMIT, AUDIT_LIMIT_DEFAULT, &query.limit) ||
-        !cli_time_ms(cli, CLI_SINCE, &query.since_ms) ||
-        !cli_time_ms(cli, CLI_UNTIL, &query.until_ms)) {
+    if (!cli_number(cli, "--after", 0, &query.after) ||
+        !cli_number(cli, "--before", 0, &query.before) ||
+        !cli_number(cli, "--limit", AUDIT_LIMIT_DEFAULT, &query.limit) ||
+        !cli_time_ms(cli, "--since", &query.since_ms) ||
+        !cli_time_ms(cli, "--until", &query.until_ms)) {
         return CLI_EXIT_USAGE;
     }
     if (query.limit == 0 || query.limit > RPC_LIST_MAX) {
         return cli_usage(cli, "--limit must be 1 to %d", RPC_LIST_MAX);
     }
-    if (query.newest_first && !cli_has(cli, CLI_BEFORE) && asks_old_node(cli)) {
+    if (query.newest_first && !cli_has(cli, "--before") && asks_old_node(cli)) {
         (void)fprintf(stderr, "the node runs version 0.1.0: the oldest entries come first\n");
         query.newest_first = false;
     }
@@ -133,12 +133,26 @@ static int run_audit_verify(struct cli *cli)
 }
 
 const struct cli_command audit_commands[] = {
-    {"audit list", NULL, 0, 0,
-     CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_SINCE) |
-         CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_ACTOR) | CLI_TAKES(CLI_METHOD),
-     NULL, "Show the audit log, newest first (oldest first with --after and in JSON)",
-     run_audit_list},
-    {"audit verify", NULL, 0, 0, 0, NULL,
-     "Check that no entry of the audit log was changed or removed", run_audit_verify},
+    {
+        .words = "audit list",
+        .summary = "Show the audit log, newest first (oldest first with --after and in JSON)",
+        .example = "muster audit list --actor eve --since 2026-01-31",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--after", "SEQUENCE", "Next page: rows after this one"),
+            CLI_OPTION("--limit", "COUNT", "Maximum number of rows (default 100)"),
+            CLI_OPTION("--before", "SEQUENCE", "Next page: rows before this one"), CLI_OPTION_SINCE,
+            CLI_OPTION_UNTIL,
+            CLI_OPTION("--actor", "TEXT",
+                       "Only changes by users whose name contains TEXT: anna, root"),
+            CLI_OPTION("--method", "NAME",
+                       "Only this command, as shown in the COMMAND column: member_admit")),
+        .run = run_audit_list,
+    },
+    {
+        .words = "audit verify",
+        .summary = "Check that no entry of the audit log was changed or removed",
+        .example = "muster audit verify",
+        .run = run_audit_verify,
+    },
     {0},
 };

@@ -63,21 +63,21 @@ static int run_enable(struct cli *cli)
 {
     struct outside_server_login login = {0};
     struct rpc_directory_enable params = {
-        .settings = {.url = cli_value(cli, CLI_DIRECTORY_URL),
-                     .user = cli_value(cli, CLI_DIRECTORY_USER),
-                     .base = cli_value(cli, CLI_DIRECTORY_BASE),
-                     .attribute = cli_value(cli, CLI_DIRECTORY_ATTRIBUTE),
-                     .filter = cli_value(cli, CLI_DIRECTORY_FILTER),
-                     .active_directory = cli_has(cli, CLI_ACTIVE_DIRECTORY),
-                     .admins = cli_value(cli, CLI_ADMINS),
-                     .operators = cli_value(cli, CLI_OPERATORS),
-                     .viewers = cli_value(cli, CLI_VIEWERS),
-                     .helpdesk = cli_value(cli, CLI_HELPDESK)}};
+        .settings = {.url = cli_value(cli, "--url"),
+                     .user = cli_value(cli, "--user"),
+                     .base = cli_value(cli, "--base"),
+                     .attribute = cli_value(cli, "--attribute"),
+                     .filter = cli_value(cli, "--filter"),
+                     .active_directory = cli_has(cli, "--active-directory"),
+                     .admins = cli_value(cli, "--admins"),
+                     .operators = cli_value(cli, "--operators"),
+                     .viewers = cli_value(cli, "--viewers"),
+                     .helpdesk = cli_value(cli, "--helpdesk")}};
     int exit_code = 0;
     if (params.settings.url.size == 0 || params.settings.base.size == 0) {
         return cli_usage(cli, "--url and --base are required");
     }
-    if (!cli_span_s(cli, CLI_RECHECK, RPC_DIRECTORY_RECHECK_S, &params.settings.recheck_s)) {
+    if (!cli_span_s(cli, "--recheck", RPC_DIRECTORY_RECHECK_S, &params.settings.recheck_s)) {
         return CLI_EXIT_USAGE;
     }
     if (params.settings.recheck_s == 0 || params.settings.recheck_s > RPC_DIRECTORY_RECHECK_MAX_S) {
@@ -87,7 +87,7 @@ static int run_enable(struct cli *cli)
     if (exit_code != 0) {
         return exit_code;
     }
-    if (!outside_server_read_login(cli, params.settings.user, CLI_DIRECTORY_CA,
+    if (!outside_server_read_login(cli, params.settings.user, "--directory-ca",
                                    "Password in the directory", &login, &exit_code)) {
         return exit_code;
     }
@@ -114,17 +114,51 @@ static int run_disable(struct cli *cli)
 }
 
 const struct cli_command directory_commands[] = {
-    {"directory enable", NULL, 0, 0,
-     CLI_TAKES(CLI_DIRECTORY_URL) | CLI_TAKES(CLI_DIRECTORY_CA) | CLI_TAKES(CLI_DIRECTORY_USER) |
-         CLI_TAKES(CLI_PASSWORD_FILE) | CLI_TAKES(CLI_DIRECTORY_BASE) |
-         CLI_TAKES(CLI_DIRECTORY_ATTRIBUTE) | CLI_TAKES(CLI_DIRECTORY_FILTER) |
-         CLI_TAKES(CLI_ACTIVE_DIRECTORY) | CLI_TAKES(CLI_ADMINS) | CLI_TAKES(CLI_OPERATORS) |
-         CLI_TAKES(CLI_VIEWERS) | CLI_TAKES(CLI_HELPDESK) | CLI_TAKES(CLI_RECHECK),
-     "a password", "Let users of LDAP or Active Directory sign in to the web page", run_enable},
-    {"directory status", NULL, 0, 0, 0, NULL, "Show the directory's settings", run_status},
-    {"directory check", "[NAME]", 0, 1, 0, NULL,
-     "Try the directory from this node, and show the role that NAME would get", run_check},
-    {"directory disable", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "Stop using the directory, and sign its users out", run_disable},
+    {
+        .words = "directory enable",
+        .secret = "a password",
+        .summary = "Let users of LDAP or Active Directory sign in to the web page",
+        .example = "muster directory enable --url ldaps://ldap.example.com \\\n"
+                   "    --base dc=example,dc=com --viewers cn=soc,dc=example,dc=com",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--url", "URL",
+                       "ldaps://HOST, or ldap://HOST for StartTLS; commas between servers"),
+            CLI_OPTION("--directory-ca", "FILE", "CA of the servers (default: the system's CAs)"),
+            CLI_OPTION("--user", "DN",
+                       "Account that muster searches with; its password is asked for"),
+            CLI_OPTION_PASSWORD_FILE, CLI_OPTION("--base", "DN", "Entry below which the users are"),
+            CLI_OPTION("--attribute", "NAME",
+                       "Attribute with the name to sign in with (default uid or sAMAccountName)"),
+            CLI_OPTION("--filter", "FILTER", "LDAP filter that users must match as well"),
+            CLI_FLAG("--active-directory",
+                     "Use sAMAccountName, follow nested groups, refuse disabled accounts"),
+            CLI_OPTION("--admins", "GROUP", "Group whose members get the role admin"),
+            CLI_OPTION("--operators", "GROUP", "Group whose members get the role operator"),
+            CLI_OPTION("--viewers", "GROUP", "Group whose members get the role viewer"),
+            CLI_OPTION("--helpdesk", "GROUP", "Group whose members get the role helpdesk"),
+            CLI_OPTION("--recheck", "SPAN",
+                       "How often signed-in users are looked up again (default 60s)")),
+        .run = run_enable,
+    },
+    {
+        .words = "directory status",
+        .summary = "Show the directory's settings",
+        .example = "muster directory status",
+        .run = run_status,
+    },
+    {
+        .words = "directory check",
+        .arguments = {"[NAME]", 0, 1},
+        .summary = "Try the directory from this node, and show the role that NAME would get",
+        .example = "muster directory check anna",
+        .run = run_check,
+    },
+    {
+        .words = "directory disable",
+        .summary = "Stop using the directory, and sign its users out",
+        .example = "muster directory disable",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_disable,
+    },
     {0},
 };

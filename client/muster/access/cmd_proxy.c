@@ -12,9 +12,9 @@
 /* Standard output has the secret alone, so that it can be redirected into a file. */
 static int run_enable(struct cli *cli)
 {
-    const struct rpc_proxy_groups groups = {.operators = cli_value(cli, CLI_OPERATORS),
-                                            .viewers = cli_value(cli, CLI_VIEWERS),
-                                            .helpdesk = cli_value(cli, CLI_HELPDESK)};
+    const struct rpc_proxy_groups groups = {.operators = cli_value(cli, "--operators"),
+                                            .viewers = cli_value(cli, "--viewers"),
+                                            .helpdesk = cli_value(cli, "--helpdesk")};
     struct rpc_proxy proxy = {0};
     int exit_code = cli_call(cli, RPC_PROXY_ENABLE, &groups, &proxy);
     if (exit_code != 0 || output_json(cli, &rpc_proxy_codec, &proxy, &exit_code)) {
@@ -64,11 +64,28 @@ static int run_disable(struct cli *cli)
 }
 
 const struct cli_command proxy_commands[] = {
-    {"proxy enable", NULL, 0, 0,
-     CLI_TAKES(CLI_OPERATORS) | CLI_TAKES(CLI_VIEWERS) | CLI_TAKES(CLI_HELPDESK), NULL,
-     "Trust a reverse proxy, give its groups roles, and print its secret", run_enable},
-    {"proxy status", NULL, 0, 0, 0, NULL, "Show the groups that have roles", run_status},
-    {"proxy disable", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "Stop trusting the reverse proxy, and forget its secret", run_disable},
+    {
+        .words = "proxy enable",
+        .summary = "Trust a reverse proxy, give its groups roles, and print its secret",
+        .example = "muster proxy enable --operators soc --viewers mail-team",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--operators", "GROUP", "Group whose members get the role operator"),
+            CLI_OPTION("--viewers", "GROUP", "Group whose members get the role viewer"),
+            CLI_OPTION("--helpdesk", "GROUP", "Group whose members get the role helpdesk")),
+        .run = run_enable,
+    },
+    {
+        .words = "proxy status",
+        .summary = "Show the groups that have roles",
+        .example = "muster proxy status",
+        .run = run_status,
+    },
+    {
+        .words = "proxy disable",
+        .summary = "Stop trusting the reverse proxy, and forget its secret",
+        .example = "muster proxy disable",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_disable,
+    },
     {0},
 };

@@ -48,7 +48,7 @@ static struct status write_new_file(const char *path, struct slice bytes)
 
 static bool make_path(const struct cli *cli, const char *end, char out[PATH_SIZE])
 {
-    const char *folder = cli_has(cli, CLI_DIRECTORY) ? cli->values[CLI_DIRECTORY] : ".";
+    const char *folder = cli_has(cli, "--directory") ? cli_text(cli, "--directory") : ".";
     int size = snprintf(out, PATH_SIZE, "%s/%s%s", folder, cli->arguments[0], end);
     return size > 0 && size < PATH_SIZE;
 }
@@ -121,11 +121,11 @@ static int run_operator_add(struct cli *cli)
 {
     struct rpc_operator_add add = {.name = cli_argument(cli, 0),
                                    .role = cli_argument(cli, 1),
-                                   .replace = cli_has(cli, CLI_REPLACE)};
+                                   .replace = cli_has(cli, "--replace")};
     struct rpc_operator_added added = {0};
     char certificate_path[PATH_SIZE];
     char key_path[PATH_SIZE];
-    if (!cli_number(cli, CLI_DAYS, 0, &add.days)) {
+    if (!cli_number(cli, "--days", 0, &add.days)) {
         return CLI_EXIT_USAGE;
     }
     if (memchr(add.name.data, '/', add.name.size) != NULL ||
@@ -182,7 +182,7 @@ static int run_operator_password(struct cli *cli)
 {
     struct secret password = {0};
     int exit_code = 0;
-    if (!cli_secret(cli, CLI_PASSWORD_FILE, "New password", &password, &exit_code)) {
+    if (!cli_secret(cli, "--password-file", "New password", &password, &exit_code)) {
         return exit_code;
     }
     const struct rpc_operator_password params = {.name = cli_argument(cli, 0),
@@ -193,14 +193,41 @@ static int run_operator_password(struct cli *cli)
 }
 
 const struct cli_command user_commands[] = {
-    {"user add", "NAME ROLE", 2, 2,
-     CLI_TAKES(CLI_DAYS) | CLI_TAKES(CLI_DIRECTORY) | CLI_TAKES(CLI_REPLACE), NULL,
-     "Create a user (role helpdesk, viewer, operator, admin or feed): NAME.crt and NAME.key",
-     run_operator_add},
-    {"user list", NULL, 0, 0, 0, NULL, "List the users", run_operator_list},
-    {"user remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL,
-     "Remove a user and close their connections", run_operator_remove},
-    {"user password", "NAME", 1, 1, CLI_TAKES(CLI_PASSWORD_FILE), "a password",
-     "Set a user's password for the web page", run_operator_password},
+    {
+        .words = "user add",
+        .arguments = {"NAME ROLE", 2, 2},
+        .summary =
+            "Create a user (role helpdesk, viewer, operator, admin or feed): NAME.crt and NAME.key",
+        .example = "muster user add eve viewer --directory /root",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--days", "COUNT", "Lifetime in days (default 365)"),
+                        CLI_OPTION("--directory", "FOLDER",
+                                   "Write the files to FOLDER (default: the current one)"),
+                        CLI_FLAG("--replace", "Replace a user of this name who has another role")),
+        .run = run_operator_add,
+    },
+    {
+        .words = "user list",
+        .summary = "List the users",
+        .example = "muster user list",
+        .run = run_operator_list,
+    },
+    {
+        .words = "user remove",
+        .arguments = {"NAME", 1, 1},
+        .summary = "Remove a user and close their connections",
+        .example = "muster user remove eve",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_operator_remove,
+    },
+    {
+        .words = "user password",
+        .arguments = {"NAME", 1, 1},
+        .secret = "a password",
+        .summary = "Set a user's password for the web page",
+        .example = "muster user password eve",
+        .options = CLI_OPTIONS(CLI_OPTION_PASSWORD_FILE),
+        .run = run_operator_password,
+    },
     {0},
 };

@@ -2,10 +2,11 @@
  * What the commands of `muster` share: the options of one call of the tool, the connection, how
  * errors become words and exit codes, and how a person is asked.
  *
- * A command is one row in the table of its cmd_*.c and one function there that returns the exit
- * code: 0 ok, 1 error, 2 usage, 3 refused by the state, 4 not reachable or no quorum, 5 not
- * authorised, 6 outcome unknown, 7 warnings, 78 bad configuration. Results go to stdout, everything else to
- * stderr.
+ * A command is one row in the table of its cmd_*.c, with its options, help and example, and one
+ * function there. Help, completions and man pages are made from the rows. The function returns the
+ * exit code: 0 ok, 1 error, 2 usage, 3 refused by the state, 4 not reachable or no quorum, 5 not
+ * authorised, 6 outcome unknown, 7 warnings, 78 bad configuration. Results go to stdout, everything
+ * else to stderr.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -28,172 +29,79 @@
 #define CLI_EXIT_UNREACHABLE 4
 #define CLI_EXIT_UNKNOWN 6
 #define CLI_EXIT_WARNING 7    /* Of `muster doctor`. */
-#define CLI_WORDS_MAX 3       /* Of a command: "cluster token create". */
 #define CLI_ARGUMENTS_MAX 101 /* `muster case add`: a case and its observables. */
 #define CLI_WATCH_MS 2000
 
-/* Options of single commands; each command's row names those it takes. */
-enum cli_option {
-    CLI_CHECK,
-    CLI_FORCE,
-    CLI_FORCE_UNTESTED,
-    CLI_TOKEN_FILE,
-    CLI_PASSWORD_FILE,
-    CLI_FOR,
-    CLI_TTL,
-    CLI_REGION,
-    CLI_CLIENT_ID,
-    CLI_REPLACE,
-    CLI_WAIT,
-    CLI_NO_WAIT,
-    CLI_MODE,
-    CLI_MACHINE,
-    CLI_THROUGH,
-    CLI_URL,
-    CLI_SINCE,
-    CLI_UNTIL,
-    CLI_BEFORE,
-    CLI_AFTER,
-    CLI_LIMIT,
-    CLI_FROM,
-    CLI_POSITION_FILE,
-    CLI_REASON,
-    CLI_ONLY,
-    CLI_DAYS,
-    CLI_DIRECTORY,
-    CLI_DEEP,
-    CLI_WATCH,
-    CLI_MAIL,
-    CLI_RUN,
-    CLI_SYSLOG,
-    CLI_DELAY,
-    CLI_ALONE,
-    CLI_STATE_FILE,
-    CLI_WEBHOOK_FILE,
-    CLI_ALERTS_DONE,
-    CLI_CASE,
-    CLI_WATCH_INDICATORS,
-    CLI_KEEP,
-    CLI_KEEP_IN,
-    CLI_LOG_SERIAL,
-    CLI_TIMEZONE,
-    CLI_FORCE_TIMEZONE,
-    CLI_YEAR,
-    CLI_YES,
-    CLI_DRY_RUN,
-    CLI_RECOVERY_KEY_FILE,
-    CLI_CONFIG,
-    CLI_EXIT_CODE,
-    CLI_SETUP_JOIN,
-    CLI_SETUP_CLUSTER,
-    CLI_SETUP_HOST,
-    CLI_SETUP_SERIAL,
-    CLI_SETUP_SYSLOG,
-    CLI_SETUP_GATEWAY,
-    CLI_SETUP_PAGE,
-    CLI_SETUP_CERTIFICATE,
-    CLI_SETUP_KEY,
-    CLI_SETUP_ADMIN,
-    CLI_SETUP_KEEP_MAIL,
-    CLI_SETUP_KEEP_WEB,
-    CLI_SETUP_NOTIFY,
-    CLI_SETUP_RECOVERY_KEY,
-    CLI_ACTOR,
-    CLI_METHOD,
-    CLI_KEEP_RECORDS,
-    CLI_FORGET,
-    CLI_HAND_OVER,
-    CLI_SERIAL,
-    CLI_AGAIN,
-    CLI_CLOUD,
-    CLI_TITLE,
-    CLI_DESCRIPTION,
-    CLI_TLP,
-    CLI_TYPE,
-    CLI_REMOVE,
-    CLI_CSV,
-    CLI_IN_CLOUD,
-    CLI_ALL,
-    CLI_BY,
-    CLI_USE,
-    CLI_IGNORE,
-    CLI_CONTAIN,
-    CLI_LEAVE,
-    CLI_ARCHIVE_URL,
-    CLI_ARCHIVE_USER,
-    CLI_ARCHIVE_CA,
-    CLI_ENTRY_HOST,
-    CLI_ENTRY_SERIAL,
-    CLI_ENTRY_USER,
-    CLI_ENTRY_MACHINE,
-    CLI_HOST_KEY,
-    CLI_SHA1,
-    CLI_NEW_KEY,
-    CLI_ENTRY_CLUSTER,
-    CLI_REST_URL,
-    CLI_REST_USER,
-    CLI_REST_CERTIFICATE,
-    CLI_REST_CA,
-    CLI_REST,
-    CLI_TRANSCRIPT,
-    CLI_UNCHECKED,
-    CLI_DIRECTORY_URL,
-    CLI_DIRECTORY_CA,
-    CLI_DIRECTORY_USER,
-    CLI_DIRECTORY_BASE,
-    CLI_DIRECTORY_ATTRIBUTE,
-    CLI_DIRECTORY_FILTER,
-    CLI_ACTIVE_DIRECTORY,
-    CLI_ADMINS,
-    CLI_OPERATORS,
-    CLI_VIEWERS,
-    CLI_HELPDESK,
-    CLI_RECHECK,
-    CLI_ACCESS_ACTOR,
-    CLI_ACCESS_ACTION,
-    CLI_HELD_SENDER,
-    CLI_HELD_RECIPIENT,
-    CLI_HELD_GENERATION,
-    CLI_HELD,
-    CLI_GUESSED,
-    CLI_BLOCK,
-    CLI_FROM_HEADER,
-    CLI_OPTION_COUNT,
+/* What happens when an option is given again. */
+enum cli_repeat {
+    CLI_REPEAT_REPLACES,
+    CLI_REPEAT_ADDS,       /* To a list with commas. */
+    CLI_REPEAT_ADDS_PAIRS, /* The same if both values are NAME=VALUE; otherwise it replaces. */
 };
 
-__extension__ typedef unsigned __int128 cli_option_set;
-#define CLI_TAKES(option) ((cli_option_set)1 << (option))
-_Static_assert(CLI_OPTION_COUNT <= 128, "each option is a bit of cli_command.options");
+struct cli_option {
+    const char *name;     /* "--title" */
+    const char *argument; /* "TEXT"; NULL: a flag. */
+    const char *help;
+    enum cli_repeat repeat;
+};
+
+// clang-format off
+#define CLI_FLAG(name, help)             {name, NULL, help, CLI_REPEAT_REPLACES}
+#define CLI_OPTION(name, argument, help) {name, argument, help, CLI_REPEAT_REPLACES}
+#define CLI_LIST(name, argument, help)   {name, argument, help, CLI_REPEAT_ADDS}
+#define CLI_PAIRS(name, argument, help)  {name, argument, help, CLI_REPEAT_ADDS_PAIRS}
+// clang-format on
+#define CLI_OPTIONS(...) ((const struct cli_option[]){__VA_ARGS__, {0}})
+
+/* Options that mean the same in many commands. */
+#define CLI_OPTION_YES CLI_FLAG("--yes", "Do not ask for confirmation; required without a terminal")
+#define CLI_OPTION_CHECK CLI_FLAG("--check", "Show what would happen; change nothing")
+#define CLI_OPTION_WATCH CLI_FLAG("--watch", "Repeat every two seconds")
+#define CLI_OPTION_SINCE                                                                           \
+    CLI_OPTION("--since", "TIME",                                                                  \
+               "Start at TIME: 2026-01-31 or \"2026-01-31 08:00\" (local time), "                  \
+               "2026-01-31T08:00:00Z, or 2h for two hours ago")
+#define CLI_OPTION_UNTIL CLI_OPTION("--until", "TIME", "Up to TIME, or to the end of a day")
+#define CLI_OPTION_PASSWORD_FILE                                                                   \
+    CLI_OPTION("--password-file", "FILE", "Read the password from FILE, or from stdin if it is -")
 
 struct cli;
 
 struct cli_command {
-    const char *words;     /* "cluster token create" */
-    const char *arguments; /* "NAME", "[NAME]", "KEY VALUE"; NULL: none. */
-    size_t arguments_min;
-    size_t arguments_max;
-    cli_option_set options; /* CLI_TAKES(...) | ... */
-    const char *secret;     /* What a person might wrongly give as an argument: "a join token". */
-    const char *summary;    /* One sentence. */
+    const char *words; /* "cluster token create" */
+    struct {
+        const char *usage; /* "NAME", "[NAME]", "KEY VALUE"; NULL: none. */
+        size_t min;
+        size_t max;
+    } arguments;
+    const char *secret;  /* What a person might wrongly give as an argument: "a join token". */
+    const char *summary; /* One sentence. */
+    /* "muster ...", up to 74 columns. A further line is another example, or, if it begins with a blank,
+     * the rest of this one. */
+    const char *example;
+    const struct cli_option *options; /* CLI_OPTIONS(...); NULL: only the global ones. */
+    bool has_exact_verb;              /* Its verb's synonym would mislead (cli_aliases.h). */
     int (*run)(struct cli *cli);
 };
 
 /* All commands in the order of the help, from 0; NULL after the last. */
 const struct cli_command *cli_command_at(size_t index);
+const struct cli_command *cli_command_find(const char *words);
 
-struct cli_option_row {
-    const char *name;
-    const char *argument; /* NULL: a flag. */
-    const char *summary;
-};
-extern const struct cli_option_row cli_options[CLI_OPTION_COUNT];
+/* Likewise the options of one command. */
+const struct cli_option *cli_option_at(const struct cli_command *command, size_t index);
+const struct cli_option *cli_option_find(const struct cli_command *command, const char *name);
+
+struct cli_value;
 
 /* One call of the tool. */
 struct cli {
     const struct cli_command *command;
     const char *arguments[CLI_ARGUMENTS_MAX];
     size_t argument_count;
-    const char *values[CLI_OPTION_COUNT]; /* NULL: not given; a flag that is given: "". */
+    const struct cli_value *values; /* The options that were given; see cli_text(). */
+    struct arena values_arena;      /* Their own, because long commands empty `arena` as they go. */
 
     struct connection_options connect;
     uint64_t timeout_ms; /* 0: not given. */
@@ -240,22 +148,30 @@ int cli_usage(const struct cli *cli, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* ---- Arguments ---- */
 
-bool cli_has(const struct cli *cli, enum cli_option option);
-struct slice cli_value(const struct cli *cli, enum cli_option option); /* Empty if not given. */
-struct slice cli_argument(const struct cli *cli, size_t index);        /* Empty if not given. */
+/* An option is named as it is typed: "--title". tests/tidy/options.py finds a misspelt one. */
+
+/* Its value; "" for a flag; NULL if it is not given, or the command has no such option. */
+const char *cli_text(const struct cli *cli, const char *option);
+
+/* As if it was given so; with NULL, as if it was not. Both texts are borrowed. */
+void cli_set(struct cli *cli, const char *option, const char *text);
+
+bool cli_has(const struct cli *cli, const char *option);
+struct slice cli_value(const struct cli *cli, const char *option); /* Empty if not given. */
+struct slice cli_argument(const struct cli *cli, size_t index);    /* Empty if not given. */
 
 /* A number of an option; `otherwise` if not given. False, after saying so, if it is none. */
-bool cli_number(const struct cli *cli, enum cli_option option, uint64_t otherwise, uint64_t *out);
+bool cli_number(const struct cli *cli, const char *option, uint64_t otherwise, uint64_t *out);
 
 /* The number of an "alert" or a "case". False, after saying so, if it is none. */
 bool cli_listed_number(const struct cli *cli, const char *text, const char *what, uint64_t *out);
 
 /* A span of an option, "90", "90s", "15m", "2h", "7d", in seconds. As above. */
-bool cli_span_s(const struct cli *cli, enum cli_option option, uint64_t otherwise, uint64_t *out);
+bool cli_span_s(const struct cli *cli, const char *option, uint64_t otherwise, uint64_t *out);
 
 /* A time of an option: RFC 3339, a day or a time of day in local time, or a span before now. The end of a day for
- * CLI_UNTIL. As above. */
-bool cli_time_ms(const struct cli *cli, enum cli_option option, uint64_t *out);
+ * --until. As above. */
+bool cli_time_ms(const struct cli *cli, const char *option, uint64_t *out);
 
 /* ---- Asking a person ---- */
 
@@ -269,7 +185,7 @@ bool cli_confirm(const struct cli *cli, int *exit_code, const char *format, ...)
  * A secret: from the file that the option names ("-": stdin), otherwise asked for on the terminal
  * without echo. Space around it is taken off. False after saying why, with `*exit_code` set.
  */
-bool cli_secret(const struct cli *cli, enum cli_option file_option, const char *prompt,
+bool cli_secret(const struct cli *cli, const char *file_option, const char *prompt,
                 struct secret *out, int *exit_code);
 
 #endif

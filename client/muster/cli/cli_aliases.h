@@ -1,5 +1,9 @@
 /*
- * Former names of commands. They keep working, and no help lists them.
+ * Other words for commands and options. They work, and no help lists them.
+ *
+ * Former names keep working. And there are synonyms: --check and --dry-run, add and create, remove and
+ * delete. Each stands for the other, unless that is a command of its own, or the command has
+ * `has_exact_verb`.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,7 +12,11 @@
 
 #include <stddef.h>
 
-/* If `words` are a former name of a command or a group, replace them by the present one. */
+/* If `words` are a former name of a command or a group, or a command with the synonym of its verb,
+ * replace them by the present name. */
 void cli_alias_resolve(char *words, size_t size);
+
+/* Of a verb or an option; NULL if it has none. */
+const char *cli_alias_synonym(const char *word);
 
 #endif

@@ -28,14 +28,37 @@
 
 /* ---- Arguments ---- */
 
-bool cli_has(const struct cli *cli, enum cli_option option)
+struct cli_value {
+    const char *option;
+    const char *text;
+    const struct cli_value *older;
+};
+
+void cli_set(struct cli *cli, const char *option, const char *text)
 {
-    return cli->values[option] != NULL;
+    struct cli_value *value = arena_alloc(&cli->values_arena, 1, sizeof *value);
+    *value = (struct cli_value){.option = option, .text = text, .older = cli->values};
+    cli->values = value;
 }
 
-struct slice cli_value(const struct cli *cli, enum cli_option option)
+const char *cli_text(const struct cli *cli, const char *option)
 {
-    return slice_of(cli->values[option]);
+    for (const struct cli_value *value = cli->values; value != NULL; value = value->older) {
+        if (strcmp(value->option, option) == 0) {
+            return value->text;
+        }
+    }
+    return NULL;
+}
+
+bool cli_has(const struct cli *cli, const char *option)
+{
+    return cli_text(cli, option) != NULL;
+}
+
+struct slice cli_value(const struct cli *cli, const char *option)
+{
+    return slice_of(cli_text(cli, option));
 }
 
 struct slice cli_argument(const struct cli *cli, size_t index)
@@ -57,15 +80,15 @@ static bool read_digits(const char *text, uint64_t *out, const char **rest)
     return errno == 0;
 }
 
-bool cli_number(const struct cli *cli, enum cli_option option, uint64_t otherwise, uint64_t *out)
+bool cli_number(const struct cli *cli, const char *option, uint64_t otherwise, uint64_t *out)
 {
-    const char *text = cli->values[option];
+    const char *text = cli_text(cli, option);
     const char *rest = "";
     *out = otherwise;
     if (text == NULL || (read_digits(text, out, &rest) && rest[0] == '\0')) {
         return true;
     }
-    (void)cli_usage(cli, "--%s needs a number", cli_options[option].name);
+    (void)cli_usage(cli, "%s needs a number", option);
     return false;
 }
 
@@ -100,14 +123,14 @@ static bool read_span_s(const char *text, uint64_t *out)
     return false;
 }
 
-bool cli_span_s(const struct cli *cli, enum cli_option option, uint64_t otherwise, uint64_t *out)
+bool cli_span_s(const struct cli *cli, const char *option, uint64_t otherwise, uint64_t *out)
 {
-    const char *text = cli->values[option];
+    const char *text = cli_text(cli, option);
     *out = otherwise;
     if (text == NULL || read_span_s(text, out)) {
         return true;
     }
-    (void)cli_usage(cli, "--%s takes a duration: 90s, 15m, 2h or 7d", cli_options[option].name);
+    (void)cli_usage(cli, "%s takes a duration: 90s, 15m, 2h or 7d", option);
     return false;
 }
 
@@ -137,13 +160,13 @@ static bool read_local_ms(const char *text, bool to_its_end, uint64_t *out)
     return false;
 }
 
-bool cli_time_ms(const struct cli *cli, enum cli_option option, uint64_t *out)
+bool cli_time_ms(const struct cli *cli, const char *option, uint64_t *out)
 {
-    const char *text = cli->values[option];
+    const char *text = cli_text(cli, option);
     uint64_t span_s = 0;
     *out = 0;
     if (text == NULL || clock_parse(slice_of(text), out) ||
-        read_local_ms(text, option == CLI_UNTIL, out)) {
+        read_local_ms(text, strcmp(option, "--until") == 0, out)) {
         return true;
     }
     if (read_span_s(text, &span_s)) {
@@ -152,8 +175,8 @@ bool cli_time_ms(const struct cli *cli, enum cli_option option, uint64_t *out)
         return true;
     }
     (void)cli_usage(
-        cli, "--%s takes a date (2026-01-31), a time (2026-01-31T08:00:00Z) or a time ago (2h)",
-        cli_options[option].name);
+        cli, "%s takes a date (2026-01-31), a time (2026-01-31T08:00:00Z) or a time ago (2h)",
+        option);
     return false;
 }
 
@@ -161,7 +184,7 @@ bool cli_time_ms(const struct cli *cli, enum cli_option option, uint64_t *out)
 
 bool cli_confirm(const struct cli *cli, int *exit_code, const char *format, ...)
 {
-    if (cli_has(cli, CLI_YES)) {
+    if (cli_has(cli, "--yes")) {
         return true;
     }
     char text[RPC_ERROR_SIZE_MAX];
@@ -268,12 +291,12 @@ static struct slice trim(const char *text, size_t size)
     return (struct slice){.data = text + begin, .size = size - begin};
 }
 
-bool cli_secret(const struct cli *cli, enum cli_option file_option, const char *prompt,
+bool cli_secret(const struct cli *cli, const char *file_option, const char *prompt,
                 struct secret *out, int *exit_code)
 {
     char text[SECRET_TEXT_SIZE_MAX];
     size_t size = 0;
-    const char *path = cli->values[file_option];
+    const char *path = cli_text(cli, file_option);
     struct status status = path != NULL ? read_secret_file(path, text, &size)
                                         : read_secret_prompt(prompt, text, &size);
     if (!failed(status)) {
@@ -286,8 +309,8 @@ bool cli_secret(const struct cli *cli, enum cli_option file_option, const char *
     secret_wipe(text, sizeof(text));
     if (failed(status)) {
         (void)fprintf(stderr, "muster: cannot read the password or token: %s\n", status.message);
-        (void)fprintf(stderr, "  how to fix: --%s FILE, or --%s - for standard input\n",
-                      cli_options[file_option].name, cli_options[file_option].name);
+        (void)fprintf(stderr, "  how to fix: %s FILE, or %s - for standard input\n", file_option,
+                      file_option);
         *exit_code = CLI_EXIT_USAGE;
         return false;
     }

@@ -177,10 +177,8 @@ static void offer_option(const struct line *line, const char *name)
 static void offer_options(const struct line *line)
 {
     const struct cli_command *command = line->cli->command;
-    for (size_t i = 0; command != NULL && i < CLI_OPTION_COUNT; i++) {
-        if ((command->options & CLI_TAKES(i)) != 0) {
-            offer_option(line, cli_options[i].name);
-        }
+    for (size_t i = 0; command != NULL && cli_option_at(command, i) != NULL; i++) {
+        offer(line, slice_of(cli_option_at(command, i)->name));
     }
     for (const struct argp_option *option = line->common; !is_end(option); option++) {
         if (option->name != NULL && option->flags != OPTION_HIDDEN) {
@@ -211,12 +209,9 @@ static bool takes_value(const struct line *line, const char *word)
             return option->arg != NULL;
         }
     }
-    for (size_t i = 0; i < CLI_OPTION_COUNT; i++) {
-        if (strcmp(cli_options[i].name, name) == 0) {
-            return cli_options[i].argument != NULL;
-        }
-    }
-    return false;
+    const struct cli_command *command = line->cli->command;
+    const struct cli_option *option = command != NULL ? cli_option_find(command, word) : NULL;
+    return option != NULL && option->argument != NULL;
 }
 
 static void take_command_word(struct line *line, const char *word)
@@ -227,11 +222,7 @@ static void take_command_word(struct line *line, const char *word)
     }
     (void)snprintf(line->words + used, sizeof line->words - used, "%s", word);
     cli_alias_resolve(line->words, sizeof line->words);
-    for (size_t i = 0; cli_command_at(i) != NULL; i++) {
-        if (strcmp(cli_command_at(i)->words, line->words) == 0) {
-            line->cli->command = cli_command_at(i);
-        }
-    }
+    line->cli->command = cli_command_find(line->words);
     used = strlen(line->words);
     (void)snprintf(line->words + used, sizeof line->words - used, " ");
 }

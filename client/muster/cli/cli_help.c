@@ -156,8 +156,8 @@ void cli_help_list(FILE *out, const char *words)
         const struct cli_command *command = cli_command_at(i);
         if (strncmp(command->words, words, size) == 0) {
             (void)fprintf(out, "  muster %s%s%s\n", command->words,
-                          command->arguments != NULL ? " " : "",
-                          command->arguments != NULL ? command->arguments : "");
+                          command->arguments.usage != NULL ? " " : "",
+                          command->arguments.usage != NULL ? command->arguments.usage : "");
             print_summary(out, 0, SUMMARY_INDENT, command->summary);
         }
     }

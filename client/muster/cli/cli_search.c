@@ -121,17 +121,16 @@ static bool append_argument(const struct cli *cli, const char *argument, struct 
 }
 
 /* A value of since: or until: becomes that of its option, which knows the local time. */
-static bool set_time(struct cli *cli, enum cli_option option, struct slice typed)
+static bool set_time(struct cli *cli, const char *option, struct slice typed)
 {
-    const char *name = cli_options[option].name;
     if (typed.size == 0) {
         return true;
     }
-    if (cli_has(cli, option) || (cli->command->options & CLI_TAKES(option)) == 0) {
+    if (cli_has(cli, option) || cli_option_find(cli->command, option) == NULL) {
         (void)cli_usage(cli,
                         cli_has(cli, option) ? "give either %s: or its option"
                                              : "this command takes no %s:",
-                        name);
+                        option + strlen("--"));
         return false;
     }
     char *text = arena_try_alloc(&cli->arena, OUTPUT_TEXT_SIZE, 1);
@@ -147,7 +146,7 @@ static bool set_time(struct cli *cli, enum cli_option option, struct slice typed
         (void)timegm(&day);
         (void)strftime(text, OUTPUT_TEXT_SIZE, "%Y-%m-%d", &day);
     }
-    cli->values[option] = text;
+    cli_set(cli, option, text);
     return true;
 }
 
@@ -179,20 +178,20 @@ static bool read_text(struct cli *cli, struct rpc_search *search)
     if (terms.plain.size == 0 && (terms.since.size > 0 || terms.until.size > 0)) {
         search->key = (struct slice){0};
     }
-    return set_time(cli, CLI_SINCE, terms.since) && set_time(cli, CLI_UNTIL, terms.until);
+    return set_time(cli, "--since", terms.since) && set_time(cli, "--until", terms.until);
 }
 
 bool record_search_read(struct cli *cli, struct rpc_search *search)
 {
-    *search = (struct rpc_search){.serial = cli_value(cli, CLI_SERIAL)};
-    const bool has_option = cli_has(cli, CLI_UNTIL);
+    *search = (struct rpc_search){.serial = cli_value(cli, "--serial")};
+    const bool has_option = cli_has(cli, "--until");
     if (!(has_pairs(cli) ? read_keys(cli, search) : read_text(cli, search)) ||
-        !cli_time_ms(cli, CLI_SINCE, &search->since_ms) ||
-        !cli_time_ms(cli, CLI_UNTIL, &search->until_ms)) {
+        !cli_time_ms(cli, "--since", &search->since_ms) ||
+        !cli_time_ms(cli, "--until", &search->until_ms)) {
         return false;
     }
     /* `until:` ends before a time of day. The released option and `until_ms` include it. */
-    if (!has_option && search->until_ms > 1 && strchr(cli->values[CLI_UNTIL], ':') != NULL) {
+    if (!has_option && search->until_ms > 1 && strchr(cli_text(cli, "--until"), ':') != NULL) {
         search->until_ms--;
     }
     return true;

@@ -9,6 +9,12 @@
 #include "cli.h"
 #include "protocol/answer_gaps.h"
 
+/* The options that record_search_read() reads. */
+#define CLI_SEARCH_OPTIONS                                                                         \
+    CLI_OPTION_SINCE, CLI_OPTION_UNTIL,                                                            \
+        CLI_OPTION("--serial", "SERIAL",                                                           \
+                   "Only what the appliance with this serial number handled")
+
 /* The search of the arguments, --serial, --since and --until. False after saying what is wrong. */
 bool record_search_read(struct cli *cli, struct rpc_search *search);
 

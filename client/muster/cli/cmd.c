@@ -61,7 +61,7 @@ static void watch_once(struct cli *cli, enum rpc_method method, void *result, cm
 int cmd_read(struct cli *cli, enum rpc_method method, void *result, cmd_show *words)
 {
     struct rpc_empty empty = {0};
-    if (!cli_has(cli, CLI_WATCH)) {
+    if (!cli_has(cli, "--watch")) {
         int exit_code = cli_call(cli, method, &empty, result);
         return exit_code != 0 ? exit_code : show(cli, method, result, false, words);
     }

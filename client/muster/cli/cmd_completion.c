@@ -61,7 +61,12 @@ static int run_completion(struct cli *cli)
 }
 
 const struct cli_command completion_commands[] = {
-    {"completion", "bash|zsh|fish", 1, 1, 0, NULL, "Print the completions for a shell",
-     run_completion},
+    {
+        .words = "completion",
+        .arguments = {"bash|zsh|fish", 1, 1},
+        .summary = "Print the completions for a shell",
+        .example = "muster completion bash",
+        .run = run_completion,
+    },
     {0},
 };

@@ -11,11 +11,11 @@
 #define PATIENCE_MS 5000U
 #define LOOK_MS 20U
 
-bool outside_server_read_login(struct cli *cli, struct slice user, enum cli_option ca_option,
+bool outside_server_read_login(struct cli *cli, struct slice user, const char *ca_option,
                                const char *prompt, struct outside_server_login *out, int *exit_code)
 {
-    const char *path = cli->values[ca_option];
-    if (user.size == 0 && cli_has(cli, CLI_PASSWORD_FILE)) {
+    const char *path = cli_text(cli, ca_option);
+    if (user.size == 0 && cli_has(cli, "--password-file")) {
         *exit_code = cli_usage(cli, "--user is missing");
         return false;
     }
@@ -25,7 +25,7 @@ bool outside_server_read_login(struct cli *cli, struct slice user, enum cli_opti
         *exit_code = cli_explain_status(cli, status);
         return false;
     }
-    return user.size == 0 || cli_secret(cli, CLI_PASSWORD_FILE, prompt, &out->password, exit_code);
+    return user.size == 0 || cli_secret(cli, "--password-file", prompt, &out->password, exit_code);
 }
 
 /* The log index that the leader, or else the node itself, has applied; 0 if it does not answer. */

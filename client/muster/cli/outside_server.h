@@ -19,7 +19,7 @@ struct outside_server_login {
 
 /* Read the CA file that `ca_option` names, and the password of `user` from --password-file or the
  * terminal. `out` must be zeroed. False, after saying why, with `*exit_code` set. */
-bool outside_server_read_login(struct cli *cli, struct slice user, enum cli_option ca_option,
+bool outside_server_read_login(struct cli *cli, struct slice user, const char *ca_option,
                                const char *prompt, struct outside_server_login *out,
                                int *exit_code);
 

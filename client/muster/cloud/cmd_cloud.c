@@ -119,7 +119,7 @@ static int show_probe(struct cli *cli, const char *mode)
 
 static int run_cloud_check(struct cli *cli)
 {
-    bool leaves = cli_has(cli, CLI_LEAVE);
+    bool leaves = cli_has(cli, "--leave");
     int exit_code = CLI_EXIT_USAGE;
     if (!cli_confirm(cli, &exit_code,
                      "The leader will make about 35 calls to Cisco XDR. It creates a sighting, a "
@@ -138,10 +138,21 @@ static int run_cloud_clean(struct cli *cli)
 }
 
 const struct cli_command cloud_commands[] = {
-    {"cloud check", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_LEAVE), NULL,
-     "Try each call to Cisco XDR (Threat Response) with test data, and report what differs",
-     run_cloud_check},
-    {"cloud clean", NULL, 0, 0, 0, NULL, "Remove test data that `cloud check` left in the cloud",
-     run_cloud_clean},
+    {
+        .words = "cloud check",
+        .summary =
+            "Try each call to Cisco XDR (Threat Response) with test data, and report what differs",
+        .example = "muster cloud check --leave",
+        .options = CLI_OPTIONS(
+            CLI_OPTION_YES,
+            CLI_FLAG("--leave", "Leave the test data in the cloud, to look at it in the portal")),
+        .run = run_cloud_check,
+    },
+    {
+        .words = "cloud clean",
+        .summary = "Remove test data that `cloud check` left in the cloud",
+        .example = "muster cloud clean",
+        .run = run_cloud_clean,
+    },
     {0},
 };

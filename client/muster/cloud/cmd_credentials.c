@@ -115,7 +115,7 @@ static int call_with_consent(struct cli *cli, enum rpc_method method, const void
     static const char refusal[] = "[other_organisation] ";
     struct connection_error error;
     int exit_code = 0;
-    *other_organisation = cli_has(cli, CLI_YES);
+    *other_organisation = cli_has(cli, "--yes");
     if (!failed(cli_try_patiently(cli, method, params, result, &error))) {
         return 0;
     }
@@ -138,20 +138,20 @@ static int run_credentials_add(struct cli *cli)
     struct secret password = {0};
     struct rpc_credential credential = {0};
     int exit_code = 0;
-    if (!cli_has(cli, CLI_CLIENT_ID) && !cli_has(cli, CLI_REPLACE)) {
+    if (!cli_has(cli, "--client-id") && !cli_has(cli, "--replace")) {
         return cli_usage(cli, "--client-id is missing");
     }
     cli->timeout_ms = cli->timeout_ms == 0 ? REPLACE_PATIENCE_MS : cli->timeout_ms;
-    if (!cli_secret(cli, CLI_PASSWORD_FILE, "Client password", &password, &exit_code)) {
+    if (!cli_secret(cli, "--password-file", "Client password", &password, &exit_code)) {
         return exit_code;
     }
     struct rpc_credential_add params = {
         .name = cli_argument(cli, 0),
-        .client_id = cli_value(cli, CLI_CLIENT_ID),
+        .client_id = cli_value(cli, "--client-id"),
         .password = secret_slice(&password),
-        .region = cli_value(cli, CLI_REGION),
-        .replace = cli_has(cli, CLI_REPLACE),
-        .force = cli_has(cli, CLI_FORCE_UNTESTED),
+        .region = cli_value(cli, "--region"),
+        .replace = cli_has(cli, "--replace"),
+        .force = cli_has(cli, "--force"),
     };
     exit_code = call_with_consent(cli, RPC_CREDENTIALS_ADD, &params, &params.other_organisation,
                                   &credential);
@@ -191,17 +191,49 @@ static int run_credentials_remove(struct cli *cli)
 }
 
 const struct cli_command credentials_commands[] = {
-    {"credentials list", NULL, 0, 0, 0, NULL, "List the API clients and their permissions",
-     run_credentials_list},
-    {"credentials add", "NAME", 1, 1,
-     CLI_TAKES(CLI_CLIENT_ID) | CLI_TAKES(CLI_PASSWORD_FILE) | CLI_TAKES(CLI_REGION) |
-         CLI_TAKES(CLI_REPLACE) | CLI_TAKES(CLI_FORCE_UNTESTED) | CLI_TAKES(CLI_YES),
-     "a client password", "Store an API client for all members and test it", run_credentials_add},
-    {"credentials verify", "[NAME]", 0, 1, 0, NULL,
-     "Test an API client, or the selected one, and list its permissions", run_credentials_verify},
-    {"credentials select", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL, "Use another API client",
-     run_credentials_select},
-    {"credentials remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL, "Delete an API client",
-     run_credentials_remove},
+    {
+        .words = "credentials list",
+        .summary = "List the API clients and their permissions",
+        .example = "muster credentials list",
+        .run = run_credentials_list,
+    },
+    {
+        .words = "credentials add",
+        .arguments = {"NAME", 1, 1},
+        .secret = "a client password",
+        .summary = "Store an API client for all members and test it",
+        .example = "muster credentials add main --client-id ID --region EUROPE\n"
+                   "muster credentials add main --replace",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--client-id", "ID", "ID of the API client, as the cloud's portal shows it"),
+            CLI_OPTION_PASSWORD_FILE, CLI_OPTION("--region", "REGION", "AMERICAS, EUROPE or APJC"),
+            CLI_FLAG("--replace", "Replace the API client of this name"),
+            CLI_FLAG("--force", "With --replace: do not test the new API client first"),
+            CLI_OPTION_YES),
+        .run = run_credentials_add,
+    },
+    {
+        .words = "credentials verify",
+        .arguments = {"[NAME]", 0, 1},
+        .summary = "Test an API client, or the selected one, and list its permissions",
+        .example = "muster credentials verify main",
+        .run = run_credentials_verify,
+    },
+    {
+        .words = "credentials select",
+        .arguments = {"NAME", 1, 1},
+        .summary = "Use another API client",
+        .example = "muster credentials select main",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_credentials_select,
+    },
+    {
+        .words = "credentials remove",
+        .arguments = {"NAME", 1, 1},
+        .summary = "Delete an API client",
+        .example = "muster credentials remove old",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_credentials_remove,
+    },
     {0},
 };

@@ -58,7 +58,7 @@ static int run_export_status(struct cli *cli)
 
 static int enable_for_threats(struct cli *cli)
 {
-    const struct rpc_select select = {.only = cli_value(cli, CLI_ONLY)};
+    const struct rpc_select select = {.only = cli_value(cli, "--only")};
     int exit_code = CLI_EXIT_USAGE;
     if (!slice_equal(select.only, slice_of("threats"))) {
         return cli_usage(cli, "--only takes one value: threats");
@@ -79,10 +79,10 @@ static int run_export_enable(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     struct rpc_export export = {0};
-    if (cli_has(cli, CLI_ONLY)) {
+    if (cli_has(cli, "--only")) {
         return enable_for_threats(cli);
     }
-    int exit_code = cli_has(cli, CLI_YES) ? 0 : cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
+    int exit_code = cli_has(cli, "--yes") ? 0 : cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
     const char *warning =
         export.only.size > 0 ? "The export is limited to threats; this ends that limit. " : "";
     if (exit_code != 0 ||
@@ -144,7 +144,7 @@ static int run_export_omit(struct cli *cli)
 
 static int run_export_pause(struct cli *cli)
 {
-    struct rpc_pause pause = {.reason = cli_value(cli, CLI_REASON)};
+    struct rpc_pause pause = {.reason = cli_value(cli, "--reason")};
     return cli_call(cli, RPC_EXPORT_PAUSE, &pause, NULL);
 }
 
@@ -182,8 +182,8 @@ static int run_dead_letters_list(struct cli *cli)
     };
     struct rpc_page page = {0};
     struct rpc_dead_letters letters = {0};
-    if (!cli_number(cli, CLI_AFTER, 0, &page.after) ||
-        !cli_number(cli, CLI_LIMIT, 0, &page.limit)) {
+    if (!cli_number(cli, "--after", 0, &page.after) ||
+        !cli_number(cli, "--limit", 0, &page.limit)) {
         return CLI_EXIT_USAGE;
     }
     int exit_code = cli_call(cli, RPC_EXPORT_DEAD_LETTERS, &page, &letters);
@@ -232,26 +232,79 @@ static int run_dead_letters_discard(struct cli *cli)
 }
 
 const struct cli_command export_commands[] = {
-    {"export status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, "Show the export's state and totals",
-     run_export_status},
-    {"export enable", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_ONLY), NULL,
-     "Enable the export of mail metadata to the cloud: all, or only threats", run_export_enable},
-    {"export disable", NULL, 0, 0, 0, NULL,
-     "Stop sending records, cases and automatic lookups to the cloud", run_export_disable},
-    {"export omit", "WHAT[,WHAT]", 1, 1, CLI_TAKES(CLI_YES), NULL,
-     "Set what the cloud does not get: subjects, recipients, internal, web-urls, or nothing",
-     run_export_omit},
-    {"export pause", NULL, 0, 0, CLI_TAKES(CLI_REASON), NULL, "Pause the export; records are kept",
-     run_export_pause},
-    {"export resume", NULL, 0, 0, 0, NULL, "Resume the export", run_export_resume},
-    {"export discard-pending", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "Discard the pending records from the export; they stay searchable",
-     run_export_discard_pending},
-    {"export dead-letters list", NULL, 0, 0, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
-     "List records that the cloud permanently refused, with the reason", run_dead_letters_list},
-    {"export dead-letters retry", "SEQUENCE|all", 1, 1, 0, NULL, "Retry dead letters",
-     run_dead_letters_retry},
-    {"export dead-letters discard", "SEQUENCE|all", 1, 1, CLI_TAKES(CLI_YES), NULL,
-     "Discard dead letters", run_dead_letters_discard},
+    {
+        .words = "export status",
+        .summary = "Show the export's state and totals",
+        .example = "muster export status --watch",
+        .options = CLI_OPTIONS(CLI_OPTION_WATCH),
+        .run = run_export_status,
+    },
+    {
+        .words = "export enable",
+        .summary = "Enable the export of mail metadata to the cloud: all, or only threats",
+        .example = "muster export enable --only threats",
+        .options = CLI_OPTIONS(CLI_OPTION_YES,
+                               CLI_OPTION("--only", "threats", "Send only threats (recommended)")),
+        .run = run_export_enable,
+    },
+    {
+        .words = "export disable",
+        .summary = "Stop sending records, cases and automatic lookups to the cloud",
+        .example = "muster export disable",
+        .run = run_export_disable,
+    },
+    {
+        .words = "export omit",
+        .arguments = {"WHAT[,WHAT]", 1, 1},
+        .summary =
+            "Set what the cloud does not get: subjects, recipients, internal, web-urls, or nothing",
+        .example = "muster export omit subjects,recipients",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_export_omit,
+    },
+    {
+        .words = "export pause",
+        .summary = "Pause the export; records are kept",
+        .example = "muster export pause --reason 'change 42'",
+        .options = CLI_OPTIONS(CLI_OPTION("--reason", "TEXT", "Reason, shown in the status")),
+        .run = run_export_pause,
+    },
+    {
+        .words = "export resume",
+        .summary = "Resume the export",
+        .example = "muster export resume",
+        .run = run_export_resume,
+    },
+    {
+        .words = "export discard-pending",
+        .summary = "Discard the pending records from the export; they stay searchable",
+        .example = "muster export discard-pending",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_export_discard_pending,
+    },
+    {
+        .words = "export dead-letters list",
+        .summary = "List records that the cloud permanently refused, with the reason",
+        .example = "muster export dead-letters list --limit 10",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--after", "SEQUENCE", "Next page: rows after this one"),
+                        CLI_OPTION("--limit", "COUNT", "Maximum number of rows (default 100)")),
+        .run = run_dead_letters_list,
+    },
+    {
+        .words = "export dead-letters retry",
+        .arguments = {"SEQUENCE|all", 1, 1},
+        .summary = "Retry dead letters",
+        .example = "muster export dead-letters retry all",
+        .run = run_dead_letters_retry,
+    },
+    {
+        .words = "export dead-letters discard",
+        .arguments = {"SEQUENCE|all", 1, 1},
+        .summary = "Discard dead letters",
+        .example = "muster export dead-letters discard 4711",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_dead_letters_discard,
+    },
     {0},
 };

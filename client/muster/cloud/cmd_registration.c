@@ -120,17 +120,17 @@ static int run_registration_status(struct cli *cli)
 static int run_registration_enable(struct cli *cli)
 {
     struct rpc_enable enable = {.region = cli_argument(cli, 0),
-                                .mode = cli_value(cli, CLI_MODE),
-                                .machine = cli_value(cli, CLI_MACHINE),
-                                .through = cli_value(cli, CLI_THROUGH),
-                                .url = cli_value(cli, CLI_URL)};
+                                .mode = cli_value(cli, "--mode"),
+                                .machine = cli_value(cli, "--machine"),
+                                .through = cli_value(cli, "--through"),
+                                .url = cli_value(cli, "--url")};
     return cli_call(cli, RPC_REGISTRATION_ENABLE, &enable, NULL);
 }
 
 static int run_registration_disable(struct cli *cli)
 {
-    struct rpc_disable disable = {.mode = cli_value(cli, CLI_MODE),
-                                  .machine = cli_value(cli, CLI_MACHINE)};
+    struct rpc_disable disable = {.mode = cli_value(cli, "--mode"),
+                                  .machine = cli_value(cli, "--machine")};
     int exit_code = 0;
     if (!cli_confirm(cli, &exit_code,
                      "The cloud service will be disabled for the whole cluster. This does not stop "
@@ -236,7 +236,7 @@ static int run(struct cli *cli, enum rpc_method method, const void *params)
     if (exit_code != 0) {
         return exit_code;
     }
-    if (!cli_has(cli, CLI_NO_WAIT)) {
+    if (!cli_has(cli, "--no-wait")) {
         struct status status = follow(cli, deadline_ms, &registration);
         if (failed(status)) {
             return cli_explain_status(cli, status);
@@ -258,8 +258,8 @@ static bool read_way(struct cli *cli, struct slice *way, int *exit_code)
 /* Where no token is needed, a person's yes is. */
 static int register_confirmed(struct cli *cli, const char *what)
 {
-    struct rpc_register params = {.mode = cli_value(cli, CLI_MODE),
-                                  .machine = cli_value(cli, CLI_MACHINE)};
+    struct rpc_register params = {.mode = cli_value(cli, "--mode"),
+                                  .machine = cli_value(cli, "--machine")};
     int exit_code = 0;
     if (!cli_confirm(cli, &exit_code, "%s", what)) {
         return exit_code;
@@ -314,7 +314,7 @@ static int run_registration_register(struct cli *cli)
         return exit_code;
     }
     /* With a token the way is known, and no leader is needed to ask for it. */
-    if (!cli_has(cli, CLI_TOKEN_FILE)) {
+    if (!cli_has(cli, "--token-file")) {
         if (!read_way(cli, &way, &exit_code)) {
             return exit_code;
         }
@@ -332,13 +332,13 @@ static int run_registration_register(struct cli *cli)
                 "`muster export omit` leaves some of them out.");
         }
     }
-    if (!cli_secret(cli, CLI_TOKEN_FILE, "Registration token", &token, &exit_code)) {
+    if (!cli_secret(cli, "--token-file", "Registration token", &token, &exit_code)) {
         return exit_code;
     }
     struct rpc_register params = {
         .token = secret_slice(&token),
-        .mode = cli_value(cli, CLI_MODE),
-        .machine = cli_value(cli, CLI_MACHINE),
+        .mode = cli_value(cli, "--mode"),
+        .machine = cli_value(cli, "--machine"),
     };
     exit_code = run(cli, RPC_REGISTRATION_REGISTER, &params);
     secret_release(&token);
@@ -347,9 +347,9 @@ static int run_registration_register(struct cli *cli)
 
 static int run_registration_deregister(struct cli *cli)
 {
-    struct rpc_deregister params = {.mode = cli_value(cli, CLI_MODE),
-                                    .machine = cli_value(cli, CLI_MACHINE),
-                                    .forget = cli_has(cli, CLI_FORGET)};
+    struct rpc_deregister params = {.mode = cli_value(cli, "--mode"),
+                                    .machine = cli_value(cli, "--machine"),
+                                    .forget = cli_has(cli, "--forget")};
     int exit_code = 0;
     struct slice way = {0};
     if (!read_way(cli, &way, &exit_code)) {
@@ -463,13 +463,18 @@ static int run_registration_watch(struct cli *cli)
     return exit_code != 0 ? exit_code : verdict(&registration);
 }
 
-#define MACHINE (CLI_TAKES(CLI_MODE) | CLI_TAKES(CLI_MACHINE))
+#define MACHINE                                                                                    \
+    CLI_OPTION("--mode", "MODE", "Must be \"machine\" in a cluster"),                              \
+        CLI_OPTION("--machine", "NODE", "Must be the node that you are connected to")
 #define REGISTER                                                                                   \
-    (CLI_TAKES(CLI_TOKEN_FILE) | CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_WAIT) |                        \
-     CLI_TAKES(CLI_NO_WAIT) | MACHINE)
+    CLI_OPTION("--token-file", "FILE", "Read the token from FILE, or from stdin if it is -"),      \
+        CLI_OPTION_YES, CLI_FLAG("--wait", "Show progress until it is done (default)"),            \
+        CLI_FLAG("--no-wait", "Do not wait for the outcome"), MACHINE
 #define DEREGISTER                                                                                 \
-    (CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_WAIT) | CLI_TAKES(CLI_NO_WAIT) | MACHINE |                 \
-     CLI_TAKES(CLI_FORGET))
+    CLI_OPTION_YES, CLI_FLAG("--wait", "Show progress until it is done (default)"),                \
+        CLI_FLAG("--no-wait", "Do not wait for the outcome"), MACHINE,                             \
+        CLI_FLAG("--forget",                                                                       \
+                 "The portal has already deleted the device: do not contact the cloud")
 #define REGISTRATION_TOKEN "a registration token"
 
 static const char enable_summary[] =
@@ -480,40 +485,118 @@ static const char deregister_summary[] = "Deregister the cluster";
 static const char registration_status_summary[] = "Show the state of the registration";
 
 const struct cli_command registration_commands[] = {
-    {"registration status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, registration_status_summary,
-     run_registration_status},
-    {"registration watch", NULL, 0, 0, 0, NULL,
-     "Show each change of the registration until it succeeds (exit 0) or fails (3)",
-     run_registration_watch},
-    {"registration enable", "REGION", 1, 1, MACHINE | CLI_TAKES(CLI_THROUGH) | CLI_TAKES(CLI_URL),
-     NULL, enable_summary, run_registration_enable},
-    {"registration disable", NULL, 0, 0, CLI_TAKES(CLI_YES) | MACHINE, NULL, disable_summary,
-     run_registration_disable},
-    {"registration register", NULL, 0, 0, REGISTER, REGISTRATION_TOKEN, register_summary,
-     run_registration_register},
-    {"registration deregister", NULL, 0, 0, DEREGISTER, NULL, deregister_summary,
-     run_registration_deregister},
-    {"registration confirm", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "Confirm that the portal lists no other registration of this cluster",
-     run_registration_confirm},
-    {"registration hand-over", "NODE", 1, 1, CLI_TAKES(CLI_YES), NULL,
-     "Make NODE the registered machine, so that the current one can leave",
-     run_registration_hand_over},
+    {
+        .words = "registration status",
+        .summary = registration_status_summary,
+        .example = "muster registration status --watch",
+        .options = CLI_OPTIONS(CLI_OPTION_WATCH),
+        .run = run_registration_status,
+    },
+    {
+        .words = "registration watch",
+        .summary = "Show each change of the registration until it succeeds (exit 0) or fails (3)",
+        .example = "muster registration watch",
+        .run = run_registration_watch,
+    },
+    {
+        .words = "registration enable",
+        .arguments = {"REGION", 1, 1},
+        .summary = enable_summary,
+        .example = "muster registration enable EUROPE --through appliance",
+        .options = CLI_OPTIONS(
+            MACHINE,
+            CLI_OPTION(
+                "--through", "WAY",
+                "Registration method. appliance: in the appliance's own interface; connector: "
+                "through its connector program; relay: the cloud queries the cluster at --url"),
+            CLI_OPTION("--url", "URL", "Public URL of muster-web's relay")),
+        .run = run_registration_enable,
+    },
+    {
+        .words = "registration disable",
+        .summary = disable_summary,
+        .example = "muster registration disable",
+        .options = CLI_OPTIONS(CLI_OPTION_YES, MACHINE),
+        .run = run_registration_disable,
+    },
+    {
+        .words = "registration register",
+        .secret = REGISTRATION_TOKEN,
+        .summary = register_summary,
+        .example = "muster registration register",
+        .options = CLI_OPTIONS(REGISTER),
+        .run = run_registration_register,
+    },
+    {
+        .words = "registration deregister",
+        .summary = deregister_summary,
+        .example = "muster registration deregister --forget",
+        .options = CLI_OPTIONS(DEREGISTER),
+        .run = run_registration_deregister,
+    },
+    {
+        .words = "registration confirm",
+        .summary = "Confirm that the portal lists no other registration of this cluster",
+        .example = "muster registration confirm",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_registration_confirm,
+    },
+    {
+        .words = "registration hand-over",
+        .arguments = {"NODE", 1, 1},
+        .summary = "Make NODE the registered machine, so that the current one can leave",
+        .example = "muster registration hand-over mx2",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_registration_hand_over,
+    },
     {0},
 };
 
 const struct cli_command cloudserviceconfig_commands[] = {
-    {"cloudserviceconfig status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
-     registration_status_summary, run_registration_status},
-    {"cloudserviceconfig enable", "REGION", 1, 1, MACHINE, NULL, enable_summary,
-     run_registration_enable},
-    {"cloudserviceconfig disable", NULL, 0, 0, CLI_TAKES(CLI_YES) | MACHINE, NULL, disable_summary,
-     run_registration_disable},
-    {"cloudserviceconfig settrs", "REGION", 1, 1, MACHINE, NULL,
-     "Choose the Cisco XDR (Threat Response) server", run_registration_enable},
-    {"cloudserviceconfig register", NULL, 0, 0, REGISTER, REGISTRATION_TOKEN, register_summary,
-     run_registration_register},
-    {"cloudserviceconfig deregister", NULL, 0, 0, DEREGISTER, NULL, deregister_summary,
-     run_registration_deregister},
+    {
+        .words = "cloudserviceconfig status",
+        .summary = registration_status_summary,
+        .example = "muster cloudserviceconfig status",
+        .options = CLI_OPTIONS(CLI_OPTION_WATCH),
+        .run = run_registration_status,
+    },
+    {
+        .words = "cloudserviceconfig enable",
+        .arguments = {"REGION", 1, 1},
+        .summary = enable_summary,
+        .example = "muster cloudserviceconfig enable EUROPE",
+        .options = CLI_OPTIONS(MACHINE),
+        .run = run_registration_enable,
+    },
+    {
+        .words = "cloudserviceconfig disable",
+        .summary = disable_summary,
+        .example = "muster cloudserviceconfig disable",
+        .options = CLI_OPTIONS(CLI_OPTION_YES, MACHINE),
+        .run = run_registration_disable,
+    },
+    {
+        .words = "cloudserviceconfig settrs",
+        .arguments = {"REGION", 1, 1},
+        .summary = "Choose the Cisco XDR (Threat Response) server",
+        .example = "muster cloudserviceconfig settrs EUROPE",
+        .options = CLI_OPTIONS(MACHINE),
+        .run = run_registration_enable,
+    },
+    {
+        .words = "cloudserviceconfig register",
+        .secret = REGISTRATION_TOKEN,
+        .summary = register_summary,
+        .example = "muster cloudserviceconfig register",
+        .options = CLI_OPTIONS(REGISTER),
+        .run = run_registration_register,
+    },
+    {
+        .words = "cloudserviceconfig deregister",
+        .summary = deregister_summary,
+        .example = "muster cloudserviceconfig deregister",
+        .options = CLI_OPTIONS(DEREGISTER),
+        .run = run_registration_deregister,
+    },
     {0},
 };

@@ -37,7 +37,7 @@ static int hand_over(struct cli *cli)
     struct rpc_empty empty = {0};
     struct rpc_node_status node = {0}; /* Which node is asked: it answers itself. */
     struct rpc_registration registration = {0};
-    struct rpc_name heir = {.name = cli_value(cli, CLI_HAND_OVER)};
+    struct rpc_name heir = {.name = cli_value(cli, "--hand-over")};
     int exit_code = cli_call(cli, RPC_NODE_STATUS, &empty, &node);
     if (exit_code == 0) {
         exit_code = cli_call(cli, RPC_REGISTRATION_STATUS, &empty, &registration);
@@ -94,7 +94,7 @@ static int run_cluster_leave(struct cli *cli)
                      "cluster's registration, API clients and records.")) {
         return exit_code;
     }
-    if (cli_has(cli, CLI_HAND_OVER)) {
+    if (cli_has(cli, "--hand-over")) {
         exit_code = hand_over(cli);
         if (exit_code != 0) {
             return exit_code;
@@ -131,7 +131,7 @@ static int run_cluster_reset(struct cli *cli)
         return exit_code;
     }
     cmd_print_discarded(cli, &discarded);
-    reset.check = cli_has(cli, CLI_CHECK);
+    reset.check = cli_has(cli, "--check");
     if (!reset.check) {
         if (!cli_confirm(cli, &exit_code, "This node will become standalone.")) {
             return exit_code;
@@ -149,7 +149,7 @@ static int run_cluster_reset(struct cli *cli)
 
 static int run_cluster_rebuild(struct cli *cli)
 {
-    struct rpc_rebuild rebuild = {.check = cli_has(cli, CLI_CHECK)};
+    struct rpc_rebuild rebuild = {.check = cli_has(cli, "--check")};
     int exit_code = 0;
     if (!rebuild.check &&
         !cli_confirm(cli, &exit_code,
@@ -162,7 +162,7 @@ static int run_cluster_rebuild(struct cli *cli)
 
 static int run_cluster_remove(struct cli *cli)
 {
-    struct rpc_remove removal = {.name = cli_argument(cli, 0), .force = cli_has(cli, CLI_FORCE)};
+    struct rpc_remove removal = {.name = cli_argument(cli, 0), .force = cli_has(cli, "--force")};
     struct rpc_node_status node = {0};
     struct rpc_empty empty = {0};
     struct connection_error error;
@@ -204,15 +204,47 @@ static int run_cluster_transfer(struct cli *cli)
 }
 
 const struct cli_command cluster_commands[] = {
-    {"cluster leave", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_HAND_OVER), NULL,
-     "Remove this node from its cluster", run_cluster_leave},
-    {"cluster reset", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK), NULL,
-     "Make this node standalone after its cluster has removed it", run_cluster_reset},
-    {"cluster rebuild", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK), NULL,
-     "Replace this node's damaged data with a copy from the other members", run_cluster_rebuild},
-    {"cluster remove", "NODE", 1, 1, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_FORCE), NULL,
-     "Remove another node from the cluster", run_cluster_remove},
-    {"cluster transfer", "[NODE]", 0, 1, 0, NULL,
-     "Transfer leadership to NODE, or to the best voter", run_cluster_transfer},
+    {
+        .words = "cluster leave",
+        .summary = "Remove this node from its cluster",
+        .example = "muster cluster leave --hand-over mx2",
+        .options =
+            CLI_OPTIONS(CLI_OPTION_YES, CLI_OPTION("--hand-over", "NODE",
+                                                   "Make NODE the registered machine first")),
+        .run = run_cluster_leave,
+    },
+    {
+        .words = "cluster reset",
+        .summary = "Make this node standalone after its cluster has removed it",
+        .example = "muster cluster reset --check",
+        .options = CLI_OPTIONS(CLI_OPTION_YES, CLI_OPTION_CHECK),
+        .run = run_cluster_reset,
+    },
+    {
+        .words = "cluster rebuild",
+        .summary = "Replace this node's damaged data with a copy from the other members",
+        .example = "muster cluster rebuild --check",
+        .options = CLI_OPTIONS(CLI_OPTION_YES, CLI_OPTION_CHECK),
+        .run = run_cluster_rebuild,
+    },
+    {
+        .words = "cluster remove",
+        .arguments = {"NODE", 1, 1},
+        .summary = "Remove another node from the cluster",
+        .example = "muster cluster remove mx3 --force",
+        .options =
+            CLI_OPTIONS(CLI_OPTION_YES,
+                        CLI_FLAG("--force", "The node is lost: remove it without contacting it")),
+        /* "cluster delete" would seem to delete the cluster. */
+        .has_exact_verb = true,
+        .run = run_cluster_remove,
+    },
+    {
+        .words = "cluster transfer",
+        .arguments = {"[NODE]", 0, 1},
+        .summary = "Transfer leadership to NODE, or to the best voter",
+        .example = "muster cluster transfer mx2",
+        .run = run_cluster_transfer,
+    },
     {0},
 };

@@ -30,7 +30,11 @@ static int run_cluster_certificates(struct cli *cli)
 }
 
 const struct cli_command certificate_commands[] = {
-    {"cluster certificates", NULL, 0, 0, 0, NULL, "List all certificates and their expiry",
-     run_cluster_certificates},
+    {
+        .words = "cluster certificates",
+        .summary = "List all certificates and their expiry",
+        .example = "muster cluster certificates",
+        .run = run_cluster_certificates,
+    },
     {0},
 };

@@ -74,7 +74,7 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
                               "Asking needs a reachable cloud and an API client with the scope "
                               "Integration; the leader's log has the reason.\n");
     }
-    if (joined->appliance_check.size == 0 && (joined->check || cli_has(cli, CLI_YES)) &&
+    if (joined->appliance_check.size == 0 && (joined->check || cli_has(cli, "--yes")) &&
         !(slice_equal(joined->cloud_check, slice_of("unused")) && is_server(cli))) {
         /* Nobody was asked. */
         (void)fprintf(stderr, JOIN_UNSEEN ".\n");
@@ -212,7 +212,7 @@ static int finish_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64_t d
                        int exit_code)
 {
     if (exit_code == 0) {
-        tell_saved(cli, cli_has(cli, CLI_KEEP_RECORDS), last, deadline_ms);
+        tell_saved(cli, cli_has(cli, "--keep-records"), last, deadline_ms);
     }
     cmd_progress_end(last);
     return exit_code;
@@ -248,9 +248,9 @@ static int join_with(struct cli *cli, struct slice token)
 {
     struct rpc_join join = {
         .token = token,
-        .check = cli_has(cli, CLI_CHECK),
-        .unchecked = cli_value(cli, CLI_UNCHECKED),
-        .keep_records = cli_has(cli, CLI_KEEP_RECORDS),
+        .check = cli_has(cli, "--check"),
+        .unchecked = cli_value(cli, "--unchecked"),
+        .keep_records = cli_has(cli, "--keep-records"),
     };
     struct rpc_joined joined = {0};
     struct connection_error error;
@@ -300,7 +300,7 @@ struct status cmd_join_check_member(struct cli *cli, struct slice token, struct 
                                     struct connection_error *error)
 {
     const struct rpc_join join = {
-        .token = token, .check = true, .unchecked = cli_value(cli, CLI_UNCHECKED)};
+        .token = token, .check = true, .unchecked = cli_value(cli, "--unchecked")};
     struct rpc_node_status node = {0};
     *out = (struct rpc_joined){0};
     struct status status = cli_try(cli, RPC_NODE_STATUS, &(struct rpc_empty){0}, &node, error);
@@ -346,7 +346,7 @@ static bool give_up_old_life(struct cli *cli, struct slice token, int *exit_code
         return true;
     }
     cmd_print_discarded(cli, &discarded);
-    if (cli_has(cli, CLI_CHECK)) {
+    if (cli_has(cli, "--check")) {
         (void)fprintf(stderr, "Nothing was changed. `muster cluster join` resets this node, and "
                               "then asks the cluster.\n");
         return true;
@@ -368,15 +368,15 @@ int cmd_join(struct cli *cli, struct slice token)
     int exit_code = 0;
     cli->timeout_ms = cli->timeout_ms == 0 ? JOIN_PATIENCE_MS : cli->timeout_ms;
     bool old = give_up_old_life(cli, token, &exit_code);
-    if (old && (exit_code != 0 || cli_has(cli, CLI_CHECK))) {
+    if (old && (exit_code != 0 || cli_has(cli, "--check"))) {
         return exit_code;
     }
     bool confirmed =
-        old || cli_has(cli, CLI_CHECK) ||
+        old || cli_has(cli, "--check") ||
         cli_confirm(cli, &exit_code,
                     "This node will join the cluster that created the token: its own records and "
                     "API clients are set aside, and the cluster's take their place.%s" JOIN_CONFIRM,
-                    cli_has(cli, CLI_KEEP_RECORDS)
+                    cli_has(cli, "--keep-records")
                         ? " Records that were not exported are submitted to the cluster."
                         : "");
     return confirmed ? join_with(cli, token) : exit_code;
@@ -387,7 +387,7 @@ static int run_cluster_join(struct cli *cli)
     struct secret token = {0};
     struct join_token parsed;
     int exit_code = 0;
-    if (!cli_secret(cli, CLI_TOKEN_FILE, "Join token", &token, &exit_code)) {
+    if (!cli_secret(cli, "--token-file", "Join token", &token, &exit_code)) {
         return exit_code;
     }
     /* A mistyped token is told from a refused one without asking anybody. */
@@ -406,11 +406,27 @@ static int run_cluster_init(struct cli *cli)
 }
 
 const struct cli_command join_commands[] = {
-    {"cluster init", "NAME", 1, 1, 0, NULL, "Create a cluster with this node as its first member",
-     run_cluster_init},
-    {"cluster join", NULL, 0, 0,
-     CLI_TAKES(CLI_TOKEN_FILE) | CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK) |
-         CLI_TAKES(CLI_KEEP_RECORDS) | CLI_TAKES(CLI_UNCHECKED),
-     "a join token", "Join the cluster that created the token", run_cluster_join},
+    {
+        .words = "cluster init",
+        .arguments = {"NAME", 1, 1},
+        .summary = "Create a cluster with this node as its first member",
+        .example = "muster cluster init office",
+        .run = run_cluster_init,
+    },
+    {
+        .words = "cluster join",
+        .secret = "a join token",
+        .summary = "Join the cluster that created the token",
+        .example = "muster cluster join --token-file /root/token --check\n"
+                   "muster cluster join --token-file /root/token --keep-records",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--token-file", "FILE",
+                       "Read the token from FILE, or from stdin if it is -"),
+            CLI_OPTION_YES, CLI_OPTION_CHECK,
+            CLI_FLAG("--keep-records", "Submit this node's own unexported records to the cluster"),
+            CLI_OPTION("--unchecked", "REASON",
+                       "Join even if muster cannot read the appliance; the reason is audited")),
+        .run = run_cluster_join,
+    },
     {0},
 };

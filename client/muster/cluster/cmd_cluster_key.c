@@ -94,7 +94,7 @@ static struct status follow(struct cli *cli, uint64_t deadline_ms, struct rpc_cl
 
 static int run_cluster_rotate_key(struct cli *cli)
 {
-    struct rpc_rotate_key rotate = {.check = cli_has(cli, CLI_CHECK)};
+    struct rpc_rotate_key rotate = {.check = cli_has(cli, "--check")};
     struct rpc_cluster_key key = {0};
     int exit_code = 0;
     uint64_t patience_ms = cli->timeout_ms > 0 ? cli->timeout_ms : WAIT_DEFAULT_MS;
@@ -109,7 +109,7 @@ static int run_cluster_rotate_key(struct cli *cli)
     if (exit_code != 0) {
         return exit_code;
     }
-    if (!rotate.check && !cli_has(cli, CLI_NO_WAIT)) {
+    if (!rotate.check && !cli_has(cli, "--no-wait")) {
         struct status status = follow(cli, deadline_ms, &key);
         if (failed(status)) {
             return cli_explain_status(cli, status);
@@ -122,11 +122,22 @@ static int run_cluster_rotate_key(struct cli *cli)
 }
 
 const struct cli_command key_commands[] = {
-    {"cluster key", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
-     "Show the cluster key in use, the progress of its rotation, and the recovery keys",
-     run_cluster_key},
-    {"cluster rotate-key", NULL, 0, 0,
-     CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_WAIT) | CLI_TAKES(CLI_NO_WAIT) | CLI_TAKES(CLI_CHECK), NULL,
-     "Replace the key that encrypts the cluster's secrets", run_cluster_rotate_key},
+    {
+        .words = "cluster key",
+        .summary =
+            "Show the cluster key in use, the progress of its rotation, and the recovery keys",
+        .example = "muster cluster key --watch",
+        .options = CLI_OPTIONS(CLI_OPTION_WATCH),
+        .run = run_cluster_key,
+    },
+    {
+        .words = "cluster rotate-key",
+        .summary = "Replace the key that encrypts the cluster's secrets",
+        .example = "muster cluster rotate-key --check",
+        .options = CLI_OPTIONS(
+            CLI_OPTION_YES, CLI_FLAG("--wait", "Show progress until it is done (default)"),
+            CLI_FLAG("--no-wait", "Do not wait for the outcome"), CLI_OPTION_CHECK),
+        .run = run_cluster_rotate_key,
+    },
     {0},
 };

@@ -28,7 +28,7 @@ static int show_members(struct cli *cli, const void *result, bool compact)
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the members"));
     }
     for (size_t i = 0; i < members->members.count; i++) {
-        if (!status_view_is_removed(&items[i]) || items[i].self || cli_has(cli, CLI_ALL)) {
+        if (!status_view_is_removed(&items[i]) || items[i].self || cli_has(cli, "--all")) {
             ((struct rpc_member *)shown.items)[shown.count++] = items[i];
         }
     }
@@ -43,7 +43,12 @@ static int run_cluster_members(struct cli *cli)
 }
 
 const struct cli_command members_commands[] = {
-    {"cluster members", NULL, 0, 0, CLI_TAKES(CLI_ALL), NULL,
-     "List the members and their addresses", run_cluster_members},
+    {
+        .words = "cluster members",
+        .summary = "List the members and their addresses",
+        .example = "muster cluster members --all",
+        .options = CLI_OPTIONS(CLI_FLAG("--all", "Include removed members")),
+        .run = run_cluster_members,
+    },
     {0},
 };

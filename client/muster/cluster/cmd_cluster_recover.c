@@ -182,7 +182,7 @@ static int run_cluster_recover(struct cli *cli)
     if (exit_code != 0) {
         return exit_code;
     }
-    bool asked = cli_has(cli, CLI_YES) && !cli_has(cli, CLI_DRY_RUN);
+    bool asked = cli_has(cli, "--yes") && !cli_has(cli, "--dry-run");
     if (!asked || plan.problems.count > 0 || !cli->json) {
         exit_code = recovery_show(cli, &plan);
     }
@@ -199,8 +199,15 @@ static int run_cluster_recover(struct cli *cli)
 }
 
 const struct cli_command recover_commands[] = {
-    {"cluster recover", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_DRY_RUN), NULL,
-     "Continue with this node alone after losing the quorum (dry run without --yes)",
-     run_cluster_recover},
+    {
+        .words = "cluster recover",
+        .summary = "Continue with this node alone after losing the quorum (dry run without --yes)",
+        .example = "muster cluster recover --dry-run",
+        .options = CLI_OPTIONS(
+            CLI_FLAG("--yes", "Carry it out; a terminal still asks for the cluster's name"),
+            CLI_FLAG("--dry-run",
+                     "Show what would happen; change nothing (default without --yes)")),
+        .run = run_cluster_recover,
+    },
     {0},
 };

@@ -42,7 +42,7 @@ static void explain_key(struct cli *cli, const struct rpc_recovery_key *key)
     }
     (void)fprintf(stderr, "Key %s opens every snapshot from now on; the cluster keeps no copy.\n",
                   output_safe(&cli->arena, key->id));
-    if (cli_has(cli, CLI_REPLACE)) {
+    if (cli_has(cli, "--replace")) {
         (void)fprintf(stderr, "All other keys are revoked. Keep them for their snapshots, and save "
                               "a new snapshot now.\n");
     } else if (count > 0) {
@@ -53,7 +53,7 @@ static void explain_key(struct cli *cli, const struct rpc_recovery_key *key)
 
 static int fetch_key(struct cli *cli, int fd, struct rpc_recovery_key *out)
 {
-    const struct rpc_key_request request = {.replace = cli_has(cli, CLI_REPLACE), .pending = true};
+    const struct rpc_key_request request = {.replace = cli_has(cli, "--replace"), .pending = true};
     int exit_code = cli_call(cli, RPC_CLUSTER_RECOVERY_KEY, &request, out);
     if (exit_code != 0) {
         return exit_code;
@@ -73,7 +73,7 @@ static int fetch_key(struct cli *cli, int fd, struct rpc_recovery_key *out)
 /* The file stays if this fails: the answer may be lost, and the key be the only valid one. */
 static int confirm_key(struct cli *cli, const struct rpc_recovery_key *key)
 {
-    const struct rpc_key_saved saved = {.key = key->key, .replace = cli_has(cli, CLI_REPLACE)};
+    const struct rpc_key_saved saved = {.key = key->key, .replace = cli_has(cli, "--replace")};
     struct rpc_done done;
     const int exit_code = cli_call(cli, RPC_CLUSTER_RECOVERY_KEY_SAVED, &saved, &done);
     if (exit_code != 0) {
@@ -94,7 +94,7 @@ static int run_recovery_key(struct cli *cli)
     if (access(path, F_OK) == 0) {
         return cli_explain_status(cli, fail(STATUS_INVALID, "%.80s already exists", path));
     }
-    if (cli_has(cli, CLI_REPLACE) &&
+    if (cli_has(cli, "--replace") &&
         !cli_confirm(cli, &exit_code,
                      "No other recovery key will open snapshots made from now on.")) {
         return exit_code;
@@ -118,8 +118,15 @@ static int run_recovery_key(struct cli *cli)
 }
 
 const struct cli_command recovery_key_commands[] = {
-    {"cluster recovery-key", "FILE", 1, 1, CLI_TAKES(CLI_REPLACE) | CLI_TAKES(CLI_YES), NULL,
-     "Write a key for this cluster's snapshots to FILE; --replace revokes all other keys",
-     run_recovery_key},
+    {
+        .words = "cluster recovery-key",
+        .arguments = {"FILE", 1, 1},
+        .summary =
+            "Write a key for this cluster's snapshots to FILE; --replace revokes all other keys",
+        .example = "muster cluster recovery-key /root/office.key",
+        .options =
+            CLI_OPTIONS(CLI_FLAG("--replace", "Revoke all other recovery keys"), CLI_OPTION_YES),
+        .run = run_recovery_key,
+    },
     {0},
 };

@@ -52,7 +52,12 @@ static int run_resume(struct cli *cli)
 }
 
 const struct cli_command resume_commands[] = {
-    {"cluster resume", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "After a restore: show the settings that came back, and end the pause", run_resume},
+    {
+        .words = "cluster resume",
+        .summary = "After a restore: show the settings that came back, and end the pause",
+        .example = "muster cluster resume",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_resume,
+    },
     {0},
 };

@@ -45,9 +45,18 @@ static int run_cluster_set(struct cli *cli)
 }
 
 const struct cli_command settings_commands[] = {
-    {"cluster settings", NULL, 0, 0, 0, NULL, "Show the settings of the cluster",
-     run_cluster_settings},
-    {"cluster set", "SETTING VALUE", 2, 2, 0, NULL,
-     "Change a setting of the cluster: voters 1, 3, 5 or 7", run_cluster_set},
+    {
+        .words = "cluster settings",
+        .summary = "Show the settings of the cluster",
+        .example = "muster cluster settings",
+        .run = run_cluster_settings,
+    },
+    {
+        .words = "cluster set",
+        .arguments = {"SETTING VALUE", 2, 2},
+        .summary = "Change a setting of the cluster: voters 1, 3, 5 or 7",
+        .example = "muster cluster set voters 5",
+        .run = run_cluster_set,
+    },
     {0},
 };

@@ -33,10 +33,10 @@ static void warn_of_local_address(struct cli *cli, struct slice text)
 
 static int run_token_create(struct cli *cli)
 {
-    struct rpc_token_create create = {.for_name = cli_value(cli, CLI_FOR)};
+    struct rpc_token_create create = {.for_name = cli_value(cli, "--for")};
     struct rpc_token_created created = {0};
     char until[OUTPUT_TEXT_SIZE];
-    if (!cli_span_s(cli, CLI_TTL, TOKEN_TTL_DEFAULT_S, &create.ttl_s)) {
+    if (!cli_span_s(cli, "--ttl", TOKEN_TTL_DEFAULT_S, &create.ttl_s)) {
         return CLI_EXIT_USAGE;
     }
     if (create.ttl_s == 0) { /* To the node that is none, and the default. */
@@ -95,11 +95,29 @@ static int run_token_revoke(struct cli *cli)
 }
 
 const struct cli_command token_commands[] = {
-    {"cluster token create", NULL, 0, 0, CLI_TAKES(CLI_FOR) | CLI_TAKES(CLI_TTL), NULL,
-     "Create a token that admits one node, once", run_token_create},
-    {"cluster token list", NULL, 0, 0, 0, NULL, "List the join tokens, without their secrets",
-     run_token_list},
-    {"cluster token revoke", "TOKEN-ID", 1, 1, CLI_TAKES(CLI_YES), "a join token",
-     "Revoke a join token; `cluster token list` shows its id", run_token_revoke},
+    {
+        .words = "cluster token create",
+        .summary = "Create a token that admits one node, once",
+        .example = "muster cluster token create --for mx2 --ttl 15m",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--for", "NODE", "Allow only the node with this name to use it"),
+                        CLI_OPTION("--ttl", "SPAN", "Lifetime: 90s, 15m, 2h, 7d (default 1h)")),
+        .run = run_token_create,
+    },
+    {
+        .words = "cluster token list",
+        .summary = "List the join tokens, without their secrets",
+        .example = "muster cluster token list",
+        .run = run_token_list,
+    },
+    {
+        .words = "cluster token revoke",
+        .arguments = {"TOKEN-ID", 1, 1},
+        .secret = "a join token",
+        .summary = "Revoke a join token; `cluster token list` shows its id",
+        .example = "muster cluster token revoke TOKEN-ID",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_token_revoke,
+    },
     {0},
 };

@@ -47,6 +47,12 @@ static int run_describe(struct cli *cli)
 }
 
 const struct cli_command describe_commands[] = {
-    {"describe", "[METHOD]", 0, 1, 0, NULL, "List the methods of the admin RPC", run_describe},
+    {
+        .words = "describe",
+        .arguments = {"[METHOD]", 0, 1},
+        .summary = "List the methods of the admin RPC",
+        .example = "muster describe records.search",
+        .run = run_describe,
+    },
     {0},
 };

@@ -10,7 +10,7 @@
 
 static int run_digest(struct cli *cli)
 {
-    struct rpc_digest params = {.deep = cli_has(cli, CLI_DEEP)};
+    struct rpc_digest params = {.deep = cli_has(cli, "--deep")};
     struct rpc_digest_view view = {0};
     int exit_code = cli_call(cli, RPC_NODE_DIGEST, &params, &view);
     if (exit_code == 0 && !output_json(cli, &rpc_digest_view_codec, &view, &exit_code)) {
@@ -21,7 +21,13 @@ static int run_digest(struct cli *cli)
 }
 
 const struct cli_command digest_commands[] = {
-    {"digest", NULL, 0, 0, CLI_TAKES(CLI_DEEP), NULL,
-     "Show the digest of the node's state, to compare it with another's", run_digest},
+    {
+        .words = "digest",
+        .summary = "Show the digest of the node's state, to compare it with another's",
+        .example = "muster digest --deep",
+        .options = CLI_OPTIONS(
+            CLI_FLAG("--deep", "Read all data again instead of using the running digest")),
+        .run = run_digest,
+    },
     {0},
 };

@@ -53,9 +53,18 @@ static int run_node_retry(struct cli *cli)
 }
 
 const struct cli_command node_commands[] = {
-    {"node status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
-     "Show whether this node is in service; if not, the reason and the next attempt",
-     run_node_status},
-    {"node retry", NULL, 0, 0, 0, NULL, "Make a suspended node check its disk now", run_node_retry},
+    {
+        .words = "node status",
+        .summary = "Show whether this node is in service; if not, the reason and the next attempt",
+        .example = "muster node status --watch",
+        .options = CLI_OPTIONS(CLI_OPTION_WATCH),
+        .run = run_node_status,
+    },
+    {
+        .words = "node retry",
+        .summary = "Make a suspended node check its disk now",
+        .example = "muster node retry",
+        .run = run_node_retry,
+    },
     {0},
 };

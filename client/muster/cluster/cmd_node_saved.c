@@ -47,11 +47,26 @@ static int run_saved_discard(struct cli *cli)
 }
 
 const struct cli_command saved_commands[] = {
-    {"node saved list", NULL, 0, 0, 0, NULL, "List unexported records from before this node joined",
-     run_saved_list},
-    {"node saved submit", "[LINEAGE]", 0, 1, 0, NULL,
-     "Submit them to the cluster: those of one folder, or all", run_saved_submit},
-    {"node saved delete", "LINEAGE", 1, 1, CLI_TAKES(CLI_YES), NULL,
-     "Delete such a folder and its records", run_saved_discard},
+    {
+        .words = "node saved list",
+        .summary = "List unexported records from before this node joined",
+        .example = "muster node saved list",
+        .run = run_saved_list,
+    },
+    {
+        .words = "node saved submit",
+        .arguments = {"[LINEAGE]", 0, 1},
+        .summary = "Submit them to the cluster: those of one folder, or all",
+        .example = "muster node saved submit",
+        .run = run_saved_submit,
+    },
+    {
+        .words = "node saved delete",
+        .arguments = {"LINEAGE", 1, 1},
+        .summary = "Delete such a folder and its records",
+        .example = "muster node saved delete LINEAGE",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_saved_discard,
+    },
     {0},
 };

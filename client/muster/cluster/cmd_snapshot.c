@@ -252,7 +252,7 @@ static int run_snapshot_save(struct cli *cli)
     const char *path = cli->arguments[0];
     struct stat file;
     uint64_t keep = 0;
-    if (!cli_number(cli, CLI_KEEP, UINT64_MAX, &keep)) {
+    if (!cli_number(cli, "--keep", UINT64_MAX, &keep)) {
         return CLI_EXIT_USAGE;
     }
     if (keep == 0) {
@@ -262,7 +262,7 @@ static int run_snapshot_save(struct cli *cli)
     if (exists && S_ISDIR(file.st_mode)) {
         return save_in_folder(cli, path, keep);
     }
-    if (cli_has(cli, CLI_KEEP)) {
+    if (cli_has(cli, "--keep")) {
         return cli_usage(cli, "--keep needs a folder, and %s is not one", path);
     }
     if (exists && !S_ISREG(file.st_mode)) {
@@ -270,7 +270,7 @@ static int run_snapshot_save(struct cli *cli)
     }
     struct snapshot_header old;
     bool replaces = exists && file.st_size > 0;
-    if (replaces && !cli_has(cli, CLI_REPLACE) && !snapshot_folder_peek(path, &cli->arena, &old)) {
+    if (replaces && !cli_has(cli, "--replace") && !snapshot_folder_peek(path, &cli->arena, &old)) {
         return cli_usage(cli, "%s exists and is not a snapshot; --replace overwrites it", path);
     }
     bool quorum = false;
@@ -409,7 +409,7 @@ static int run_snapshot_verify(struct cli *cli)
         return exit_code;
     }
     (void)close(fd);
-    if (!cli_secret(cli, CLI_RECOVERY_KEY_FILE, "Recovery key", &key, &exit_code)) {
+    if (!cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
         return exit_code;
     }
     const struct status status = verify(cli, secret_slice(&key), &(struct rpc_resumed){0});
@@ -505,7 +505,7 @@ static int look_and_proceed(struct cli *cli, int fd, struct slice key)
         .header = {.data = lead, .size = lead_size},
         .recovery_key = key,
     };
-    bool asked = cli_has(cli, CLI_YES) && !cli_has(cli, CLI_DRY_RUN);
+    bool asked = cli_has(cli, "--yes") && !cli_has(cli, "--dry-run");
     int exit_code = cli_call(cli, RPC_SNAPSHOT_RESTORE, &restore, &plan);
     if (exit_code == 0 && (!asked || plan.problems.count > 0 || !cli->json)) {
         exit_code = recovery_show(cli, &plan);
@@ -516,7 +516,7 @@ static int look_and_proceed(struct cli *cli, int fd, struct slice key)
     if (!cli->json) {
         show_settings(cli, key);
         (void)printf("\nNothing was changed. To proceed: muster snapshot restore FILE%s --yes\n",
-                     cli_has(cli, CLI_RECOVERY_KEY_FILE) ? " --recovery-key-file KEY" : "");
+                     cli_has(cli, "--recovery-key-file") ? " --recovery-key-file KEY" : "");
     }
     return 0;
 }
@@ -533,7 +533,7 @@ static int run_snapshot_restore(struct cli *cli)
     if (cli->timeout_ms == 0) {
         cli->timeout_ms = CHECK_PATIENCE_MS;
     }
-    if (cli_secret(cli, CLI_RECOVERY_KEY_FILE, "Recovery key", &key, &exit_code)) {
+    if (cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
         exit_code = look_and_proceed(cli, fd, secret_slice(&key));
     }
     secret_release(&key);
@@ -542,17 +542,49 @@ static int run_snapshot_restore(struct cli *cli)
 }
 
 const struct cli_command snapshot_commands[] = {
-    {"snapshot save", "FILE|FOLDER", 1, 1, CLI_TAKES(CLI_KEEP) | CLI_TAKES(CLI_REPLACE), NULL,
-     "Save the whole state of the cluster, encrypted, to FILE or to a new file in FOLDER",
-     run_snapshot_save},
-    {"snapshot status", "FILE", 1, 1, 0, NULL,
-     "Show the origin of a snapshot, and check that it is intact", run_snapshot_status},
-    {"snapshot verify", "FILE", 1, 1, CLI_TAKES(CLI_RECOVERY_KEY_FILE), "a recovery key",
-     "Prove with the recovery key that a snapshot can be restored; needs no cluster",
-     run_snapshot_verify},
-    {"snapshot restore", "FILE", 1, 1,
-     CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_DRY_RUN) | CLI_TAKES(CLI_RECOVERY_KEY_FILE),
-     "a recovery key", "Continue a snapshot's cluster on this new node (dry run without --yes)",
-     run_snapshot_restore},
+    {
+        .words = "snapshot save",
+        .arguments = {"FILE|FOLDER", 1, 1},
+        .summary =
+            "Save the whole state of the cluster, encrypted, to FILE or to a new file in FOLDER",
+        .example = "muster snapshot save /backup/office.snapshot\n"
+                   "muster snapshot save /var/backups/muster --keep 7",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--keep", "COUNT",
+                                   "When saving to a folder, keep only the newest COUNT snapshots"),
+                        CLI_FLAG("--replace", "Overwrite FILE even if it is not a snapshot")),
+        .run = run_snapshot_save,
+    },
+    {
+        .words = "snapshot status",
+        .arguments = {"FILE", 1, 1},
+        .summary = "Show the origin of a snapshot, and check that it is intact",
+        .example = "muster snapshot status /backup/office.snapshot",
+        .run = run_snapshot_status,
+    },
+    {
+        .words = "snapshot verify",
+        .arguments = {"FILE", 1, 1},
+        .secret = "a recovery key",
+        .summary = "Prove with the recovery key that a snapshot can be restored; needs no cluster",
+        .example = "muster snapshot verify FILE --recovery-key-file /root/office.key",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--recovery-key-file", "FILE",
+                                   "Read the recovery key from FILE, or from stdin if it is -")),
+        .run = run_snapshot_verify,
+    },
+    {
+        .words = "snapshot restore",
+        .arguments = {"FILE", 1, 1},
+        .secret = "a recovery key",
+        .summary = "Continue a snapshot's cluster on this new node (dry run without --yes)",
+        .example = "muster snapshot restore FILE --recovery-key-file /root/office.key",
+        .options = CLI_OPTIONS(
+            CLI_FLAG("--yes", "Carry it out; a terminal still asks for the cluster's name"),
+            CLI_FLAG("--dry-run", "Show what would happen; change nothing (default without --yes)"),
+            CLI_OPTION("--recovery-key-file", "FILE",
+                       "Read the recovery key from FILE, or from stdin if it is -")),
+        .run = run_snapshot_restore,
+    },
     {0},
 };

@@ -391,7 +391,7 @@ static int read_status(struct cli *cli, struct rpc_cluster_status *status)
 {
     struct rpc_empty empty = {0};
     struct connection_error error;
-    if (cli->json || cli->stale || cli_has(cli, CLI_WATCH)) {
+    if (cli->json || cli->stale || cli_has(cli, "--watch")) {
         return cmd_read(cli, RPC_CLUSTER_STATUS, status, show_status);
     }
     if (!failed(cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, status, &error))) {
@@ -409,20 +409,37 @@ static int read_status(struct cli *cli, struct rpc_cluster_status *status)
 static int run_cluster_status(struct cli *cli)
 {
     struct rpc_cluster_status status = {0};
-    if (cli_has(cli, CLI_EXIT_CODE) && cli_has(cli, CLI_WATCH)) {
+    if (cli_has(cli, "--exit-code") && cli_has(cli, "--watch")) {
         return cli_usage(cli, "--watch does not end, so it takes no --exit-code");
     }
     const int exit_code = read_status(cli, &status);
-    return exit_code == 0 && cli_has(cli, CLI_EXIT_CODE) ? judge(cli, &status) : exit_code;
+    return exit_code == 0 && cli_has(cli, "--exit-code") ? judge(cli, &status) : exit_code;
 }
 
 static const char status_summary[] =
     "Show leader, members, registration, export, and problems with their remedies";
 
 const struct cli_command status_commands[] = {
-    {"status", NULL, 0, 0, CLI_TAKES(CLI_WATCH) | CLI_TAKES(CLI_EXIT_CODE), NULL, status_summary,
-     run_cluster_status},
-    {"cluster status", NULL, 0, 0, CLI_TAKES(CLI_WATCH) | CLI_TAKES(CLI_EXIT_CODE), NULL,
-     status_summary, run_cluster_status},
+    {
+        .words = "status",
+        .summary = status_summary,
+        .example = "muster status --watch\n"
+                   "muster status --exit-code",
+        .options = CLI_OPTIONS(
+            CLI_OPTION_WATCH,
+            CLI_FLAG("--exit-code",
+                     "For a monitor: a failure is never exit code 0, and a warning is 7")),
+        .run = run_cluster_status,
+    },
+    {
+        .words = "cluster status",
+        .summary = status_summary,
+        .example = "muster cluster status --stale",
+        .options = CLI_OPTIONS(
+            CLI_OPTION_WATCH,
+            CLI_FLAG("--exit-code",
+                     "For a monitor: a failure is never exit code 0, and a warning is 7")),
+        .run = run_cluster_status,
+    },
     {0},
 };

@@ -28,6 +28,11 @@ static int run_version(struct cli *cli)
 }
 
 const struct cli_command version_commands[] = {
-    {"version", NULL, 0, 0, 0, NULL, "Show the versions of this tool and of the node", run_version},
+    {
+        .words = "version",
+        .summary = "Show the versions of this tool and of the node",
+        .example = "muster version",
+        .run = run_version,
+    },
     {0},
 };

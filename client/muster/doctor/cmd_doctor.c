@@ -163,7 +163,7 @@ static int look_without_node(struct doctor *doctor, const struct connection_erro
 
 static int run_doctor(struct cli *cli)
 {
-    struct rpc_check params = {.region = cli_value(cli, CLI_REGION)};
+    struct rpc_check params = {.region = cli_value(cli, "--region")};
     struct rpc_findings own = {0};
     struct connection_error error;
     struct doctor *doctor = arena_try_alloc(&cli->arena, 1, sizeof(*doctor));
@@ -187,7 +187,16 @@ static int run_doctor(struct cli *cli)
 }
 
 const struct cli_command doctor_commands[] = {
-    {"doctor", NULL, 0, 0, CLI_TAKES(CLI_REGION) | CLI_TAKES(CLI_CONFIG), NULL,
-     "Check this node, its connection to the cloud and its cluster", run_doctor},
+    {
+        .words = "doctor",
+        .summary = "Check this node, its connection to the cloud and its cluster",
+        .example = "muster doctor --region EUROPE",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--region", "REGION",
+                                   "Check the connection to this region: AMERICAS, EUROPE or APJC"),
+                        CLI_OPTION("--config", "FILE",
+                                   "Configuration of musterd, checked if it is not running")),
+        .run = run_doctor,
+    },
     {0},
 };

@@ -118,7 +118,7 @@ static int check_config(const char *file, char *out, size_t out_size)
 static void look_at_config(struct doctor *doctor)
 {
     char said[OUTPUT_SIZE_MAX];
-    const char *file = doctor->cli->values[CLI_CONFIG];
+    const char *file = cli_text(doctor->cli, "--config");
     int code = check_config(file, said, sizeof(said));
     if (code < 0) {
         doctor_add(doctor, "program", DOCTOR_FAILURE, "no-program",

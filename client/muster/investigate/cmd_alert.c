@@ -14,7 +14,7 @@
 /* All pages, as one. */
 static int read_alerts(struct cli *cli, struct rpc_alerts *out)
 {
-    struct rpc_alert_query query = {.done = cli_has(cli, CLI_ALERTS_DONE)};
+    struct rpc_alert_query query = {.done = cli_has(cli, "--done")};
     struct buffer rows = {0};
     int exit_code = 0;
     do {
@@ -44,7 +44,7 @@ static int run_alert_list(struct cli *cli)
         {"WHAT", "what", COLUMN_TEXT},    {"DONE", "done_ms", COLUMN_TIME},
         {"BY", "done_by", COLUMN_TEXT},
     };
-    const bool is_done = cli_has(cli, CLI_ALERTS_DONE);
+    const bool is_done = cli_has(cli, "--done");
     struct rpc_alerts alerts;
     int exit_code = read_alerts(cli, &alerts);
     if (exit_code != 0 || output_json(cli, &rpc_alerts_codec, &alerts, &exit_code)) {
@@ -142,12 +142,28 @@ static int run_alert_done(struct cli *cli)
 }
 
 const struct cli_command alert_commands[] = {
-    {"alert list", NULL, 0, 0, CLI_TAKES(CLI_ALERTS_DONE), NULL,
-     "List the open alerts: delivered malware, unusual sending, and what matches a watch",
-     run_alert_list},
-    {"alert show", "ALERT", 1, 1, 0, NULL, "Show an alert's people, and how to find its messages",
-     run_alert_show},
-    {"alert done", "ALERT...", 1, CLI_ARGUMENTS_MAX, 0, NULL, "Mark alerts as done",
-     run_alert_done},
+    {
+        .words = "alert list",
+        .summary =
+            "List the open alerts: delivered malware, unusual sending, and what matches a watch",
+        .example = "muster alert list --done",
+        .options =
+            CLI_OPTIONS(CLI_FLAG("--done", "List the alerts that are done, not the open ones")),
+        .run = run_alert_list,
+    },
+    {
+        .words = "alert show",
+        .arguments = {"ALERT", 1, 1},
+        .summary = "Show an alert's people, and how to find its messages",
+        .example = "muster alert show 2",
+        .run = run_alert_show,
+    },
+    {
+        .words = "alert done",
+        .arguments = {"ALERT...", 1, CLI_ARGUMENTS_MAX},
+        .summary = "Mark alerts as done",
+        .example = "muster alert done 2 3",
+        .run = run_alert_done,
+    },
     {0},
 };

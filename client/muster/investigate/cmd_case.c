@@ -63,8 +63,8 @@ static struct status add_found(struct cli *cli, struct slice text, struct values
 static struct status add_argument(struct cli *cli, struct slice text, struct values *values)
 {
     size_t before = values->count;
-    if (cli_has(cli, CLI_TYPE)) {
-        add_value(values, cli_value(cli, CLI_TYPE), text);
+    if (cli_has(cli, "--type")) {
+        add_value(values, cli_value(cli, "--type"), text);
         return OK;
     }
     struct status status = add_found(cli, text, values);
@@ -283,9 +283,9 @@ static int run_case_list(struct cli *cli)
         {"CLOSED", "closed_ms", COLUMN_TIME},
     };
     struct rpc_case_query query = {.text = cli_argument(cli, 0),
-                                   .after = cli_value(cli, CLI_AFTER)};
+                                   .after = cli_value(cli, "--after")};
     struct rpc_cases cases = {0};
-    if (!cli_number(cli, CLI_LIMIT, 0, &query.limit)) {
+    if (!cli_number(cli, "--limit", 0, &query.limit)) {
         return CLI_EXIT_USAGE;
     }
     int exit_code = cli_call(cli, RPC_CASE_LIST, &query, &cases);
@@ -445,7 +445,7 @@ static int run_case_edit(struct cli *cli)
 {
     struct rpc_case casebook = {0};
     struct rpc_case_change change = {0};
-    if (!cli_has(cli, CLI_TITLE) && !cli_has(cli, CLI_DESCRIPTION) && !cli_has(cli, CLI_TLP)) {
+    if (!cli_has(cli, "--title") && !cli_has(cli, "--description") && !cli_has(cli, "--tlp")) {
         return cli_usage(cli, "specify what to change: --title, --description or --tlp");
     }
     int exit_code = fetch_case(cli, cli_argument(cli, 0), &casebook);
@@ -455,10 +455,10 @@ static int run_case_edit(struct cli *cli)
     const struct rpc_case_edit edit = {
         .casebook = casebook.id,
         .revision = casebook.revision,
-        .title = cli_value(cli, CLI_TITLE),
+        .title = cli_value(cli, "--title"),
         .description =
-            cli_has(cli, CLI_DESCRIPTION) ? cli_value(cli, CLI_DESCRIPTION) : casebook.description,
-        .tlp = cli_value(cli, CLI_TLP),
+            cli_has(cli, "--description") ? cli_value(cli, "--description") : casebook.description,
+        .tlp = cli_value(cli, "--tlp"),
     };
     exit_code = cli_call(cli, RPC_CASE_EDIT, &edit, &change);
     return exit_code != 0 ? exit_code : show_change(cli, &change, "changed");
@@ -469,7 +469,7 @@ static int run_case_note(struct cli *cli)
     size_t first;
     struct rpc_case_change change = {0};
     struct rpc_case_note note = {.casebook = take_case(cli, &first),
-                                 .remove = cli_value(cli, CLI_REMOVE)};
+                                 .remove = cli_value(cli, "--remove")};
     note.text = cli_argument(cli, first);
     if (first + 1 < cli->argument_count) {
         return cli_usage(cli, "TEXT is one argument: put it in quotes");
@@ -496,11 +496,11 @@ static int run_case_export(struct cli *cli)
         return exit_code;
     }
     struct status status =
-        cli_has(cli, CLI_CSV) ? case_file_csv(&casebook, &file) : case_file_json(&casebook, &file);
+        cli_has(cli, "--csv") ? case_file_csv(&casebook, &file) : case_file_json(&casebook, &file);
     if (!failed(status) && fwrite(file.data, 1, file.size, stdout) != file.size) {
         status = fail(STATUS_IO, "write the case");
     }
-    if (cli_has(cli, CLI_CSV)) {
+    if (cli_has(cli, "--csv")) {
         cli_note_gaps(cli, &(struct answer_gaps){.freshness = casebook.freshness});
     }
     buffer_release(&file);
@@ -538,7 +538,7 @@ static int run_case_assign(struct cli *cli)
 static int run_case_remove(struct cli *cli)
 {
     const struct rpc_case_remove params = {.casebook = cli_argument(cli, 0),
-                                           .in_cloud = cli_has(cli, CLI_IN_CLOUD)};
+                                           .in_cloud = cli_has(cli, "--in-cloud")};
     int exit_code = CLI_EXIT_USAGE;
     if (!cli_confirm(cli, &exit_code, "The case will be deleted for all users%s.",
                      params.in_cloud ? ", here and in the cloud"
@@ -588,34 +588,130 @@ static int run_case_refresh(struct cli *cli)
 }
 
 const struct cli_command casebook_commands[] = {
-    {"case list", "[TEXT]", 0, 1, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
-     "List the cases, or those that have TEXT in the title or as an observable", run_case_list},
-    {"case show", "[CASE]", 0, 1, 0, NULL, "Show a case, or the current one", run_case_show},
-    {"case create", "[TITLE]", 0, 1, 0, NULL, "Create a case and make it the current one",
-     run_case_new},
-    {"case add", "[CASE] VALUE|- ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_TYPE), NULL,
-     "Add observables to a case; - extracts them from text on stdin", run_case_add},
-    {"case drop", "[CASE] VALUE ...", 1, CLI_ARGUMENTS_MAX, 0, NULL,
-     "Remove observables from a case", run_case_drop},
-    {"case edit", "[CASE]", 0, 1,
-     CLI_TAKES(CLI_TITLE) | CLI_TAKES(CLI_DESCRIPTION) | CLI_TAKES(CLI_TLP), NULL,
-     "Change the title, description or TLP of a case", run_case_edit},
-    {"case note", "[CASE] TEXT", 0, 2, CLI_TAKES(CLI_REMOVE), NULL,
-     "Add a note to a case, or remove one", run_case_note},
-    {"case assign", "CASE [NAME]", 1, 2, 0, NULL, "Give a case an owner, or without NAME none",
-     run_case_assign},
-    {"case close", "[CASE]", 0, 1, 0, NULL, "Close a case", run_case_close},
-    {"case reopen", "[CASE]", 0, 1, 0, NULL, "Open a closed case again", run_case_reopen},
-    {"case use", "CASE", 1, 1, 0, NULL, "Make a case your current one", run_case_use},
-    {"case export", "[CASE]", 0, 1, CLI_TAKES(CLI_CSV), NULL,
-     "Print a case as a file for other tools", run_case_export},
-    {"case delete", "CASE", 1, 1, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_IN_CLOUD), NULL,
-     "Delete a case", run_case_remove},
-    {"case find", "TEXT", 1, 1, 0, NULL, "Find your organisation's casebooks in the cloud",
-     run_case_find},
-    {"case mirror", "CASEBOOK", 1, 1, 0, NULL,
-     "Mirror a casebook from the cloud as a case in this cluster", run_case_mirror},
-    {"case refresh", "[CASE]", 0, 1, 0, NULL,
-     "Fetch what others changed in the cloud, and show the case", run_case_refresh},
+    {
+        .words = "case list",
+        .arguments = {"[TEXT]", 0, 1},
+        .summary = "List the cases, or those that have TEXT in the title or as an observable",
+        .example = "muster case list evil.example",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--after", "CASE", "Next page: cases after this one"),
+                        CLI_OPTION("--limit", "COUNT", "Maximum number of rows (default 100)")),
+        .run = run_case_list,
+    },
+    {
+        .words = "case show",
+        .arguments = {"[CASE]", 0, 1},
+        .summary = "Show a case, or the current one",
+        .example = "muster case show 7",
+        .run = run_case_show,
+    },
+    {
+        .words = "case create",
+        .arguments = {"[TITLE]", 0, 1},
+        .summary = "Create a case and make it the current one",
+        .example = "muster case create 'Invoice phishing'",
+        .run = run_case_new,
+    },
+    {
+        .words = "case add",
+        .arguments = {"[CASE] VALUE|- ...", 1, CLI_ARGUMENTS_MAX},
+        .summary = "Add observables to a case; - extracts them from text on stdin",
+        .example = "muster case add 7 evil.example 192.0.2.7",
+        .options = CLI_OPTIONS(CLI_OPTION(
+            "--type", "TYPE", "Type of the values, if their form does not reveal it: email")),
+        .run = run_case_add,
+    },
+    {
+        .words = "case drop",
+        .arguments = {"[CASE] VALUE ...", 1, CLI_ARGUMENTS_MAX},
+        .summary = "Remove observables from a case",
+        .example = "muster case drop 7 192.0.2.7",
+        .run = run_case_drop,
+    },
+    {
+        .words = "case edit",
+        .arguments = {"[CASE]", 0, 1},
+        .summary = "Change the title, description or TLP of a case",
+        .example = "muster case edit 7 --title 'Payroll phishing' --tlp amber",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--title", "TEXT", "The new title"),
+            CLI_OPTION("--description", "TEXT", "The new description"),
+            CLI_OPTION("--tlp", "TLP", "Visibility in the cloud: white, green, amber or red")),
+        .run = run_case_edit,
+    },
+    {
+        .words = "case note",
+        .arguments = {"[CASE] TEXT", 0, 2},
+        .summary = "Add a note to a case, or remove one",
+        .example = "muster case note 7 'Ann has changed her password'",
+        .options = CLI_OPTIONS(CLI_OPTION("--remove", "NOTE", "Remove this note")),
+        .run = run_case_note,
+    },
+    {
+        .words = "case assign",
+        .arguments = {"CASE [NAME]", 1, 2},
+        .summary = "Give a case an owner, or without NAME none",
+        .example = "muster case assign 7 anna",
+        .run = run_case_assign,
+    },
+    {
+        .words = "case close",
+        .arguments = {"[CASE]", 0, 1},
+        .summary = "Close a case",
+        .example = "muster case close 7",
+        .run = run_case_close,
+    },
+    {
+        .words = "case reopen",
+        .arguments = {"[CASE]", 0, 1},
+        .summary = "Open a closed case again",
+        .example = "muster case reopen 7",
+        .run = run_case_reopen,
+    },
+    {
+        .words = "case use",
+        .arguments = {"CASE", 1, 1},
+        .summary = "Make a case your current one",
+        .example = "muster case use 7",
+        .run = run_case_use,
+    },
+    {
+        .words = "case export",
+        .arguments = {"[CASE]", 0, 1},
+        .summary = "Print a case as a file for other tools",
+        .example = "muster case export 7 --csv",
+        .options = CLI_OPTIONS(CLI_FLAG("--csv", "Write CSV instead of JSON")),
+        .run = run_case_export,
+    },
+    {
+        .words = "case delete",
+        .arguments = {"CASE", 1, 1},
+        .summary = "Delete a case",
+        .example = "muster case delete 7 --in-cloud",
+        .options = CLI_OPTIONS(CLI_OPTION_YES,
+                               CLI_FLAG("--in-cloud", "Also delete its copy in the cloud")),
+        .run = run_case_remove,
+    },
+    {
+        .words = "case find",
+        .arguments = {"TEXT", 1, 1},
+        .summary = "Find your organisation's casebooks in the cloud",
+        .example = "muster case find phishing",
+        .run = run_case_find,
+    },
+    {
+        .words = "case mirror",
+        .arguments = {"CASEBOOK", 1, 1},
+        .summary = "Mirror a casebook from the cloud as a case in this cluster",
+        .example = "muster case mirror CASEBOOK",
+        .run = run_case_mirror,
+    },
+    {
+        .words = "case refresh",
+        .arguments = {"[CASE]", 0, 1},
+        .summary = "Fetch what others changed in the cloud, and show the case",
+        .example = "muster case refresh 7",
+        .run = run_case_refresh,
+    },
     {0},
 };

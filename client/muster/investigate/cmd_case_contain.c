@@ -106,7 +106,7 @@ static size_t find_kind(struct slice option, struct slice type)
 /* A bit for each of `block_kinds` that --block names. False if it has another word. */
 static bool read_kinds(const struct cli *cli, unsigned *out)
 {
-    const char *text = cli->values[CLI_BLOCK];
+    const char *text = cli_text(cli, "--block");
     *out = 0;
     if (text == NULL || strcmp(text, "none") == 0) {
         return true;
@@ -141,7 +141,7 @@ static struct slice explain_block(struct cli *cli, const struct rpc_wave_block *
 static struct item choose_block(struct cli *cli, const struct rpc_wave_block *block, unsigned kinds)
 {
     const size_t kind = find_kind((struct slice){0}, block->type);
-    const bool is_chosen = cli_has(cli, CLI_BLOCK) ? (kinds >> kind & 1U) != 0 : block->suggested;
+    const bool is_chosen = cli_has(cli, "--block") ? (kinds >> kind & 1U) != 0 : block->suggested;
     return (struct item){
         .what = slice_of("block"),
         .target = record_text(cli, "%s %.*s",
@@ -178,7 +178,7 @@ static struct slice explain_staying(struct cli *cli, const struct rpc_held_copy 
 static struct item choose_copy(struct cli *cli, const struct rpc_held_copy *copy, struct slice held)
 {
     const bool is_guess = is(copy->state, "guessed");
-    const bool is_chosen = is(copy->state, "found") || (is_guess && cli_has(cli, CLI_GUESSED));
+    const bool is_chosen = is(copy->state, "found") || (is_guess && cli_has(cli, "--guessed"));
     struct item item = {
         .what = held,
         .target = record_text(
@@ -216,7 +216,7 @@ static bool lacks_blocks(const struct cli *cli, const struct containment *contai
             return true;
         }
     }
-    return plan->more_telling && !cli_has(cli, CLI_BLOCK) && !is(containment->held, "release");
+    return plan->more_telling && !cli_has(cli, "--block") && !is(containment->held, "release");
 }
 
 /* The block list comes first: it stops what is still arriving. */
@@ -602,8 +602,8 @@ static int exit_of(const struct containment *containment)
 
 static int read_options(struct cli *cli, struct containment *containment, unsigned *kinds)
 {
-    containment->held = cli_has(cli, CLI_HELD) ? cli_value(cli, CLI_HELD) : slice_of("delete");
-    containment->reason = cli_value(cli, CLI_REASON);
+    containment->held = cli_has(cli, "--held") ? cli_value(cli, "--held") : slice_of("delete");
+    containment->reason = cli_value(cli, "--reason");
     if (!is(containment->held, "delete") && !is(containment->held, "release") &&
         !is(containment->held, "keep")) {
         return cli_usage(cli, "--held takes delete, release or keep");
@@ -611,8 +611,8 @@ static int read_options(struct cli *cli, struct containment *containment, unsign
     if (!read_kinds(cli, kinds)) {
         return cli_usage(cli, "--block takes none, or some of sender,from,domain,link");
     }
-    const char *reason = cli_has(cli, CLI_REASON) ? cli->values[CLI_REASON] : "";
-    if (!cli_has(cli, CLI_CHECK) && reason[strspn(reason, " \t\n")] == '\0') {
+    const char *reason = cli_has(cli, "--reason") ? cli_text(cli, "--reason") : "";
+    if (!cli_has(cli, "--check") && reason[strspn(reason, " \t\n")] == '\0') {
         return cli_usage(cli, "a response action needs --reason, for the audit log");
     }
     return containment->reason.size <= RPC_TEXT_SIZE_MAX
@@ -629,7 +629,7 @@ int cmd_contain_check_options(struct cli *cli)
 int cmd_contain(struct cli *cli, struct rpc_wave_query query)
 {
     struct containment containment = {0};
-    query.title = cli_value(cli, CLI_TITLE);
+    query.title = cli_value(cli, "--title");
     struct rpc_case_change change = {0};
     unsigned kinds = 0;
     int exit_code = read_options(cli, &containment, &kinds);
@@ -647,10 +647,10 @@ int cmd_contain(struct cli *cli, struct rpc_wave_query query)
     if (!choose(cli, &containment, kinds)) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "contain a wave"));
     }
-    if (!cli->json || (!cli_has(cli, CLI_YES) && !cli_has(cli, CLI_CHECK))) {
+    if (!cli->json || (!cli_has(cli, "--yes") && !cli_has(cli, "--check"))) {
         print_plan(cli, &containment);
     }
-    if (cli_has(cli, CLI_CHECK)) {
+    if (cli_has(cli, "--check")) {
         return print_outcomes(cli, &containment);
     }
     if (!confirm(cli, &containment, &exit_code)) {
@@ -679,9 +679,14 @@ static int run_case_contain(struct cli *cli)
 }
 
 const struct cli_command contain_commands[] = {
-    {"case contain", "TEXT...", 1, CLI_ARGUMENTS_MAX,
-     CMD_CONTAIN_OPTIONS | CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_SERIAL),
-     NULL, "Make a case of the mail that a search finds, delete its held copies, and block it",
-     run_case_contain},
+    {
+        .words = "case contain",
+        .arguments = {"TEXT...", 1, CLI_ARGUMENTS_MAX},
+        .summary =
+            "Make a case of the mail that a search finds, delete its held copies, and block it",
+        .example = "muster case contain sender:bounce@evil.example --reason phishing",
+        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS, CMD_CONTAIN_OPTIONS),
+        .run = run_case_contain,
+    },
     {0},
 };

@@ -13,8 +13,14 @@
 
 /* The options that cmd_contain() reads. */
 #define CMD_CONTAIN_OPTIONS                                                                        \
-    (CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK) | CLI_TAKES(CLI_REASON) | CLI_TAKES(CLI_TITLE) |    \
-     CLI_TAKES(CLI_HELD) | CLI_TAKES(CLI_GUESSED) | CLI_TAKES(CLI_BLOCK))
+    CLI_OPTION_CHECK,                                                                              \
+        CLI_OPTION("--reason", "TEXT",                                                             \
+                   "Reason for the audit log; required unless --check is given"),                  \
+        CLI_OPTION_YES, CLI_OPTION("--title", "TEXT", "Title of the case"),                        \
+        CLI_OPTION("--held", "WHAT", "delete (default), release or keep the held copies"),         \
+        CLI_FLAG("--guessed", "Also act on held copies that only look like the wave's"),           \
+        CLI_OPTION("--block", "KINDS",                                                             \
+                   "For the gateways' block list: sender, from, domain, link; or none")
 
 /* The exit code for wrong options, or 0. */
 int cmd_contain_check_options(struct cli *cli);

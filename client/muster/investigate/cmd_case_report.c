@@ -23,8 +23,13 @@ static int run_case_report(struct cli *cli)
 }
 
 const struct cli_command case_report_commands[] = {
-    {"case report", "[CASE]", 0, 1, 0, NULL,
-     "Print a report of a case in Markdown: what happened, to whom, and what was done",
-     run_case_report},
+    {
+        .words = "case report",
+        .arguments = {"[CASE]", 0, 1},
+        .summary =
+            "Print a report of a case in Markdown: what happened, to whom, and what was done",
+        .example = "muster case report 7",
+        .run = run_case_report,
+    },
     {0},
 };

@@ -90,14 +90,14 @@ static struct value_kind kind_of(struct slice value, bool is_header)
 static int change_dictionary(struct cli *cli, enum rpc_method method)
 {
     const struct slice value = read_value(cli);
-    const struct value_kind kind = kind_of(value, cli_has(cli, CLI_FROM_HEADER));
+    const struct value_kind kind = kind_of(value, cli_has(cli, "--from-header"));
     int exit_code = 0;
-    if (cli_has(cli, CLI_FROM_HEADER) && strcmp(kind.type, "from") != 0) {
+    if (cli_has(cli, "--from-header") && strcmp(kind.type, "from") != 0) {
         return cli_usage(cli, "--from-header needs a mail address");
     }
     struct rpc_dictionary_change change = {
         .observable = {.type = slice_of(kind.type), .value = value},
-        .reason = cli_value(cli, CLI_REASON)};
+        .reason = cli_value(cli, "--reason")};
     if (change.reason.size == 0) {
         return cli_usage(cli, "a response action needs --reason, for the audit log");
     }
@@ -148,14 +148,36 @@ static int run_dictionary_show(struct cli *cli)
     return remedy_call_explain_faults(cli, &terms.faults, exit_code);
 }
 
-#define LISTS (CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_REASON) | CLI_TAKES(CLI_FROM_HEADER))
+#define LISTS                                                                                      \
+    CLI_OPTION_YES, CLI_OPTION("--reason", "TEXT", "Reason for the audit log"),                    \
+        CLI_FLAG("--from-header",                                                                  \
+                 "The address is that of the From header, not the envelope sender")
 
 const struct cli_command dictionary_commands[] = {
-    {"dictionary add", "VALUE", 1, 1, LISTS, NULL,
-     "List a sender, a sender's domain or a URL on all gateways", run_dictionary_add},
-    {"dictionary remove", "VALUE", 1, 1, LISTS, NULL,
-     "Unlist a sender, a sender's domain or a URL on all gateways", run_dictionary_remove},
-    {"dictionary show", "APPLIANCE", 1, 1, 0, NULL, "Read what is listed on a gateway",
-     run_dictionary_show},
+    {
+        .words = "dictionary add",
+        .arguments = {"VALUE", 1, 1},
+        .summary = "List a sender, a sender's domain or a URL on all gateways",
+        .example = "muster dictionary add billing@evil.example --reason 'phishing of 3 May'",
+        .options = CLI_OPTIONS(LISTS),
+        /* "dictionary create" would seem to make a dictionary. */
+        .has_exact_verb = true,
+        .run = run_dictionary_add,
+    },
+    {
+        .words = "dictionary remove",
+        .arguments = {"VALUE", 1, 1},
+        .summary = "Unlist a sender, a sender's domain or a URL on all gateways",
+        .example = "muster dictionary remove billing@evil.example --reason 'a mistake'",
+        .options = CLI_OPTIONS(LISTS),
+        .run = run_dictionary_remove,
+    },
+    {
+        .words = "dictionary show",
+        .arguments = {"APPLIANCE", 1, 1},
+        .summary = "Read what is listed on a gateway",
+        .example = "muster dictionary show esa1",
+        .run = run_dictionary_show,
+    },
     {0},
 };

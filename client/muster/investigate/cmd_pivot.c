@@ -124,7 +124,7 @@ static int run_pivot_find(struct cli *cli)
         {"INTERNAL", "internal", COLUMN_YES_NO},
         {"AS WRITTEN", "stood", COLUMN_TEXT},
     };
-    struct rpc_pivot_find find = {.cloud = cli_has(cli, CLI_CLOUD)};
+    struct rpc_pivot_find find = {.cloud = cli_has(cli, "--cloud")};
     struct rpc_pivot_found found = {0};
     const char *path = cli->argument_count > 0 ? cli->arguments[0] : "-";
     struct status status = cli_pasted_read(path, &cli->arena, &find.text);
@@ -221,7 +221,7 @@ static int run_pivot_verdicts(struct cli *cli)
         }
     }
     const struct rpc_pivot_ask ask = {.observables = {observables, cli->argument_count},
-                                      .again = cli_has(cli, CLI_AGAIN)};
+                                      .again = cli_has(cli, "--again")};
     if (ask.again && !may_send_values(cli, observables, cli->argument_count, &exit_code)) {
         return exit_code;
     }
@@ -451,7 +451,7 @@ static void warn_of_action(struct cli *cli, const struct record_observable *obse
 
 static int run_pivot_act(struct cli *cli)
 {
-    struct rpc_pivot_act act = {.reason = cli_value(cli, CLI_REASON)};
+    struct rpc_pivot_act act = {.reason = cli_value(cli, "--reason")};
     struct rpc_pivot_answer answer = {0};
     uint8_t request_id[PIVOT_REQUEST_SIZE];
     int exit_code = 0;
@@ -506,8 +506,8 @@ static int run_pivot_actions(struct cli *cli)
     if (cli->argument_count > 0) {
         return show_one_action(cli);
     }
-    if (!cli_number(cli, CLI_AFTER, 0, &page.after) ||
-        !cli_number(cli, CLI_LIMIT, 0, &page.limit)) {
+    if (!cli_number(cli, "--after", 0, &page.after) ||
+        !cli_number(cli, "--limit", 0, &page.limit)) {
         return CLI_EXIT_USAGE;
     }
     int exit_code = cli_call(cli, RPC_PIVOT_ACTIONS, &page, &answers);
@@ -527,17 +527,59 @@ static int run_pivot_actions(struct cli *cli)
 }
 
 const struct cli_command pivot_commands[] = {
-    {"pivot find", "[FILE]", 0, 1, CLI_TAKES(CLI_CLOUD) | CLI_TAKES(CLI_YES), NULL,
-     "List the addresses, domains, URLs and SHA-256 in a text (default: stdin)", run_pivot_find},
-    {"pivot verdicts", "VALUE ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_AGAIN) | CLI_TAKES(CLI_YES),
-     NULL, "Show Cisco XDR's verdicts on observables", run_pivot_verdicts},
-    {"pivot menu", "VALUE", 1, 1, CLI_TAKES(CLI_YES), NULL,
-     "List links and response actions for an observable", run_pivot_menu},
-    {"pivot observe", "VALUE", 1, 1, CLI_TAKES(CLI_YES), NULL,
-     "Show judgements, sightings and indicators of an observable (up to 90 s)", run_pivot_observe},
-    {"pivot act", "VALUE ACTION", 2, 2, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_REASON), NULL,
-     "Run a response action that `pivot menu` lists", run_pivot_act},
-    {"pivot actions", "[ID]", 0, 1, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
-     "List the response actions, or show one with each gateway's outcome", run_pivot_actions},
+    {
+        .words = "pivot find",
+        .arguments = {"[FILE]", 0, 1},
+        .summary = "List the addresses, domains, URLs and SHA-256 in a text (default: stdin)",
+        .example = "muster pivot find report.txt",
+        .options = CLI_OPTIONS(
+            CLI_FLAG("--cloud", "Also check with Cisco XDR; the text is sent to the cloud"),
+            CLI_OPTION_YES),
+        .run = run_pivot_find,
+    },
+    {
+        .words = "pivot verdicts",
+        .arguments = {"VALUE ...", 1, CLI_ARGUMENTS_MAX},
+        .summary = "Show Cisco XDR's verdicts on observables",
+        .example = "muster pivot verdicts sender.example 192.0.2.7",
+        .options = CLI_OPTIONS(CLI_FLAG("--again", "Query the cloud even if a verdict is cached"),
+                               CLI_OPTION_YES),
+        .run = run_pivot_verdicts,
+    },
+    {
+        .words = "pivot menu",
+        .arguments = {"VALUE", 1, 1},
+        .summary = "List links and response actions for an observable",
+        .example = "muster pivot menu sender.example",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_pivot_menu,
+    },
+    {
+        .words = "pivot observe",
+        .arguments = {"VALUE", 1, 1},
+        .summary = "Show judgements, sightings and indicators of an observable (up to 90 s)",
+        .example = "muster pivot observe sender.example",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_pivot_observe,
+    },
+    {
+        .words = "pivot act",
+        .arguments = {"VALUE ACTION", 2, 2},
+        .summary = "Run a response action that `pivot menu` lists",
+        .example = "muster pivot act sender.example ACTION --reason 'phishing of 3 May'",
+        .options =
+            CLI_OPTIONS(CLI_OPTION_YES, CLI_OPTION("--reason", "TEXT", "Reason for the audit log")),
+        .run = run_pivot_act,
+    },
+    {
+        .words = "pivot actions",
+        .arguments = {"[ID]", 0, 1},
+        .summary = "List the response actions, or show one with each gateway's outcome",
+        .example = "muster pivot actions --limit 10",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--after", "SEQUENCE", "Next page: rows after this one"),
+                        CLI_OPTION("--limit", "COUNT", "Maximum number of rows (default 50)")),
+        .run = run_pivot_actions,
+    },
     {0},
 };

@@ -16,10 +16,10 @@
 static int search_quarantine(struct cli *cli, struct rpc_quarantine_search *search,
                              struct rpc_quarantine_messages *found)
 {
-    search->sender = cli_value(cli, CLI_HELD_SENDER);
-    search->recipient = cli_value(cli, CLI_HELD_RECIPIENT);
-    if (!cli_time_ms(cli, CLI_SINCE, &search->since_ms) ||
-        !cli_time_ms(cli, CLI_UNTIL, &search->until_ms)) {
+    search->sender = cli_value(cli, "--sender");
+    search->recipient = cli_value(cli, "--recipient");
+    if (!cli_time_ms(cli, "--since", &search->since_ms) ||
+        !cli_time_ms(cli, "--until", &search->until_ms)) {
         return CLI_EXIT_USAGE;
     }
     return remedy_call(cli, RPC_QUARANTINE_SEARCH, search, found);
@@ -143,7 +143,7 @@ static void warn_of_other_quarantines(struct cli *cli, enum rpc_method method, s
 /* 0, or the exit code. */
 static int read_act(struct cli *cli, struct rpc_quarantine_act *act)
 {
-    if (cli_has(cli, CLI_CASE) && act->casebook.size == 0) {
+    if (cli_has(cli, "--case") && act->casebook.size == 0) {
         return cli_usage(cli, "--case needs the number of a case");
     }
     if (act->reason.size == 0) {
@@ -152,15 +152,15 @@ static int read_act(struct cli *cli, struct rpc_quarantine_act *act)
     if (!read_id(cli->arguments[2], &act->id)) {
         return cli_usage(cli, "NUMBER must be one that `muster quarantine search` shows");
     }
-    return cli_number(cli, CLI_HELD_GENERATION, 0, &act->generation) ? 0 : CLI_EXIT_USAGE;
+    return cli_number(cli, "--generation", 0, &act->generation) ? 0 : CLI_EXIT_USAGE;
 }
 
 static int act_on_message(struct cli *cli, enum rpc_method method)
 {
     struct rpc_quarantine_act act = {
         .search = {.quarantine = cli_argument(cli, 0), .appliance = cli_argument(cli, 1)},
-        .reason = cli_value(cli, CLI_REASON),
-        .casebook = cli_value(cli, CLI_CASE)};
+        .reason = cli_value(cli, "--reason"),
+        .casebook = cli_value(cli, "--case")};
     struct rpc_quarantine_messages found = {0};
     int exit_code = read_act(cli, &act);
     if (exit_code != 0) {
@@ -171,8 +171,7 @@ static int act_on_message(struct cli *cli, enum rpc_method method)
     const struct rpc_quarantine_message *messages = found.messages.items;
     for (size_t i = 0; exit_code == 0 && i < found.messages.count; i++) {
         if (messages[i].id == act.id) {
-            act.generation =
-                cli_has(cli, CLI_HELD_GENERATION) ? act.generation : messages[i].generation;
+            act.generation = cli_has(cli, "--generation") ? act.generation : messages[i].generation;
             warn_of_other_quarantines(cli, method, act.search.quarantine, messages[i].quarantines);
             return confirm_message(cli, method, &messages[i], &exit_code)
                        ? remedy_call_act(cli, method, &act, &act.request_id)
@@ -197,18 +196,43 @@ static int run_quarantine_delete(struct cli *cli)
     return act_on_message(cli, RPC_QUARANTINE_DELETE);
 }
 
-#define ACTS (CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_REASON))
+#define ACTS CLI_OPTION_YES, CLI_OPTION("--reason", "TEXT", "Reason for the audit log")
 #define SEARCHES                                                                                   \
-    (CLI_TAKES(CLI_HELD_SENDER) | CLI_TAKES(CLI_HELD_RECIPIENT) | CLI_TAKES(CLI_SINCE) |           \
-     CLI_TAKES(CLI_UNTIL))
-#define PICKS (SEARCHES | ACTS | CLI_TAKES(CLI_HELD_GENERATION) | CLI_TAKES(CLI_CASE))
+    CLI_OPTION("--sender", "TEXT", "Only mail whose sender contains TEXT"),                        \
+        CLI_OPTION("--recipient", "TEXT", "Only mail whose recipient contains TEXT"),              \
+        CLI_OPTION_SINCE, CLI_OPTION_UNTIL
+#define PICKS                                                                                      \
+    SEARCHES, ACTS,                                                                                \
+        CLI_OPTION("--generation", "N",                                                            \
+                   "From `search -o json`: refuse if the gateway was replaced"),                   \
+        CLI_OPTION("--case", "CASE", "Put the action into the report of this case")
 
 const struct cli_command quarantine_commands[] = {
-    {"quarantine search", "QUARANTINE [APPLIANCE]", 1, 2, SEARCHES, NULL,
-     "Ask the gateways what a quarantine holds: spam, Policy, Virus ...", run_quarantine_search},
-    {"quarantine release", "QUARANTINE APPLIANCE NUMBER", 3, 3, PICKS, NULL,
-     "Release a message that `quarantine search` shows", run_quarantine_release},
-    {"quarantine delete", "QUARANTINE APPLIANCE NUMBER", 3, 3, PICKS, NULL,
-     "Delete a message that `quarantine search` shows", run_quarantine_delete},
+    {
+        .words = "quarantine search",
+        .arguments = {"QUARANTINE [APPLIANCE]", 1, 2},
+        .summary = "Ask the gateways what a quarantine holds: spam, Policy, Virus ...",
+        .example = "muster quarantine search Policy --recipient ann@example.com",
+        .options = CLI_OPTIONS(SEARCHES),
+        .run = run_quarantine_search,
+    },
+    {
+        .words = "quarantine release",
+        .arguments = {"QUARANTINE APPLIANCE NUMBER", 3, 3},
+        .summary = "Release a message that `quarantine search` shows",
+        .example = "muster quarantine release Policy esa1 4711 --reason 'Ann expects it'",
+        .options = CLI_OPTIONS(PICKS),
+        .run = run_quarantine_release,
+    },
+    {
+        .words = "quarantine delete",
+        .arguments = {"QUARANTINE APPLIANCE NUMBER", 3, 3},
+        .summary = "Delete a message that `quarantine search` shows",
+        .example = "muster quarantine delete Policy esa1 4711 --reason 'phishing of 3 May'",
+        .options = CLI_OPTIONS(PICKS),
+        /* To remove mail from a quarantine may also mean to release it. */
+        .has_exact_verb = true,
+        .run = run_quarantine_delete,
+    },
     {0},
 };

@@ -222,14 +222,14 @@ static int run_records_follow(struct cli *cli)
 {
     struct follow follow = {
         .cli = cli,
-        .position_path = cli->values[CLI_POSITION_FILE],
+        .position_path = cli_text(cli, "--position-file"),
         .limit = WINDOW,
-        .waits = !cli_has(cli, CLI_NO_WAIT),
+        .waits = !cli_has(cli, "--no-wait"),
     };
-    if (cli_has(cli, CLI_FROM) && follow.position_path != NULL) {
+    if (cli_has(cli, "--from") && follow.position_path != NULL) {
         return cli_usage(cli, "give either --from or --position-file, not both");
     }
-    if (!cli_number(cli, CLI_FROM, 0, &follow.position) ||
+    if (!cli_number(cli, "--from", 0, &follow.position) ||
         (follow.position_path != NULL && !read_position(&follow))) {
         return CLI_EXIT_USAGE;
     }
@@ -253,10 +253,19 @@ static int run_records_follow(struct cli *cli)
 }
 
 const struct cli_command follow_commands[] = {
-    {"records follow", NULL, 0, 0,
-     CLI_TAKES(CLI_FROM) | CLI_TAKES(CLI_POSITION_FILE) | CLI_TAKES(CLI_NO_WAIT), NULL,
-     "Print records as JSON lines, oldest first, then new ones as they arrive; with --no-wait, "
-     "only those already stored",
-     run_records_follow},
+    {
+        .words = "records follow",
+        .summary = "Print records as JSON lines, oldest first, then new ones as they arrive; with "
+                   "--no-wait, "
+                   "only those already stored",
+        .example = "muster records follow --position-file /var/lib/siem/muster.position",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--from", "SEQUENCE",
+                                   "Begin after the record with this number (default 0: all)"),
+                        CLI_OPTION("--position-file", "FILE",
+                                   "Resume at the position in FILE, and keep it up to date"),
+                        CLI_FLAG("--no-wait", "End after the records that are already stored")),
+        .run = run_records_follow,
+    },
     {0},
 };

@@ -23,7 +23,13 @@ static int run_import(struct cli *cli)
 }
 
 const struct cli_command import_commands[] = {
-    {"records import", "LOG...", 1, CLI_ARGUMENTS_MAX, TRY_READ_OPTIONS, NULL,
-     "Read log files or folders once, whatever their formats are", run_import},
+    {
+        .words = "records import",
+        .arguments = {"LOG...", 1, CLI_ARGUMENTS_MAX},
+        .summary = "Read log files or folders once, whatever their formats are",
+        .example = "muster records import --serial 564D0A1B2C3D-FFFF logs.zip",
+        .options = CLI_OPTIONS(TRY_READ_OPTIONS),
+        .run = run_import,
+    },
     {0},
 };

@@ -569,10 +569,10 @@ static int run_records_search(struct cli *cli)
 {
     struct rpc_search search;
     struct rpc_records records = {0};
-    const bool wants_all = slice_equal(cli_value(cli, CLI_LIMIT), slice_of("all"));
+    const bool wants_all = slice_equal(cli_value(cli, "--limit"), slice_of("all"));
     if (!record_search_read(cli, &search) ||
-        !cli_number(cli, CLI_BEFORE, 0, &search.before_sequence) ||
-        (!wants_all && !cli_number(cli, CLI_LIMIT, SEARCH_ROWS_DEFAULT, &search.limit))) {
+        !cli_number(cli, "--before", 0, &search.before_sequence) ||
+        (!wants_all && !cli_number(cli, "--limit", SEARCH_ROWS_DEFAULT, &search.limit))) {
         return CLI_EXIT_USAGE;
     }
     if (wants_all) {
@@ -588,7 +588,7 @@ static int run_records_search(struct cli *cli)
         records.next = lowest_sequence(&records.records);
     }
     exit_code = exit_code != 0 ? exit_code : show_records(cli, &records);
-    if (exit_code == 0 && !cli_has(cli, CLI_BEFORE)) {
+    if (exit_code == 0 && !cli_has(cli, "--before")) {
         print_offers(cli, &search, records.records.count == 0);
     }
     if (exit_code == 0) {
@@ -599,12 +599,20 @@ static int run_records_search(struct cli *cli)
 }
 
 const struct cli_command records_commands[] = {
-    {"records search", "[TEXT | KEY VALUE]...", 0, CLI_ARGUMENTS_MAX,
-     CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_LIMIT) |
-         CLI_TAKES(CLI_SERIAL),
-     NULL,
-     "Find messages by a text such as 'from:ann to:bob or carla -subject:invoice since:7d'. "
-     "Keys:" SEARCH_TEXT_KEYS,
-     run_records_search},
+    {
+        .words = "records search",
+        .arguments = {"[TEXT | KEY VALUE]...", 0, CLI_ARGUMENTS_MAX},
+        .summary =
+            "Find messages by a text such as 'from:ann to:bob or carla -subject:invoice since:7d'. "
+            "Keys:" SEARCH_TEXT_KEYS,
+        .example = "muster records search from:dave@example.com --since 2d\n"
+                   "muster records search ip:198.51.100.0/24 -o csv",
+        .options =
+            CLI_OPTIONS(CLI_SEARCH_OPTIONS,
+                        CLI_OPTION("--before", "SEQUENCE", "Next page: rows before this one"),
+                        CLI_OPTION("--limit", "COUNT",
+                                   "Maximum number of rows (default 100); as CSV also `all`")),
+        .run = run_records_search,
+    },
     {0},
 };

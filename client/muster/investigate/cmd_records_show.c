@@ -450,7 +450,7 @@ static bool read_name(struct cli *cli, struct rpc_message *out)
     }
     *out = (struct rpc_message){.mid = is_connection ? 0 : number,
                                 .icid = is_connection ? number : 0,
-                                .serial = cli_value(cli, CLI_SERIAL)};
+                                .serial = cli_value(cli, "--serial")};
     return true;
 }
 
@@ -466,8 +466,14 @@ static int run_records_show(struct cli *cli)
 }
 
 const struct cli_command story_commands[] = {
-    {"records show", "MID", 1, 2, CLI_TAKES(CLI_SERIAL), NULL,
-     "Show what happened to a message for each recipient, and to related messages",
-     run_records_show},
+    {
+        .words = "records show",
+        .arguments = {"MID", 1, 2},
+        .summary = "Show what happened to a message for each recipient, and to related messages",
+        .example = "muster records show 4711",
+        .options = CLI_OPTIONS(CLI_OPTION(
+            "--serial", "SERIAL", "Only what the appliance with this serial number handled")),
+        .run = run_records_show,
+    },
     {0},
 };

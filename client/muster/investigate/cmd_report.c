@@ -40,25 +40,25 @@ static uint64_t end_of_day(uint64_t at_ms, uint64_t until_ms)
     return end_ms < until_ms ? end_ms : until_ms;
 }
 
-static bool names_date(const struct cli *cli, enum cli_option option)
+static bool names_date(const struct cli *cli, const char *option)
 {
-    return cli_has(cli, option) && strchr(cli->values[option], '-') != NULL;
+    return cli_has(cli, option) && strchr(cli_text(cli, option), '-') != NULL;
 }
 
 /* --since and --until; the last day if they are not given. What depends on the present moment is widened to
  * whole hours. */
 static bool read_window(const struct cli *cli, uint64_t *from_ms, uint64_t *until_ms)
 {
-    if (!cli_time_ms(cli, CLI_SINCE, from_ms) || !cli_time_ms(cli, CLI_UNTIL, until_ms)) {
+    if (!cli_time_ms(cli, "--since", from_ms) || !cli_time_ms(cli, "--until", until_ms)) {
         return false;
     }
     *until_ms = *until_ms == 0 ? clock_now_ms() : *until_ms;
     /* A day is read as its last millisecond, and the window ends before `until_ms`. */
-    *until_ms = names_date(cli, CLI_UNTIL) ? (*until_ms + 999) / 1000 * 1000
+    *until_ms = names_date(cli, "--until") ? (*until_ms + 999) / 1000 * 1000
                                            : start_of_hour(*until_ms + HOUR_MS - 1);
     if (*from_ms == 0) {
         *from_ms = *until_ms - DAY_MS;
-    } else if (!names_date(cli, CLI_SINCE)) {
+    } else if (!names_date(cli, "--since")) {
         *from_ms = start_of_hour(*from_ms);
     }
     return true;
@@ -206,7 +206,7 @@ static void point_to_newest(struct cli *cli, const char *class, uint64_t from_ms
     struct rpc_records found = {0};
     struct connection_error error;
     char time[OUTPUT_TEXT_SIZE];
-    if (cli->csv || cli_has(cli, CLI_SERIAL) ||
+    if (cli->csv || cli_has(cli, "--serial") ||
         failed(cli_try(cli, RPC_RECORDS_SEARCH, &search, &found, &error)) ||
         found.records.count == 0) {
         return;
@@ -230,7 +230,7 @@ static bool has_mail(const struct rpc_flow *flow)
     return sum > 0;
 }
 
-static bool is_widened(const struct cli *cli, enum cli_option option)
+static bool is_widened(const struct cli *cli, const char *option)
 {
     return cli_has(cli, option) && !names_date(cli, option);
 }
@@ -244,10 +244,10 @@ static void note_period(const struct cli *cli, uint64_t from_ms, uint64_t until_
     char from[OUTPUT_TEXT_SIZE];
     char until[OUTPUT_TEXT_SIZE];
     (void)fflush(stdout);
-    if (!cli_has(cli, CLI_SINCE) && (is_table || cli_has(cli, CLI_UNTIL))) {
+    if (!cli_has(cli, "--since") && (is_table || cli_has(cli, "--until"))) {
         (void)fprintf(out, "This covers the 24 hours from %s. For more: --since\n",
                       output_time(from_ms, from));
-    } else if (is_widened(cli, CLI_SINCE) || is_widened(cli, CLI_UNTIL)) {
+    } else if (is_widened(cli, "--since") || is_widened(cli, "--until")) {
         (void)fprintf(out, "This covers %s to %s: relative times are widened to whole hours.\n",
                       output_time(from_ms, from), output_time(until_ms, until));
     }
@@ -264,7 +264,7 @@ static int run_report_flow(struct cli *cli)
         {"THREATS", "threat", COLUMN_COUNT},
         {"THREATS DELIVERED", "threat_delivered", COLUMN_COUNT},
     };
-    struct rpc_flow_query query = {.step = slice_of("hour"), .serial = cli_value(cli, CLI_SERIAL)};
+    struct rpc_flow_query query = {.step = slice_of("hour"), .serial = cli_value(cli, "--serial")};
     struct rpc_flow flow = {0};
     if (!read_search(cli, &query.search, &query.from_ms, &query.until_ms)) {
         return CLI_EXIT_USAGE;
@@ -368,15 +368,15 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
                     size_t count)
 {
     struct rpc_top_query query = {.kind = cli_argument(cli, 0),
-                                  .by = cli_value(cli, CLI_BY),
-                                  .serial = cli_value(cli, CLI_SERIAL),
+                                  .by = cli_value(cli, "--by"),
+                                  .serial = cli_value(cli, "--serial"),
                                   .direction = slice_of(direction)};
     struct rpc_top top = {0};
     cli->argument_count--;
     memmove(cli->arguments, cli->arguments + 1, cli->argument_count * sizeof *cli->arguments);
     cli->arguments[cli->argument_count] = NULL;
     if (!read_search(cli, &query.search, &query.from_ms, &query.until_ms) ||
-        !cli_number(cli, CLI_LIMIT, 0, &query.limit)) {
+        !cli_number(cli, "--limit", 0, &query.limit)) {
         return CLI_EXIT_USAGE;
     }
     if (query.limit > RPC_TOP_MAX) {
@@ -430,19 +430,41 @@ static int run_report_web(struct cli *cli)
     return show_top(cli, RECORD_DIRECTION_WEB, columns, sizeof columns / sizeof columns[0]);
 }
 
-#define SCOPE_OPTIONS (CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_SERIAL))
-#define TOP_OPTIONS (SCOPE_OPTIONS | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT))
+#define TOP_OPTIONS                                                                                \
+    CLI_SEARCH_OPTIONS, CLI_OPTION("--limit", "COUNT", "Number of rows (default 10, at most 100)")
 
 const struct cli_command report_commands[] = {
-    {"report flow", "[TEXT]...", 0, CLI_ARGUMENTS_MAX, SCOPE_OPTIONS, NULL,
-     "Count all mail, or that of a search, for each hour or day by class", run_report_flow},
-    {"report top", "KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX, TOP_OPTIONS, NULL,
-     "Group all mail, or that of a search, by a key, as in: from_domain verdict:dmarc. "
-     "Any of these keys but mailbox:" KEY_PAIR_NAMES
-     ". The key sender is the envelope's; from (or header_from) is the From header",
-     run_report_top},
-    {"report web", "KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX, TOP_OPTIONS, NULL,
-     "Group all web requests, or those of a search, by a key such as user, domain or category",
-     run_report_web},
+    {
+        .words = "report flow",
+        .arguments = {"[TEXT]...", 0, CLI_ARGUMENTS_MAX},
+        .summary = "Count all mail, or that of a search, for each hour or day by class",
+        .example = "muster report flow to:@example.com --since 24h",
+        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS),
+        .run = run_report_flow,
+    },
+    {
+        .words = "report top",
+        .arguments = {"KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX},
+        .summary =
+            "Group all mail, or that of a search, by a key, as in: from_domain verdict:dmarc. "
+            "Any of these keys but mailbox:" KEY_PAIR_NAMES
+            ". The key sender is the envelope's; from (or header_from) is the From header",
+        .example = "muster report top sender --by threats --since 7d",
+        .options = CLI_OPTIONS(
+            TOP_OPTIONS, CLI_OPTION("--by", "WHAT", "Order by messages (default) or threats")),
+        .run = run_report_top,
+    },
+    {
+        .words = "report web",
+        .arguments = {"KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX},
+        .summary = "Group all web requests, or those of a search, by a key such as user, domain or "
+                   "category",
+        .example = "muster report web category --by blocked",
+        .options = CLI_OPTIONS(
+            TOP_OPTIONS,
+            CLI_OPTION("--by", "WHAT",
+                       "Order by messages (default), threats, or blocked web requests")),
+        .run = run_report_web,
+    },
     {0},
 };

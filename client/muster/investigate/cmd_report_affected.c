@@ -16,7 +16,6 @@
 #include "result_text.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-#define SEARCH_OPTIONS (CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_SERIAL))
 
 /* ---- Who is affected ---- */
 
@@ -221,10 +220,10 @@ static int run_report_affected(struct cli *cli)
 
 static int run_case_affected(struct cli *cli)
 {
-    struct rpc_affected_query query = {.search.serial = cli_value(cli, CLI_SERIAL)};
+    struct rpc_affected_query query = {.search.serial = cli_value(cli, "--serial")};
     struct rpc_case casebook = {0};
-    if (!cli_time_ms(cli, CLI_SINCE, &query.search.since_ms) ||
-        !cli_time_ms(cli, CLI_UNTIL, &query.search.until_ms)) {
+    if (!cli_time_ms(cli, "--since", &query.search.since_ms) ||
+        !cli_time_ms(cli, "--until", &query.search.until_ms)) {
         return CLI_EXIT_USAGE;
     }
     int exit_code = cli_call(cli, RPC_CASE_SHOW,
@@ -290,13 +289,30 @@ static int run_report_held(struct cli *cli)
 }
 
 const struct cli_command affected_commands[] = {
-    {"case affected", "[CASE]", 0, 1, SEARCH_OPTIONS, NULL,
-     "List who received mail with the observables of a case, and who clicked", run_case_affected},
-    {"report affected", "TEXT...", 1, CLI_ARGUMENTS_MAX, SEARCH_OPTIONS, NULL,
-     "List who received the mail of a search, for whom it is held, and who clicked its links",
-     run_report_affected},
-    {"report held", "[TEXT]...", 0, CLI_ARGUMENTS_MAX, SEARCH_OPTIONS, NULL,
-     "Show what each quarantine holds and why, and waiting mail with its last answer",
-     run_report_held},
+    {
+        .words = "case affected",
+        .arguments = {"[CASE]", 0, 1},
+        .summary = "List who received mail with the observables of a case, and who clicked",
+        .example = "muster case affected 7 -o csv",
+        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS),
+        .run = run_case_affected,
+    },
+    {
+        .words = "report affected",
+        .arguments = {"TEXT...", 1, CLI_ARGUMENTS_MAX},
+        .summary = "List who received the mail of a search, for whom it is held, and who clicked "
+                   "its links",
+        .example = "muster report affected class:threat --since 7d",
+        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS),
+        .run = run_report_affected,
+    },
+    {
+        .words = "report held",
+        .arguments = {"[TEXT]...", 0, CLI_ARGUMENTS_MAX},
+        .summary = "Show what each quarantine holds and why, and waiting mail with its last answer",
+        .example = "muster report held to:ann@example.com --since 14d",
+        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS),
+        .run = run_report_held,
+    },
     {0},
 };

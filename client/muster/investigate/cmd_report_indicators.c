@@ -264,8 +264,8 @@ static int run_report_indicators(struct cli *cli)
                                             sizeof(struct rpc_indicator_row)),
         .unread.items = arena_try_alloc(&cli->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
     };
-    if (!cli_time_ms(cli, CLI_SINCE, &query.since_ms) ||
-        !cli_time_ms(cli, CLI_UNTIL, &query.until_ms)) {
+    if (!cli_time_ms(cli, "--since", &query.since_ms) ||
+        !cli_time_ms(cli, "--until", &query.until_ms)) {
         return CLI_EXIT_USAGE;
     }
     const struct status status = lookup.indicators.items != NULL && lookup.unread.items != NULL
@@ -283,8 +283,13 @@ static int run_report_indicators(struct cli *cli)
 }
 
 const struct cli_command indicator_commands[] = {
-    {"report indicators", "FILE|-", 1, 1, CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL), NULL,
-     "Look up a list of indicators (text or CSV), and show those that were seen",
-     run_report_indicators},
+    {
+        .words = "report indicators",
+        .arguments = {"FILE|-", 1, 1},
+        .summary = "Look up a list of indicators (text or CSV), and show those that were seen",
+        .example = "muster report indicators bulletin.txt --since 30d",
+        .options = CLI_OPTIONS(CLI_OPTION_SINCE, CLI_OPTION_UNTIL),
+        .run = run_report_indicators,
+    },
     {0},
 };

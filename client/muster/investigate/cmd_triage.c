@@ -293,14 +293,14 @@ static int contain(struct cli *cli, const struct rpc_triage *triage)
 
 static int check_options(struct cli *cli)
 {
-    if (cli_has(cli, CLI_CONTAIN)) {
+    if (cli_has(cli, "--contain")) {
         return cli->csv ? cli_usage(cli, "--contain writes no CSV")
                         : cmd_contain_check_options(cli);
     }
-    for (unsigned option = 0; option < CLI_OPTION_COUNT; option++) {
-        if ((CMD_CONTAIN_OPTIONS & CLI_TAKES(option)) != 0 &&
-            cli_has(cli, (enum cli_option)option)) {
-            return cli_usage(cli, "--%s needs --contain", cli_options[option].name);
+    for (const struct cli_option *option = CLI_OPTIONS(CMD_CONTAIN_OPTIONS); option->name != NULL;
+         option++) {
+        if (cli_has(cli, option->name)) {
+            return cli_usage(cli, "%s needs --contain", option->name);
         }
     }
     return 0;
@@ -311,7 +311,7 @@ static int answer(struct cli *cli, struct rpc_triage_query *query)
 {
     struct rpc_triage triage = {0};
     int exit_code = cli_call(cli, RPC_REPORT_TRIAGE, query, &triage);
-    const bool contains = triage.found && cli_has(cli, CLI_CONTAIN);
+    const bool contains = triage.found && cli_has(cli, "--contain");
     if (exit_code != 0) {
         return exit_code;
     }
@@ -341,11 +341,11 @@ static int run_triage(struct cli *cli)
     struct rpc_triage_query query = {0};
     struct rpc_triage_query read = {0};
     struct buffer file = {0};
-    if (!split(cli->values[CLI_USE], use, &query.use) ||
-        !split(cli->values[CLI_IGNORE], ignore, &query.ignore)) {
+    if (!split(cli_text(cli, "--use"), use, &query.use) ||
+        !split(cli_text(cli, "--ignore"), ignore, &query.ignore)) {
         return cli_usage(cli, "a mail has at most %d features", TRIAGE_FEATURES_MAX);
     }
-    if (check_options(cli) != 0 || !cli_time_ms(cli, CLI_SINCE, &query.since_ms)) {
+    if (check_options(cli) != 0 || !cli_time_ms(cli, "--since", &query.since_ms)) {
         return CLI_EXIT_USAGE;
     }
     struct status status = read_file(cli->arguments[0], &file);
@@ -361,10 +361,22 @@ static int run_triage(struct cli *cli)
 }
 
 const struct cli_command triage_commands[] = {
-    {"triage", "FILE", 1, 1,
-     CLI_TAKES(CLI_USE) | CLI_TAKES(CLI_IGNORE) | CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_CONTAIN) |
-         CMD_CONTAIN_OPTIONS,
-     NULL, "Find a reported mail and its wave: who received it, who clicked and who replied",
-     run_triage},
+    {
+        .words = "triage",
+        .arguments = {"FILE", 1, 1},
+        .summary =
+            "Find a reported mail and its wave: who received it, who clicked and who replied",
+        .example = "muster triage reported.eml --contain --reason 'Payroll phishing'",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--use", "FEATURES",
+                                   "Also use these features, each by its value or its kind"),
+                        CLI_OPTION("--ignore", "FEATURES", "Do not use these features"),
+                        CLI_OPTION("--since", "TIME",
+                                   "When the wave may have begun: 2026-01-31, or 2h for two hours "
+                                   "ago (default: a day before the mail)"),
+                        CLI_FLAG("--contain", "Then contain the wave, after one confirmation"),
+                        CMD_CONTAIN_OPTIONS),
+        .run = run_triage,
+    },
     {0},
 };

@@ -51,8 +51,8 @@ static bool read_search(struct cli *cli, struct slice *out)
 static int run_watch_add(struct cli *cli)
 {
     struct rpc_watch_add params = {.name = cli_argument(cli, 0)};
-    const char *casebook = cli->values[CLI_CASE];
-    const char *path = cli->values[CLI_WATCH_INDICATORS];
+    const char *casebook = cli_text(cli, "--case");
+    const char *path = cli_text(cli, "--indicators");
     if ((cli->argument_count > 1) + (casebook != NULL) + (path != NULL) != 1) {
         return cli_usage(cli, "after the name, give one of a search, --indicators and --case");
     }
@@ -102,11 +102,30 @@ static int run_watch_remove(struct cli *cli)
 }
 
 const struct cli_command watch_commands[] = {
-    {"watch add", "NAME [SEARCH]...", 1, CLI_ARGUMENTS_MAX,
-     CLI_TAKES(CLI_CASE) | CLI_TAKES(CLI_WATCH_INDICATORS), NULL,
-     "Raise an alert when new mail or web requests match a search, indicators or a case",
-     run_watch_add},
-    {"watch list", NULL, 0, 0, 0, NULL, "List the watches", run_watch_list},
-    {"watch remove", "NAME", 1, 1, 0, NULL, "Remove a watch; its alerts stay", run_watch_remove},
+    {
+        .words = "watch add",
+        .arguments = {"NAME [SEARCH]...", 1, CLI_ARGUMENTS_MAX},
+        .summary =
+            "Raise an alert when new mail or web requests match a search, indicators or a case",
+        .example = "muster watch add phishing verdict:phishing result:delivered",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--case", "CASE", "Watch the observables of this case"),
+                        CLI_OPTION("--indicators", "FILE",
+                                   "Watch the indicators in FILE, one on each line (- is stdin)")),
+        .run = run_watch_add,
+    },
+    {
+        .words = "watch list",
+        .summary = "List the watches",
+        .example = "muster watch list",
+        .run = run_watch_list,
+    },
+    {
+        .words = "watch remove",
+        .arguments = {"NAME", 1, 1},
+        .summary = "Remove a watch; its alerts stay",
+        .example = "muster watch remove phishing",
+        .run = run_watch_remove,
+    },
     {0},
 };

@@ -328,7 +328,7 @@ static struct notices_look look_at_cluster(struct notifier *notifier)
     struct rpc_cluster_status own = {0};
     struct rpc_cluster_status whole = {0};
     struct connection_error error;
-    struct notices_look look = {.delay_ms = notifier->delay_ms, .speaks = cli_has(cli, CLI_ALONE)};
+    struct notices_look look = {.delay_ms = notifier->delay_ms, .speaks = cli_has(cli, "--alone")};
     cli->stale = true;
     bool answers = !failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &own, &error));
     cli->stale = false;
@@ -397,7 +397,7 @@ static int look_and_report(struct notifier *notifier)
 static bool read_options(struct cli *cli, struct notifier *out)
 {
     uint64_t delay_s = 0;
-    if (!notice_channel_check(cli) || !cli_span_s(cli, CLI_DELAY, DELAY_DEFAULT_S, &delay_s)) {
+    if (!notice_channel_check(cli) || !cli_span_s(cli, "--delay", DELAY_DEFAULT_S, &delay_s)) {
         return false;
     }
     if (delay_s > DELAY_MAX_S) {
@@ -405,7 +405,7 @@ static bool read_options(struct cli *cli, struct notifier *out)
         return false;
     }
     *out = (struct notifier){
-        .cli = cli, .delay_ms = delay_s * 1000, .path = cli->values[CLI_STATE_FILE]};
+        .cli = cli, .delay_ms = delay_s * 1000, .path = cli_text(cli, "--state-file")};
     (void)gethostname(out->node, sizeof out->node - 1);
     return true;
 }
@@ -470,17 +470,43 @@ static int run_notify_send(struct cli *cli)
 }
 
 #define CHANNELS                                                                                   \
-    (CLI_TAKES(CLI_MAIL) | CLI_TAKES(CLI_RUN) | CLI_TAKES(CLI_SYSLOG) | CLI_TAKES(CLI_WEBHOOK_FILE))
-#define NOTIFY (CHANNELS | CLI_TAKES(CLI_DELAY) | CLI_TAKES(CLI_ALONE) | CLI_TAKES(CLI_STATE_FILE))
+    CLI_OPTION("--mail", "ADDRESS", "Send mail through sendmail; separate addresses with commas"), \
+        CLI_OPTION("--run", "COMMAND", "Run this shell command, with the notice on its stdin"),    \
+        CLI_FLAG("--syslog", "Write to syslog, with the facility daemon"),                         \
+        CLI_OPTION("--webhook-file", "FILE", "Post notices as JSON to the URL in FILE")
+#define NOTIFY                                                                                     \
+    CHANNELS,                                                                                      \
+        CLI_OPTION("--delay", "SPAN", "How long a problem, or its end, must last (default 2m)"),   \
+        CLI_FLAG("--alone",                                                                        \
+                 "Report even if this node is not the leader (if no other node sends notices)"),   \
+        CLI_OPTION("--state-file", "FILE", "Keep track of reported problems in FILE")
 
 const struct cli_command notify_commands[] = {
-    {"notify watch", "[SEARCH]...", 0, CLI_ARGUMENTS_MAX, NOTIFY, NULL,
-     "Keep checking the cluster, and report problems, their end, alerts, and new mail that matches "
-     "SEARCH",
-     run_notify_watch},
-    {"notify once", "[SEARCH]...", 0, CLI_ARGUMENTS_MAX, NOTIFY, NULL,
-     "Check once, and report what has changed; needs --state-file", run_notify_once},
-    {"notify send", "TEXT", 1, 1, CHANNELS, NULL, "Send TEXT as a notice, for example as a test",
-     run_notify_send},
+    {
+        .words = "notify watch",
+        .arguments = {"[SEARCH]...", 0, CLI_ARGUMENTS_MAX},
+        .summary = "Keep checking the cluster, and report problems, their end, alerts, and new "
+                   "mail that matches "
+                   "SEARCH",
+        .example = "muster notify watch --syslog --mail postmaster@example.com",
+        .options = CLI_OPTIONS(NOTIFY),
+        .run = run_notify_watch,
+    },
+    {
+        .words = "notify once",
+        .arguments = {"[SEARCH]...", 0, CLI_ARGUMENTS_MAX},
+        .summary = "Check once, and report what has changed; needs --state-file",
+        .example = "muster notify once --state-file notify.json --syslog",
+        .options = CLI_OPTIONS(NOTIFY),
+        .run = run_notify_once,
+    },
+    {
+        .words = "notify send",
+        .arguments = {"TEXT", 1, 1},
+        .summary = "Send TEXT as a notice, for example as a test",
+        .example = "muster notify send 'This is a test' --mail postmaster@example.com",
+        .options = CLI_OPTIONS(CHANNELS),
+        .run = run_notify_send,
+    },
     {0},
 };

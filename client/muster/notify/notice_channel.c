@@ -208,7 +208,7 @@ static struct status send_by_program(struct cli *cli, bool mail, struct slice no
         return status;
     }
     if (mail) {
-        (void)fprintf(input, "To: %s\n", cli->values[CLI_MAIL]);
+        (void)fprintf(input, "To: %s\n", cli_text(cli, "--mail"));
         write_subject(subject, input);
         (void)fprintf(
             input, "Auto-Submitted: auto-generated\nMIME-Version: 1.0\n"
@@ -217,7 +217,7 @@ static struct status send_by_program(struct cli *cli, bool mail, struct slice no
     struct status status = write_body(cli, notices, input);
     if (!failed(status)) {
         (void)lseek(fd, 0, SEEK_SET);
-        status = run(mail ? SENDMAIL : cli->values[CLI_RUN], fd, patience_ms_of(cli));
+        status = run(mail ? SENDMAIL : cli_text(cli, "--run"), fd, patience_ms_of(cli));
     }
     (void)fclose(input);
     return failed(status)
@@ -404,7 +404,7 @@ static struct status send_by_webhook(struct cli *cli, struct slice node,
     struct status status = fail(STATUS_NO_MEMORY, "write it");
     if (write_json(cli, node, notices, false, &plain) &&
         write_json(cli, node, notices, true, &with_card)) {
-        status = notice_webhook_post(cli->values[CLI_WEBHOOK_FILE], buffer_slice(&plain),
+        status = notice_webhook_post(cli_text(cli, "--webhook-file"), buffer_slice(&plain),
                                      buffer_slice(&with_card), patience_ms_of(cli));
     }
     buffer_release(&plain);
@@ -416,7 +416,7 @@ static struct status send_by_webhook(struct cli *cli, struct slice node,
 
 bool notice_channel_check(const struct cli *cli)
 {
-    struct slice addresses = cli_value(cli, CLI_MAIL);
+    struct slice addresses = cli_value(cli, "--mail");
     bool good = addresses.size <= ADDRESSES_SIZE_MAX;
     for (size_t at = 0; at < addresses.size && good; at++) {
         unsigned code;
@@ -426,8 +426,8 @@ bool notice_channel_check(const struct cli *cli)
         (void)cli_usage(cli, "--mail takes one line of addresses, up to %d bytes",
                         ADDRESSES_SIZE_MAX);
     }
-    if (good && cli_has(cli, CLI_WEBHOOK_FILE) &&
-        strstr(cli->values[CLI_WEBHOOK_FILE], "://") != NULL) {
+    if (good && cli_has(cli, "--webhook-file") &&
+        strstr(cli_text(cli, "--webhook-file"), "://") != NULL) {
         (void)cli_usage(cli, "--webhook-file takes a file that holds the URL, which is a secret");
         return false;
     }
@@ -437,17 +437,17 @@ bool notice_channel_check(const struct cli *cli)
 /* An empty value chooses nothing: the units pass variables that may not be set. */
 bool notice_channel_is_chosen(const struct cli *cli, enum notice_channel channel)
 {
-    bool mail = cli_value(cli, CLI_MAIL).size > 0;
-    bool command = cli_value(cli, CLI_RUN).size > 0;
-    bool webhook = cli_value(cli, CLI_WEBHOOK_FILE).size > 0;
+    bool mail = cli_value(cli, "--mail").size > 0;
+    bool command = cli_value(cli, "--run").size > 0;
+    bool webhook = cli_value(cli, "--webhook-file").size > 0;
     switch (channel) {
-    case NOTICE_SYSLOG: return cli_has(cli, CLI_SYSLOG);
+    case NOTICE_SYSLOG: return cli_has(cli, "--syslog");
     case NOTICE_MAIL: return mail;
     case NOTICE_COMMAND: return command;
     case NOTICE_WEBHOOK: return webhook;
     case NOTICE_STDOUT: break;
     }
-    return !mail && !command && !webhook && !cli_has(cli, CLI_SYSLOG);
+    return !mail && !command && !webhook && !cli_has(cli, "--syslog");
 }
 
 struct status notice_channel_send(struct cli *cli, enum notice_channel channel, struct slice node,

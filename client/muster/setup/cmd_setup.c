@@ -44,18 +44,18 @@ static bool is_token(const char *value)
 
 static int take_token(struct setup *setup)
 {
-    const char **value = &setup->cli->values[CLI_SETUP_JOIN];
+    const char *value = cli_text(setup->cli, "--join");
     int exit_code = 0;
-    if (is_token(*value)) {
-        exit_code = setup_result(setup, secret_copy(&setup->token, slice_of(*value)));
+    if (is_token(value)) {
+        exit_code = setup_result(setup, secret_copy(&setup->token, slice_of(value)));
         /* This ends its showing in the list of processes. */
-        memset((char *)(uintptr_t)*value, 'x', strlen(*value));
+        memset((char *)(uintptr_t)value, 'x', strlen(value));
         return exit_code;
     }
-    if (strcmp(*value, "-") == 0 && isatty(STDIN_FILENO) != 0) {
-        *value = NULL;
+    if (strcmp(value, "-") == 0 && isatty(STDIN_FILENO) != 0) {
+        cli_set(setup->cli, "--join", NULL);
     }
-    (void)cli_secret(setup->cli, CLI_SETUP_JOIN, "Join token", &setup->token, &exit_code);
+    (void)cli_secret(setup->cli, "--join", "Join token", &setup->token, &exit_code);
     return exit_code;
 }
 
@@ -92,7 +92,7 @@ static int look(struct setup *setup)
 static int prepare(struct setup *setup)
 {
     int exit_code = setup_check_options(setup);
-    if (exit_code == 0 && cli_has(setup->cli, CLI_SETUP_JOIN)) {
+    if (exit_code == 0 && cli_has(setup->cli, "--join")) {
         exit_code = read_token(setup);
     }
     if (exit_code == 0) {
@@ -154,7 +154,7 @@ static void print_next_steps(struct setup *setup)
     if (setup->key_path != NULL) {
         (void)printf("\nMove %s off this host: backups open only with it.\n", setup->key_path);
     }
-    if (!setup_has_admin(setup) && !cli_has(setup->cli, CLI_SETUP_ADMIN)) {
+    if (!setup_has_admin(setup) && !cli_has(setup->cli, "--admin")) {
         (void)printf("\nTo add an administrator: muster setup --admin NAME\n");
     }
     if (status_view_count_members(&setup->cluster.status.members) < 3) {
@@ -181,7 +181,7 @@ static int plan_and_act(struct setup *setup)
     if (exit_code == 0 && setup->change_count == 0) {
         (void)printf("This host is set up; there is nothing to change.\n");
     }
-    if (exit_code != 0 || cli_has(setup->cli, CLI_CHECK)) {
+    if (exit_code != 0 || cli_has(setup->cli, "--check")) {
         return exit_code;
     }
     if (setup->change_count == 0) {
@@ -215,14 +215,37 @@ static int run_setup(struct cli *cli)
 }
 
 const struct cli_command setup_commands[] = {
-    {"setup", NULL, 0, 0,
-     CLI_TAKES(CLI_SETUP_JOIN) | CLI_TAKES(CLI_SETUP_CLUSTER) | CLI_TAKES(CLI_SETUP_HOST) |
-         CLI_TAKES(CLI_SETUP_SERIAL) | CLI_TAKES(CLI_SETUP_SYSLOG) | CLI_TAKES(CLI_SETUP_GATEWAY) |
-         CLI_TAKES(CLI_TIMEZONE) | CLI_TAKES(CLI_SETUP_PAGE) | CLI_TAKES(CLI_SETUP_CERTIFICATE) |
-         CLI_TAKES(CLI_SETUP_KEY) | CLI_TAKES(CLI_SETUP_ADMIN) | CLI_TAKES(CLI_PASSWORD_FILE) |
-         CLI_TAKES(CLI_SETUP_KEEP_MAIL) | CLI_TAKES(CLI_SETUP_KEEP_WEB) |
-         CLI_TAKES(CLI_SETUP_NOTIFY) | CLI_TAKES(CLI_SETUP_RECOVERY_KEY) | CLI_TAKES(CLI_CHECK) |
-         CLI_TAKES(CLI_YES),
-     NULL, "Make this host ready: cluster, syslog, page, notices and backup", run_setup},
+    {
+        .words = "setup",
+        .summary = "Make this host ready: cluster, syslog, page, notices and backup",
+        .example = "muster setup --cluster office --gateway esa1=564D0A1B2C3D-FFFF\n"
+                   "muster setup --join -",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--join", "-|FILE|TOKEN",
+                       "Join a cluster; with -, the token is asked for or read from stdin"),
+            CLI_OPTION("--cluster", "NAME", "Form a cluster, with this host as its first member"),
+            CLI_OPTION("--host", "ADDRESS", "IP address at which the other hosts reach this one"),
+            CLI_OPTION("--serial", "SERIAL",
+                       "Only if this host is an appliance: its serial number"),
+            CLI_LIST("--syslog", "tcp:PORT,udp:PORT|off",
+                     "Receive mail logs here (default tcp:514, once there is a gateway)"),
+            CLI_LIST("--gateway", "HOST=SERIAL",
+                     "Add a gateway that sends syslog; HOST= removes it. Can be repeated"),
+            CLI_LIST("--timezone", "NAME",
+                     "Zone for times that have none: +09:00, or esa1=Asia/Tokyo,esa2=UTC"),
+            CLI_OPTION("--page", "PORT|off", "Serve the web page on this port (default 8443)"),
+            CLI_OPTION("--page-certificate", "FILE",
+                       "Certificate of the page, with its chain (default: a self-signed one)"),
+            CLI_OPTION("--page-key", "FILE", "Private key of that certificate"),
+            CLI_OPTION("--admin", "NAME", "Add this administrator; the password is asked for"),
+            CLI_OPTION_PASSWORD_FILE,
+            CLI_OPTION("--keep-mail", "DAYS|forever", "Retention of mail records"),
+            CLI_OPTION("--keep-web", "DAYS|forever", "Retention of allowed web requests"),
+            CLI_LIST("--notify", "ADDRESS|off", "Mail notices there; separate several by commas"),
+            CLI_OPTION("--recovery-key", "FILE",
+                       "Write the first recovery key here (default /root/muster-recovery.key)"),
+            CLI_OPTION_CHECK, CLI_OPTION_YES),
+        .run = run_setup,
+    },
     {0},
 };

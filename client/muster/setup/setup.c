@@ -51,28 +51,26 @@ int setup_result(const struct setup *setup, struct status status)
 struct cli setup_begin_call(const struct setup *setup, const char *words, const char *argument)
 {
     const struct cli *cli = setup->cli;
-    size_t index = 0;
-    while (cli_command_at(index) != NULL && strcmp(cli_command_at(index)->words, words) != 0) {
-        index++;
-    }
-    assert(cli_command_at(index) != NULL);
-    return (struct cli){
-        .command = cli_command_at(index),
+    struct cli call = {
+        .command = cli_command_find(words),
         .arguments = {argument},
         .argument_count = argument != NULL,
-        .values = {[CLI_YES] = ""},
         .connect = cli->connect,
         .timeout_ms = cli->timeout_ms,
         .comment = cli->comment,
         .terminal = cli->terminal,
         .colours = cli->colours,
     };
+    assert(call.command != NULL);
+    cli_set(&call, "--yes", "");
+    return call;
 }
 
 int setup_end_call(struct cli *call, int exit_code)
 {
     connection_close(call->connection);
     arena_wipe(&call->arena);
+    arena_release(&call->values_arena);
     (void)fflush(stdout);
     return exit_code;
 }

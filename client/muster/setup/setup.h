@@ -30,7 +30,7 @@ struct setup_cluster {
     struct codec_list retention; /* struct rpc_retention_kind */
 };
 
-/* Texts live in the arena of `cli`. An answer to a question is put into its `values`, like an option. */
+/* Texts live in the arena of `cli`. An answer to a question is set there like an option. */
 struct setup {
     struct cli *cli;
     bool is_plan;

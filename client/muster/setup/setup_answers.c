@@ -40,36 +40,36 @@ static bool is_page_port(const char *text)
 
 /* In the order of the questions. */
 static const struct answer {
-    enum cli_option option;
+    const char *option;
     const char *pattern;
     /* What the pattern cannot say; may be NULL. */
     bool (*is_valid)(const char *text);
     const char *form;
     const char *question;
 } answers[] = {
-    {CLI_SETUP_HOST, "[0-9A-Fa-f.:]+", setup_address_is_own, "an IP address of this host",
+    {"--host", "[0-9A-Fa-f.:]+", setup_address_is_own, "an IP address of this host",
      "Address at which the other hosts reach this one"},
-    {CLI_SETUP_SERIAL, NAME, NULL, "a serial number, such as 564D0A1B2C3D-FFFF",
+    {"--serial", NAME, NULL, "a serial number, such as 564D0A1B2C3D-FFFF",
      "Only if this host is an appliance itself: its serial number"},
-    {CLI_SETUP_CLUSTER, NAME, NULL, "a name of letters, digits, '.', '_' and '-'",
+    {"--cluster", NAME, NULL, "a name of letters, digits, '.', '_' and '-'",
      "Name of the new cluster (to join one instead: muster setup --join -)"},
-    {CLI_SETUP_GATEWAY, LIST(HOST "=(" NAME ")?"), NULL,
+    {"--gateway", LIST(HOST "=(" NAME ")?"), NULL,
      "HOST=SERIAL, such as esa1=564D0A1B2C3D-FFFF; separate several by commas",
      "Gateways that send syslog, as HOST=SERIAL,HOST=SERIAL"},
-    {CLI_SETUP_SYSLOG, SETUP_OFF "|" LIST("(tcp|udp):" PORT), NULL,
+    {"--syslog", SETUP_OFF "|" LIST("(tcp|udp):" PORT), NULL,
      "tcp:PORT or udp:PORT, several with commas, or off", "Ports for their syslog"},
-    {CLI_TIMEZONE, LIST("(" ZONE "|" HOST "=(" ZONE ")?)"), NULL,
+    {"--timezone", LIST("(" ZONE "|" HOST "=(" ZONE ")?)"), NULL,
      "a zone, such as Europe/Berlin or esa1=+09:00",
      "Their time zone, such as Europe/Berlin, if it is not this host's"},
-    {CLI_SETUP_PAGE, SETUP_OFF "|" PORT, is_page_port,
-     "a port above 1023 that is not the node's, or off", "Port of the web page, or off"},
-    {CLI_SETUP_KEEP_MAIL, DAYS, is_days, "1 to 36500 days, or forever",
+    {"--page", SETUP_OFF "|" PORT, is_page_port, "a port above 1023 that is not the node's, or off",
+     "Port of the web page, or off"},
+    {"--keep-mail", DAYS, is_days, "1 to 36500 days, or forever",
      "Days to keep mail records, or forever"},
-    {CLI_SETUP_KEEP_WEB, DAYS, is_days, "1 to 36500 days, or forever",
+    {"--keep-web", DAYS, is_days, "1 to 36500 days, or forever",
      "Days to keep allowed web requests, or forever"},
-    {CLI_SETUP_NOTIFY, SETUP_OFF "|" LIST("[A-Za-z0-9_][A-Za-z0-9._+=-]*(@[A-Za-z0-9.-]+)?"), NULL,
+    {"--notify", SETUP_OFF "|" LIST("[A-Za-z0-9_][A-Za-z0-9._+=-]*(@[A-Za-z0-9.-]+)?"), NULL,
      "mail addresses with commas between them, or off", "Mail address for notices of problems"},
-    {CLI_SETUP_ADMIN, "[^[:space:][:cntrl:]]{1,64}", NULL, "a user's name",
+    {"--admin", "[^[:space:][:cntrl:]]{1,64}", NULL, "a user's name",
      "Name of the first administrator"},
 };
 
@@ -89,7 +89,7 @@ static bool fits(const struct answer *answer, const char *text)
     return matches && (answer->is_valid == NULL || answer->is_valid(text));
 }
 
-static bool is_stdin(const struct cli *cli, enum cli_option option)
+static bool is_stdin(const struct cli *cli, const char *option)
 {
     return slice_equal(cli_value(cli, option), slice_of("-"));
 }
@@ -111,21 +111,20 @@ int setup_check_options(struct setup *setup)
 {
     const struct cli *cli = setup->cli;
     for (const struct answer *answer = answers; answer < answers + ANSWER_COUNT; answer++) {
-        if (cli_has(cli, answer->option) && !fits(answer, cli->values[answer->option])) {
-            return cli_usage(cli, "--%s takes %s", cli_options[answer->option].name, answer->form);
+        if (cli_has(cli, answer->option) && !fits(answer, cli_text(cli, answer->option))) {
+            return cli_usage(cli, "%s takes %s", answer->option, answer->form);
         }
     }
-    if (cli_has(cli, CLI_SETUP_JOIN) && cli_has(cli, CLI_SETUP_CLUSTER)) {
+    if (cli_has(cli, "--join") && cli_has(cli, "--cluster")) {
         return cli_usage(cli, "--cluster forms a cluster, and --join joins one: give one of them");
     }
-    if (cli_has(cli, CLI_SETUP_CERTIFICATE) != cli_has(cli, CLI_SETUP_KEY)) {
+    if (cli_has(cli, "--page-certificate") != cli_has(cli, "--page-key")) {
         return cli_usage(cli, "--page-certificate and --page-key must be given together");
     }
-    if (cli_has(cli, CLI_SETUP_RECOVERY_KEY) &&
-        !names_file(setup, cli->values[CLI_SETUP_RECOVERY_KEY])) {
+    if (cli_has(cli, "--recovery-key") && !names_file(setup, cli_text(cli, "--recovery-key"))) {
         return cli_usage(cli, "--recovery-key takes the name of a file, in a folder that exists");
     }
-    if (is_stdin(cli, CLI_SETUP_JOIN) && is_stdin(cli, CLI_PASSWORD_FILE)) {
+    if (is_stdin(cli, "--join") && is_stdin(cli, "--password-file")) {
         return cli_usage(cli, "only one of the token and the password can come from stdin");
     }
     /* Without --socket, the path is the environment's own string, which setup ignores. */
@@ -140,33 +139,33 @@ int setup_check_options(struct setup *setup)
 /* ---- Questions ---- */
 
 /* The suggestion, which may be empty; NULL if the question is not to be asked. */
-static const char *suggest(const struct setup *setup, enum cli_option option)
+static const char *suggest(const struct setup *setup, const char *option)
 {
     const struct rpc_setup *stored = &setup->cluster.stored;
     const bool is_new_host = access(SETUP_FOLDER "/musterd.conf", F_OK) != 0;
     /* The administrator is the last answer that takes effect. */
     const bool is_new = !setup->is_blind && !setup_has_admin(setup);
-    const bool has_gateways = cli_has(setup->cli, CLI_SETUP_GATEWAY);
+    const bool has_gateways = cli_has(setup->cli, "--gateway");
     const struct {
-        enum cli_option option;
+        const char *option;
         bool is_open;
         const char *suggestion;
     } rows[] = {
-        {CLI_SETUP_HOST, is_new_host, setup->host != NULL ? setup->host : ""},
-        {CLI_SETUP_SERIAL, is_new_host, ""},
-        {CLI_SETUP_CLUSTER, !setup->is_blind && !setup_has_cluster(setup), "muster"},
-        {CLI_SETUP_GATEWAY, is_new && stored->gateways.size == 0, ""},
-        {CLI_SETUP_SYSLOG, is_new && has_gateways && stored->syslog.size == 0, "tcp:514"},
-        {CLI_TIMEZONE, is_new && has_gateways && stored->timezone.size == 0, ""},
-        {CLI_SETUP_PAGE, is_new && stored->page.size == 0, "8443"},
-        {CLI_SETUP_KEEP_MAIL, is_new && !setup_has_retention(setup, "mail"), "90"},
-        {CLI_SETUP_KEEP_WEB, is_new && !setup_has_retention(setup, "web"), "7"},
-        {CLI_SETUP_NOTIFY, is_new && stored->notify.size == 0, ""},
-        {CLI_SETUP_ADMIN, is_new, "admin"},
+        {"--host", is_new_host, setup->host != NULL ? setup->host : ""},
+        {"--serial", is_new_host, ""},
+        {"--cluster", !setup->is_blind && !setup_has_cluster(setup), "muster"},
+        {"--gateway", is_new && stored->gateways.size == 0, ""},
+        {"--syslog", is_new && has_gateways && stored->syslog.size == 0, "tcp:514"},
+        {"--timezone", is_new && has_gateways && stored->timezone.size == 0, ""},
+        {"--page", is_new && stored->page.size == 0, "8443"},
+        {"--keep-mail", is_new && !setup_has_retention(setup, "mail"), "90"},
+        {"--keep-web", is_new && !setup_has_retention(setup, "web"), "7"},
+        {"--notify", is_new && stored->notify.size == 0, ""},
+        {"--admin", is_new, "admin"},
     };
     _Static_assert(sizeof rows / sizeof rows[0] == ANSWER_COUNT, "each answer has a row");
     for (size_t i = 0; i < ANSWER_COUNT; i++) {
-        if (rows[i].option == option && rows[i].is_open) {
+        if (strcmp(rows[i].option, option) == 0 && rows[i].is_open) {
             return rows[i].suggestion;
         }
     }
@@ -204,7 +203,7 @@ static bool ask(struct setup *setup, const struct answer *answer, const char *su
             text = suggestion;
         }
         if (text[0] == '\0' || fits(answer, text)) {
-            setup->cli->values[answer->option] = text[0] != '\0' ? text : NULL;
+            cli_set(setup->cli, answer->option, text[0] != '\0' ? text : NULL);
             return true;
         }
         (void)fprintf(stderr, "  Give %s.\n", answer->form);
@@ -214,7 +213,7 @@ static bool ask(struct setup *setup, const struct answer *answer, const char *su
 int setup_ask(struct setup *setup)
 {
     struct cli *cli = setup->cli;
-    if (cli_has(cli, CLI_YES) || isatty(STDIN_FILENO) == 0) {
+    if (cli_has(cli, "--yes") || isatty(STDIN_FILENO) == 0) {
         return 0;
     }
     for (const struct answer *answer = answers; answer < answers + ANSWER_COUNT; answer++) {
@@ -225,8 +224,8 @@ int setup_ask(struct setup *setup)
             return CLI_EXIT_ERROR;
         }
     }
-    if (cli_has(cli, CLI_SETUP_HOST)) {
-        setup->host = cli->values[CLI_SETUP_HOST];
+    if (cli_has(cli, "--host")) {
+        setup->host = cli_text(cli, "--host");
     }
     return 0;
 }
@@ -266,7 +265,7 @@ static bool settle(struct setup *setup, const struct answer *answer, struct slic
 {
     struct slice given = cli_value(setup->cli, answer->option);
     struct slice item;
-    if (answer->option == CLI_SETUP_GATEWAY || answer->option == CLI_TIMEZONE) {
+    if (strcmp(answer->option, "--gateway") == 0 || strcmp(answer->option, "--timezone") == 0) {
         while (setup_next_item(&given, &item)) {
             *value = put_item(setup, *value, item);
         }
@@ -278,19 +277,33 @@ static bool settle(struct setup *setup, const struct answer *answer, struct slic
     return text[0] == '\0' || fits(answer, text);
 }
 
+/* NULL if each host has its own answer. */
+static struct slice *find_shared(struct rpc_setup *shared, const char *option)
+{
+    const struct {
+        const char *option;
+        struct slice *value;
+    } rows[] = {
+        {"--syslog", &shared->syslog},     {"--gateway", &shared->gateways},
+        {"--timezone", &shared->timezone}, {"--page", &shared->page},
+        {"--notify", &shared->notify},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (strcmp(rows[i].option, option) == 0) {
+            return rows[i].value;
+        }
+    }
+    return NULL;
+}
+
 int setup_shared(struct setup *setup, struct rpc_setup *out)
 {
     *out = setup->cluster.stored;
-    struct slice *const values[CLI_OPTION_COUNT] = {
-        [CLI_SETUP_SYSLOG] = &out->syslog, [CLI_SETUP_GATEWAY] = &out->gateways,
-        [CLI_TIMEZONE] = &out->timezone,   [CLI_SETUP_PAGE] = &out->page,
-        [CLI_SETUP_NOTIFY] = &out->notify,
-    };
     for (const struct answer *answer = answers; answer < answers + ANSWER_COUNT; answer++) {
-        if (values[answer->option] != NULL && !settle(setup, answer, values[answer->option])) {
-            return cli_usage(setup->cli,
-                             "what the cluster keeps for --%s is too long, or is not %s",
-                             cli_options[answer->option].name, answer->form);
+        struct slice *value = find_shared(out, answer->option);
+        if (value != NULL && !settle(setup, answer, value)) {
+            return cli_usage(setup->cli, "what the cluster keeps for %s is too long, or is not %s",
+                             answer->option, answer->form);
         }
     }
     return 0;

@@ -50,16 +50,15 @@ static struct status check_pair(const struct pair *pair)
 
 static struct status read_given(struct setup *setup, struct pair *out)
 {
-    const char *const *values = setup->cli->values;
-    const struct status status =
-        read_pair(setup, values[CLI_SETUP_CERTIFICATE], values[CLI_SETUP_KEY], out);
+    const struct status status = read_pair(setup, cli_text(setup->cli, "--page-certificate"),
+                                           cli_text(setup->cli, "--page-key"), out);
     return failed(status) ? status : check_pair(out);
 }
 
 struct status setup_certificate_check(struct setup *setup)
 {
     struct pair given;
-    return cli_has(setup->cli, CLI_SETUP_CERTIFICATE) ? read_given(setup, &given) : OK;
+    return cli_has(setup->cli, "--page-certificate") ? read_given(setup, &given) : OK;
 }
 
 /* ---- A self-signed one ---- */
@@ -179,7 +178,7 @@ static struct status write_pair(struct setup *setup, const char *unit, const str
 
 struct status setup_certificate_provide(struct setup *setup, const char *unit, bool *is_changed)
 {
-    const bool is_given = cli_has(setup->cli, CLI_SETUP_CERTIFICATE);
+    const bool is_given = cli_has(setup->cli, "--page-certificate");
     struct pair present;
     struct pair wanted;
     struct status status = read_pair(setup, SETUP_CERTIFICATE_PATH, SETUP_KEY_PATH, &present);

@@ -64,7 +64,7 @@ static bool is_gateway(struct slice gateways, struct slice name)
 /* A misspelt name would shift that gateway's times. A stored zone may outlast its gateway. */
 static int check_zones(const struct setup *setup, struct slice gateways)
 {
-    struct slice zones = cli_value(setup->cli, CLI_TIMEZONE);
+    struct slice zones = cli_value(setup->cli, "--timezone");
     struct slice item;
     struct slice name;
     while (setup_next_item(&zones, &item)) {
@@ -116,8 +116,7 @@ int setup_store_answers(struct setup *setup)
     if (exit_code == 0) {
         exit_code = check_zones(setup, wanted.gateways);
     }
-    if (exit_code == 0 && (setup->is_plan || setup->is_blind) &&
-        cli_has(setup->cli, CLI_SETUP_GATEWAY)) {
+    if (exit_code == 0 && (setup->is_plan || setup->is_blind) && cli_has(setup->cli, "--gateway")) {
         warn_of_shared_serials(wanted.gateways);
     }
     if (exit_code != 0 ||
@@ -174,9 +173,9 @@ static int check_deletion(struct setup *setup, struct rpc_retention_set set, con
                                     SLICE_ARG(set.kind), days));
 }
 
-static int set_retention(struct setup *setup, enum cli_option option, const char *kind)
+static int set_retention(struct setup *setup, const char *option, const char *kind)
 {
-    const char *days = setup->cli->values[option];
+    const char *days = cli_text(setup->cli, option);
     if (days == NULL) {
         return 0;
     }
@@ -198,15 +197,15 @@ static int set_retention(struct setup *setup, enum cli_option option, const char
 
 int setup_retention(struct setup *setup)
 {
-    const int exit_code = set_retention(setup, CLI_SETUP_KEEP_MAIL, "mail");
-    return exit_code != 0 ? exit_code : set_retention(setup, CLI_SETUP_KEEP_WEB, "web");
+    const int exit_code = set_retention(setup, "--keep-mail", "mail");
+    return exit_code != 0 ? exit_code : set_retention(setup, "--keep-web", "web");
 }
 
 /* ---- The recovery key ---- */
 
 int setup_recovery_key(struct setup *setup)
 {
-    const char *named = setup->cli->values[CLI_SETUP_RECOVERY_KEY];
+    const char *named = cli_text(setup->cli, "--recovery-key");
     const char *first = named != NULL ? named : KEY_PATH_DEFAULT;
     if (slice_equal(setup->cluster.status.backup.key, slice_of("lasting")) ||
         is_being_upgraded(setup) || (named == NULL && setup->token.size > 0)) {
@@ -249,7 +248,7 @@ static const struct rpc_operator *find_user(const struct setup *setup)
 {
     const struct rpc_operator *users = setup->cluster.users.items;
     for (size_t i = 0; i < setup->cluster.users.count; i++) {
-        if (slice_equal(users[i].name, cli_value(setup->cli, CLI_SETUP_ADMIN))) {
+        if (slice_equal(users[i].name, cli_value(setup->cli, "--admin"))) {
             return &users[i];
         }
     }
@@ -258,7 +257,7 @@ static const struct rpc_operator *find_user(const struct setup *setup)
 
 static bool needs_admin(const struct setup *setup)
 {
-    return cli_has(setup->cli, CLI_SETUP_ADMIN) && find_user(setup) == NULL;
+    return cli_has(setup->cli, "--admin") && find_user(setup) == NULL;
 }
 
 /* The exit code; the password stays empty if the two differ. */
@@ -266,8 +265,8 @@ static int ask_password_twice(struct setup *setup, const char *prompt)
 {
     struct secret again = {0};
     int exit_code = 0;
-    if (cli_secret(setup->cli, CLI_PASSWORD_FILE, prompt, &setup->password, &exit_code) &&
-        cli_secret(setup->cli, CLI_PASSWORD_FILE, "The same again", &again, &exit_code) &&
+    if (cli_secret(setup->cli, "--password-file", prompt, &setup->password, &exit_code) &&
+        cli_secret(setup->cli, "--password-file", "The same again", &again, &exit_code) &&
         !secret_equal(secret_slice(&again), secret_slice(&setup->password))) {
         (void)fprintf(stderr, "  They differ.\n");
         secret_release(&setup->password);
@@ -280,7 +279,7 @@ static int ask_password_twice(struct setup *setup, const char *prompt)
 static int check_password(struct setup *setup)
 {
     const struct status status =
-        password_judge(secret_slice(&setup->password), cli_value(setup->cli, CLI_SETUP_ADMIN));
+        password_judge(secret_slice(&setup->password), cli_value(setup->cli, "--admin"));
     if (failed(status)) {
         secret_release(&setup->password);
     }
@@ -290,13 +289,13 @@ static int check_password(struct setup *setup)
 int setup_read_password(struct setup *setup)
 {
     int exit_code = 0;
-    if (!needs_admin(setup) || cli_has(setup->cli, CLI_CHECK)) {
+    if (!needs_admin(setup) || cli_has(setup->cli, "--check")) {
         return 0;
     }
     const char *prompt = setup_text(setup, "Password of %s, at least %d characters",
-                                    setup->cli->values[CLI_SETUP_ADMIN], PASSWORD_LENGTH_MIN);
-    if (cli_has(setup->cli, CLI_PASSWORD_FILE)) {
-        (void)cli_secret(setup->cli, CLI_PASSWORD_FILE, prompt, &setup->password, &exit_code);
+                                    cli_text(setup->cli, "--admin"), PASSWORD_LENGTH_MIN);
+    if (cli_has(setup->cli, "--password-file")) {
+        (void)cli_secret(setup->cli, "--password-file", prompt, &setup->password, &exit_code);
         return exit_code != 0 ? exit_code : check_password(setup);
     }
     while (exit_code == 0 && setup->password.size == 0) {
@@ -317,19 +316,19 @@ int setup_admin(struct setup *setup)
             setup,
             fail(STATUS_REFUSED,
                  "the user %s exists, and is not an administrator\nGive --admin another name.",
-                 cli->values[CLI_SETUP_ADMIN]));
+                 cli_text(cli, "--admin")));
     }
-    if (user != NULL && (setup->is_plan || setup->is_blind) && cli_has(cli, CLI_PASSWORD_FILE)) {
+    if (user != NULL && (setup->is_plan || setup->is_blind) && cli_has(cli, "--password-file")) {
         (void)fprintf(stderr,
                       "Note: %s exists, and keeps the password; see `muster user password`.\n",
-                      cli->values[CLI_SETUP_ADMIN]);
+                      cli_text(cli, "--admin"));
     }
     if (!needs_admin(setup) ||
-        !setup_will(setup, "add the administrator %s", cli->values[CLI_SETUP_ADMIN])) {
+        !setup_will(setup, "add the administrator %s", cli_text(cli, "--admin"))) {
         return 0;
     }
     struct rpc_operator_added added = {0};
-    const struct rpc_operator_add add = {.name = cli_value(cli, CLI_SETUP_ADMIN),
+    const struct rpc_operator_add add = {.name = cli_value(cli, "--admin"),
                                          .role = slice_of("admin"),
                                          .web = secret_slice(&setup->password)};
     return cli_call(cli, RPC_OPERATOR_ADD, &add, &added);

@@ -61,7 +61,7 @@ static void check_membership(struct setup *setup)
     struct connection_error error;
     const bool is_in_doubt =
         setup->token.size > 0 && !setup_is_joining(setup) && setup->node.leader.size == 0;
-    if (is_in_doubt && cli_has(setup->cli, CLI_CHECK)) {
+    if (is_in_doubt && cli_has(setup->cli, "--check")) {
         (void)fputs(
             "Warning: this node has no leader, and the token is NOT checked. If the cluster "
             "went on without this node, setup will delete the node's copy and join again.\n",
@@ -118,7 +118,7 @@ int setup_look_at_host(struct setup *setup)
     }
     /* Whatever the environment names, the node to set up is the one that systemd starts. */
     cli->connect.socket_path = setup_file_value(setup, file.text, "socket");
-    setup->host = cli->values[CLI_SETUP_HOST];
+    setup->host = cli_text(cli, "--host");
     if (setup->host == NULL) {
         setup->host = configured_host(setup, &file);
     }
@@ -149,7 +149,7 @@ static const char *choose_name(struct setup *setup, const struct setup_file *fil
 
 static const char *compose(struct setup *setup, const struct setup_file *file)
 {
-    const char *serial = setup->cli->values[CLI_SETUP_SERIAL];
+    const char *serial = cli_text(setup->cli, "--serial");
     const char *text = "";
     /* A foreign file is compared only with what it must have. */
     if (file->origin != SETUP_FOREIGN) {
@@ -182,7 +182,7 @@ static const struct rpc_member *find_self(const struct setup *setup)
 /* Only a join takes a node's serial number from its configuration again. */
 static struct status check_serial(const struct setup *setup)
 {
-    const struct slice serial = cli_value(setup->cli, CLI_SETUP_SERIAL);
+    const struct slice serial = cli_value(setup->cli, "--serial");
     const struct rpc_member *self = find_self(setup);
     if (serial.size == 0 || self == NULL || setup_is_joining(setup) ||
         slice_equal(self->serial, serial)) {
@@ -231,7 +231,7 @@ int setup_node(struct setup *setup)
         .name = "musterd",
         .path = CONFIG_PATH,
         .text = compose(setup, &file),
-        .is_asked = cli_has(setup->cli, CLI_SETUP_HOST) || cli_has(setup->cli, CLI_SETUP_SERIAL),
+        .is_asked = cli_has(setup->cli, "--host") || cli_has(setup->cli, "--serial"),
         .ports = "tcp:" SETUP_RPC_PORT ",tcp:" SETUP_PEER_PORT,
     };
     const int exit_code = setup_unit_provide(setup, &unit);
@@ -259,8 +259,7 @@ static const char *join_warning(const struct setup *setup)
 static bool is_appliance(struct setup *setup)
 {
     struct setup_file file;
-    return cli_has(setup->cli, CLI_SETUP_SERIAL) ||
-           failed(setup_file_read(setup, CONFIG_PATH, &file)) ||
+    return cli_has(setup->cli, "--serial") || failed(setup_file_read(setup, CONFIG_PATH, &file)) ||
            setup_file_value(setup, file.text, "serial") != NULL;
 }
 
@@ -273,7 +272,7 @@ static int check_join(struct setup *setup, bool is_node_ready)
         return 0;
     }
     struct cli call = setup_begin_call(setup, "cluster join", NULL);
-    call.values[CLI_CHECK] = "";
+    cli_set(&call, "--check", "");
     return setup_end_call(&call, cmd_join(&call, secret_slice(&setup->token)));
 }
 
@@ -286,7 +285,7 @@ static int join(struct setup *setup)
                                           "registered with the cloud on its own."
                                         : "a server (an appliance needs --serial)",
                     join_warning(setup))) {
-        return cli_has(setup->cli, CLI_CHECK) ? check_join(setup, is_node_ready) : 0;
+        return cli_has(setup->cli, "--check") ? check_join(setup, is_node_ready) : 0;
     }
     struct cli call = setup_begin_call(setup, "cluster join", NULL);
     const int exit_code = setup_end_call(&call, cmd_join(&call, secret_slice(&setup->token)));
@@ -300,7 +299,7 @@ static int join(struct setup *setup)
 
 int setup_membership(struct setup *setup)
 {
-    const char *name = setup->cli->values[CLI_SETUP_CLUSTER];
+    const char *name = cli_text(setup->cli, "--cluster");
     if (setup_is_joining(setup)) {
         return join(setup);
     }

@@ -115,8 +115,8 @@ int setup_syslog(struct setup *setup)
         .path = SYSLOG_PATH,
         .former = slice_of(setup_text(setup, "%.*s,%.*s,%.*s", SLICE_ARG(stored->syslog),
                                       SLICE_ARG(stored->gateways), SLICE_ARG(stored->timezone))),
-        .is_asked = cli_has(cli, CLI_SETUP_SYSLOG) || cli_has(cli, CLI_SETUP_GATEWAY) ||
-                    cli_has(cli, CLI_TIMEZONE),
+        .is_asked =
+            cli_has(cli, "--syslog") || cli_has(cli, "--gateway") || cli_has(cli, "--timezone"),
     };
     int exit_code = setup_shared(setup, &wanted);
     if (exit_code != 0) {
@@ -181,7 +181,7 @@ int setup_page(struct setup *setup)
     struct setup_unit unit = {
         .name = SETUP_PAGE_UNIT,
         .path = SETUP_FOLDER "/web.conf",
-        .is_asked = cli_has(cli, CLI_SETUP_PAGE) || cli_has(cli, CLI_SETUP_CERTIFICATE),
+        .is_asked = cli_has(cli, "--page") || cli_has(cli, "--page-certificate"),
     };
     int exit_code = setup_shared(setup, &wanted);
     if (exit_code != 0 || is_off(wanted.page)) {
@@ -211,7 +211,7 @@ int setup_notices(struct setup *setup)
     struct setup_unit unit = {.name = SETUP_NOTICES_UNIT,
                               .path = SETUP_FOLDER "/notify.conf",
                               .former = setup->cluster.stored.notify,
-                              .is_asked = cli_has(setup->cli, CLI_SETUP_NOTIFY)};
+                              .is_asked = cli_has(setup->cli, "--notify")};
     const int exit_code = setup_shared(setup, &wanted);
     if (exit_code == 0 && wanted.notify.size > 0 && !is_off(wanted.notify)) {
         unit.text = setup_text(setup, "MAIL_TO=%.*s\n", SLICE_ARG(wanted.notify));

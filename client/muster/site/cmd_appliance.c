@@ -118,9 +118,19 @@ static int run_forget(struct cli *cli)
 }
 
 const struct cli_command appliance_commands[] = {
-    {"appliance list", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
-     "List the appliances whose logs arrive, and show which are silent", run_list},
-    {"appliance forget", "SERIAL", 1, 1, 0, NULL, "Forget a retired appliance; its records stay",
-     run_forget},
+    {
+        .words = "appliance list",
+        .summary = "List the appliances whose logs arrive, and show which are silent",
+        .example = "muster appliance list --watch",
+        .options = CLI_OPTIONS(CLI_OPTION_WATCH),
+        .run = run_list,
+    },
+    {
+        .words = "appliance forget",
+        .arguments = {"SERIAL", 1, 1},
+        .summary = "Forget a retired appliance; its records stay",
+        .example = "muster appliance forget 564D0A1B2C3D-FFFF",
+        .run = run_forget,
+    },
     {0},
 };

@@ -168,7 +168,7 @@ static int add(struct cli *cli, struct rpc_entry_add *params)
     if (exit_code != 0 || !confirm_loss(cli, &replaced, params, &exit_code) ||
         !confirm_pins(cli, &replaced, params, &exit_code) ||
         (params->rest_url.size > 0 &&
-         !cli_secret(cli, CLI_PASSWORD_FILE, "Password on the appliance", &password, &exit_code))) {
+         !cli_secret(cli, "--password-file", "Password on the appliance", &password, &exit_code))) {
         return exit_code;
     }
     params->password = secret_slice(&password);
@@ -185,26 +185,26 @@ static int run_add(struct cli *cli)
     char ca[RPC_ENTRY_CA_SIZE_MAX + 1];
     struct rpc_entry_add params = {
         .name = cli_argument(cli, 0),
-        .serial = cli_value(cli, CLI_ENTRY_SERIAL),
-        .machine = cli_value(cli, CLI_ENTRY_MACHINE),
-        .ssh = cli_value(cli, CLI_ENTRY_HOST),
-        .ssh_user = cli_value(cli, CLI_ENTRY_USER),
-        .host_key = cli_value(cli, CLI_HOST_KEY),
-        .sha1 = cli_has(cli, CLI_SHA1),
-        .new_key = cli_has(cli, CLI_NEW_KEY),
-        .replace = cli_has(cli, CLI_REPLACE),
-        .cluster = cli_value(cli, CLI_ENTRY_CLUSTER),
-        .rest_url = cli_value(cli, CLI_REST_URL),
-        .rest_user = cli_value(cli, CLI_REST_USER),
-        .certificate = cli_value(cli, CLI_REST_CERTIFICATE),
+        .serial = cli_value(cli, "--serial"),
+        .machine = cli_value(cli, "--machine"),
+        .ssh = cli_value(cli, "--host"),
+        .ssh_user = cli_value(cli, "--user"),
+        .host_key = cli_value(cli, "--host-key"),
+        .sha1 = cli_has(cli, "--sha1"),
+        .new_key = cli_has(cli, "--new-key"),
+        .replace = cli_has(cli, "--replace"),
+        .cluster = cli_value(cli, "--cluster"),
+        .rest_url = cli_value(cli, "--rest-url"),
+        .rest_user = cli_value(cli, "--rest-user"),
+        .certificate = cli_value(cli, "--rest-pin"),
     };
     if (params.ssh.size + params.rest_url.size == 0 || params.serial.size == 0) {
         return cli_usage(cli, "--serial is needed, and --host or --rest-url");
     }
-    if (params.rest_url.size == 0 && cli_has(cli, CLI_PASSWORD_FILE)) {
+    if (params.rest_url.size == 0 && cli_has(cli, "--password-file")) {
         return cli_usage(cli, "--password-file needs --rest-url");
     }
-    const char *path = cli->values[CLI_REST_CA];
+    const char *path = cli_text(cli, "--rest-ca");
     const struct status status =
         path == NULL ? OK : cmd_read_ca(path, ca, sizeof ca, &params.rest_ca);
     return failed(status) ? cli_explain_status(cli, status) : add(cli, &params);
@@ -280,7 +280,7 @@ static int rest_exit_code(const struct cli *cli, const struct rpc_entry_checked 
     if (!slice_equal(checked->entry.rest, slice_of("ok")) || has_need(&checked->needs, "failed")) {
         return CLI_EXIT_UNREACHABLE;
     }
-    return cli_has(cli, CLI_EXIT_CODE) && has_need(&checked->needs, "unsure") ? CLI_EXIT_WARNING
+    return cli_has(cli, "--exit-code") && has_need(&checked->needs, "unsure") ? CLI_EXIT_WARNING
                                                                               : of_output;
 }
 
@@ -305,7 +305,7 @@ static int run_check(struct cli *cli)
         return exit_code;
     }
     const bool is_rest_ok = slice_equal(checked.entry.rest, slice_of("ok"));
-    checked.transcript.size = cli_has(cli, CLI_TRANSCRIPT) ? checked.transcript.size : 0;
+    checked.transcript.size = cli_has(cli, "--transcript") ? checked.transcript.size : 0;
     if (!output_json(cli, &rpc_entry_checked_codec, &checked, &exit_code)) {
         struct rpc_entry shown = in_words(cli, checked.entry);
         if (is_rest_ok) {
@@ -319,7 +319,7 @@ static int run_check(struct cli *cli)
         }
         explain_stop(&checked.entry);
     }
-    if (cli_has(cli, CLI_REST)) {
+    if (cli_has(cli, "--rest")) {
         return rest_exit_code(cli, &checked, exit_code);
     }
     if (is_unregistered(&checked.entry)) {
@@ -330,7 +330,7 @@ static int run_check(struct cli *cli)
 
 static int run_accept(struct cli *cli)
 {
-    const struct rpc_entry_accept params = {cli_argument(cli, 0), cli_value(cli, CLI_REASON)};
+    const struct rpc_entry_accept params = {cli_argument(cli, 0), cli_value(cli, "--reason")};
     return params.reason.size == 0 ? cli_usage(cli, "--reason is missing")
                                    : cli_call(cli, RPC_ENTRY_ACCEPT, &params, NULL);
 }
@@ -347,21 +347,68 @@ static int run_remove(struct cli *cli)
 }
 
 const struct cli_command entry_commands[] = {
-    {"appliance login add", "NAME", 1, 1,
-     CLI_TAKES(CLI_ENTRY_HOST) | CLI_TAKES(CLI_ENTRY_SERIAL) | CLI_TAKES(CLI_ENTRY_USER) |
-         CLI_TAKES(CLI_ENTRY_MACHINE) | CLI_TAKES(CLI_HOST_KEY) | CLI_TAKES(CLI_SHA1) |
-         CLI_TAKES(CLI_NEW_KEY) | CLI_TAKES(CLI_REST_URL) | CLI_TAKES(CLI_REST_USER) |
-         CLI_TAKES(CLI_PASSWORD_FILE) | CLI_TAKES(CLI_REST_CERTIFICATE) | CLI_TAKES(CLI_REST_CA) |
-         CLI_TAKES(CLI_ENTRY_CLUSTER) | CLI_TAKES(CLI_REPLACE) | CLI_TAKES(CLI_YES),
-     "a password", "Let muster log in to an appliance, by SSH or through its REST API", run_add},
-    {"appliance login list", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
-     "List the appliances that muster logs in to, what it saw, and its key", run_access},
-    {"appliance login check", "NAME", 1, 1,
-     CLI_TAKES(CLI_TRANSCRIPT) | CLI_TAKES(CLI_REST) | CLI_TAKES(CLI_EXIT_CODE), NULL,
-     "Look at an appliance now; exit with 0 only if it is not registered", run_check},
-    {"appliance login accept", "NAME", 1, 1, CLI_TAKES(CLI_REASON), NULL,
-     "Accept a registration that cannot be ended, or a menu that cannot be read", run_accept},
-    {"appliance login remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL,
-     "Stop logging in to an appliance", run_remove},
+    {
+        .words = "appliance login add",
+        .arguments = {"NAME", 1, 1},
+        .secret = "a password",
+        .summary = "Let muster log in to an appliance, by SSH or through its REST API",
+        .example = "muster appliance login add esa1 --host esa1 --serial 564D0A1B2C3D-FFFF",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--host", "HOST[:PORT]", "Address of the appliance's SSH service"),
+            CLI_OPTION("--serial", "SERIAL", "Serial number that the appliance must show"),
+            CLI_OPTION("--user", "NAME", "User on the appliance (default muster)"),
+            CLI_OPTION("--machine", "HOST",
+                       "Its host name in a cluster of appliances (default: that of --host)"),
+            CLI_OPTION("--host-key", "SHA256:...", "Pin this host key, not the one that it shows"),
+            CLI_FLAG("--sha1", "Allow SHA-1, which old releases need"),
+            CLI_FLAG("--new-key", "Replace muster's key, for all appliances"),
+            CLI_OPTION(
+                "--rest-url", "URL",
+                "https://HOST[:PORT], and /sma for a management appliance; asks for a password"),
+            CLI_OPTION("--rest-user", "NAME", "User for the REST API (default: that of --user)"),
+            CLI_OPTION_PASSWORD_FILE,
+            CLI_OPTION("--rest-pin", "sha256//...",
+                       "Pin this key of its certificate instead of the one that it shows"),
+            CLI_OPTION("--rest-ca", "FILE", "Verify its certificate with this CA instead of a pin"),
+            CLI_OPTION("--cluster", "NAME",
+                       "The same for all appliances that share their configuration"),
+            CLI_FLAG("--replace", "Replace the login of this name; give all its options again"),
+            CLI_OPTION_YES),
+        .run = run_add,
+    },
+    {
+        .words = "appliance login list",
+        .summary = "List the appliances that muster logs in to, what it saw, and its key",
+        .example = "muster appliance login list",
+        .options = CLI_OPTIONS(CLI_OPTION_WATCH),
+        .run = run_access,
+    },
+    {
+        .words = "appliance login check",
+        .arguments = {"NAME", 1, 1},
+        .summary = "Look at an appliance now; exit with 0 only if it is not registered",
+        .example = "muster appliance login check esa1 --rest",
+        .options = CLI_OPTIONS(
+            CLI_FLAG("--transcript", "Print the dialogue with the appliance"),
+            CLI_FLAG("--rest", "Exit with 0 if listing and releasing would work there"),
+            CLI_FLAG("--exit-code", "With --rest: exit with 7 if something could not be verified")),
+        .run = run_check,
+    },
+    {
+        .words = "appliance login accept",
+        .arguments = {"NAME", 1, 1},
+        .summary = "Accept a registration that cannot be ended, or a menu that cannot be read",
+        .example = "muster appliance login accept esa2 --reason 'smart licensing'",
+        .options = CLI_OPTIONS(CLI_OPTION("--reason", "TEXT", "Why it is accepted")),
+        .run = run_accept,
+    },
+    {
+        .words = "appliance login remove",
+        .arguments = {"NAME", 1, 1},
+        .summary = "Stop logging in to an appliance",
+        .example = "muster appliance login remove esa1",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_remove,
+    },
     {0},
 };

@@ -72,15 +72,15 @@ static int run_enable(struct cli *cli)
 {
     struct outside_server_login login = {0};
     struct rpc_archive archive = {0};
-    struct rpc_archive_enable params = {.url = cli_value(cli, CLI_ARCHIVE_URL),
+    struct rpc_archive_enable params = {.url = cli_value(cli, "--url"),
                                         .prefix = cli_argument(cli, 0),
-                                        .user = cli_value(cli, CLI_ARCHIVE_USER),
-                                        .confirmed = cli_has(cli, CLI_YES)};
+                                        .user = cli_value(cli, "--user"),
+                                        .confirmed = cli_has(cli, "--yes")};
     int exit_code = 0;
     if (params.url.size == 0) {
         return cli_usage(cli, "--url is missing");
     }
-    if (!outside_server_read_login(cli, params.user, CLI_ARCHIVE_CA, "Password in OpenSearch",
+    if (!outside_server_read_login(cli, params.user, "--archive-ca", "Password in OpenSearch",
                                    &login, &exit_code)) {
         return exit_code;
     }
@@ -170,7 +170,7 @@ static int run_fetch(struct cli *cli)
     char accepted[OUTPUT_TEXT_SIZE];
     char duplicates[OUTPUT_TEXT_SIZE];
     int exit_code;
-    if (!cli_time_ms(cli, CLI_SINCE, &asked.since_ms)) {
+    if (!cli_time_ms(cli, "--since", &asked.since_ms)) {
         return CLI_EXIT_USAGE;
     }
     if (asked.since_ms == 0) {
@@ -253,22 +253,61 @@ static int run_forget(struct cli *cli)
 }
 
 const struct cli_command archive_commands[] = {
-    {"archive enable", "[PREFIX]", 0, 1,
-     CLI_TAKES(CLI_ARCHIVE_URL) | CLI_TAKES(CLI_ARCHIVE_USER) | CLI_TAKES(CLI_PASSWORD_FILE) |
-         CLI_TAKES(CLI_ARCHIVE_CA) | CLI_TAKES(CLI_YES),
-     NULL, "Send all records to OpenSearch, into indices named PREFIX-... (at first muster)",
-     run_enable},
-    {"archive status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
-     "Show the archive, whether it answers, and how many records it lacks", run_status},
-    {"archive verify", NULL, 0, 0, 0, NULL,
-     "Compare the cluster's records with the archive, and send again what differs", run_verify},
-    {"archive fetch", NULL, 0, 0, CLI_TAKES(CLI_SINCE), NULL,
-     "After a restore: store again what the archive has since a time", run_fetch},
-    {"archive retention", "DAYS|forever", 1, 1, CLI_TAKES(CLI_YES), NULL,
-     "Set how long the archive keeps a month, and delete the older ones", run_retention},
-    {"archive forget", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "Give up the documents that the archive has lost", run_forget},
-    {"archive disable", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "Stop using the archive; its indices stay", run_disable},
+    {
+        .words = "archive enable",
+        .arguments = {"[PREFIX]", 0, 1},
+        .summary =
+            "Send all records to OpenSearch, into indices named PREFIX-... (at first muster)",
+        .example = "muster archive enable --url https://search.example.com:9200 --user muster",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--url", "URL", "https URL of OpenSearch; separate its nodes with commas"),
+            CLI_OPTION("--user", "NAME", "User in OpenSearch; its password is asked for"),
+            CLI_OPTION_PASSWORD_FILE,
+            CLI_OPTION("--archive-ca", "FILE", "CA of OpenSearch (default: the system's CAs)"),
+            CLI_OPTION_YES),
+        .run = run_enable,
+    },
+    {
+        .words = "archive status",
+        .summary = "Show the archive, whether it answers, and how many records it lacks",
+        .example = "muster archive status --watch",
+        .options = CLI_OPTIONS(CLI_OPTION_WATCH),
+        .run = run_status,
+    },
+    {
+        .words = "archive verify",
+        .summary = "Compare the cluster's records with the archive, and send again what differs",
+        .example = "muster archive verify",
+        .run = run_verify,
+    },
+    {
+        .words = "archive fetch",
+        .summary = "After a restore: store again what the archive has since a time",
+        .example = "muster archive fetch --since 2026-08-23",
+        .options = CLI_OPTIONS(CLI_OPTION_SINCE),
+        .run = run_fetch,
+    },
+    {
+        .words = "archive retention",
+        .arguments = {"DAYS|forever", 1, 1},
+        .summary = "Set how long the archive keeps a month, and delete the older ones",
+        .example = "muster archive retention 1825",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_retention,
+    },
+    {
+        .words = "archive forget",
+        .summary = "Give up the documents that the archive has lost",
+        .example = "muster archive forget",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_forget,
+    },
+    {
+        .words = "archive disable",
+        .summary = "Stop using the archive; its indices stay",
+        .example = "muster archive disable",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_disable,
+    },
     {0},
 };

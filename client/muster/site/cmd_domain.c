@@ -55,9 +55,18 @@ static int run_domain_set(struct cli *cli)
 }
 
 const struct cli_command domain_commands[] = {
-    {"domain list", NULL, 0, 0, 0, NULL, "List your own domains, as set and as learnt from mail",
-     run_domain_list},
-    {"domain set", "[DOMAIN]...", 0, RPC_OWN_DOMAINS_SET_MAX, 0, NULL,
-     "Name your own domains, in place of those that were set before", run_domain_set},
+    {
+        .words = "domain list",
+        .summary = "List your own domains, as set and as learnt from mail",
+        .example = "muster domain list",
+        .run = run_domain_list,
+    },
+    {
+        .words = "domain set",
+        .arguments = {"[DOMAIN]...", 0, RPC_OWN_DOMAINS_SET_MAX},
+        .summary = "Name your own domains, in place of those that were set before",
+        .example = "muster domain set example.com example.org",
+        .run = run_domain_set,
+    },
     {0},
 };

@@ -443,8 +443,8 @@ static int run_log(struct cli *cli)
     };
     struct rpc_deletion_query query = {0};
     struct rpc_deletion_log log = {0};
-    if (!cli_number(cli, CLI_BEFORE, 0, &query.before) ||
-        !cli_number(cli, CLI_LIMIT, 0, &query.limit)) {
+    if (!cli_number(cli, "--before", 0, &query.before) ||
+        !cli_number(cli, "--limit", 0, &query.limit)) {
         return CLI_EXIT_USAGE;
     }
     if (query.limit > RPC_DELETION_LINES_MAX) {
@@ -464,13 +464,37 @@ static int run_log(struct cli *cli)
 }
 
 const struct cli_command retention_commands[] = {
-    {"retention status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
-     "Show how long records are kept, how far back they reach, and how many days fit", run_status},
-    {"retention set", "mail|web|blocked DAYS|forever", 2, 2, CLI_TAKES(CLI_YES), NULL,
-     "Set how long mail, allowed web requests, or blocked and harmful ones are kept", run_set},
-    {"retention confirm", "[KIND|REASON]", 0, 1, CLI_TAKES(CLI_YES), NULL,
-     "Show the records that are due to be deleted, and let them go", run_confirm},
-    {"retention log", NULL, 0, 0, CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_LIMIT), NULL,
-     "Show what was deleted: when, why, how many records, and of which period", run_log},
+    {
+        .words = "retention status",
+        .summary = "Show how long records are kept, how far back they reach, and how many days fit",
+        .example = "muster retention status",
+        .options = CLI_OPTIONS(CLI_OPTION_WATCH),
+        .run = run_status,
+    },
+    {
+        .words = "retention set",
+        .arguments = {"mail|web|blocked DAYS|forever", 2, 2},
+        .summary = "Set how long mail, allowed web requests, or blocked and harmful ones are kept",
+        .example = "muster retention set mail 90",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_set,
+    },
+    {
+        .words = "retention confirm",
+        .arguments = {"[KIND|REASON]", 0, 1},
+        .summary = "Show the records that are due to be deleted, and let them go",
+        .example = "muster retention confirm future",
+        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .run = run_confirm,
+    },
+    {
+        .words = "retention log",
+        .summary = "Show what was deleted: when, why, how many records, and of which period",
+        .example = "muster retention log --limit 10",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--before", "SEQUENCE", "Next page: rows before this one"),
+                        CLI_OPTION("--limit", "COUNT", "Maximum number of rows (default 100)")),
+        .run = run_log,
+    },
     {0},
 };

@@ -179,7 +179,7 @@ static struct status start_node(struct trial *trial)
     char data[PATH_MAX];
     char rpc[ADDRESS_TEXT_SIZE];
     char peer[ADDRESS_TEXT_SIZE];
-    const char *kept = trial->cli->values[CLI_KEEP_IN];
+    const char *kept = cli_text(trial->cli, "--keep");
     (void)snprintf(data, sizeof data, "%s/data", kept != NULL ? kept : trial->folder);
     if (kept != NULL && mkdir(kept, 0700) != 0 && errno != EEXIST) {
         return fail_errno(errno, "make %s", kept);
@@ -275,7 +275,7 @@ static struct status print_link(struct trial *trial)
 
 static void explain(const struct trial *trial)
 {
-    const char *kept = trial->cli->values[CLI_KEEP_IN];
+    const char *kept = cli_text(trial->cli, "--keep");
     (void)fprintf(stderr,
                   "\nThe link signs in once; Enter prints a new one. Your browser will warn about "
                   "the certificate.\nIn another terminal: muster --socket %s records search\n"
@@ -362,7 +362,15 @@ static int run_try(struct cli *cli)
 }
 
 const struct cli_command try_commands[] = {
-    {"try", "LOG...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_KEEP_IN) | TRY_READ_OPTIONS, NULL,
-     "Read log files or folders into a temporary node, and open its web page", run_try},
+    {
+        .words = "try",
+        .arguments = {"LOG...", 1, CLI_ARGUMENTS_MAX},
+        .summary = "Read log files or folders into a temporary node, and open its web page",
+        .example = "muster try mail.current /srv/logs/proxy1",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--keep", "FOLDER", "Keep the data in FOLDER, and add to what is there"),
+            TRY_READ_OPTIONS),
+        .run = run_try,
+    },
     {0},
 };

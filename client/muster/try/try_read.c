@@ -46,7 +46,7 @@ static void name_hosts(const char *given, struct naming *out)
 static void name_appliances(const struct cli *cli, const struct try_source *source,
                             bool makes_up_serials, struct naming *out)
 {
-    const char *given = cli->values[CLI_LOG_SERIAL];
+    const char *given = cli_text(cli, "--serial");
     const bool is_by_host = given != NULL && strchr(given, '=') != NULL;
     const bool lacks_serial = source->serial[0] != '\0';
     if (is_by_host) {
@@ -78,9 +78,9 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
         {"--ca", cli->connect.ca_path},
         {"--certificate", cli->connect.certificate_path},
         {"--key", cli->connect.key_path},
-        {"--default-timezone", cli->values[CLI_TIMEZONE]},
-        {"--force-timezone", cli->values[CLI_FORCE_TIMEZONE]},
-        {"--year", cli->values[CLI_YEAR]},
+        {"--default-timezone", cli_text(cli, "--timezone")},
+        {"--force-timezone", cli_text(cli, "--force-timezone")},
+        {"--year", cli_text(cli, "--year")},
         {"--format", source->format},
         {"--subfolder", source->subfolder},
         {"--batch", "1000"},

@@ -10,8 +10,12 @@
 #include "try_sources.h"
 
 #define TRY_READ_OPTIONS                                                                           \
-    (CLI_TAKES(CLI_LOG_SERIAL) | CLI_TAKES(CLI_TIMEZONE) | CLI_TAKES(CLI_FORCE_TIMEZONE) |         \
-     CLI_TAKES(CLI_YEAR))
+    CLI_PAIRS("--serial", "SERIAL", "Serial number for logs that do not name their appliance"),    \
+        CLI_LIST("--timezone", "NAME",                                                             \
+                 "Zone for times that have none: +09:00, or esa1=Asia/Tokyo,esa2=UTC"),            \
+        CLI_LIST("--force-timezone", "NAME",                                                       \
+                 "As --timezone, but it overrides the log's header and a syslog relay"),           \
+        CLI_OPTION("--year", "YEAR", "Year for dates that have none (the most recent that fits)")
 
 /* The sources that the arguments name. */
 MUST_USE struct status try_read_arguments(struct cli *cli, struct try_sources *out);

@@ -8,6 +8,7 @@ add_unit_test(client mail_logs_test SOURCES mail_logs_harness.c NEEDS merge_harn
 add_unit_test(client mail_story_test SOURCES mail_logs_harness.c NEEDS merge_harness)
 add_unit_test(client mail_line_test)
 add_unit_test(client cef_test SOURCES mail_logs_harness.c NEEDS merge_harness)
+add_unit_test(client cli_test NEEDS tool)
 add_unit_test(client connection_test NEEDS Threads::Threads)
 set(message_values ${PROJECT_SOURCE_DIR}/tests/unit/protocol)
 add_unit_test(client json_params_test SOURCES ${message_values}/message_values.c)
