@@ -1,8 +1,6 @@
 /*
- * The rounds of the checker.
- *
- *     idle ──a census or a walk is due──► on the thread ──► proposing ──applied──► idle
- *       └──a repair is to be accounted for, or a month expires──┘
+ * The rounds of the checker. A census or a walk runs on the thread. Accounting for a repair and letting a month
+ * expire need only a proposal. Failures are kept as troubles, which `muster status` shows.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -24,7 +22,7 @@
 
 /* ---- On the worker thread ---- */
 
-static struct status take_census(struct archive_check *round)
+static struct status take_census(struct archive_check *round, struct arena *arena)
 {
     struct status status = archive_claim_renew(round->proof.link, round->proof.claim);
     if (!failed(status)) {
@@ -33,16 +31,15 @@ static struct status take_census(struct archive_check *round)
     if (failed(status)) {
         return status;
     }
-    return archive_ledger_count(round->proof.link, &round->view.months, &round->arena,
-                                &round->months);
+    return archive_ledger_count(round->proof.link, &round->view.months, arena, &round->months);
 }
 
-static struct status walk_page(struct archive_check *round)
+static struct status walk_page(struct archive_check *round, struct arena *arena)
 {
     struct archive_walk *walk = &round->walk;
     struct codec_list records = {0};
-    const struct status status = store_find(round->proof.store, &round->arena, &walk->query,
-                                            WALK_COUNT, &records, &walk->query.before_sequence);
+    const struct status status = store_find(round->proof.store, arena, &walk->query, WALK_COUNT,
+                                            &records, &walk->query.before_sequence);
     if (failed(status)) {
         return status;
     }
@@ -54,30 +51,30 @@ static struct status walk_page(struct archive_check *round)
     return archive_proof_records(&round->proof, &records);
 }
 
-static void on_work(uv_work_t *work)
+static struct status check(struct chore *chore)
 {
-    struct archive_check *round = &((struct archive_checker *)work->data)->round;
-    round->status = archive_link_reach(round->proof.link, clock_monotonic_ms() + CENSUS_MS_MAX);
-    if (!failed(round->status)) {
-        round->status = round->is_census ? take_census(round) : walk_page(round);
+    struct archive_checker *checker = chore->owner;
+    struct archive_check *round = &checker->round;
+    const struct status status =
+        archive_link_reach(round->proof.link, clock_monotonic_ms() + CENSUS_MS_MAX);
+    if (failed(status)) {
+        return status;
     }
+    return round->is_census ? take_census(round, &chore->arena) : walk_page(round, &chore->arena);
 }
 
 /* ---- Ending a round ---- */
 
-static void on_applied(void *argument, struct status status, struct apply_outcome outcome)
+static struct status on_applied(struct chore *chore, struct status status,
+                                struct apply_outcome outcome)
 {
-    struct archive_checker *checker = argument;
-    checker->is_busy = false;
-    if (failed(status) || outcome.refusal != REFUSAL_NONE) {
+    struct archive_checker *checker = chore->owner;
+    (void)outcome;
+    if (failed(status)) {
         checker->census_at_ms = 0;
-        checker->retry_at_ms = clock_monotonic_ms() + RETRY_MS;
+        chore->next_at_ms = clock_monotonic_ms() + RETRY_MS;
     }
-}
-
-static void propose(struct archive_checker *checker, const struct command *command)
-{
-    checker->is_busy = !failed(daemon_propose(checker->daemon, command, on_applied, checker));
+    return OK;
 }
 
 static void note_outcome(struct archive_checker *checker, struct archive_trouble *trouble,
@@ -137,72 +134,57 @@ static void end_census(struct archive_checker *checker)
     }
     plan_walk(checker, archive_sum_absent(&round->months));
     if (!is_same) {
-        propose(checker,
-                &(struct command){.type = COMMAND_ARCHIVE_COUNT,
-                                  .body.archive_count = {view->generation, view->ledger_version,
-                                                         round->months, view->mark}});
+        (void)chore_propose(
+            &checker->chore,
+            &(struct command){.type = COMMAND_ARCHIVE_COUNT,
+                              .body.archive_count = {view->generation, view->ledger_version,
+                                                     round->months, view->mark}});
     }
 }
 
-static void end_round(struct archive_checker *checker)
+static struct status end_round(struct chore *chore, struct status status)
 {
+    struct archive_checker *checker = chore->owner;
     const struct archive_check *round = &checker->round;
-    note_outcome(checker, &checker->own_trouble, &round->proof, round->status);
-    if (!failed(round->status) && !round->is_census) {
+    note_outcome(checker, &checker->own_trouble, &round->proof, status);
+    if (!failed(status) && !round->is_census) {
         checker->walk = round->walk;
     }
     archive_difference_add(&checker->walk.repaired, round->proof.repaired);
-    if (failed(round->status)) {
-        checker->retry_at_ms = clock_monotonic_ms() + RETRY_MS;
+    if (failed(status)) {
+        chore->next_at_ms = clock_monotonic_ms() + RETRY_MS;
     }
-    if (round->is_census && failed(round->status)) {
+    if (round->is_census && failed(status)) {
         checker->census_at_ms = 0;
     } else if (round->is_census) {
         end_census(checker);
     }
+    return OK;
 }
 
-static void release_round(struct archive_check *round)
+static void release_round(struct chore *chore)
 {
-    archive_link_destroy(round->proof.link);
-    arena_release(&round->arena);
-    *round = (struct archive_check){0};
-}
-
-static void on_worked(uv_work_t *work, int code)
-{
-    struct archive_checker *checker = work->data;
-    struct daemon *daemon = checker->daemon;
-    (void)code; /* The work is never cancelled. */
-    checker->is_busy = false;
-    if (daemon->phase == DAEMON_RUNNING && checker->round.status.code == STATUS_CORRUPT) {
-        daemon_fail(daemon, checker->round.status);
-    } else if (daemon->phase == DAEMON_RUNNING && daemon_leads(daemon)) {
-        end_round(checker);
-    }
-    release_round(&checker->round);
+    struct archive_checker *checker = chore->owner;
+    archive_link_destroy(checker->round.proof.link);
+    checker->round = (struct archive_check){0};
 }
 
 /* ---- Beginning a round ---- */
 
-static struct status begin_round(struct archive_checker *checker, bool is_census)
+static struct status begin_checking(struct archive_checker *checker,
+                                    const struct archive_view *view, bool is_census)
 {
+    struct chore *chore = &checker->chore;
     struct archive_check *round = &checker->round;
-    *round = (struct archive_check){.is_census = is_census, .walk = checker->walk};
-    struct status status = archive_proof_init(&round->proof, checker->daemon);
-    if (!failed(status)) {
-        status = store_archive(checker->daemon->store, &round->arena, &round->view);
-    }
+    *round = (struct archive_check){.view = *view, .is_census = is_census, .walk = checker->walk};
+    const struct status status = archive_proof_init(&round->proof, chore->daemon);
     if (failed(status)) {
-        return status;
+        return end_round(chore, status);
     }
     if (is_census) {
         checker->census_at_ms = clock_monotonic_ms() + CENSUS_EVERY_MS;
     }
-    checker->work.data = checker;
-    const int rv = uv_queue_work(checker->daemon->loop, &checker->work, on_work, on_worked);
-    checker->is_busy = rv == 0;
-    return rv == 0 ? OK : fail(STATUS_IO, "check the archive: %s", uv_strerror(rv));
+    return chore_work(chore);
 }
 
 struct archive_expiry archive_checker_expiry(const struct archive_checker *checker,
@@ -236,7 +218,7 @@ static bool find_news(struct archive_checker *checker, const struct archive_view
     }
     checker->has_counted = false;
     const struct archive_expiry expiry =
-        archive_checker_expiry(checker, checker->daemon->store, view);
+        archive_checker_expiry(checker, checker->chore.daemon->store, view);
     if (expiry.sum.count == 0 || expiry.waits) {
         return false;
     }
@@ -249,7 +231,7 @@ static bool find_news(struct archive_checker *checker, const struct archive_view
 
 static void take_doubt(struct archive_checker *checker)
 {
-    struct archive_shared *shared = &checker->daemon->archiver->shared;
+    struct archive_shared *shared = &checker->chore.daemon->archiver->shared;
     const uint64_t before_ms =
         checker->walk.state == WALK_NONE ? atomic_exchange(&shared->doubted_before_ms, 0) : 0;
     if (before_ms != 0) {
@@ -257,12 +239,17 @@ static void take_doubt(struct archive_checker *checker)
     }
 }
 
-static void act(struct archive_checker *checker, const struct archive_view *view)
+static struct status begin_round(struct chore *chore, uint64_t now_ms)
 {
+    struct archive_checker *checker = chore->owner;
+    struct archive_view view;
     struct command command;
-    if (find_news(checker, view, &command)) {
-        propose(checker, &command);
-        return;
+    if (failed(store_archive(chore->daemon->store, &chore->arena, &view))) {
+        return OK;
+    }
+    if (find_news(checker, &view, &command)) {
+        (void)chore_propose(chore, &command);
+        return OK;
     }
     if (checker->is_verify_due) {
         checker->is_verify_due = false;
@@ -270,38 +257,50 @@ static void act(struct archive_checker *checker, const struct archive_view *view
         checker->walk = (struct archive_walk){.state = WALK_PROVING};
     }
     take_doubt(checker);
-    const bool is_census =
-        checker->walk.state == WALK_COUNTING || clock_monotonic_ms() >= checker->census_at_ms;
+    const bool is_census = checker->walk.state == WALK_COUNTING || now_ms >= checker->census_at_ms;
     if (!is_census && checker->walk.state == WALK_NONE) {
-        return;
+        return OK;
     }
-    const struct status status = begin_round(checker, is_census);
-    if (failed(status)) {
-        checker->round.status = status;
-        end_round(checker);
-        release_round(&checker->round);
-    }
+    return begin_checking(checker, &view, is_census);
 }
 
-void archive_checker_step(struct archive_checker *checker, struct daemon *daemon)
+/* What the checker knows is of one archive and one leadership. */
+static void refresh(struct chore *chore, uint64_t now_ms)
 {
+    struct archive_checker *checker = chore->owner;
+    struct daemon *daemon = chore->daemon;
     struct arena arena = {0};
     struct archive_view view = {0};
-    if (checker->is_busy) {
-        return;
-    }
     const bool is_due = daemon_leads(daemon) && store_takes(daemon->store, COMMAND_ARCHIVE_COUNT) &&
                         !failed(store_archive(daemon->store, &arena, &view));
+    (void)now_ms;
     if (!is_due || view.generation != checker->generation) {
-        *checker = (struct archive_checker){.daemon = daemon,
+        *checker = (struct archive_checker){.chore = *chore,
                                             .generation = is_due ? view.generation : 0,
                                             .expired_month = checker->expired_month,
                                             .expired_at_ms = checker->expired_at_ms};
-    }
-    if (is_due && clock_monotonic_ms() >= checker->retry_at_ms) {
-        act(checker, &view);
+        chore->next_at_ms = 0;
     }
     arena_release(&arena);
+}
+
+static const struct chore_row row = {
+    .name = "check",
+    .needs_leader = true,
+    .needs_command = COMMAND_ARCHIVE_COUNT,
+    .needs_resume = true,
+    .refresh = refresh,
+    .begin = begin_round,
+    .work = check,
+    .on_worked = end_round,
+    .release = release_round,
+    .on_answer = on_applied,
+};
+
+void archive_checker_init(struct archive_checker *checker, struct chore_runner *runner)
+{
+    *checker = (struct archive_checker){0};
+    chore_init(&checker->chore, &row, checker, runner);
 }
 
 void archive_checker_wake(struct archive_checker *checker)
@@ -314,7 +313,7 @@ void archive_checker_verify(struct archive_checker *checker)
     checker->is_verify_due = true;
     checker->is_verify_known = true;
     checker->own_trouble = (struct archive_trouble){0};
-    checker->retry_at_ms = 0;
+    checker->chore.next_at_ms = 0;
 }
 
 void archive_checker_note(struct archive_checker *checker, const struct archive_proof *proof,

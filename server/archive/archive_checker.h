@@ -16,10 +16,9 @@
 #ifndef SERVER_ARCHIVE_CHECKER_H
 #define SERVER_ARCHIVE_CHECKER_H
 
-#include <uv.h>
-
 #include "archive_ledger.h"
 #include "archive_proof.h"
+#include "node/chore.h"
 
 /* Why the last attempt failed, and what it could not repair. Zero after a success. */
 struct archive_trouble {
@@ -38,24 +37,18 @@ struct archive_walk {
     struct archive_difference repaired;
 };
 
-/* What the worker thread reads and writes. */
+/* What the worker thread reads and writes. The lists are in the chore's arena. */
 struct archive_check {
-    struct arena arena;
     struct archive_proof proof;
     struct archive_view view;
     bool is_census;
     struct codec_list months;
     struct archive_walk walk;
-    struct status status;
 };
 
-/* Zero-initialised is ready. */
 struct archive_checker {
-    struct daemon *daemon;
+    struct chore chore;
     uint64_t generation;
-    /* A round is on its thread, or proposing. */
-    bool is_busy;
-    uv_work_t work;
     struct archive_check round;
 
     /* The present walk, or the last one. */
@@ -74,14 +67,12 @@ struct archive_checker {
 
     /* Monotonic. */
     uint64_t census_at_ms;
-    uint64_t retry_at_ms;
     /* The last month that has expired by itself, and when. Kept across terms. */
     uint64_t expired_month;
     uint64_t expired_at_ms;
 };
 
-/* With every tick, on every node. */
-void archive_checker_step(struct archive_checker *checker, struct daemon *daemon);
+void archive_checker_init(struct archive_checker *checker, struct chore_runner *runner);
 
 /* Take a census soon. */
 void archive_checker_wake(struct archive_checker *checker);

@@ -79,9 +79,9 @@ static struct status add_copy(struct archive_recall *recall, const struct messag
         .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
     struct archive_named *const asked[] = {&named};
     struct codec_list list = {0};
-    struct status status = archive_query_complete(recall->link, asked, 1, &recall->arena);
-    status =
-        failed(status) ? status : message_stories_group(&named.revisions, &recall->arena, &list);
+    struct status status = archive_query_complete(recall->link, asked, 1, &recall->chore.arena);
+    status = failed(status) ? status
+                            : message_stories_group(&named.revisions, &recall->chore.arena, &list);
     struct message_story *stories = list.items;
     for (size_t i = 0; !failed(status) && i < list.count; i++) {
         struct message_record *copy = &stories[i].whole;
@@ -91,8 +91,9 @@ static struct status add_copy(struct archive_recall *recall, const struct messag
             continue;
         }
         const size_t count = copy->observables.count;
-        struct record_observable *all = arena_try_alloc(&recall->arena, count + 1, sizeof *all);
-        const struct slice digest = arena_try_copy(&recall->arena, file_of(recall, original));
+        struct record_observable *all =
+            arena_try_alloc(&recall->chore.arena, count + 1, sizeof *all);
+        const struct slice digest = arena_try_copy(&recall->chore.arena, file_of(recall, original));
         if (all == NULL || digest.data == NULL) {
             return fail(STATUS_NO_MEMORY, "read documents");
         }
@@ -111,7 +112,7 @@ static struct status add_family(struct archive_recall *recall, const struct arch
 {
     struct message_story *story =
         (struct message_story *)recall->stories.items + recall->stories.count;
-    struct status status = archive_hit_story(hit, &recall->arena, story);
+    struct status status = archive_hit_story(hit, &recall->chore.arena, story);
     if (failed(status)) {
         return status;
     }
@@ -130,13 +131,14 @@ static struct status read_page(struct archive_recall *recall)
 {
     struct codec_list found = {0};
     recall->next = (struct record_position){0};
-    recall->stories = (struct codec_list){
-        .items = arena_try_alloc(&recall->arena, FILE_PARTS_MAX, sizeof(struct message_story))};
+    recall->stories =
+        (struct codec_list){.items = arena_try_alloc(&recall->chore.arena, FILE_PARTS_MAX,
+                                                     sizeof(struct message_story))};
     if (recall->stories.items == NULL) {
         return fail(STATUS_NO_MEMORY, "read documents");
     }
     struct status status = archive_query_find(recall->link, query_of(recall), recall->position,
-                                              PAGE_COUNT, &recall->arena, &found);
+                                              PAGE_COUNT, &recall->chore.arena, &found);
     const struct archive_hit *hits = found.items;
     for (size_t i = 0; i < found.count && !failed(status) && recall->next.sequence == 0; i++) {
         status = add_family(recall, &hits[i]);
@@ -148,55 +150,59 @@ static struct status read_page(struct archive_recall *recall)
     return status;
 }
 
-static void on_work(uv_work_t *work)
+static struct status search_page(struct chore *chore)
 {
-    struct archive_recall *recall = work->data;
-    recall->page_status = archive_link_reach(recall->link, clock_monotonic_ms() + PAGE_MS_MAX);
-    if (!failed(recall->page_status)) {
-        recall->page_status = read_page(recall);
+    struct archive_recall *recall = chore->owner;
+    struct status status = archive_link_reach(recall->link, clock_monotonic_ms() + PAGE_MS_MAX);
+    if (!failed(status)) {
+        status = read_page(recall);
     }
     struct codec_list months = {0};
-    if (!failed(recall->page_status)) {
-        recall->page_status =
-            archive_ledger_count(recall->link, &recall->ledger, &recall->arena, &months);
+    if (!failed(status)) {
+        status = archive_ledger_count(recall->link, &recall->ledger, &chore->arena, &months);
     }
     note_loss(recall, &recall->ledger);
     note_loss(recall, &months);
+    return status;
 }
 
-static void on_worked(uv_work_t *work, int code)
+/* A failure is not logged: it is a problem in `muster status`. */
+static struct status on_searched(struct chore *chore, struct status status)
 {
-    struct archive_recall *recall = work->data;
-    struct daemon *daemon = recall->daemon;
-    (void)code; /* The work is never cancelled. */
-    recall->is_busy = false;
-    recall->status = recall->page_status;
-    archive_link_destroy(recall->link);
-    recall->link = NULL;
-    if (failed(recall->status)) {
-        recall->retry_at_ms = clock_monotonic_ms() + RETRY_MS;
-    } else if (daemon->phase == DAEMON_RUNNING && file_verdicts_can_recall(daemon->file_verdicts)) {
+    struct archive_recall *recall = chore->owner;
+    struct file_verdicts *verdicts = chore->daemon->file_verdicts;
+    recall->status = status;
+    if (failed(status)) {
+        chore->next_at_ms = clock_monotonic_ms() + RETRY_MS;
+    } else if (file_verdicts_can_recall(verdicts)) {
         const struct record_position next = recall->next;
         if (recall->stories.count > 0) {
-            file_verdicts_recall(daemon->file_verdicts, &recall->arena, &recall->stories);
+            file_verdicts_recall(verdicts, &chore->arena, &recall->stories);
         }
         recall->position = next;
         if (recall->has_loss) {
             recall->status = fail(STATUS_IO, "the archive has lost documents");
-            recall->retry_at_ms = next.sequence == 0 ? clock_monotonic_ms() + LOSS_RETRY_MS : 0;
+            chore->next_at_ms = next.sequence == 0 ? clock_monotonic_ms() + LOSS_RETRY_MS : 0;
         } else if (next.sequence == 0) {
-            file_verdicts_answer(daemon->file_verdicts, &recall->question);
+            file_verdicts_answer(verdicts, &recall->question);
         }
     }
-    arena_release(&recall->arena);
+    return OK;
 }
 
-static void begin_search(struct archive_recall *recall)
+static void release_link(struct chore *chore)
 {
-    struct daemon *daemon = recall->daemon;
+    struct archive_recall *recall = chore->owner;
+    archive_link_destroy(recall->link);
+    recall->link = NULL;
+}
+
+static struct status begin_search(struct archive_recall *recall)
+{
+    struct daemon *daemon = recall->chore.daemon;
     struct archive_view view;
     uint64_t from_ms[ARCHIVE_SCOPE_COUNT] = {0};
-    if (!failed(store_archive(daemon->store, &recall->arena, &view))) {
+    if (!failed(store_archive(daemon->store, &recall->chore.arena, &view))) {
         recall->ledger = view.months;
         archive_complete_from(daemon->store, view.adopted_before_ms, from_ms);
     }
@@ -205,41 +211,52 @@ static void begin_search(struct archive_recall *recall)
         recall->status = OK;
         recall->position = (struct record_position){0};
         file_verdicts_answer(daemon->file_verdicts, &recall->question);
-    } else {
-        const struct status status = archive_link_unseal(&daemon->archiver->shared, &view.place,
-                                                         &daemon->identity.keys, &recall->link);
-        recall->work.data = recall;
-        recall->is_busy =
-            !failed(status) && uv_queue_work(daemon->loop, &recall->work, on_work, on_worked) == 0;
-        if (!recall->is_busy) {
-            archive_link_destroy(recall->link);
-            recall->link = NULL;
-        }
+        return OK;
     }
-    if (!recall->is_busy) {
-        arena_release(&recall->arena);
+    /* The archiver reports a password that cannot be decrypted. */
+    const struct status status = archive_link_unseal(&daemon->archiver->shared, &view.place,
+                                                     &daemon->identity.keys, &recall->link);
+    return failed(status) ? OK : chore_work(&recall->chore);
+}
+
+static struct status begin_page(struct chore *chore, uint64_t now_ms)
+{
+    struct archive_recall *recall = chore->owner;
+    struct file_verdicts *verdicts = chore->daemon->file_verdicts;
+    (void)now_ms;
+    if (!file_verdicts_can_recall(verdicts)) {
+        return OK;
+    }
+    if (recall->position.sequence == 0) {
+        file_verdicts_ask(verdicts, &recall->question);
+        recall->has_loss = false;
+    }
+    return recall->question.count > 0 ? begin_search(recall) : OK;
+}
+
+static void refresh(struct chore *chore, uint64_t now_ms)
+{
+    struct archive_recall *recall = chore->owner;
+    (void)now_ms;
+    if (!daemon_leads(chore->daemon)) {
+        *recall = (struct archive_recall){.chore = *chore};
+        chore->next_at_ms = 0;
     }
 }
 
-void archive_recall_step(struct archive_recall *recall, struct daemon *daemon)
+static const struct chore_row row = {
+    .name = "recall",
+    .needs_leader = true,
+    .needs_resume = true,
+    .refresh = refresh,
+    .begin = begin_page,
+    .work = search_page,
+    .on_worked = on_searched,
+    .release = release_link,
+};
+
+void archive_recall_init(struct archive_recall *recall, struct chore_runner *runner)
 {
-    if (recall->is_busy || daemon->file_verdicts == NULL) {
-        return;
-    }
-    if (!daemon_leads(daemon)) {
-        *recall = (struct archive_recall){0};
-        return;
-    }
-    recall->daemon = daemon;
-    if (clock_monotonic_ms() < recall->retry_at_ms ||
-        !file_verdicts_can_recall(daemon->file_verdicts)) {
-        return;
-    }
-    if (recall->position.sequence == 0) {
-        file_verdicts_ask(daemon->file_verdicts, &recall->question);
-        recall->has_loss = false;
-    }
-    if (recall->question.count > 0) {
-        begin_search(recall);
-    }
+    *recall = (struct archive_recall){0};
+    chore_init(&recall->chore, &row, recall, runner);
 }

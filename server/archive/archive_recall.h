@@ -14,18 +14,12 @@
 #ifndef SERVER_ARCHIVE_RECALL_H
 #define SERVER_ARCHIVE_RECALL_H
 
-#include <uv.h>
-
 #include "archive_query.h"
 #include "merge/file_verdicts.h"
+#include "node/chore.h"
 
-struct daemon;
-
-/* Zero-initialised is ready. */
 struct archive_recall {
-    struct daemon *daemon;
-    bool is_busy;
-    uv_work_t work;
+    struct chore chore;
 
     /* The files that are being searched for, and how far. */
     struct file_question question;
@@ -35,19 +29,14 @@ struct archive_recall {
     /* Documents were absent at some page of this search. */
     bool has_loss;
     /* The last page of the search: the ledger before it, a list of struct message_story, and where
-     * to go on; zero at the end. */
-    struct arena arena;
+     * to go on; zero at the end. The lists are in the chore's arena. */
     struct codec_list ledger;
     struct codec_list stories;
     struct record_position next;
-    struct status page_status;
     /* Of the last search that has ended. */
     struct status status;
-    /* Monotonic. */
-    uint64_t retry_at_ms;
 };
 
-/* With every tick, on every node. */
-void archive_recall_step(struct archive_recall *recall, struct daemon *daemon);
+void archive_recall_init(struct archive_recall *recall, struct chore_runner *runner);
 
 #endif

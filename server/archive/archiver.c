@@ -1,8 +1,6 @@
 /*
  * The rounds of the archiver.
  *
- *     idle --records are due--> sending --back from the thread--> proposing --applied--> idle
- *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "archiver.h"
@@ -27,96 +25,91 @@ static void drop_link(struct archiver *archiver)
     archiver->link = NULL;
 }
 
-static void on_advanced(void *argument, struct status status, struct apply_outcome outcome)
+/* ---- Ending a round ---- */
+
+static struct status on_advanced(struct chore *chore, struct status status,
+                                 struct apply_outcome outcome)
 {
-    struct archiver *archiver = argument;
-    archiver->is_busy = false;
-    if (archiver->shared.is_stopping) {
-        drop_link(archiver);
-    } else if (!failed(status) && outcome.refusal == REFUSAL_NONE) {
-        /* A loss goes unnoticed until the ledger has counted the documents. */
-        if (archiver->batch.has_old) {
-            archive_checker_wake(&archiver->checker);
-        }
-        archiver_step(archiver, archiver->daemon);
+    struct archiver *archiver = chore->owner;
+    (void)outcome;
+    if (failed(status) || archiver->shared.is_stopping) {
+        return OK;
     }
+    /* A loss goes unnoticed until the ledger has counted the documents. */
+    if (archiver->batch.has_old) {
+        archive_checker_wake(&archiver->checker);
+    }
+    /* A backlog does not wait for the next tick. */
+    archiver_share_mark(archiver);
+    chore_step(chore, clock_monotonic_ms());
+    chore_step(&archiver->checker.chore, clock_monotonic_ms());
+    return OK;
 }
 
-static void plan_next_round(struct archiver *archiver)
+static void plan_next_round(struct archiver *archiver, struct status status)
 {
     const struct archive_batch *batch = &archiver->batch;
     uint64_t pause_ms = batch->through < batch->last_sequence ? 0 : REST_MS;
     archiver->failure_count = batch->through > batch->mark ? 0 : archiver->failure_count;
-    if (failed(archiver->status)) {
+    if (failed(status)) {
         uint64_t random;
         random_bytes(&random, sizeof random);
         pause_ms = back_off_ms(&pauses, ++archiver->failure_count, random,
                                batch->link == NULL ? 0 : archive_link_retry_after_s(batch->link));
     }
-    if (archiver->status.code == STATUS_BUSY && archiver->halved_count < HALVED_MAX) {
+    if (status.code == STATUS_BUSY && archiver->halved_count < HALVED_MAX) {
         archiver->halved_count++;
-    } else if (!failed(archiver->status) && archiver->halved_count > 0) {
+    } else if (!failed(status) && archiver->halved_count > 0) {
         archiver->halved_count--;
     }
-    archiver->next_at_ms = clock_monotonic_ms() + pause_ms;
+    archiver->chore.next_at_ms = clock_monotonic_ms() + pause_ms;
 }
 
 /* A failure is proposed when it begins, and then only if its words change. */
-static void end_round(struct archiver *archiver)
+static struct status end_round(struct chore *chore, struct status status)
 {
-    struct daemon *daemon = archiver->daemon;
-    struct arena arena = {0};
+    struct archiver *archiver = chore->owner;
     struct archive_view view = {0};
     const struct archive_batch *batch = &archiver->batch;
     const struct command command = {.type = COMMAND_ARCHIVE_ADVANCE,
                                     .body.archive_advance = {archiver->generation, batch->mark,
                                                              batch->through,
-                                                             slice_of(archiver->status.message)}};
-    plan_next_round(archiver);
-    const bool is_wanted = daemon_leads(daemon) &&
-                           !failed(store_archive(daemon->store, &arena, &view)) &&
-                           view.generation == archiver->generation;
-    const bool is_news = is_wanted && !slice_equal(view.error, command.body.archive_advance.error);
+                                                             slice_of(status.message)}};
+    plan_next_round(archiver, status);
+    if (failed(store_archive(chore->daemon->store, &chore->arena, &view)) ||
+        view.generation != archiver->generation) {
+        return OK;
+    }
+    const bool is_news = !slice_equal(view.error, command.body.archive_advance.error);
     if (is_news && view.error.size == 0) {
         log_event(LOG_LEVEL_WARNING, "records are not archived, will be tried again",
-                  log_text("error", archiver->status.message));
-    } else if (is_news && !failed(archiver->status)) {
+                  log_text("error", status.message));
+    } else if (is_news && !failed(status)) {
         log_event(LOG_LEVEL_INFO, "records are archived again", log_u64("mark", batch->through));
     }
-    archiver->is_busy = is_wanted && (is_news || batch->through > batch->mark) &&
-                        !failed(daemon_propose(daemon, &command, on_advanced, archiver));
-    arena_release(&arena);
-}
-
-static void on_work(uv_work_t *work)
-{
-    struct archiver *archiver = work->data;
-    archive_link_set_deadline(archiver->link, clock_monotonic_ms() + ROUND_MS_MAX);
-    archiver->status = archive_batch_send(&archiver->batch);
-}
-
-static void on_worked(uv_work_t *work, int code)
-{
-    struct archiver *archiver = work->data;
-    (void)code; /* The work is never cancelled. */
-    archiver->is_busy = false;
-    if (archiver->shared.is_stopping) {
-        drop_link(archiver);
-    } else if (archiver->status.code == STATUS_CORRUPT) {
-        daemon_fail(archiver->daemon, archiver->status);
-    } else {
-        end_round(archiver);
+    if (is_news || batch->through > batch->mark) {
+        /* If this fails, the next round begins at the old mark. */
+        (void)chore_propose(chore, &command);
     }
+    return OK;
 }
+
+/* ---- On the worker thread ---- */
+
+static struct status send_batch(struct chore *chore)
+{
+    struct archiver *archiver = chore->owner;
+    archive_link_set_deadline(archiver->link, clock_monotonic_ms() + ROUND_MS_MAX);
+    return archive_batch_send(&archiver->batch);
+}
+
+/* ---- Beginning a round ---- */
 
 static struct status begin_sending(struct archiver *archiver, const struct archive_view *view)
 {
-    struct daemon *daemon = archiver->daemon;
+    struct daemon *daemon = archiver->chore.daemon;
     uint64_t from_ms[ARCHIVE_SCOPE_COUNT];
-    struct status status = store_flush(daemon->store);
-    if (!failed(status)) {
-        status = archive_version_base(daemon->store, view, &archiver->batch.version_base);
-    }
+    struct status status = archive_version_base(daemon->store, view, &archiver->batch.version_base);
     if (!failed(status) && archiver->link == NULL) {
         status = archive_link_unseal(&archiver->shared, &view->place, &daemon->identity.keys,
                                      &archiver->link);
@@ -128,67 +121,93 @@ static struct status begin_sending(struct archiver *archiver, const struct archi
     archive_complete_from(daemon->store, view->adopted_before_ms, from_ms);
     archiver->batch.complete_from_ms = from_ms[ARCHIVE_MAIL];
     archiver->batch.web_from_ms = from_ms[ARCHIVE_WEB];
-    archiver->work.data = archiver;
-    int rv = uv_queue_work(daemon->loop, &archiver->work, on_work, on_worked);
-    return rv == 0 ? OK : fail(STATUS_IO, "archive records: %s", uv_strerror(rv));
+    return chore_work(&archiver->chore);
 }
 
-static void begin_round(struct archiver *archiver, const struct archive_view *view,
-                        struct arena *arena)
+static struct status begin_round(struct chore *chore, uint64_t now_ms)
 {
+    struct archiver *archiver = chore->owner;
+    struct store *store = chore->daemon->store;
+    struct archive_view view;
     struct export_view export;
-    struct store *store = archiver->daemon->store;
-    if (failed(store_export(store, arena, &export)) ||
-        (export.last_sequence == view->mark && view->error.size == 0)) {
-        return;
+    (void)now_ms;
+    if (failed(store_archive(store, &chore->arena, &view)) ||
+        failed(store_export(store, &chore->arena, &export)) ||
+        (export.last_sequence == view.mark && view.error.size == 0)) {
+        return OK;
     }
     archiver->shared.is_awaited = false;
     archiver->batch = (struct archive_batch){
         .store = store,
-        .claim = view->version_base,
-        .mark = view->mark,
+        .claim = view.version_base,
+        .mark = view.mark,
         .last_sequence = export.last_sequence,
         .count_max = ARCHIVE_BATCH_MAX >> archiver->halved_count,
-        .through = view->mark,
+        .through = view.mark,
     };
-    archiver->is_busy = true;
-    const struct status status = begin_sending(archiver, view);
-    if (failed(status)) {
-        archiver->status = status;
-        end_round(archiver);
-    }
+    const struct status status = begin_sending(archiver, &view);
+    return failed(status) ? end_round(chore, status) : OK;
 }
 
-void archiver_step(struct archiver *archiver, struct daemon *daemon)
+/* The link and the failures are of one archive and one leadership. A reader that waits ends the rest after a success. */
+static void refresh(struct chore *chore, uint64_t now_ms)
 {
+    struct archiver *archiver = chore->owner;
     struct arena arena = {0};
     struct archive_view view = {0};
-    const bool is_enabled = !failed(store_archive(daemon->store, &arena, &view));
-    const bool is_due = is_enabled && daemon_leads(daemon) && daemon->phase == DAEMON_RUNNING;
-    archiver->daemon = daemon;
-    archiver->shared.mark = view.mark;
-    if (!archiver->is_busy && (!is_due || view.generation != archiver->generation)) {
+    const bool is_enabled = !failed(store_archive(chore->daemon->store, &arena, &view));
+    (void)now_ms;
+    if (!is_enabled || !daemon_leads(chore->daemon) || view.generation != archiver->generation) {
         drop_link(archiver);
         archiver->generation = view.generation;
         archiver->failure_count = 0;
-        archiver->next_at_ms = 0;
+        chore->next_at_ms = 0;
     }
-    const bool is_urgent = archiver->shared.is_awaited && archiver->failure_count == 0;
-    if (!archiver->is_busy && is_due &&
-        (is_urgent || clock_monotonic_ms() >= archiver->next_at_ms)) {
-        begin_round(archiver, &view, &arena);
+    if (archiver->shared.is_awaited && archiver->failure_count == 0) {
+        chore->next_at_ms = 0;
     }
     arena_release(&arena);
-    if (daemon->phase == DAEMON_RUNNING) {
-        archive_checker_step(&archiver->checker, daemon);
-        archive_recall_step(&archiver->recall, daemon);
+}
+
+static const struct chore_row row = {
+    .name = "archive",
+    .needs_leader = true,
+    .needs_resume = true,
+    .needs_flush = true,
+    /* Otherwise the next leader would send again what the archive has confirmed. */
+    .finishes_while_stopping = true,
+    .refresh = refresh,
+    .begin = begin_round,
+    .work = send_batch,
+    .on_worked = end_round,
+    .on_answer = on_advanced,
+};
+
+void archiver_init(struct archiver *archiver, struct chore_runner *runner)
+{
+    *archiver = (struct archiver){0};
+    chore_init(&archiver->chore, &row, archiver, runner);
+    archive_checker_init(&archiver->checker, runner);
+    archive_recall_init(&archiver->recall, runner);
+}
+
+void archiver_share_mark(struct archiver *archiver)
+{
+    struct arena arena = {0};
+    struct archive_view view;
+    const struct status status = store_archive(archiver->chore.daemon->store, &arena, &view);
+    if (!failed(status) || status.code == STATUS_NOT_FOUND) {
+        archiver->shared.mark = view.mark;
     }
+    arena_release(&arena);
 }
 
 void archiver_stop(struct archiver *archiver)
 {
     archiver->shared.is_stopping = true;
-    if (!archiver->is_busy) {
-        drop_link(archiver);
-    }
+}
+
+void archiver_release(struct archiver *archiver)
+{
+    drop_link(archiver);
 }

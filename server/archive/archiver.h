@@ -26,41 +26,37 @@
 #ifndef SERVER_ARCHIVER_H
 #define SERVER_ARCHIVER_H
 
-#include <uv.h>
-
 #include "archive_batch.h"
 #include "archive_checker.h"
 #include "archive_recall.h"
+#include "node/chore.h"
 
-struct daemon;
-
-/* Zero-initialised is ready. */
 struct archiver {
+    struct chore chore;
     struct archive_shared shared;
     struct archive_checker checker;
     struct archive_recall recall;
-    struct daemon *daemon;
     /* Kept between rounds, for its connection. It is of this generation of the archive. */
     struct archive_link *link;
     uint64_t generation;
 
-    /* A round is sending or proposing. */
-    bool is_busy;
-    uv_work_t work;
     struct archive_batch batch;
-    struct status status;
 
     /* Rounds in a row that failed, and how often the batch has been halved. */
     unsigned failure_count;
     unsigned halved_count;
-    /* Monotonic. */
-    uint64_t next_at_ms;
 };
 
-/* With every tick, on every node. It also steps the checker and the recall. */
-void archiver_step(struct archiver *archiver, struct daemon *daemon);
+/* Also the checker and the recall. */
+void archiver_init(struct archiver *archiver, struct chore_runner *runner);
+
+/* Tell the readers' threads the mark. With every tick, on every node, also while a round is under way. */
+void archiver_share_mark(struct archiver *archiver);
 
 /* End all calls to the archive, the readers' too. The loop ends when their threads are back. */
 void archiver_stop(struct archiver *archiver);
+
+/* After the loop has ended. */
+void archiver_release(struct archiver *archiver);
 
 #endif

@@ -353,7 +353,7 @@ struct status handle_archive_verify(struct call *call, const struct rpc_archive_
     }
     const struct archive_sum absent = archive_sum_absent(&view.months);
     const struct rpc_archive_verified answer = {
-        .finished = !checker->is_verify_due && !checker->is_busy &&
+        .finished = !checker->is_verify_due && chore_is_idle(&checker->chore) &&
                     checker->walk.state == WALK_NONE && checker->repaired.count == 0,
         .compared = checker->is_verify_due ? 0 : checker->walk.record_count,
         .repaired = checker->is_verify_due ? 0 : checker->walk.repaired.count,

@@ -99,10 +99,11 @@ static void on_check(uv_check_t *check)
     joiner_on_applied(daemon->joiner);
     arrivals_step(&life->arrivals, daemon, clock_monotonic_ms());
     /* Nothing is deleted for space that compressing would free. */
-    const bool may_delete = clock_monotonic_ms() >= life->deleter.next_at_ms;
-    upkeep_compress(&life->upkeep, clock_monotonic_ms(), may_delete);
+    const uint64_t now_ms = clock_monotonic_ms();
+    const bool may_delete = now_ms >= life->deleter.chore.next_at_ms;
+    upkeep_compress(&life->upkeep, now_ms, may_delete);
     if (may_delete) {
-        deleter_step(&life->deleter, daemon, !chore_is_idle(&life->upkeep.chores[UPKEEP_COMPRESS]));
+        chore_step(&life->deleter.chore, clock_monotonic_ms());
     }
     review_callers(life);
     step_founding(life);
@@ -128,7 +129,7 @@ static void step_outside(struct life *life)
         visits_step(daemon);
         return;
     }
-    archiver_step(&life->archiver, daemon);
+    archiver_share_mark(&life->archiver);
     remedies_step(daemon);
     survey_step(&life->rounds, daemon);
 }
@@ -161,7 +162,6 @@ static void on_tick(uv_timer_t *timer)
         }
         membership_step(daemon->membership);
         chore_runner_step(&life->chores);
-        deleter_step(&life->deleter, daemon, !chore_is_idle(&life->upkeep.chores[UPKEEP_COMPRESS]));
         step_outside(life);
         arrivals_step(&life->arrivals, daemon, now_ms);
         file_verdicts_step(daemon->file_verdicts, daemon->store,
@@ -418,6 +418,7 @@ static void release(struct daemon *daemon)
                       log_text("error", status.message));
         }
     }
+    archiver_release(daemon->archiver);
     access_log_release(daemon->access_log);
     membership_destroy(daemon->membership);
     joiner_destroy(daemon->joiner);
@@ -502,6 +503,8 @@ static void init_chores(struct life *life)
     struct chore_runner *runner = &life->chores;
     runner->daemon = &life->daemon;
     upkeep_init(&life->upkeep, runner);
+    deleter_init(&life->deleter, &life->upkeep.chores[UPKEEP_COMPRESS], runner);
+    archiver_init(&life->archiver, runner);
     alerter_init(&life->alerter, runner);
     reporter_init(&life->reporter, runner);
     scrubber_init(&life->scrubber, runner);

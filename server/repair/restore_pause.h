@@ -3,7 +3,7 @@
  * delete what should now be kept. So until an administrator has looked and resumed (cluster_view.is_paused):
  *
  *   the export                  sends nothing: store_export() calls it paused
- *   the archive and gateways    get nothing: their workers are not stepped (musterd/life.c)
+ *   the archive and gateways    get nothing: their workers are not stepped (node/chore.h, musterd/life.c)
  *   the deleter                 makes plans, and deletes nothing; the snapshot's confirmations are void
  *   cases and verdicts          wait, as after `export disable`
  *   the relay, and actions      are refused

@@ -1,11 +1,8 @@
 /*
- * The rounds of the deleter.
+ * The rounds of the deleter. A round chooses on the thread, and proposes its choice. If the limits have changed, or the
+ * inventory lags, it proposes that instead.
  *
- *     idle ──something is due──► choosing ──back from the thread──► proposing ──applied──► idle
- *       └──the limits have changed, or the inventory lags──────────────┘
- *
- * With an archive, the choice is proven on a thread of its own before it is proposed. Rounds go on meanwhile, and
- * only make plans.
+ * With an archive, a second chore proves the choice and then proposes it. Rounds go on meanwhile, and only make plans.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -31,8 +28,10 @@
 
 /* ---- On the worker thread ---- */
 
-static struct status choose(struct deletion_round *round)
+static struct status choose(struct chore *chore)
 {
+    struct deleter *deleter = chore->owner;
+    struct deletion_round *round = &deleter->round;
     const struct deletion_rules *rules = &round->rules;
     struct records_delete *command = &round->command;
     struct status status = OK;
@@ -43,23 +42,17 @@ static struct status choose(struct deletion_round *round)
         return status;
     }
     if (!failed(status) && round->ages) {
-        status = deletion_choose_by_age(round->store, rules, &round->plans, &round->arena, command);
+        status = deletion_choose_by_age(round->store, rules, &round->plans, &chore->arena, command);
     }
     if (!failed(status) && command->records.count == 0) {
-        status = deletion_choose_for_limit(round->store, rules, DELETION_RECORDS_MAX, &round->arena,
+        status = deletion_choose_for_limit(round->store, rules, DELETION_RECORDS_MAX, &chore->arena,
                                            command);
     }
     if (!failed(status) && command->records.count == 0 && round->makes_space) {
         status =
-            deletion_choose_for_limit(round->store, rules, DELETION_SPACE, &round->arena, command);
+            deletion_choose_for_limit(round->store, rules, DELETION_SPACE, &chore->arena, command);
     }
     return status;
-}
-
-static void on_work(uv_work_t *work)
-{
-    struct deletion_round *round = &((struct deleter *)work->data)->round;
-    round->status = choose(round);
 }
 
 /* ---- The node's log ---- */
@@ -100,86 +93,84 @@ static void note_deleted(struct deleter *deleter, const struct records_delete *c
     sum->records.count += command->records.count;
 }
 
-static void log_failure(const char *error)
-{
-    log_event(LOG_LEVEL_NOTICE, "upkeep failed, will be tried again", log_text("chore", "delete"),
-              log_text("error", error));
-}
-
 /* ---- Proposing ---- */
 
-static void end_proposal(struct deleter *deleter, const struct records_delete *command,
-                         struct status status, struct apply_outcome outcome)
+/* A round that was overtaken has not failed. */
+static struct status end_proposal(struct deleter *deleter, const struct records_delete *command,
+                                  struct status status, struct apply_outcome outcome)
 {
-    if (failed(status) ||
-        (outcome.refusal != REFUSAL_NONE && outcome.refusal != REFUSAL_MARK_MOVED)) {
-        log_failure(failed(status) ? status.message
-                                   : refusal_reason((enum refusal)outcome.refusal));
-        return;
+    const bool is_overtaken =
+        status.code == STATUS_REFUSED && outcome.refusal == REFUSAL_MARK_MOVED;
+    if (failed(status) && !is_overtaken) {
+        return status;
     }
-    if (outcome.refusal == REFUSAL_NONE && command->records.count > 0) {
+    if (!is_overtaken && command->records.count > 0) {
         note_deleted(deleter, command);
     }
     /* At records_max some more have always arrived. They can wait for the next second. */
     const struct limit_rules *records = &deleter->round.rules.records;
     if (command->reason != DELETION_RECORDS_MAX ||
         records->amount > records->in_force + command->records.count) {
-        deleter->next_at_ms = 0;
+        deleter->chore.next_at_ms = 0;
     }
+    return OK;
 }
 
-static void on_applied(void *argument, struct status status, struct apply_outcome outcome)
+static struct status on_applied(struct chore *chore, struct status status,
+                                struct apply_outcome outcome)
 {
-    struct deleter *deleter = argument;
-    deleter->is_busy = false;
-    end_proposal(deleter, &deleter->round.command, status, outcome);
+    struct deleter *deleter = chore->owner;
+    return end_proposal(deleter, &deleter->round.command, status, outcome);
 }
 
-static void propose(struct deleter *deleter, const struct command *command)
+/* If consensus does not take it, as on a full disk, the next round chooses again. */
+static void propose_deletion(struct chore *chore, const struct records_delete *command)
 {
-    const struct status status = daemon_propose(deleter->daemon, command, on_applied, deleter);
-    deleter->is_busy = !failed(status);
+    (void)chore_propose(
+        chore, &(struct command){.type = COMMAND_RECORDS_DELETE, .body.records_delete = *command});
 }
 
 /* ---- Proving ---- */
 
-static void on_proven_applied(void *argument, struct status status, struct apply_outcome outcome)
+static struct status on_proven_applied(struct chore *chore, struct status status,
+                                       struct apply_outcome outcome)
 {
-    struct deleter *deleter = argument;
-    deleter->proving.is_busy = false;
-    end_proposal(deleter, &deleter->proving.command, status, outcome);
+    struct deleter *deleter = chore->owner;
+    return end_proposal(deleter, &deleter->proving.command, status, outcome);
 }
 
-static void on_prove(uv_work_t *work)
+static struct status prove(struct chore *chore)
 {
-    struct deletion_proving *proving = &((struct deleter *)work->data)->proving;
-    proving->status = archive_proof_deletion(&proving->proof, &proving->command);
+    struct deleter *deleter = chore->owner;
+    return archive_proof_deletion(&deleter->proving.proof, &deleter->proving.command);
 }
 
-static void end_proving(struct deleter *deleter)
+/* The checker reports a failure. */
+static struct status on_proven(struct chore *chore, struct status status)
 {
-    struct daemon *daemon = deleter->daemon;
-    struct deletion_proving *proving = &deleter->proving;
-    proving->is_busy = false;
-    if (daemon->phase == DAEMON_RUNNING && proving->status.code == STATUS_CORRUPT) {
-        daemon_fail(daemon, proving->status);
-    } else if (daemon->phase == DAEMON_RUNNING && daemon_leads(daemon)) {
-        const struct command command = {.type = COMMAND_RECORDS_DELETE,
-                                        .body.records_delete = proving->command};
-        archive_checker_note(&daemon->archiver->checker, &proving->proof, proving->status);
-        deleter->is_stuck = failed(proving->status);
-        proving->is_busy = !failed(proving->status) &&
-                           !failed(daemon_propose(daemon, &command, on_proven_applied, deleter));
+    struct deleter *deleter = chore->owner;
+    archive_checker_note(&chore->daemon->archiver->checker, &deleter->proving.proof, status);
+    deleter->is_stuck = failed(status);
+    if (!failed(status)) {
+        propose_deletion(chore, &deleter->proving.command);
     }
-    archive_link_destroy(proving->proof.link);
-    arena_release(&proving->arena);
+    return OK;
 }
 
-static void on_proven(uv_work_t *work, int code)
+static void release_proof(struct chore *chore)
 {
-    (void)code; /* The work is never cancelled. */
-    end_proving(work->data);
+    struct deleter *deleter = chore->owner;
+    archive_link_destroy(deleter->proving.proof.link);
 }
+
+static const struct chore_row proving_row = {
+    .name = "delete",
+    .needs_leader = true,
+    .work = prove,
+    .on_worked = on_proven,
+    .release = release_proof,
+    .on_answer = on_proven_applied,
+};
 
 /* Were the index of a record lost before the ledger counts it, nobody would ever know. */
 static bool is_in_ledger(struct store *store, const struct records_delete *command)
@@ -193,46 +184,42 @@ static bool is_in_ledger(struct store *store, const struct records_delete *comma
     return is_counted;
 }
 
-static void begin_proving(struct deleter *deleter)
+static struct status begin_proving(struct deleter *deleter)
 {
-    struct daemon *daemon = deleter->daemon;
+    struct daemon *daemon = deleter->chore.daemon;
     struct archive_checker *checker = &daemon->archiver->checker;
     struct deletion_proving *proving = &deleter->proving;
     if (!is_in_ledger(daemon->store, &deleter->round.command)) {
         archive_checker_wake(checker);
         deleter->is_stuck = failed(checker->own_trouble.status);
-        return;
+        return OK;
     }
-    *proving = (struct deletion_proving){.is_busy = true,
-                                         .work.data = deleter,
-                                         .arena = deleter->round.arena,
-                                         .command = deleter->round.command};
-    deleter->round.arena = (struct arena){0};
-    proving->status = archive_proof_init(&proving->proof, daemon);
-    if (!failed(proving->status)) {
-        const int rv = uv_queue_work(daemon->loop, &proving->work, on_prove, on_proven);
-        if (rv == 0) {
-            return;
-        }
-        proving->status = fail(STATUS_IO, "check the archive: %s", uv_strerror(rv));
+    const struct status status = archive_proof_init(&proving->proof, daemon);
+    if (failed(status)) {
+        return on_proven(&proving->chore, status);
     }
-    end_proving(deleter);
+    /* The command moves to the other chore, with its arena. */
+    proving->command = deleter->round.command;
+    proving->chore.arena = deleter->chore.arena;
+    deleter->chore.arena = (struct arena){0};
+    return chore_work(&proving->chore);
 }
 
 /* ---- Ending a round ---- */
 
-static void end_round(struct deleter *deleter)
+static struct status end_round(struct chore *chore, struct status status)
 {
+    struct deleter *deleter = chore->owner;
     const struct deletion_round *round = &deleter->round;
-    const bool has_records = !failed(round->status) && round->command.records.count > 0;
+    const bool has_records = !failed(status) && round->command.records.count > 0;
     const bool was_ageing = deleter->is_ageing;
     const uint64_t now_ms = clock_monotonic_ms();
     if (round->surveys && deleter->survey_at_ms != 0) {
         deleter->plans = round->plans;
         deleter->survey_at_ms = now_ms + (now_ms - round->began_ms) * SURVEY_REST_FACTOR;
     }
-    if (round->only_plans && !failed(round->status)) {
-        return;
+    if (round->only_plans && !failed(status)) {
+        return OK;
     }
     const bool needs_proof = has_records && round->command.archive_generation != 0;
     deleter->is_ageing = has_records && !deletion_is_for_limit(round->command.reason);
@@ -242,28 +229,13 @@ static void end_round(struct deleter *deleter)
     if (!needs_proof && (round->makes_space || has_records)) {
         deleter->is_stuck = !has_records;
     }
-    if (failed(round->status)) {
-        log_failure(round->status.message);
-    } else if (needs_proof) {
-        begin_proving(deleter);
-    } else if (has_records) {
-        propose(deleter, &(struct command){.type = COMMAND_RECORDS_DELETE,
-                                           .body.records_delete = round->command});
+    if (needs_proof) {
+        return begin_proving(deleter);
     }
-}
-
-static void on_worked(uv_work_t *work, int code)
-{
-    struct deleter *deleter = work->data;
-    struct daemon *daemon = deleter->daemon;
-    (void)code; /* The work is never cancelled. */
-    deleter->is_busy = false;
-    if (daemon->phase == DAEMON_RUNNING && deleter->round.status.code == STATUS_CORRUPT) {
-        daemon_fail(daemon, deleter->round.status);
-    } else if (daemon->phase == DAEMON_RUNNING && daemon_leads(daemon)) {
-        end_round(deleter);
+    if (has_records) {
+        propose_deletion(chore, &round->command);
     }
-    arena_release(&deleter->round.arena);
+    return status;
 }
 
 /* ---- Beginning a round ---- */
@@ -323,8 +295,9 @@ struct status deleter_learn_limits(struct deleter *deleter, struct store *store,
     return deleter->size_max != 0 ? OK : read_rules(deleter, store, config);
 }
 
-static struct status begin_choosing(struct deleter *deleter, bool is_compressing)
+static struct status begin_choosing(struct deleter *deleter)
 {
+    const bool is_compressing = !chore_is_idle(deleter->compression);
     struct deletion_round *round = &deleter->round;
     const struct deletion_rules *rules = &round->rules;
     if (!deletion_rules_may_plan(rules)) {
@@ -333,7 +306,7 @@ static struct status begin_choosing(struct deleter *deleter, bool is_compressing
     } else {
         round->surveys = round->began_ms >= deleter->survey_at_ms;
     }
-    round->only_plans = deleter->proving.is_busy || rules->is_paused;
+    round->only_plans = !chore_is_idle(&deleter->proving.chore) || rules->is_paused;
     if (round->only_plans && !round->surveys) {
         return OK;
     }
@@ -341,72 +314,81 @@ static struct status begin_choosing(struct deleter *deleter, bool is_compressing
     round->ages = round->surveys || deleter->is_ageing;
     round->makes_space = rules->space.amount > rules->space.in_force && !is_compressing;
     if (rules->space.amount > rules->space.in_force && is_compressing) {
-        deleter->next_at_ms = 0;
+        deleter->chore.next_at_ms = 0;
     }
     if (!round->ages && !round->makes_space && rules->records.amount <= rules->records.in_force) {
         return OK;
     }
-    const struct status status = store_flush(round->store);
-    if (failed(status)) {
-        return status;
-    }
     if (round->surveys) {
         deleter->survey_at_ms = round->began_ms;
     }
-    deleter->work.data = deleter;
-    const int rv = uv_queue_work(deleter->daemon->loop, &deleter->work, on_work, on_worked);
-    deleter->is_busy = rv == 0;
-    return rv == 0 ? OK : fail(STATUS_IO, "choose records to delete: %s", uv_strerror(rv));
+    return chore_work(&deleter->chore);
 }
 
-static struct status begin_round(struct deleter *deleter, bool is_compressing)
+static struct status begin_round(struct chore *chore, uint64_t now_ms)
 {
-    struct daemon *daemon = deleter->daemon;
+    struct deleter *deleter = chore->owner;
+    struct daemon *daemon = chore->daemon;
     struct deletion_round *round = &deleter->round;
     struct command upkeep;
-    *round = (struct deletion_round){.store = daemon->store, .began_ms = clock_monotonic_ms()};
-    deleter->next_at_ms = round->began_ms + REST_MS;
+    *round = (struct deletion_round){.store = daemon->store, .began_ms = now_ms};
     const struct status status = read_rules(deleter, daemon->store, &daemon->config);
     if (failed(status)) {
         return status;
     }
-    if (!deleter->proving.is_busy && find_upkeep(daemon, &round->rules, &upkeep)) {
-        propose(deleter, &upkeep);
+    if (chore_is_idle(&deleter->proving.chore) && find_upkeep(daemon, &round->rules, &upkeep)) {
+        (void)chore_propose(chore, &upkeep);
         return OK;
     }
     if (!round->rules.can_delete) {
         deleter->plans = (struct deletion_plans){0};
         return OK;
     }
-    return begin_choosing(deleter, is_compressing);
+    return begin_choosing(deleter);
 }
 
-void deleter_step(struct deleter *deleter, struct daemon *daemon, bool is_compressing)
+/* Logs what was deleted once deleting rests. A follower forgets all else. */
+static void refresh(struct chore *chore, uint64_t now_ms)
 {
-    const uint64_t now_ms = clock_monotonic_ms();
-    deleter->daemon = daemon;
-    if (deleter->is_busy || daemon->phase != DAEMON_RUNNING) {
-        return;
-    }
-    if (deleter->next_at_ms != 0 &&
+    struct deleter *deleter = chore->owner;
+    if (chore->next_at_ms != 0 &&
         (deleter->logged_at_ms == 0 || now_ms >= deleter->logged_at_ms + LOG_EVERY_MS)) {
         log_deleted(deleter);
     }
-    if (!daemon_leads(daemon)) {
-        log_deleted(deleter);
-        if (!deleter->proving.is_busy) {
-            *deleter = (struct deleter){.daemon = daemon};
-        }
-    } else if (now_ms >= deleter->next_at_ms) {
-        const struct status status = begin_round(deleter, is_compressing);
-        if (failed(status)) {
-            log_failure(status.message);
-        }
+    if (daemon_leads(chore->daemon)) {
+        return;
     }
+    log_deleted(deleter);
+    if (chore_is_idle(&deleter->proving.chore)) {
+        *deleter = (struct deleter){.chore = *chore,
+                                    .compression = deleter->compression,
+                                    .proving.chore = deleter->proving.chore};
+        chore->next_at_ms = 0;
+    }
+}
+
+static const struct chore_row round_row = {
+    .name = "delete",
+    .needs_leader = true,
+    .needs_flush = true,
+    .interval_ms = REST_MS,
+    .refresh = refresh,
+    .begin = begin_round,
+    .work = choose,
+    .on_worked = end_round,
+    .on_answer = on_applied,
+};
+
+void deleter_init(struct deleter *deleter, const struct chore *compression,
+                  struct chore_runner *runner)
+{
+    *deleter = (struct deleter){.compression = compression};
+    chore_init(&deleter->chore, &round_row, deleter, runner);
+    chore_init(&deleter->proving.chore, &proving_row, deleter, runner);
 }
 
 void deleter_wake(struct deleter *deleter)
 {
-    deleter->next_at_ms = 0;
+    deleter->chore.next_at_ms = 0;
     deleter->survey_at_ms = 0;
 }

@@ -33,12 +33,9 @@
 #ifndef SERVER_DELETER_H
 #define SERVER_DELETER_H
 
-#include <uv.h>
-
 #include "archive/archive_proof.h"
 #include "deletion_plan.h"
-
-struct daemon;
+#include "node/chore.h"
 
 /* What the worker thread reads and writes. */
 struct deletion_round {
@@ -54,28 +51,21 @@ struct deletion_round {
     /* Monotonic. */
     uint64_t began_ms;
 
-    struct arena arena;
+    /* Its lists are in the chore's arena. */
     struct records_delete command;
-    struct status status;
 };
 
 /* A choice on its way through the archive's proof. */
 struct deletion_proving {
-    /* It is being proven or proposed. */
-    bool is_busy;
-    uv_work_t work;
-    struct arena arena;
+    struct chore chore;
     struct records_delete command;
     struct archive_proof proof;
-    struct status status;
 };
 
-/* Zero-initialised is ready. */
 struct deleter {
-    struct daemon *daemon;
-    /* A round is choosing or proposing. */
-    bool is_busy;
-    uv_work_t work;
+    struct chore chore;
+    /* Nothing goes for space while this chore is under way, because it frees some. */
+    const struct chore *compression;
     struct deletion_round round;
     struct deletion_proving proving;
 
@@ -100,12 +90,11 @@ struct deleter {
     uint64_t logged_at_ms;
 
     /* Monotonic. */
-    uint64_t next_at_ms;
     uint64_t survey_at_ms;
 };
 
-/* With every tick, on every node. Nothing goes for space while `is_compressing`, which frees some. */
-void deleter_step(struct deleter *deleter, struct daemon *daemon, bool is_compressing);
+void deleter_init(struct deleter *deleter, const struct chore *compression,
+                  struct chore_runner *runner);
 
 /* Reads the limits unless they are known. Records may reach a new leader before its first round.
  * It writes `round.rules`, which no worker reads before the limits are known. */

@@ -200,7 +200,7 @@ struct status intake_admit(struct intake *intake, const struct records_put *put)
     store_size(intake->store, &size);
     const uint64_t size_max = deleter->size_max;
     if (size.used > size_max && !deleter->is_stuck) {
-        deleter->next_at_ms = 0;
+        deleter->chore.next_at_ms = 0;
     }
     deleter->is_refusing = !has_room(intake, &size, size_max);
     if (deleter->is_refusing) {

@@ -60,6 +60,12 @@ static void apply(struct command command)
 
 #define APPLY(type_, ...) apply((struct command){.type = COMMAND_##type_, .body = {__VA_ARGS__}})
 
+static void begin_term(void)
+{
+    static const struct chore idle;
+    deleter_init(&deleter, &idle, &(struct chore_runner){.daemon = &node});
+}
+
 /* Each round is that of a new leader, which does not rest first. */
 static void keep_up(void)
 {
@@ -68,8 +74,8 @@ static void keep_up(void)
     do {
         CHECK(rounds++ < ROUNDS_MAX);
         proposed_count = 0;
-        deleter = (struct deleter){0};
-        deleter_step(&deleter, &node, false);
+        begin_term();
+        chore_step(&deleter.chore, clock_monotonic_ms());
         CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
         if (store_purge_due(fixture.store, fixture.at_ms)) {
             APPLY(INDEX_PURGE, .index_purge = {STORE_PURGE_MAX});
@@ -451,10 +457,10 @@ static void test_new_leader_refuses_old_records(void **state)
     begin((struct config){.records_max = 1024});
     add_mail(1024, START_MS - DAY_MS);
     keep_up();
-    deleter = (struct deleter){0};
+    begin_term();
     CHECK_U64(admit((struct arrival){RECORD_MESSAGE, 1, START_MS - 9 * DAY_MS, 0}).code,
               STATUS_INVALID);
-    deleter = (struct deleter){0};
+    begin_term();
     CHECK_OK(admit((struct arrival){RECORD_MESSAGE, 1, START_MS, 0}));
     end();
 }
