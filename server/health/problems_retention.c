@@ -72,7 +72,7 @@ static enum problem_phrase stuck_remedy(struct daemon *daemon, struct arena *are
 static void look_at_deleter(struct daemon *daemon, struct problem_list *list)
 {
     const struct deleter *deleter = daemon->deleter;
-    if (deleter->is_stuck && deleter->is_refusing) {
+    if (deleter_is_stuck(deleter) && deleter->refusals.lacked_room) {
         topic(list, "outbox");
         add(list, PROBLEM_STORE_FULL, VALUES(.advice = stuck_remedy(daemon, list->arena)));
         severe(list);
@@ -80,7 +80,7 @@ static void look_at_deleter(struct daemon *daemon, struct problem_list *list)
     for (size_t i = 0; i < deleter->plans.count; i++) {
         const struct deletion_plan *plan = &deleter->plans.items[i];
         const bool stops_feeds =
-            deleter->has_refused_current && intake_is_filled_by(plan, daemon->store);
+            deleter->refusals.met_future_mail && intake_is_filled_by(plan, daemon->store);
         if (plan->waits || stops_feeds) {
             look_at_plan(list, plan);
         }

@@ -145,12 +145,17 @@ static struct status prove(struct chore *chore)
     return archive_proof_deletion(&deleter->proving.proof, &deleter->proving.command);
 }
 
+static void note_archive(struct deleter *deleter, struct status status)
+{
+    deleter->obstacle = failed(status) ? OBSTACLE_PROOF : OBSTACLE_NONE;
+}
+
 /* The checker reports a failure. */
 static struct status on_proven(struct chore *chore, struct status status)
 {
     struct deleter *deleter = chore->owner;
     archive_checker_note(&chore->daemon->archiver->checker, &deleter->proving.proof, status);
-    deleter->is_stuck = failed(status);
+    note_archive(deleter, status);
     if (!failed(status)) {
         propose_deletion(chore, &deleter->proving.command);
     }
@@ -191,7 +196,8 @@ static struct status begin_proving(struct deleter *deleter)
     struct deletion_proving *proving = &deleter->proving;
     if (!is_in_ledger(daemon->store, &deleter->round.command)) {
         archive_checker_wake(checker);
-        deleter->is_stuck = failed(checker->own_trouble.status);
+        /* Waiting for a census is no obstacle, unless the checker fails. */
+        note_archive(deleter, checker->own_trouble.status);
         return OK;
     }
     const struct status status = archive_proof_init(&proving->proof, daemon);
@@ -221,21 +227,22 @@ static struct status end_round(struct chore *chore, struct status status)
     if (round->only_plans && !failed(status)) {
         return OK;
     }
-    const bool needs_proof = has_records && round->command.archive_generation != 0;
     deleter->is_ageing = has_records && !deletion_is_for_limit(round->command.reason);
     if (was_ageing && !deleter->is_ageing) {
         deleter->survey_at_ms = 0;
     }
-    if (!needs_proof && (round->makes_space || has_records)) {
-        deleter->is_stuck = !has_records;
+    if (!has_records) {
+        if (round->makes_space) {
+            deleter->obstacle = OBSTACLE_CHOICE;
+        }
+        return status;
     }
-    if (needs_proof) {
+    if (round->command.archive_generation != 0) {
         return begin_proving(deleter);
     }
-    if (has_records) {
-        propose_deletion(chore, &round->command);
-    }
-    return status;
+    deleter->obstacle = OBSTACLE_NONE;
+    propose_deletion(chore, &round->command);
+    return OK;
 }
 
 /* ---- Beginning a round ---- */
@@ -265,12 +272,15 @@ static bool find_upkeep(struct daemon *daemon, const struct deletion_rules *rule
 
 static void note_limits(struct deleter *deleter, const struct deletion_rules *rules)
 {
-    const bool is_full = rules->space.amount > rules->space.in_force;
     deleter->records_max = rules->records.in_force;
     deleter->size_max = rules->space.in_force;
     deleter->is_far_from_limits = rules->records.amount + FAR_COUNT < rules->records.in_force &&
                                   rules->space.amount + FAR_SIZE < rules->space.in_force;
-    deleter->is_stuck = is_full && (deleter->is_stuck || !rules->can_delete || rules->is_paused);
+    if (rules->space.amount <= rules->space.in_force) {
+        deleter->obstacle = OBSTACLE_NONE;
+    } else if (!rules->can_delete || rules->is_paused) {
+        deleter->obstacle = OBSTACLE_RULES;
+    }
 }
 
 static struct status read_rules(struct deleter *deleter, struct store *store,
@@ -385,6 +395,13 @@ void deleter_init(struct deleter *deleter, const struct chore *compression,
     *deleter = (struct deleter){.compression = compression};
     chore_init(&deleter->chore, &round_row, deleter, runner);
     chore_init(&deleter->proving.chore, &proving_row, deleter, runner);
+}
+
+void deleter_hurry(struct deleter *deleter)
+{
+    if (!deleter_is_stuck(deleter)) {
+        deleter->chore.next_at_ms = 0;
+    }
 }
 
 void deleter_wake(struct deleter *deleter)

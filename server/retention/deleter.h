@@ -62,6 +62,32 @@ struct deletion_proving {
     struct archive_proof proof;
 };
 
+/*
+ * What keeps the deleter from making room. A feed that finds the store full is told to wait if there is no obstacle, and
+ * that nothing can be deleted if there is one.
+ *
+ * An attempt goes through rules, choice and proof, and the stage at which it stops names the obstacle. That stands while
+ * the next attempt is under way, so that feeds and `muster status` get a steady answer. It is gone when a choice has got
+ * through, or when the store is within its limit again.
+ */
+enum deletion_obstacle {
+    OBSTACLE_NONE,
+    /* The cluster may not delete yet, or is paused after a restore. */
+    OBSTACLE_RULES,
+    /* The choice for space has failed, or found nothing that may go. */
+    OBSTACLE_CHOICE,
+    /* The archive cannot be counted, or was not seen to hold the choice. */
+    OBSTACLE_PROOF,
+};
+
+/* What intake.c last told the feeds, for `muster status`. The deleter only forgets it with the leadership. */
+struct intake_refusals {
+    /* The last submission found no room. */
+    bool lacked_room;
+    /* The last current mail at a limit had to wait, because of mail that is dated in the future. */
+    bool met_future_mail;
+};
+
 struct deleter {
     struct chore chore;
     /* Nothing goes for space while this chore is under way, because it frees some. */
@@ -73,12 +99,8 @@ struct deleter {
     struct deletion_plans plans;
     /* The last round deleted by age, so there may be more. */
     bool is_ageing;
-    /* The store is beyond its limit, and the last round could delete nothing for it. */
-    bool is_stuck;
-    /* The last submission found no room. */
-    bool is_refusing;
-    /* The last current mail at a limit had to wait, because of mail that is dated in the future. */
-    bool has_refused_current;
+    enum deletion_obstacle obstacle;
+    struct intake_refusals refusals;
     /* As of the last round, no submission can reach a limit before the next. */
     bool is_far_from_limits;
     /* As last read; the second is 0 until then. */
@@ -100,6 +122,14 @@ void deleter_init(struct deleter *deleter, const struct chore *compression,
  * It writes `round.rules`, which no worker reads before the limits are known. */
 MUST_USE struct status deleter_learn_limits(struct deleter *deleter, struct store *store,
                                             const struct config *config);
+
+static inline bool deleter_is_stuck(const struct deleter *deleter)
+{
+    return deleter->obstacle != OBSTACLE_NONE;
+}
+
+/* The store is beyond its limit, so the next round does not wait, unless the deleter is stuck. */
+void deleter_hurry(struct deleter *deleter);
 
 /* A setting or a confirmation has changed the plans. */
 void deleter_wake(struct deleter *deleter);

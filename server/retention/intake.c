@@ -151,7 +151,8 @@ static bool has_current_mail(const struct records_put *put)
 /* For current mail. If a limit has deleted mail of the future, the next survey is sure to make a plan. */
 static struct status check_future(struct intake *intake, const char *limit)
 {
-    struct deleter *deleter = intake->deleter;
+    const struct deleter *deleter = intake->deleter;
+    struct intake_refusals *refusals = &intake->deleter->refusals;
     const struct deletion_rules *rules = &deleter->round.rules;
     const struct deletion_plan *plan =
         deletion_plans_find(&deleter->plans, DELETION_FUTURE, RETENTION_MAIL);
@@ -159,8 +160,8 @@ static struct status check_future(struct intake *intake, const char *limit)
         rules->classes[RETENTION_MAIL].future.complete_from_ms != 0) {
         return fail(STATUS_BUSY, "the cluster is at %s, and counts its records", limit);
     }
-    deleter->has_refused_current = intake_is_filled_by(plan, intake->store);
-    if (deleter->has_refused_current) {
+    refusals->met_future_mail = intake_is_filled_by(plan, intake->store);
+    if (refusals->met_future_mail) {
         return fail(STATUS_FULL, "mail that is dated in the future fills %s: see `muster status`",
                     limit);
     }
@@ -199,12 +200,12 @@ struct status intake_admit(struct intake *intake, const struct records_put *put)
     }
     store_size(intake->store, &size);
     const uint64_t size_max = deleter->size_max;
-    if (size.used > size_max && !deleter->is_stuck) {
-        deleter->chore.next_at_ms = 0;
+    if (size.used > size_max) {
+        deleter_hurry(deleter);
     }
-    deleter->is_refusing = !has_room(intake, &size, size_max);
-    if (deleter->is_refusing) {
-        return deleter->is_stuck
+    deleter->refusals.lacked_room = !has_room(intake, &size, size_max);
+    if (deleter->refusals.lacked_room) {
+        return deleter_is_stuck(deleter)
                    ? fail(STATUS_FULL, "the store is full, and nothing can be deleted: see `muster "
                                        "status`")
                    : fail(STATUS_BUSY, "the store is full; room is being made");
