@@ -37,8 +37,8 @@ bool account_of(const struct message_record *message, struct arena *arena,
         out->kind = RECORD_KEY_SENDER;
         (void)record_key_normalise(out->kind, sender_strip_batv(message->sender), room, &text);
     }
-    out->text = text.size > 0 ? arena_try_copy(arena, text) : text;
-    return out->text.size > 0 && out->text.data != NULL;
+    out->text = text.size > 0 ? arena_copy(arena, text) : text;
+    return out->text.size > 0;
 }
 
 static const char *class_of(struct search_choice account)
@@ -46,10 +46,10 @@ static const char *class_of(struct search_choice account)
     return account.kind == RECORD_KEY_USER ? RECORD_CLASS_MAIL : "outgoing";
 }
 
-bool account_print(struct search_choice account, struct buffer *out)
+void account_print(struct search_choice account, struct buffer *out)
 {
     search_value_print(out, slice_of(key_row_get(account.kind)->text_name), account.text);
-    return buffer_try_print(out, " class:%s", class_of(account));
+    buffer_print(out, " class:%s", class_of(account));
 }
 
 void account_activity_add(struct account_activity *activity, const struct message_record *message)
@@ -143,9 +143,8 @@ static struct status read_page(struct tally *tally, struct record_position *posi
         const struct sent sent = {views[i].observed_at_ms, (uint64_t)crc32c(0, views[i].serial)
                                                                    << 32U |
                                                                crc32c(0, views[i].id)};
-        if (views[i].fits && views[i].sequence <= tally->through &&
-            !buffer_try_append(&tally->sent, &sent, sizeof sent)) {
-            status = fail(STATUS_NO_MEMORY, "count an account's messages");
+        if (views[i].fits && views[i].sequence <= tally->through) {
+            buffer_append(&tally->sent, &sent, sizeof sent);
         }
     }
     arena_release(&arena);

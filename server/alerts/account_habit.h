@@ -37,12 +37,12 @@ struct account_activity {
     bool lacks_history;
 };
 
-/* False if the message is not of an own account, or memory runs out. The text lies in `arena`. */
+/* False if the message is not of an own account. The text lies in `arena`. */
 bool account_of(const struct message_record *message, struct arena *arena,
                 struct search_choice *out);
 
-/* Append the text of the search for its messages. False when memory runs out. */
-bool account_print(struct search_choice account, struct buffer *out);
+/* Append the text of the search for its messages. */
+void account_print(struct search_choice account, struct buffer *out);
 
 void account_activity_add(struct account_activity *activity, const struct message_record *message);
 

@@ -52,11 +52,6 @@ struct change {
     struct arena *scratch;
 };
 
-static struct status no_memory(void)
-{
-    return fail(STATUS_NO_MEMORY, "look for alerts");
-}
-
 /* ---- People ---- */
 
 static bool is_web(const struct message_record *message)
@@ -124,10 +119,9 @@ static void add_people(struct alert_finding *finding, const struct message_recor
 
 /* ---- Findings ---- */
 
-static bool keep_text(struct arena *arena, struct slice *text, size_t size_max)
+static void keep_text(struct arena *arena, struct slice *text, size_t size_max)
 {
-    *text = arena_try_copy(arena, slice_cut(*text, size_max));
-    return text->data != NULL;
+    *text = arena_copy(arena, slice_cut(*text, size_max));
 }
 
 /* Its texts are copied. */
@@ -138,19 +132,19 @@ static struct status add_finding(struct alert_look *look, struct alert_finding *
     while (sum < look->findings + look->finding_count && !alert_finding_is_same(sum, finding)) {
         sum++;
     }
-    bool done = keep_text(arena, &finding->detail, STORE_ALERT_TEXT_SIZE_MAX);
-    for (size_t i = 0; done && i < finding->people.count; i++) {
-        done = keep_text(arena, (struct slice *)finding->people.items + i, SIZE_MAX);
+    keep_text(arena, &finding->detail, STORE_ALERT_TEXT_SIZE_MAX);
+    for (size_t i = 0; i < finding->people.count; i++) {
+        keep_text(arena, (struct slice *)finding->people.items + i, SIZE_MAX);
     }
     if (sum == look->findings + look->finding_count) {
         look->finding_count++;
         *sum = *finding;
         sum->count = 0;
         sum->people = (struct codec_list){0};
-        done = done && keep_text(arena, &sum->search, STORE_ALERT_SEARCH_SIZE_MAX) &&
-               keep_text(arena, &sum->value, STORE_ALERT_TEXT_SIZE_MAX);
+        keep_text(arena, &sum->search, STORE_ALERT_SEARCH_SIZE_MAX);
+        keep_text(arena, &sum->value, STORE_ALERT_TEXT_SIZE_MAX);
     }
-    return done && alert_finding_add(sum, finding, arena) ? OK : no_memory();
+    return alert_finding_add(sum, finding, arena) ? OK : fail(STATUS_NO_MEMORY, "look for alerts");
 }
 
 /* NULL if there is none. */
@@ -237,15 +231,15 @@ static struct status add_malware(struct looker *looker, const struct change *cha
 {
     const struct alert_finding *sum = find_malware(looker, one);
     struct buffer search = {0};
-    struct status status = no_memory();
-    if (sum != NULL || convicted_file_print(one, malware_finding_of(change->after), &search)) {
-        const struct alert_finding finding = {.kind = ALERT_MALWARE,
-                                              .search =
-                                                  sum != NULL ? sum->search : buffer_slice(&search),
-                                              .value = one->file.name,
-                                              .detail = sum != NULL ? sum->detail : one->threat};
-        status = add_message(looker, finding, change, was_found);
+    if (sum == NULL) {
+        convicted_file_print(one, malware_finding_of(change->after), &search);
     }
+    const struct alert_finding finding = {.kind = ALERT_MALWARE,
+                                          .search =
+                                              sum != NULL ? sum->search : buffer_slice(&search),
+                                          .value = one->file.name,
+                                          .detail = sum != NULL ? sum->detail : one->threat};
+    const struct status status = add_message(looker, finding, change, was_found);
     buffer_release(&search);
     return status;
 }
@@ -279,19 +273,16 @@ static struct status add_hit(struct looker *looker, const struct watch_view *wat
 {
     const bool is_request = is_web(change->after);
     struct buffer search = {0};
-    struct status status = no_memory();
-    if (watch_hit_print(watch, hit, is_request, &search)) {
-        const struct alert_finding finding = {
-            .kind = is_request ? ALERT_WEB : ALERT_MAIL,
-            .watch = watch->name,
-            .search = buffer_slice(&search),
-            .value = hit->indicator.text,
-            .detail =
-                is_request ? record_url_host(change->after->request.url) : change->after->subject,
-            .casebook = watch->casebook,
-        };
-        status = add_message(looker, finding, change, was_found);
-    }
+    watch_hit_print(watch, hit, is_request, &search);
+    const struct alert_finding finding = {
+        .kind = is_request ? ALERT_WEB : ALERT_MAIL,
+        .watch = watch->name,
+        .search = buffer_slice(&search),
+        .value = hit->indicator.text,
+        .detail = is_request ? record_url_host(change->after->request.url) : change->after->subject,
+        .casebook = watch->casebook,
+    };
+    const struct status status = add_message(looker, finding, change, was_found);
     buffer_release(&search);
     return status;
 }
@@ -335,10 +326,8 @@ static struct status note_account(struct looker *looker, const struct change *ch
         *activity =
             (struct account_activity){.account = account, .subject = change->after->subject};
         struct arena *arena = &looker->look->arena;
-        if (!keep_text(arena, &activity->account.text, SIZE_MAX) ||
-            !keep_text(arena, &activity->subject, STORE_ALERT_TEXT_SIZE_MAX)) {
-            return no_memory();
-        }
+        keep_text(arena, &activity->account.text, SIZE_MAX);
+        keep_text(arena, &activity->subject, STORE_ALERT_TEXT_SIZE_MAX);
     }
     account_activity_add(activity, change->after);
     return OK;
@@ -349,7 +338,8 @@ static struct status judge_account(struct looker *looker, struct account_activit
 {
     struct alert_look *look = looker->look;
     struct buffer search = {0};
-    struct status status = account_print(activity->account, &search) ? OK : no_memory();
+    struct status status = OK;
+    account_print(activity->account, &search);
     struct slice person = slice_cut(activity->account.text, STORE_ALERT_TEXT_SIZE_MAX);
     struct alert_finding finding = {.kind = ALERT_ACCOUNT,
                                     .search = buffer_slice(&search),
@@ -358,7 +348,7 @@ static struct status judge_account(struct looker *looker, struct account_activit
                                     .detail = activity->subject};
     bool is_unusual = false;
     finding.only_adds = find_growing_alert(looker, &finding) != NULL;
-    if (!failed(status) && !finding.only_adds) {
+    if (!finding.only_adds) {
         status = account_judge(look->store, &look->reach, look->through, activity, &is_unusual);
     }
     if (!failed(status) && (finding.only_adds || is_unusual)) {
@@ -404,11 +394,8 @@ static struct status stories_at(const struct codec_list *revisions, uint64_t seq
                                 struct arena *arena, struct codec_list *out)
 {
     const struct record_view *all = revisions->items;
-    struct record_view *kept = arena_try_alloc(arena, revisions->count, sizeof *kept);
+    struct record_view *kept = arena_alloc(arena, revisions->count, sizeof *kept);
     size_t count = 0;
-    if (kept == NULL) {
-        return no_memory();
-    }
     for (size_t i = 0; i < revisions->count; i++) {
         if (all[i].sequence <= sequence) {
             kept[count++] = all[i];
@@ -434,10 +421,9 @@ static struct status read_held(struct store *store, struct change *change, uint6
                                       .id = slice_of(message_record_id(&original, id)),
                                       .below = UINT64_MAX};
     struct codec_list revisions = {0};
-    struct message_record *held = arena_try_alloc(change->scratch, 1, sizeof *held);
+    struct message_record *held = arena_alloc(change->scratch, 1, sizeof *held);
     struct status status =
-        held == NULL ? no_memory()
-                     : store_story(store, change->scratch, &query, STORY_REVISIONS_MAX, &revisions);
+        store_story(store, change->scratch, &query, STORY_REVISIONS_MAX, &revisions);
     const struct record_view *all = revisions.items;
     for (size_t i = 0; !failed(status) && change->before == NULL && i < revisions.count; i++) {
         status =

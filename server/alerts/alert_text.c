@@ -13,77 +13,80 @@ _Static_assert(RPC_ALERT_PEOPLE_MAX == STORE_ALERT_PEOPLE_MAX &&
                "an answer takes what is stored");
 
 /* Nothing if the text is empty. */
-static bool print_part(struct buffer *out, const char *before, struct slice text, const char *after)
+static void print_part(struct buffer *out, const char *before, struct slice text, const char *after)
 {
     const struct slice part = slice_cut(text, PART_SIZE_MAX);
-    return text.size == 0 || buffer_try_print(out, "%s%.*s%s%s", before, SLICE_ARG(part),
-                                              part.size < text.size ? "..." : "", after);
+    if (text.size > 0) {
+        buffer_print(out, "%s%.*s%s%s", before, SLICE_ARG(part), part.size < text.size ? "..." : "",
+                     after);
+    }
 }
 
-static bool print_people(struct buffer *out, const struct alert_finding *finding)
+static void print_people(struct buffer *out, const struct alert_finding *finding)
 {
     const struct slice *people = finding->people.items;
     const size_t size_max = out->size + PEOPLE_SIZE_MAX;
     size_t count = 0;
     if (finding->people.count == 0) {
-        return buffer_try_print(out, "unknown %s",
-                                finding->kind == ALERT_WEB ? "users" : "recipients");
+        buffer_print(out, "unknown %s", finding->kind == ALERT_WEB ? "users" : "recipients");
+        return;
     }
     for (; count < finding->people.count &&
            (count == 0 || out->size + people[count].size + 2 <= size_max);
          count++) {
-        if (!print_part(out, count > 0 ? ", " : "", people[count], "")) {
-            return false;
-        }
+        print_part(out, count > 0 ? ", " : "", people[count], "");
     }
-    return (count == finding->people.count && !finding->has_more_people) ||
-           buffer_try_print(out, " and others");
+    if (count < finding->people.count || finding->has_more_people) {
+        buffer_print(out, " and others");
+    }
 }
 
-static bool print_count(struct buffer *out, const struct alert_finding *finding)
+static void print_count(struct buffer *out, const struct alert_finding *finding)
 {
     const uint64_t count = finding->count;
-    return buffer_try_print(out, " (%llu %s%s)", (unsigned long long)count,
-                            finding->kind == ALERT_WEB ? "request" : "message",
-                            count == 1 ? "" : "s");
+    buffer_print(out, " (%llu %s%s)", (unsigned long long)count,
+                 finding->kind == ALERT_WEB ? "request" : "message", count == 1 ? "" : "s");
 }
 
-static bool print_malware(struct buffer *out, const struct alert_finding *finding)
+static void print_malware(struct buffer *out, const struct alert_finding *finding)
 {
-    return buffer_try_print(out, "malware") && print_part(out, " ", finding->detail, "") &&
-           print_part(out, " in ", finding->value, "") &&
-           buffer_try_print(out, " was delivered to ") && print_people(out, finding);
+    buffer_print(out, "malware");
+    print_part(out, " ", finding->detail, "");
+    print_part(out, " in ", finding->value, "");
+    buffer_print(out, " was delivered to ");
+    print_people(out, finding);
 }
 
-static bool print_mail(struct buffer *out, const struct alert_finding *finding)
+static void print_mail(struct buffer *out, const struct alert_finding *finding)
 {
-    return buffer_try_print(out, "mail") &&
-           print_part(out, finding->count > 1 ? " such as \"" : " \"", finding->detail, "\"") &&
-           print_part(out, ", which matches the watch \"", finding->watch, "\",") &&
-           buffer_try_print(out, finding->has_reached
-                                     ? " was delivered to "
-                                     : " arrived, but was not delivered so far, to ") &&
-           print_people(out, finding);
+    buffer_print(out, "mail");
+    print_part(out, finding->count > 1 ? " such as \"" : " \"", finding->detail, "\"");
+    print_part(out, ", which matches the watch \"", finding->watch, "\",");
+    buffer_print(out, finding->has_reached ? " was delivered to "
+                                           : " arrived, but was not delivered so far, to ");
+    print_people(out, finding);
 }
 
-static bool print_web(struct buffer *out, const struct alert_finding *finding)
+static void print_web(struct buffer *out, const struct alert_finding *finding)
 {
-    return print_people(out, finding) &&
-           print_part(out, finding->has_reached ? " opened " : " requested, but did not reach, ",
-                      finding->detail.size > 0 ? finding->detail : slice_of("a site"), "") &&
-           print_part(out, ", which matches the watch \"", finding->watch, "\"");
+    print_people(out, finding);
+    print_part(out, finding->has_reached ? " opened " : " requested, but did not reach, ",
+               finding->detail.size > 0 ? finding->detail : slice_of("a site"), "");
+    print_part(out, ", which matches the watch \"", finding->watch, "\"");
 }
 
-static bool print_account(struct buffer *out, const struct alert_finding *finding)
+static void print_account(struct buffer *out, const struct alert_finding *finding)
 {
-    return print_part(out, "the account ", finding->value, " sends far more than usual") &&
-           (!finding->is_guess || buffer_try_print(out, " (a guess, as older mail is missing)")) &&
-           print_part(out, ": \"", finding->detail, "\"");
+    print_part(out, "the account ", finding->value, " sends far more than usual");
+    if (finding->is_guess) {
+        buffer_print(out, " (a guess, as older mail is missing)");
+    }
+    print_part(out, ": \"", finding->detail, "\"");
 }
 
 static const struct {
     const char *name;
-    bool (*print)(struct buffer *out, const struct alert_finding *finding);
+    void (*print)(struct buffer *out, const struct alert_finding *finding);
 } kinds[] = {
     [ALERT_MALWARE] = {"malware", print_malware},
     [ALERT_MAIL] = {"mail", print_mail},
@@ -100,7 +103,7 @@ static struct slice indicator_search_of(const struct alert_finding *finding)
                : (struct slice){0};
 }
 
-bool alert_describe(const struct alert_view *alert, struct arena *arena, struct rpc_alert *out)
+void alert_describe(const struct alert_view *alert, struct arena *arena, struct rpc_alert *out)
 {
     struct alert_finding finding = alert->finding;
     struct buffer text = {0};
@@ -111,11 +114,12 @@ bool alert_describe(const struct alert_view *alert, struct arena *arena, struct 
     if (finding.count == 0) {
         finding.count = 1;
     }
-    const bool done = kinds[finding.kind].print(&text, &finding) && print_count(&text, &finding);
+    kinds[finding.kind].print(&text, &finding);
+    print_count(&text, &finding);
     *out = (struct rpc_alert){
         .number = alert->number,
         .kind = slice_of(kinds[finding.kind].name),
-        .what = arena_try_copy(arena, slice_cut(buffer_slice(&text), RPC_TEXT_SIZE_MAX)),
+        .what = arena_copy(arena, slice_cut(buffer_slice(&text), RPC_TEXT_SIZE_MAX)),
         .raised_ms = alert->raised_ms,
         .changed_ms = alert->changed_ms,
         .count = finding.count,
@@ -135,5 +139,4 @@ bool alert_describe(const struct alert_view *alert, struct arena *arena, struct 
         .done_by = alert->done_by,
     };
     buffer_release(&text);
-    return done && out->what.data != NULL;
 }

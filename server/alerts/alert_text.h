@@ -9,7 +9,7 @@
 #include "protocol/alert_messages.h"
 #include "store/alerts.h"
 
-/* It borrows from `alert` and `arena`. False when memory runs out. */
-bool alert_describe(const struct alert_view *alert, struct arena *arena, struct rpc_alert *out);
+/* It borrows from `alert` and `arena`. */
+void alert_describe(const struct alert_view *alert, struct arena *arena, struct rpc_alert *out);
 
 #endif

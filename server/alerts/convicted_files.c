@@ -107,18 +107,17 @@ struct status convicted_files_find(struct store *store, const struct message_rec
     return status;
 }
 
-bool convicted_file_print(const struct convicted_file *one, const char *finding, struct buffer *out)
+void convicted_file_print(const struct convicted_file *one, const char *finding, struct buffer *out)
 {
     const bool has_digest = one->file.sha256.size > 0;
     if (has_digest) {
         search_value_print(out, slice_of("sha256"), one->file.sha256);
     }
-    bool done = true;
     if (one->threat.size > 0) {
-        done = !has_digest || buffer_try_print(out, " or ");
+        buffer_print(out, "%s", has_digest ? " or " : "");
         search_value_print(out, slice_of("threat"), one->threat);
     } else if (!has_digest) {
-        done = buffer_try_print(out, "verdict:%s", finding);
+        buffer_print(out, "verdict:%s", finding);
     }
-    return done && buffer_try_print(out, " class:mail");
+    buffer_print(out, " class:mail");
 }

@@ -37,8 +37,8 @@ MUST_USE struct status convicted_files_find(struct store *store,
 bool convicted_files_include(const struct convicted_files *earlier,
                              const struct convicted_file *one);
 
-/* The search for mail with its digest or its threat, or without both for `finding`. False when memory runs out. */
-bool convicted_file_print(const struct convicted_file *one, const char *finding,
+/* The search for mail with its digest or its threat, or without both for `finding`. */
+void convicted_file_print(const struct convicted_file *one, const char *finding,
                           struct buffer *out);
 
 #endif

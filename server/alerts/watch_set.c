@@ -21,11 +21,6 @@ struct watch_entry {
     uint64_t added_ms;
 };
 
-static struct status no_memory(void)
-{
-    return fail(STATUS_NO_MEMORY, "read a watch");
-}
-
 /* ---- The table ---- */
 
 static int compare_keys(const struct record_key *left, const struct record_key *right)
@@ -48,9 +43,8 @@ static struct status add_entry(struct watch_set *set, struct watch_entry entry, 
     struct status status = OK;
     if (keys.count > 0) {
         entry.key.kind = keys.items[0].kind;
-        entry.key.value = arena_try_copy(arena, keys.items[0].value);
+        entry.key.value = arena_copy(arena, keys.items[0].value);
         set->entries[set->entry_count++] = entry;
-        status = entry.key.value.data != NULL ? OK : no_memory();
     }
     arena_release(&scratch);
     return status;
@@ -90,10 +84,10 @@ struct status watch_set_init(struct watch_set *set, struct codec_list watched, s
     for (size_t i = 0; i < set->count; i++) {
         count += set->watches[i].observables.count;
     }
-    set->terms = arena_try_alloc(arena, set->count, sizeof *set->terms);
+    set->terms = arena_alloc(arena, set->count, sizeof *set->terms);
     set->entries = arena_try_alloc(arena, CASE_CHOICES_MAX * count, sizeof *set->entries);
-    if (set->terms == NULL || set->entries == NULL) {
-        return no_memory();
+    if (set->entries == NULL) {
+        return fail(STATUS_NO_MEMORY, "read a watch");
     }
     for (size_t i = 0; i < set->count; i++) {
         const struct slice search = set->watches[i].watch.search;
@@ -193,7 +187,7 @@ struct status watch_set_match(const struct watch_set *set, const struct record_v
     return OK;
 }
 
-bool watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
+void watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
                      struct buffer *out)
 {
     const struct search_choice *indicator = &hit->indicator;
@@ -205,7 +199,7 @@ bool watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit
     } else {
         search_value_print(out, slice_of(key), indicator->text);
     }
-    return buffer_try_print(out, " class:%s", is_web ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL);
+    buffer_print(out, " class:%s", is_web ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL);
 }
 
 /* ---- What people give ---- */
@@ -225,10 +219,8 @@ struct status watch_check_search(struct slice text, struct arena *arena)
     if (terms.count == 0 || terms.count == SEARCH_TERMS_MAX) {
         return fail(STATUS_INVALID, "a watched search has 1 to %d criteria", SEARCH_TERMS_MAX - 1);
     }
-    status = watch_hit_print(&(struct watch_view){.search = text}, &(struct watch_hit){0}, false,
-                             &search)
-                 ? search_terms_parse(buffer_slice(&search), arena, &narrowed)
-                 : no_memory();
+    watch_hit_print(&(struct watch_view){.search = text}, &(struct watch_hit){0}, false, &search);
+    status = search_terms_parse(buffer_slice(&search), arena, &narrowed);
     buffer_release(&search);
     if (!failed(status) && narrowed.count != terms.count + 1) {
         return fail(STATUS_INVALID, "the search is not complete\nCheck its quotes and its end.");
@@ -268,17 +260,14 @@ static struct status keep_entry(const struct indicator_entry *entry, struct aren
 {
     const struct record_observable *found = entry->indicators.items;
     if (entry->unread.size > 0 && skipped->count++ == 0) {
-        skipped->first = arena_try_copy(arena, slice_cut(entry->unread, INDICATOR_UNREAD_SIZE_MAX));
+        skipped->first = arena_copy(arena, slice_cut(entry->unread, INDICATOR_UNREAD_SIZE_MAX));
     }
     if (out->count + entry->indicators.count > LINES_MAX) {
         return too_long();
     }
     for (size_t i = 0; i < entry->indicators.count; i++) {
         struct observable *kept = (struct observable *)out->items + out->count++;
-        *kept = (struct observable){found[i].type, arena_try_copy(arena, found[i].value)};
-        if (kept->value.data == NULL) {
-            return no_memory();
-        }
+        *kept = (struct observable){found[i].type, arena_copy(arena, found[i].value)};
     }
     return OK;
 }
@@ -287,10 +276,9 @@ struct status watch_read_indicators(struct slice text, struct arena *arena, stru
                                     struct watch_skipped *skipped)
 {
     struct indicator_list list = {.text = text};
-    *out =
-        (struct codec_list){.items = arena_try_alloc(arena, LINES_MAX, sizeof(struct observable))};
+    *out = (struct codec_list){.items = arena_alloc(arena, LINES_MAX, sizeof(struct observable))};
     *skipped = (struct watch_skipped){0};
-    struct status status = out->items != NULL ? OK : no_memory();
+    struct status status = OK;
     for (size_t lines = 0; !failed(status) && list.text.size > 0;) {
         struct arena scratch = {0};
         struct indicator_entry entry = {0};

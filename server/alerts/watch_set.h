@@ -41,8 +41,8 @@ MUST_USE struct status watch_set_match(const struct watch_set *set,
                                        const struct message_record *message, struct arena *arena,
                                        struct watch_hit hits[STORE_WATCHES_MAX]);
 
-/* Append the text of the search for the mail or the web requests of a hit. False when memory runs out. */
-bool watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
+/* Append the text of the search for the mail or the web requests of a hit. */
+void watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
                      struct buffer *out);
 
 /* Whether this text can be watched. STATUS_INVALID says why not. STATUS_NO_MEMORY. */

@@ -31,8 +31,8 @@ static struct status read_records(struct work *work, uint64_t from, uint64_t end
                                   struct arena *arena, struct codec_list *out)
 {
     struct record_query query = {.before_sequence = end + 1};
-    struct record_view *records = arena_try_alloc(arena, count_max, sizeof *records);
-    struct status status = records == NULL ? fail(STATUS_NO_MEMORY, "read records") : OK;
+    struct record_view *records = arena_alloc(arena, count_max, sizeof *records);
+    struct status status = OK;
     *out = (struct codec_list){.items = records};
     while (!failed(status) && out->count < count_max && query.before_sequence > from + 1) {
         struct codec_list found = {0};
@@ -99,10 +99,7 @@ static struct status read_entries(struct work *work)
     uint64_t from = work->batch->mark;
     struct status status = skip_gap(work, &from);
     work->end = advance(work, from, count_max);
-    work->entries = arena_try_alloc(&work->arena, count_max, sizeof *work->entries);
-    if (work->entries == NULL) {
-        return fail(STATUS_NO_MEMORY, "read records");
-    }
+    work->entries = arena_alloc(&work->arena, count_max, sizeof *work->entries);
     if (!failed(status)) {
         status = read_records(work, from, work->end, count_max, &work->arena, &found);
     }
@@ -141,8 +138,8 @@ static bool may_lack_parts(const struct work *work, const struct archive_entry *
 static struct status merge_entries(struct work *work)
 {
     struct archive_named **asked =
-        arena_try_alloc(&work->arena, work->count, sizeof(struct archive_named *));
-    struct status status = asked == NULL ? fail(STATUS_NO_MEMORY, "merge messages") : OK;
+        arena_alloc(&work->arena, work->count, sizeof(struct archive_named *));
+    struct status status = OK;
     size_t count = 0;
     for (size_t i = 0; i < work->count && !failed(status); i++) {
         struct archive_entry *entry = &work->entries[i];

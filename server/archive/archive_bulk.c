@@ -31,8 +31,7 @@ static void add_action(struct archive_bulk *bulk, struct archive_action action,
     json_close(&json, '}');
     json_close(&json, '}');
     end_line(bulk, &json);
-    bulk->failed = bulk->failed ||
-                   !buffer_try_append(&bulk->sequences, &action.sequence, sizeof action.sequence);
+    buffer_append(&bulk->sequences, &action.sequence, sizeof action.sequence);
 }
 
 void archive_bulk_put(struct archive_bulk *bulk, struct archive_action action,

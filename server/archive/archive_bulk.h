@@ -20,7 +20,7 @@ struct archive_bulk {
     struct buffer body;
     /* For each action, as uint64_t: the sequence that waits for it. They never fall. */
     struct buffer sequences;
-    /* Memory ran out. */
+    /* Memory ran out for the body, which may have many megabytes. */
     bool failed;
 };
 

@@ -259,14 +259,11 @@ bool archive_revisions_have(const struct codec_list *list, const struct record_v
     return false;
 }
 
-bool archive_revisions_add(struct codec_list *revisions, const struct codec_list *more,
+void archive_revisions_add(struct codec_list *revisions, const struct codec_list *more,
                            struct arena *arena)
 {
     const size_t count = revisions->count + more->count;
-    struct record_view *all = arena_try_alloc(arena, count, sizeof *all);
-    if (all == NULL) {
-        return false;
-    }
+    struct record_view *all = arena_alloc(arena, count, sizeof *all);
     for (size_t i = 0; i < count; i++) {
         all[i] = i < more->count ? ((const struct record_view *)more->items)[i]
                                  : ((const struct record_view *)revisions->items)[i - more->count];
@@ -282,7 +279,6 @@ bool archive_revisions_add(struct codec_list *revisions, const struct codec_list
         }
     }
     *revisions = (struct codec_list){.items = all, .count = kept};
-    return true;
 }
 
 bool archive_may_have_more(const struct message_record *message, uint64_t complete_from_ms)
@@ -320,14 +316,14 @@ static void write_properties(struct json_writer *json)
 static bool write_template(const char *prefix, struct buffer *out)
 {
     struct json_writer json = {.out = out};
-    json.failed =
-        !buffer_try_print(out,
-                          "{\"index_patterns\":[\"%s-mail-*\",\"%s-web-*\"],\"priority\":100,"
-                          "\"version\":%d,\"template\":{\"settings\":" TEMPLATE_SETTINGS
-                          ",\"mappings\":{\"dynamic\":false,\"properties\":{",
-                          prefix, prefix, TEMPLATE_VERSION);
+    buffer_print(out,
+                 "{\"index_patterns\":[\"%s-mail-*\",\"%s-web-*\"],\"priority\":100,"
+                 "\"version\":%d,\"template\":{\"settings\":" TEMPLATE_SETTINGS
+                 ",\"mappings\":{\"dynamic\":false,\"properties\":{",
+                 prefix, prefix, TEMPLATE_VERSION);
     write_properties(&json);
-    return !json.failed && buffer_try_print(out, "}}}}");
+    buffer_print(out, "}}}}");
+    return !json.failed;
 }
 
 struct status archive_template_install(struct archive_link *link)

@@ -70,8 +70,8 @@ MUST_USE struct status archive_document_read(const json_t *hit, struct arena *ar
 bool archive_revisions_have(const struct codec_list *list, const struct record_view *wanted);
 
 /* Add `more` to `*revisions`, but none twice. Both are lists of struct record_view with one serial
- * and id; the result is in the order of revisions. False when memory runs out. */
-bool archive_revisions_add(struct codec_list *revisions, const struct codec_list *more,
+ * and id; the result is in the order of revisions. */
+void archive_revisions_add(struct codec_list *revisions, const struct codec_list *more,
                            struct arena *arena);
 
 /* Whether the cluster may have deleted other parts of this message. It has all records from

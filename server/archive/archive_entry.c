@@ -60,20 +60,17 @@ struct status archive_entry_read(struct store *store, const struct record_view *
     struct status status = read_window(store, record, &page, &stored);
     struct record_view *revisions = stored.items;
     uint64_t newest = 0;
-    bool has_memory = true;
     for (size_t i = 0; !failed(status) && i < stored.count; i++) {
         newest = revisions[i].sequence > newest ? revisions[i].sequence : newest;
         revisions[i].serial = record->serial;
         revisions[i].id = record->id;
-        revisions[i].body = arena_try_copy(arena, revisions[i].body);
-        has_memory = has_memory && revisions[i].body.data != NULL;
+        revisions[i].body = arena_copy(arena, revisions[i].body);
     }
     *out = (struct archive_entry){
         .named = {.serial = record->serial, .id = record->id},
         .action = {record->sequence, version_base << ARCHIVE_SEQUENCE_BITS | newest}};
-    if (!failed(status) &&
-        (!has_memory || !archive_revisions_add(&out->named.revisions, &stored, arena))) {
-        status = fail(STATUS_NO_MEMORY, "read records");
+    if (!failed(status)) {
+        archive_revisions_add(&out->named.revisions, &stored, arena);
     }
     arena_release(&page);
     return status;

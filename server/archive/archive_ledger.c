@@ -82,10 +82,7 @@ struct status archive_ledger_read(const char *prefix, const json_t *answer, stru
          json_number(json_object_get(answer, "_shards"), "total", 1) != 0)) {
         return fail(STATUS_IO, "the answer is not one of OpenSearch");
     }
-    out->items = arena_try_alloc(arena, count, sizeof(struct archive_month));
-    if (out->items == NULL) {
-        return fail(STATUS_NO_MEMORY, "count the archive");
-    }
+    out->items = arena_alloc(arena, count, sizeof(struct archive_month));
     struct status status = OK;
     for (size_t i = 0; i < count && !failed(status); i++) {
         status = add_bucket(prefix, json_array_get(buckets, i), out);
@@ -262,11 +259,8 @@ struct status archive_ledger_count(struct archive_link *link, const struct codec
     struct status status = count_indices(link, up_to(INT64_MAX), arena, &present);
     status = failed(status) ? status : date_indices(link, ledger, arena, &present);
     struct archive_month *months =
-        arena_try_alloc(arena, ledger->count + present.count, sizeof *months);
+        arena_alloc(arena, ledger->count + present.count, sizeof *months);
     *out = (struct codec_list){.items = months};
-    if (months == NULL) {
-        return fail(STATUS_NO_MEMORY, "count the archive");
-    }
     for (size_t i = 0; i < ledger->count && !failed(status); i += RECOUNT_MAX) {
         const struct codec_list part = {.items = (struct archive_month *)ledger->items + i,
                                         .count = ledger->count - i < RECOUNT_MAX ? ledger->count - i
@@ -287,19 +281,18 @@ static struct status delete_index(struct archive_link *link, struct slice index)
 {
     struct buffer path = {0};
     json_t *answer = NULL;
-    bool has_memory = buffer_try_append(&path, "/", 1);
-    for (size_t i = 0; i < index.size && has_memory; i++) {
+    buffer_append(&path, "/", 1);
+    for (size_t i = 0; i < index.size; i++) {
         const unsigned char byte = ((const unsigned char *)index.data)[i];
-        has_memory = isalnum(byte) || byte == '-' || byte == '.' || byte == '_'
-                         ? buffer_try_append(&path, &byte, 1)
-                         : buffer_try_print(&path, "%%%02X", byte);
+        if (isalnum(byte) || byte == '-' || byte == '.' || byte == '_') {
+            buffer_append(&path, &byte, 1);
+        } else {
+            buffer_print(&path, "%%%02X", byte);
+        }
     }
-    struct status status = fail(STATUS_NO_MEMORY, "write a request");
-    if (has_memory && buffer_try_append(&path, "", 1)) {
-        const struct archive_request request = {.method = "DELETE",
-                                                .path = (const char *)path.data};
-        status = archive_link_call(link, &request, &answer);
-    }
+    buffer_append(&path, "", 1);
+    const struct archive_request request = {.method = "DELETE", .path = (const char *)path.data};
+    const struct status status = archive_link_call(link, &request, &answer);
     json_decref(answer);
     buffer_release(&path);
     return status.code == STATUS_NOT_FOUND ? OK : status;

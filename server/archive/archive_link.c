@@ -145,21 +145,14 @@ static struct status make_authorization(struct archive_link *link, struct slice 
 struct status archive_link_create(struct archive_shared *shared, const struct archive_place *place,
                                   struct slice password, struct archive_link **out)
 {
-    struct archive_link *link = alloc_try_zeroed(1, sizeof *link);
+    struct archive_link *link = alloc_zeroed(1, sizeof *link);
     *out = NULL;
-    if (link == NULL) {
-        return fail(STATUS_NO_MEMORY, "connect to the archive");
-    }
-    const struct slice urls = arena_try_copy(&link->arena, place->urls);
+    const struct slice urls = arena_copy(&link->arena, place->urls);
     link->shared = shared;
-    link->prefix = arena_try_copy(&link->arena, place->prefix);
-    link->instance = arena_try_copy(&link->arena, place->instance);
-    link->ca_pem = arena_try_copy(&link->arena, place->ca_pem);
+    link->prefix = arena_copy(&link->arena, place->prefix);
+    link->instance = arena_copy(&link->arena, place->instance);
+    link->ca_pem = arena_copy(&link->arena, place->ca_pem);
     struct status status = archive_place_check(place);
-    if (urls.data == NULL || link->prefix.data == NULL || link->instance.data == NULL ||
-        link->ca_pem.data == NULL) {
-        status = fail(STATUS_NO_MEMORY, "connect to the archive");
-    }
     if (!failed(status) && place->user.size > 0) {
         status = make_authorization(link, place->user, password);
     }
@@ -404,11 +397,7 @@ struct status archive_link_call(struct archive_link *link, const struct archive_
             break;
         }
         buffer_clear(&url);
-        if (!buffer_try_print(&url, "%.*s%s%c", SLICE_ARG(link->urls[index]), request->path,
-                              '\0')) {
-            link->status = fail(STATUS_NO_MEMORY, "call the archive");
-            break;
-        }
+        buffer_print(&url, "%.*s%s%c", SLICE_ARG(link->urls[index]), request->path, '\0');
         call_node(link, url.data, request, link->end_at_ms - now_ms);
         /* After a node that used up the time, the next call begins with another. */
         const bool is_down = link->code == 0 || (link->code >= 502 && link->code <= 504);

@@ -94,18 +94,18 @@ static bool is_copy(const struct codec_list *own, const struct record_view *arch
     return archive_revisions_have(own, archived);
 }
 
-bool archive_overlap_merge(struct codec_list *own, const struct codec_list *archived,
+void archive_overlap_merge(struct codec_list *own, const struct codec_list *archived,
                            struct arena *arena)
 {
     const struct record_view *revisions = archived->items;
-    struct record_view *others = arena_try_alloc(arena, archived->count, sizeof *others);
+    struct record_view *others = arena_alloc(arena, archived->count, sizeof *others);
     size_t count = 0;
-    for (size_t i = 0; others != NULL && i < archived->count; i++) {
+    for (size_t i = 0; i < archived->count; i++) {
         if (!is_copy(own, &revisions[i])) {
             others[count++] = revisions[i];
         }
     }
-    return others != NULL && archive_revisions_add(own, &(struct codec_list){others, count}, arena);
+    archive_revisions_add(own, &(struct codec_list){others, count}, arena);
 }
 
 /* One message, with the revisions of both sides. */
@@ -206,15 +206,13 @@ static bool add_message(struct archive_overlap *overlap, const struct merged *me
 static struct status add_name(struct archive_overlap *overlap, struct codec_list revisions,
                               const struct archive_named *archived, uint64_t mark)
 {
-    const struct status no_memory = fail(STATUS_NO_MEMORY, "compare records");
     struct arena arena = {0};
     struct codec_list stories = {0};
-    struct status status = archive_overlap_merge(&revisions, &archived->revisions, &arena)
-                               ? message_stories_group(&revisions, &arena, &stories)
-                               : no_memory;
+    archive_overlap_merge(&revisions, &archived->revisions, &arena);
+    struct status status = message_stories_group(&revisions, &arena, &stories);
     struct merged merged = {archived, stories.items, revisions.items, mark};
     for (size_t i = 0; i < stories.count && !failed(status); i++) {
-        status = add_message(overlap, &merged) ? OK : no_memory;
+        status = add_message(overlap, &merged) ? OK : fail(STATUS_NO_MEMORY, "compare records");
         merged.revisions += merged.story->revision_count;
         merged.story++;
     }

@@ -74,8 +74,8 @@ uint64_t archive_overlap_awaited(const struct archive_overlap *overlap, struct p
 uint64_t archive_overlap_awaited_own(const struct archive_overlap *overlap, struct period period);
 
 /* Add to the cluster's revisions of a name those that only the archive has. Both are lists of struct
- * record_view. False when memory runs out. */
-bool archive_overlap_merge(struct codec_list *own, const struct codec_list *archived,
+ * record_view. */
+void archive_overlap_merge(struct codec_list *own, const struct codec_list *archived,
                            struct arena *arena);
 
 #endif

@@ -81,9 +81,7 @@ static struct status compare(struct comparison *comparison, size_t count,
     struct status status = archive_query_complete(comparison->proof->link, asked, count, arena);
     for (size_t i = 0; i < count && !failed(status); i++) {
         struct archive_entry entry = entries[i];
-        if (!archive_revisions_add(&entry.named.revisions, &archived[i].revisions, arena)) {
-            return fail(STATUS_NO_MEMORY, "compare records");
-        }
+        archive_revisions_add(&entry.named.revisions, &archived[i].revisions, arena);
         status = message_stories_group(&entry.named.revisions, arena, &entry.stories);
         const struct archive_difference found =
             find_difference(&entry, &archived[i].revisions, comparison->proof->mark);
@@ -178,11 +176,8 @@ struct status archive_proof_records(struct archive_proof *proof, const struct co
 static struct status read_listed(struct store *store, const struct deleted_record *listed,
                                  size_t *end, struct arena *arena, struct codec_list *out)
 {
-    struct record_view *records = arena_try_alloc(arena, STEP_COUNT, sizeof *records);
+    struct record_view *records = arena_alloc(arena, STEP_COUNT, sizeof *records);
     *out = (struct codec_list){.items = records};
-    if (records == NULL) {
-        return fail(STATUS_NO_MEMORY, "read records");
-    }
     while (*end > 0 && out->count < STEP_COUNT) {
         /* Sequences in a row are read together. */
         size_t count = 1;

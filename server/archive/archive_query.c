@@ -88,7 +88,8 @@ json_t *archive_query_class(enum retention_class class)
 
 static int append(const char *bytes, size_t size, void *buffer)
 {
-    return buffer_try_append(buffer, bytes, size) ? 0 : -1;
+    buffer_append(buffer, bytes, size);
+    return 0;
 }
 
 static bool is_whole(const json_t *answer)
@@ -135,8 +136,8 @@ static struct status read_hit(const json_t *hit, struct arena *arena, struct arc
         return fail(STATUS_IO, "an index of the archive lacks muster's mappings");
     }
     out->position = (struct record_position){(uint64_t)time_ms, (uint64_t)sequence};
-    out->id = arena_try_copy(arena, json_text(hit, "_id"));
-    return out->id.data != NULL ? status : fail(STATUS_NO_MEMORY, "read documents");
+    out->id = arena_copy(arena, json_text(hit, "_id"));
+    return status;
 }
 
 struct status archive_query_read_hits(const json_t *answer, struct arena *arena,
@@ -205,32 +206,27 @@ struct status archive_query_find(struct archive_link *link, json_t *query,
     return status;
 }
 
-static bool add_to_named(struct archive_named *named, const struct archive_hit *hit,
+static void add_to_named(struct archive_named *named, const struct archive_hit *hit,
                          struct arena *arena)
 {
-    struct archive_hit *hits = arena_try_alloc(arena, named->hits.count + 1, sizeof *hits);
-    if (hits == NULL) {
-        return false;
-    }
+    struct archive_hit *hits = arena_alloc(arena, named->hits.count + 1, sizeof *hits);
     for (size_t i = 0; i < named->hits.count; i++) {
         hits[i] = ((const struct archive_hit *)named->hits.items)[i];
     }
     hits[named->hits.count++] = *hit;
     named->hits.items = hits;
-    return archive_revisions_add(&named->revisions, &hit->revisions, arena);
+    archive_revisions_add(&named->revisions, &hit->revisions, arena);
 }
 
-static bool add_hit(const struct archive_hit *hit, struct archive_named *const *named, size_t count,
+static void add_hit(const struct archive_hit *hit, struct archive_named *const *named, size_t count,
                     struct arena *arena)
 {
     const struct record_view *first = hit->revisions.items;
-    bool is_done = true;
-    for (size_t i = 0; i < count && is_done; i++) {
+    for (size_t i = 0; i < count; i++) {
         if (slice_equal(named[i]->id, first->id) && slice_equal(named[i]->serial, first->serial)) {
-            is_done = add_to_named(named[i], hit, arena);
+            add_to_named(named[i], hit, arena);
         }
     }
-    return is_done;
 }
 
 static struct status complete_some(struct archive_link *link, struct archive_named *const *named,
@@ -252,9 +248,7 @@ static struct status complete_some(struct archive_link *link, struct archive_nam
         const struct archive_hit *hits = found.items;
         for (size_t i = 0; i < found.count && !failed(status); i++) {
             after = hits[i].position;
-            status = add_hit(&hits[i], named, count, arena)
-                         ? OK
-                         : fail(STATUS_NO_MEMORY, "read documents");
+            add_hit(&hits[i], named, count, arena);
         }
     } while (!failed(status) && found.count > COMPLETE_MAX);
     json_decref(query);

@@ -465,9 +465,7 @@ struct status archive_reach_stories(struct archive_reach *reach, struct store *s
     if (!failed(status) && link != NULL) {
         struct archive_named *const list[] = {&named};
         (void)archive_reach_note(reach, archive_query_complete(link, list, 1, arena));
-        if (!archive_overlap_merge(&revisions, &named.revisions, arena)) {
-            return fail(STATUS_NO_MEMORY, "read documents");
-        }
+        archive_overlap_merge(&revisions, &named.revisions, arena);
     }
     return failed(status) ? status : message_stories_group(&revisions, arena, out);
 }

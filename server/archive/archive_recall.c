@@ -91,12 +91,8 @@ static struct status add_copy(struct archive_recall *recall, const struct messag
             continue;
         }
         const size_t count = copy->observables.count;
-        struct record_observable *all =
-            arena_try_alloc(&recall->chore.arena, count + 1, sizeof *all);
-        const struct slice digest = arena_try_copy(&recall->chore.arena, file_of(recall, original));
-        if (all == NULL || digest.data == NULL) {
-            return fail(STATUS_NO_MEMORY, "read documents");
-        }
+        struct record_observable *all = arena_alloc(&recall->chore.arena, count + 1, sizeof *all);
+        const struct slice digest = arena_copy(&recall->chore.arena, file_of(recall, original));
         all[0] = (struct record_observable){.type = slice_of("sha256"), .value = digest};
         for (size_t at = 0; at < count; at++) {
             all[at + 1] = ((const struct record_observable *)copy->observables.items)[at];
@@ -131,12 +127,8 @@ static struct status read_page(struct archive_recall *recall)
 {
     struct codec_list found = {0};
     recall->next = (struct record_position){0};
-    recall->stories =
-        (struct codec_list){.items = arena_try_alloc(&recall->chore.arena, FILE_PARTS_MAX,
-                                                     sizeof(struct message_story))};
-    if (recall->stories.items == NULL) {
-        return fail(STATUS_NO_MEMORY, "read documents");
-    }
+    recall->stories = (struct codec_list){
+        .items = arena_alloc(&recall->chore.arena, FILE_PARTS_MAX, sizeof(struct message_story))};
     struct status status = archive_query_find(recall->link, query_of(recall), recall->position,
                                               PAGE_COUNT, &recall->chore.arena, &found);
     const struct archive_hit *hits = found.items;

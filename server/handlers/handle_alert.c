@@ -31,9 +31,7 @@ static struct status reply_alerts(struct call *call, const struct alert_view *co
     struct alert_counters counters;
     struct status status = store_alert_counters(daemon->store, &counters);
     for (size_t i = 0; !failed(status) && i < count; i++) {
-        if (!alert_describe(alerts[i], &call->arena, &rows[i])) {
-            status = fail(STATUS_NO_MEMORY, "list the alerts");
-        }
+        alert_describe(alerts[i], &call->arena, &rows[i]);
     }
     if (failed(status)) {
         return status;

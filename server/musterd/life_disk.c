@@ -74,18 +74,16 @@ static void yield_if_full(struct life *life, uint64_t now_ms)
         return;
     }
     struct arena arena = {0};
-    struct consensus_status *raft = arena_try_alloc(&arena, 1, sizeof *raft);
+    struct consensus_status *raft = arena_alloc(&arena, 1, sizeof *raft);
     watch->not_before_ms = now_ms + YIELD_EVERY_MS;
-    if (raft != NULL) {
-        consensus_status(daemon->consensus, raft);
-        uint64_t heir = choose_heir(daemon, raft);
-        life->yield.context = life;
-        life->yielding = heir != 0 && !failed(consensus_transfer(daemon->consensus, heir, 0,
-                                                                 &life->yield, on_yielded));
-        if (life->yielding) {
-            log_event(LOG_LEVEL_WARNING, "this leader's disk is full, another is to lead",
-                      log_slice("heir", daemon_name_of(daemon, &arena, heir)));
-        }
+    consensus_status(daemon->consensus, raft);
+    uint64_t heir = choose_heir(daemon, raft);
+    life->yield.context = life;
+    life->yielding = heir != 0 && !failed(consensus_transfer(daemon->consensus, heir, 0,
+                                                             &life->yield, on_yielded));
+    if (life->yielding) {
+        log_event(LOG_LEVEL_WARNING, "this leader's disk is full, another is to lead",
+                  log_slice("heir", daemon_name_of(daemon, &arena, heir)));
     }
     arena_release(&arena);
 }

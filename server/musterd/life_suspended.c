@@ -120,10 +120,7 @@ void life_retry(struct daemon *daemon)
     if (daemon->phase != DAEMON_SUSPENDED || life->probe != NULL) {
         return;
     }
-    struct probe *probe = alloc_try_zeroed(1, sizeof *probe);
-    if (probe == NULL) {
-        return; /* Tried again in time. */
-    }
+    struct probe *probe = alloc_zeroed(1, sizeof *probe);
     probe->life = life;
     probe->work.data = probe;
     probe->margin = daemon->disk.reserve / 2; /* Else it could take nothing from a leader. */

@@ -90,11 +90,7 @@ static struct argp_option *make_options(char (*names)[CONFIG_TEXT_SIZE])
         {"print-markdown", OPTION_MARKDOWN, NULL, OPTION_HIDDEN, "For docs/configuration.md", 0},
     };
     size_t own_count = sizeof own / sizeof own[0];
-    struct argp_option *options =
-        alloc_try_zeroed(own_count + config_row_count + 1, sizeof *options);
-    if (options == NULL) {
-        return NULL;
-    }
+    struct argp_option *options = alloc_zeroed(own_count + config_row_count + 1, sizeof *options);
     memcpy(options, own, sizeof own);
     for (size_t i = 0; i < config_row_count; i++) {
         (void)snprintf(names[i], CONFIG_TEXT_SIZE, "%s", config_rows[i].name);
@@ -206,11 +202,8 @@ int main(int argc, char **argv)
     life_hold_signals();
     struct arguments arguments = {0};
     struct config config;
-    char(*names)[CONFIG_TEXT_SIZE] = alloc_try_zeroed(config_row_count, sizeof *names);
-    struct argp_option *options = names == NULL ? NULL : make_options(names);
-    if (options == NULL) {
-        return EXIT_FAILURE;
-    }
+    char(*names)[CONFIG_TEXT_SIZE] = alloc_zeroed(config_row_count, sizeof *names);
+    struct argp_option *options = make_options(names);
     const struct argp argp = {
         .options = options,
         .parser = parse_option,

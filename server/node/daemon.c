@@ -60,10 +60,7 @@ struct status daemon_propose(struct daemon *daemon, const struct command *comman
         return fail(STATUS_REFUSED, "%s: %s", command_name(command->type),
                     refusal_reason(REFUSAL_LEVEL));
     }
-    struct own_proposal *own = alloc_try_zeroed(1, sizeof *own);
-    if (own == NULL) {
-        return fail(STATUS_NO_MEMORY, "propose %s", command_name(command->type));
-    }
+    struct own_proposal *own = alloc_zeroed(1, sizeof *own);
     struct command stamped = *command;
     stamped.stamp = (struct stamp){
         .at_ms = clock_now_ms(),

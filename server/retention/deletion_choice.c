@@ -181,24 +181,21 @@ static bool is_chosen(const struct choice *choice, uint64_t sequence)
     return false;
 }
 
-static struct status take_message(struct choice *choice, const struct codec_list *revisions,
-                                  const struct message_facts *facts, uint64_t time_ms)
+static void take_message(struct choice *choice, const struct codec_list *revisions,
+                         const struct message_facts *facts, uint64_t time_ms)
 {
     const struct record_view *views = revisions->items;
-    bool is_done = true;
-    for (size_t i = 0; is_done && i < revisions->count; i++) {
+    for (size_t i = 0; i < revisions->count; i++) {
         const struct deleted_record record = {views[i].sequence};
-        is_done = buffer_try_append(&choice->records, &record, sizeof record) &&
-                  (revisions->count == 1 ||
-                   buffer_try_append(&choice->grouped, &views[i].sequence, sizeof(uint64_t)));
+        buffer_append(&choice->records, &record, sizeof record);
+        if (revisions->count > 1) {
+            buffer_append(&choice->grouped, &views[i].sequence, sizeof(uint64_t));
+        }
         choice->size += views[i].body.size;
     }
     const struct chosen_message message = {time_ms, record_count(choice)};
     choice->released.pending_max -= facts->pending_count;
-    if (!is_done || !buffer_try_append(&choice->messages, &message, sizeof message)) {
-        return fail(STATUS_NO_MEMORY, "choose records to delete");
-    }
-    return OK;
+    buffer_append(&choice->messages, &message, sizeof message);
 }
 
 /* An old log that the export or the archive has not taken yet must not push newer mail out. */
@@ -234,7 +231,8 @@ static struct status consider(struct choice *choice, struct arena *arena, struct
         facts.pending_count > released->pending_max || is_in_grace(choice, facts.stored_at_ms)) {
         return OK;
     }
-    return take_message(choice, &revisions, &facts, due->time_ms);
+    take_message(choice, &revisions, &facts, due->time_ms);
+    return OK;
 }
 
 /* ---- The messages of one class ---- */
@@ -282,10 +280,7 @@ static struct status list_messages(const struct choice *choice, size_t count, st
     out->oldest_ms = messages[0].time_ms;
     out->newest_ms = messages[count - 1].time_ms;
     out->records = (struct codec_list){
-        .items = arena_try_alloc(arena, records, sizeof(struct deleted_record)), .count = records};
-    if (out->records.items == NULL) {
-        return fail(STATUS_NO_MEMORY, "choose records to delete");
-    }
+        .items = arena_alloc(arena, records, sizeof(struct deleted_record)), .count = records};
     memcpy(out->records.items, choice->records.data, records * sizeof(struct deleted_record));
     return store_delete_blocks(choice->store, arena, out);
 }

@@ -85,7 +85,7 @@ static void add_new_keys(struct key_set *set, const struct outdated_record *reco
 /* An old key can be of a field that a cluster of level 1 did not store, or of a record that was
  * trimmed. It is kept in its new form. Classes and verdicts are judged anew instead, and so are
  * known results: below level 4, a retry could make a record with an earlier result current. */
-static bool carry_over(struct key_set *set, const struct index_key *old, struct arena *arena)
+static void carry_over(struct key_set *set, const struct index_key *old, struct arena *arena)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice value;
@@ -95,29 +95,27 @@ static bool carry_over(struct key_set *set, const struct index_key *old, struct 
         slice_equal(old->value, slice_of(RECORD_KEY_OVERFLOW)) ||
         !record_key_normalise((enum record_key_kind)old->kind, old->value, buffer, &value) ||
         has_key(set, old->kind, value)) {
-        return true;
+        return;
     }
-    value = arena_try_copy(arena, value);
-    set->items[set->count++] = (struct index_key){.kind = old->kind, .value = value};
-    return value.data != NULL;
+    set->items[set->count++] =
+        (struct index_key){.kind = old->kind, .value = arena_copy(arena, value)};
 }
 
-/* False when memory runs out. */
-static bool choose_keys(struct key_set *set, const struct outdated_record *record,
+static void choose_keys(struct key_set *set, const struct outdated_record *record,
                         const struct record_key_list *keys, struct arena *arena)
 {
     const struct index_key *old = record->keys.items;
-    bool done = true;
     for (size_t i = 0; i < record->keys.count && set->count < set->count_max; i++) {
         if (stays(record, old[i].kind)) {
             set->items[set->count++] = old[i];
         }
     }
     add_new_keys(set, record, keys);
-    for (size_t i = 0; done && i < record->keys.count; i++) {
-        done = stays(record, old[i].kind) || carry_over(set, &old[i], arena);
+    for (size_t i = 0; i < record->keys.count; i++) {
+        if (!stays(record, old[i].kind)) {
+            carry_over(set, &old[i], arena);
+        }
     }
-    return done;
 }
 
 /* What reads the other records of messages. */
@@ -133,10 +131,10 @@ struct reader {
 static struct status read_revisions(struct reader *reader, const struct record_view *own,
                                     struct codec_list *out)
 {
-    struct record_view *views = arena_try_alloc(reader->arena, STORY_REVISIONS_MAX, sizeof *views);
+    struct record_view *views = arena_alloc(reader->arena, STORY_REVISIONS_MAX, sizeof *views);
     struct story_query query = {
         .kind = own->kind, .serial = own->serial, .id = own->id, .below = UINT64_MAX};
-    struct status status = views == NULL ? fail(STATUS_NO_MEMORY, "index older records") : OK;
+    struct status status = OK;
     *out = (struct codec_list){0};
     while (!failed(status) && out->count < STORY_REVISIONS_MAX && query.below > 0) {
         struct record_view *view = &views[STORY_REVISIONS_MAX - 1 - out->count];
@@ -215,10 +213,11 @@ static struct status pack_keys(struct reader *reader, const struct outdated_reco
     const size_t count_max =
         reader->level > STORE_LEVEL_REKEY ? STORE_RECORD_KEYS_MAX : STORE_SPELLED_KEYS_MAX;
     const size_t count = keys.count + record->keys.count;
-    struct key_set set = {.items = arena_try_alloc(reader->arena, count, sizeof *set.items),
+    struct key_set set = {.items = arena_alloc(reader->arena, count, sizeof *set.items),
                           .count_max = count < count_max ? count : count_max,
                           .knows_results = knows_results};
-    bool done = set.items != NULL && choose_keys(&set, record, &keys, reader->arena);
+    bool done = true;
+    choose_keys(&set, record, &keys, reader->arena);
     if (reader->level > STORE_LEVEL_REKEY && is_unchanged(&set, record)) {
         set.count = 0;
     }
@@ -236,8 +235,8 @@ static struct status make_command(struct store *store, struct arena *arena,
                                   const struct rekey_work *work, struct index_rekey *out)
 {
     const struct outdated_record *records = work->records.items;
-    struct record_rekey *rekeys = arena_try_alloc(arena, work->records.count, sizeof *rekeys);
-    struct status status = rekeys == NULL ? fail(STATUS_NO_MEMORY, "index older records") : OK;
+    struct record_rekey *rekeys = arena_alloc(arena, work->records.count, sizeof *rekeys);
+    struct status status = OK;
     struct buffer packed = {0};
     size_t read_size = 0;
     size_t keys_size = 0;
@@ -253,10 +252,7 @@ static struct status make_command(struct store *store, struct arena *arena,
         status = pack_keys(&reader, &records[count], &packed);
         rekeys[count] =
             (struct record_rekey){.sequence = records[count].view.sequence,
-                                  .packed_keys = arena_try_copy(arena, buffer_slice(&packed))};
-        if (rekeys[count].packed_keys.data == NULL) {
-            status = fail(STATUS_NO_MEMORY, "index older records");
-        }
+                                  .packed_keys = arena_copy(arena, buffer_slice(&packed))};
         read_size += reader.read_size;
         keys_size += packed.size;
         arena_release(&scratch);

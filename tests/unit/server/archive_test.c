@@ -124,7 +124,7 @@ static void test_document(void **state)
     CHECK_SLICE(back[0].body, revisions[0].body);
     CHECK_U64(back[1].sequence, 22);
     CHECK_U64(back[read.count - 1].sequence, count);
-    CHECK(archive_revisions_add(&read, &(struct codec_list){revisions, count}, &arena));
+    archive_revisions_add(&read, &(struct codec_list){revisions, count}, &arena);
     CHECK_U64(read.count, count);
     CHECK(json_object_set_new(json_object_get(source, "muster"), "stored", json_string("AA")) == 0);
     CHECK_CODE(archive_document_read(hit, &arena, &read), STATUS_IO);
