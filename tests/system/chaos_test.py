@@ -1,24 +1,26 @@
-#!/usr/bin/env python3
 """Several nodes fail at once, drawn by lot: while a majority of the voters lives, writes are accepted.
-
-    chaos_test.py [--rounds N | --minutes M] [--seed S] [--only FAULT]
 
 Five real nodes, of which three vote. Each round takes some of them away in one of the ways below, always so that
 the others could go on, and leaves them away until a new record was accepted: a cluster that waits for a machine
 to come back fails. Meanwhile records are submitted through all nodes. In the end each acknowledged one is in the
 cloud exactly once, and the replicas agree.
 
+MUSTER_ROUNDS and MUSTER_SEED choose the rounds, and `-k FAULT --count N` repeats one fault.
+
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
-import os
 import random
 import signal
 import time
+from collections.abc import Callable
+from types import SimpleNamespace
+
+import pytest
 
 from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.exploration import SEED, draw_rounds
 from testenv.ledger import Ledger, check_replicas, wait_delivered
-from testenv.wait import check, wait_for
+from testenv.wait import check, must_fail, wait_for
 
 NODES, VOTERS = 5, 3
 FED = 300  # Records of a round.
@@ -32,6 +34,7 @@ class Chaos:
         self.ledger = Ledger(cluster)
         self.away: list[Node] = []  # Stopped, killed or hung in this round.
         self.story: list[str] = []
+        self.played = 0  # Rounds.
 
     # ---- Ways to be away ----
 
@@ -133,6 +136,8 @@ class Chaos:
         return time.monotonic() - begun
 
     def round(self, fault) -> str:
+        self.rng = random.Random(f"{SEED}/{self.played}")
+        self.played += 1
         self.story = []
         self.cluster.wait_voters(VOTERS, 60)
         feed = self.ledger.feed(FED, str(self.rng.random()))
@@ -142,36 +147,33 @@ class Chaos:
         feed.join()
         return f"{', '.join(self.story)}; a record was accepted after {took_s:.2f} s"
 
-
-def main() -> None:
-    names = {fault.__name__: fault for fault in Chaos.FAULTS}
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--rounds", type=int, default=int(os.environ.get("MUSTER_ROUNDS", "0")) or len(names))
-    parser.add_argument("--minutes", type=float)
-    parser.add_argument("--seed", type=int, default=int(os.environ.get("MUSTER_SEED", "1")))
-    parser.add_argument("--only", choices=names)
-    options = parser.parse_args()
-    end = None if options.minutes is None else time.monotonic() + options.minutes * 60
-    with World("chaos") as world:
-        cluster = Cluster(world, NODES, snapshot_after_mib=1)
-        cluster.form(VOTERS)
-        cluster.leader().muster("export", "enable", "--yes")
-        cluster.add_credentials()
-        chaos = Chaos(cluster)
-        number, order = 0, []
-        while number < options.rounds if end is None else time.monotonic() < end:
-            chaos.rng = random.Random(f"{options.seed}/{number}")
-            order = order or chaos.rng.sample(Chaos.FAULTS, len(Chaos.FAULTS))
-            fault = names[options.only] if options.only else order.pop()
-            print(f"round {number + 1}, seed {options.seed}, {fault.__name__}: ", end="", flush=True)
-            print(chaos.round(fault), flush=True)
-            number += 1
-        check(number > 0, "no round was played")
-        wait_delivered(cluster)
-        index = check_replicas(cluster)
-        total = chaos.ledger.check_cloud(cluster.call("cluster.status")["cluster_id"])
-        print(f"chaos_test: {number} rounds passed; {total} records, each once; replicas agree at {index}", flush=True)
+    def check_everything(self) -> None:
+        wait_delivered(self.cluster)
+        check_replicas(self.cluster)
+        self.ledger.check_cloud(self.cluster.call("cluster.status")["cluster_id"])
 
 
-if __name__ == "__main__":
-    main()
+@pytest.fixture(scope="module")
+def chaos(module_world: World) -> Chaos:
+    cluster = Cluster(module_world, NODES, snapshot_after_mib=1)
+    cluster.form(VOTERS)
+    cluster.leader().muster("export", "enable", "--yes")
+    cluster.add_credentials()
+    made = Chaos(cluster)
+    module_world.final_checks.append(made.check_everything)
+    return made
+
+
+def test_a_cluster_that_waits_is_noticed() -> None:
+    """It waits for who is away, as when a leader that stops takes another's vote with it."""
+    chaos = Chaos(SimpleNamespace(nodes=["here"]))
+    chaos.ledger.try_submit = lambda node, mids: "refused"
+    must_fail("a cluster without a quorum", lambda: chaos.wait_accepted(0.01), "a record is accepted without")
+    chaos.ledger.try_submit = lambda node, mids: "acknowledged"
+    chaos.wait_accepted(0.01)
+
+
+@pytest.mark.usefixtures("stop_at_failure")
+@pytest.mark.parametrize("fault", draw_rounds(Chaos.FAULTS))
+def test_a_majority_accepts_writes(chaos: Chaos, fault: Callable) -> None:
+    print(chaos.round(fault))

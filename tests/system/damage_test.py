@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Damaged data: found, said, never applied, and fetched anew from the other members.
 
-    damage_test.py [FLIPS]        how many flipped bits of each kind of file, by seed (MUSTER_SEED)
+MUSTER_FLIPS says how many bits of each kind of file are flipped (2), and MUSTER_SEED which.
 
 At rest: bits of every kind of file of a stopped node are flipped, one at a time. Started again, the node
 either is as it was, proven by its digests, or takes no part, says why, and is whole again after
@@ -16,14 +15,19 @@ import os
 import random
 import shutil
 import signal
-import sys
 
+import pytest
+
+from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.data_folder import is_damaged, lineage, node_status
+from testenv.exploration import SEED
 from testenv.ledger import Ledger, check_deep, check_replicas
 from testenv.wait import Failure, check, check_equal, wait_for
 
 RECORDS = 1000
 PAGE = 4096
+FLIPS = int(os.environ.get("MUSTER_FLIPS", "2"))
 
 
 def flip(path, rng, low=0, high=None):
@@ -39,22 +43,8 @@ def flip(path, rng, low=0, high=None):
     return f"bit {bit} of byte {at} of {os.path.basename(path)}"
 
 
-def lineage(node):
-    with open(os.path.join(node.data, "CURRENT")) as file:
-        return os.path.join(node.data, file.read().strip())
-
-
 def segments(node):
     return sorted(glob.glob(os.path.join(lineage(node), "log", "*.wal")))
-
-
-def node_status(node):
-    return node.call("node.status", timeout_s=5)
-
-
-def is_damaged(node):
-    status = node_status(node)
-    return status["suspended"] and status["kind"] == "damaged"
 
 
 def says_damaged(other, name):
@@ -73,16 +63,13 @@ def check_no_guesses(node: Node) -> None:
 
 
 class Damage:
-    def __init__(self, world, flips, seed):
-        self.world = world
-        self.flips = flips
-        self.rng = random.Random(seed)
+    def __init__(self, world):
+        self.rng = random.Random(str(SEED))
         self.cluster = Cluster(world, 3, scrub_mib_per_s=64)
         self.cluster.form()
         self.ledger = Ledger(self.cluster)
         self.feed(RECORDS)
         self.found = 0
-        self.harmless = 0
 
     def feed(self, count):
         self.ledger.feed(count, self.rng.random()).join()
@@ -148,45 +135,15 @@ class Damage:
             print(f"{what}: found ({where}): {node_status(node)['reason']}", flush=True)
             self.rebuild(node)
         else:
-            self.harmless += 1
             print(f"{what}: in no state ({where})", flush=True)
             check_deep(self.cluster)
         self.feed(20)
         return node
 
-    def files_at_rest(self):
-        for _ in range(self.flips):
-            self.at_rest("state", lambda node: flip(os.path.join(lineage(node), "store", "data.mdb"), self.rng))
-        self.at_rest("state's roots",
-                     lambda node: flip(os.path.join(lineage(node), "store", "data.mdb"), self.rng, 0, 2 * PAGE))
-        for _ in range(self.flips):
-            self.at_rest("log", lambda node: flip(self.rng.choice(segments(node)), self.rng, 0, 64 * 1024))
-        self.certain("state cut to nothing",
-                     lambda node: os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0))
-        self.certain("log gone", lambda node: [os.unlink(path) for path in segments(node)])
-
     def certain(self, what, change):
         before = self.found
         self.at_rest(what, change)
         check_equal(f"{what}: found", self.found, before + 1)
-
-    def mended_by_hand(self):
-        """The file is put back as it was: the node reads it once more, takes part, and takes back what it said."""
-        node = self.victim()
-        others = [other for other in self.cluster.running() if other is not node]
-        node.stop()
-        path = os.path.join(lineage(node), "store", "data.mdb")
-        shutil.copyfile(path, path + ".kept")
-        os.truncate(path, 0)
-        node.start()
-        wait_for(f"{node.name} is damaged", lambda: is_damaged(node), 30, PASSING)
-        wait_for("the others know", lambda: all(says_damaged(other, node.name) for other in others), 30, PASSING)
-        os.rename(path + ".kept", path)
-        node.muster("node", "retry")
-        self.wait_whole(node)
-        wait_for("what was told is taken back",
-                 lambda: not any(says_damaged(other, node.name) for other in others), 30, PASSING)
-        print("mended by hand: it takes part again", flush=True)
 
     # ---- While running ----
 
@@ -199,30 +156,6 @@ class Damage:
 
     def forget_log(self, node):
         os.rename(node.log, f"{node.log}.{len(glob.glob(node.log + '*'))}.log")
-
-    def overwritten_pages(self):
-        """Rows of a running follower: the scrub comes by them, though nobody asks."""
-        node = self.victim()
-        node.stop()
-        self.forget_log(node)
-        self.age_damaged(node)
-        node.start()
-        self.wait_role(node)
-        path = os.path.join(lineage(node), "store", "data.mdb")
-        node.process.send_signal(signal.SIGSTOP)  # Or it may use a page for something else in between.
-        os.waitpid(node.process.pid, os.WUNTRACED)
-        with open(path, "r+b") as file:
-            data = file.read()
-            at = data.find(b"host")
-            check(at > 0, "no record is in the file")
-            while at >= 0:
-                file.seek(at)
-                file.write(b"HOST")
-                at = data.find(b"host", at + 4)
-        node.process.send_signal(signal.SIGCONT)
-        self.quarantined(node)
-        self.wait_whole(node)
-        print("overwritten while running: found and mended", flush=True)
 
     # ---- Replicas that differ ----
 
@@ -241,171 +174,218 @@ class Damage:
                 shutil.rmtree(old, ignore_errors=True)
                 os.rename(path, old)
 
-    def diverged(self, node, lead):
-        """One replica applies something of its own. It is the one that goes, also when it leads."""
-        node.stop()
-        self.age_damaged(node)
-        self.armed(node, "store.diverge:12:fail")
-        self.wait_role(node)
-        if lead and self.cluster.leader() is not node:
-            self.cluster.leader().muster("cluster", "transfer", node.name)
-            wait_for(f"{node.name} leads", lambda: self.cluster.leader() is node, 30, PASSING)
-        self.feed(50 * 40)
-        self.quarantined(node, 90)
-        with open(node.log, errors="replace") as file:
-            check("differs from the majority at index" in file.read(), "it does not say at which index")
-        self.wait_whole(node)
-        print(f"{'leader' if lead else 'follower'} that differs: found and mended", flush=True)
-
-    def killed_on_the_way(self):
-        """kill -9 at each step of a rebuild: started again it goes on by itself."""
-        node = self.victim()
-        for step in ("marked", "out", "moved", "empty", "back", "filled"):
-            node.stop()
-            path = os.path.join(lineage(node), "store", "data.mdb")
-            os.truncate(path, 0)
-            if step == "marked":
-                self.spawn_dying(node)
-            else:
-                self.armed(node, f"rebuild.{step}:0:kill")
-                wait_for(f"{node.name} is damaged", lambda: is_damaged(node), 30, PASSING)
-                node.must_live = False
-                node.world.muster(node, "cluster", "rebuild", "--yes")
-            code = node.process.wait(60)
-            check_equal(f"how {node.name} ended at {step}", code, -signal.SIGKILL)
-            node.start()
-            if step == "marked":
-                wait_for(f"{node.name} is damaged", lambda: is_damaged(node), 30, PASSING)
-                node.muster("cluster", "rebuild", "--yes")
-            self.wait_whole(node)
-            self.feed(20)
-        print("killed at every step of a rebuild: each went on", flush=True)
-
     def spawn_dying(self, node):
         node.prefix = ["env", "MUSTER_FAULT=rebuild.marked:0:kill"]
         node.spawn()
         node.prefix = []
         node.must_live = False
 
-    def removed_meanwhile(self):
-        """A damaged member can be had out of its cluster as it is: no folder is emptied by hand."""
-        node = self.victim()
-        node.stop()
-        os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0)
-        node.start()
-        wait_for(f"{node.name} is damaged", lambda: is_damaged(node), 30, PASSING)
-        text = node.muster("cluster", "leave", "--yes", expect=4)
-        check("muster cluster remove" in text and "muster cluster reset" in text,
-              f"leave does not say what helps: {text}")
-        text = node.muster("cluster", "reset", "--yes", expect=3)
-        check("is a member of its cluster" in text and "rebuild" in text, f"reset of a damaged member: {text}")
-        check(is_damaged(node), "a member was reset")
-        before = lineage(node)
-        self.cluster.leader().muster("cluster", "remove", node.name, "--yes")
-        wait_for("it may be reset",
-                 lambda: "nothing was changed" in node.muster("cluster", "reset", "--check"), 30, Failure)
-        check(is_damaged(node) and lineage(node) == before, "a check changed something")
-        node.muster("cluster", "reset", "--yes")
-        wait_for(f"{node.name} leads itself", lambda: node.status()["leader"] == node.name, 30, PASSING)
-        check(not os.path.exists(before), f"the damaged life is left: {before}")
-        self.cluster.nodes.remove(node)
-        self.cluster.join(node)
-        self.cluster.nodes.append(node)
-        self.wait_whole(node)
-        print("damaged and removed: reset, and a member again", flush=True)
 
-    def unborn(self):
-        """The power went while a new node's state was being made: it has acknowledged nothing, and begins anew.
-        LMDB writes two pages first and syncs once, before the log is begun; of those sectors any may be there, of
-        the file any size."""
-        node = Node(self.world, "y", self.cluster.cloud)
-        node.prefix = ["env", "MUSTER_FAULT=wal.open:0:kill"]
+@pytest.fixture(scope="module")
+def damage(module_world: World) -> Damage:
+    made = Damage(module_world)
+    module_world.final_checks.append(lambda: check_replicas(made.cluster))
+    return made
+
+
+@pytest.fixture
+def site(damage: Damage, stop_at_failure: None) -> Damage:
+    """One cluster for all tests. Each leaves it whole."""
+    return damage
+
+
+def test_changed_files_are_found_or_harmless(site: Damage) -> None:
+    for _ in range(FLIPS):
+        site.at_rest("state", lambda node: flip(os.path.join(lineage(node), "store", "data.mdb"), site.rng))
+    site.at_rest("state's roots",
+                 lambda node: flip(os.path.join(lineage(node), "store", "data.mdb"), site.rng, 0, 2 * PAGE))
+    for _ in range(FLIPS):
+        site.at_rest("log", lambda node: flip(site.rng.choice(segments(node)), site.rng, 0, 64 * 1024))
+    site.certain("state cut to nothing",
+                 lambda node: os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0))
+    site.certain("log gone", lambda node: [os.unlink(path) for path in segments(node)])
+
+
+def test_a_file_is_mended_by_hand(site: Damage) -> None:
+    """The file is put back as it was: the node reads it once more, takes part, and takes back what it said."""
+    node = site.victim()
+    others = [other for other in site.cluster.running() if other is not node]
+    node.stop()
+    path = os.path.join(lineage(node), "store", "data.mdb")
+    shutil.copyfile(path, path + ".kept")
+    os.truncate(path, 0)
+    node.start()
+    wait_for(f"{node.name} is damaged", lambda: is_damaged(node), 30, PASSING)
+    wait_for("the others know", lambda: all(says_damaged(other, node.name) for other in others), 30, PASSING)
+    os.rename(path + ".kept", path)
+    node.muster("node", "retry")
+    site.wait_whole(node)
+    wait_for("what was told is taken back",
+             lambda: not any(says_damaged(other, node.name) for other in others), 30, PASSING)
+
+
+def test_overwritten_pages_are_found_while_running(site: Damage) -> None:
+    """Rows of a running follower: the scrub comes by them, though nobody asks."""
+    node = site.victim()
+    node.stop()
+    site.forget_log(node)
+    site.age_damaged(node)
+    node.start()
+    site.wait_role(node)
+    path = os.path.join(lineage(node), "store", "data.mdb")
+    node.process.send_signal(signal.SIGSTOP)  # Or it may use a page for something else in between.
+    os.waitpid(node.process.pid, os.WUNTRACED)
+    with open(path, "r+b") as file:
+        data = file.read()
+        at = data.find(b"host")
+        check(at > 0, "no record is in the file")
+        while at >= 0:
+            file.seek(at)
+            file.write(b"HOST")
+            at = data.find(b"host", at + 4)
+    node.process.send_signal(signal.SIGCONT)
+    site.quarantined(node)
+    site.wait_whole(node)
+
+
+@pytest.mark.parametrize("lead", [False, True], ids=["follower", "leader"])
+def test_a_replica_that_differs_is_mended(site: Damage, lead: bool) -> None:
+    """One replica applies something of its own. It is the one that goes, also when it leads."""
+    node = site.cluster.leader() if lead else site.victim()
+    node.stop()
+    site.age_damaged(node)
+    site.armed(node, "store.diverge:12:fail")
+    site.wait_role(node)
+    if lead and site.cluster.leader() is not node:
+        site.cluster.leader().muster("cluster", "transfer", node.name)
+        wait_for(f"{node.name} leads", lambda: site.cluster.leader() is node, 30, PASSING)
+    site.feed(50 * 40)
+    site.quarantined(node, 90)
+    with open(node.log, errors="replace") as file:
+        check("differs from the majority at index" in file.read(), "it does not say at which index")
+    site.wait_whole(node)
+
+
+def test_a_rebuild_survives_kills(site: Damage) -> None:
+    """kill -9 at each step of a rebuild: started again it goes on by itself."""
+    node = site.victim()
+    for step in ("marked", "out", "moved", "empty", "back", "filled"):
+        node.stop()
+        path = os.path.join(lineage(node), "store", "data.mdb")
+        os.truncate(path, 0)
+        if step == "marked":
+            site.spawn_dying(node)
+        else:
+            site.armed(node, f"rebuild.{step}:0:kill")
+            wait_for(f"{node.name} is damaged", lambda: is_damaged(node), 30, PASSING)
+            node.must_live = False
+            node.world.muster(node, "cluster", "rebuild", "--yes")
+        code = node.process.wait(60)
+        check_equal(f"how {node.name} ended at {step}", code, -signal.SIGKILL)
+        node.start()
+        if step == "marked":
+            wait_for(f"{node.name} is damaged", lambda: is_damaged(node), 30, PASSING)
+            node.muster("cluster", "rebuild", "--yes")
+        site.wait_whole(node)
+        site.feed(20)
+
+
+def test_a_damaged_member_is_removed_and_reset(site: Damage) -> None:
+    """A damaged member can be had out of its cluster as it is: no folder is emptied by hand."""
+    node = site.victim()
+    node.stop()
+    os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0)
+    node.start()
+    wait_for(f"{node.name} is damaged", lambda: is_damaged(node), 30, PASSING)
+    text = node.muster("cluster", "leave", "--yes", expect=4)
+    check("muster cluster remove" in text and "muster cluster reset" in text,
+          f"leave does not say what helps: {text}")
+    text = node.muster("cluster", "reset", "--yes", expect=3)
+    check("is a member of its cluster" in text and "rebuild" in text, f"reset of a damaged member: {text}")
+    check(is_damaged(node), "a member was reset")
+    before = lineage(node)
+    site.cluster.leader().muster("cluster", "remove", node.name, "--yes")
+    wait_for("it may be reset",
+             lambda: "nothing was changed" in node.muster("cluster", "reset", "--check"), 30, Failure)
+    check(is_damaged(node) and lineage(node) == before, "a check changed something")
+    node.muster("cluster", "reset", "--yes")
+    wait_for(f"{node.name} leads itself", lambda: node.status()["leader"] == node.name, 30, PASSING)
+    check(not os.path.exists(before), f"the damaged life is left: {before}")
+    site.cluster.nodes.remove(node)
+    site.cluster.join(node)
+    site.cluster.nodes.append(node)
+    site.wait_whole(node)
+
+
+def test_damaged_identity_files_are_named(site: Damage) -> None:
+    """Not to be had from peers: found, and the file and what helps are named."""
+    node = site.victim()
+    rows = [("identity", lambda: os.path.join(lineage(node), "identity"), "identity", 1),
+            ("CURRENT", lambda: os.path.join(node.data, "CURRENT"), "CURRENT", 1),
+            ("root.secret", lambda: os.path.join(node.data, "root.secret"), "root", 78)]
+    for name, place, word, _ in rows:
+        node.stop()
+        path = place()
+        with open(path, "rb") as file:
+            whole = file.read()
+        where = flip(path, site.rng)
+        site.forget_log(node)
         node.spawn()
         node.must_live = False
-        check_equal("how y ended", node.process.wait(60), -signal.SIGKILL)
-        node.prefix = []
-        first = f"{node.data}.first"
-        shutil.copytree(node.data, first)
-        for size, pages in ((0, ()), (4096, (0,)), (8192, ()), (8192, (0,)), (8192, (1,)), (None, ()), (None, (0,))):
-            path = os.path.join(lineage(node), "store", "data.mdb")
-            with open(path, "r+b") as file:
-                for page in {0, 1} - set(pages):
-                    file.seek(page * 4096)
-                    file.write(bytes(4096))
-                file.truncate(size if size is not None else os.path.getsize(path))
-            node.start()
-            wait_for(f"y leads itself after {size} bytes with the pages {pages}",
-                     lambda: node.status()["leader"] == "y", 30, PASSING)
-            node.stop()
-            shutil.rmtree(node.data)
-            shutil.copytree(first, node.data)
-        print("never made to its end: begun anew", flush=True)
 
-    def alone(self):
-        """A node without others: it says what is possible."""
-        node = Node(self.world, "z", self.cluster.cloud, scrub_mib_per_s=64)
+        def said():
+            with open(node.log, errors="replace") as file:
+                lines = [line for line in file if word in line and "started" not in line]
+            return lines or None
+        line = wait_for(f"musterd speaks of {name} ({where})", said, 30)[0]
+        print(f"{name}: {where}: {line.strip()[:200]}", flush=True)
+        if node.is_running():
+            node.terminate()
+            node.process.wait(30)
+        with open(path, "wb") as file:
+            file.write(whole)
         node.start()
-        wait_for("z leads itself", lambda: node.status()["leader"] == "z", 30, PASSING)
-        wait_for("z has written who the members are",
-                 lambda: os.path.exists(os.path.join(lineage(node), "contacts")), 30)
-        node.stop()
-        os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0)
+        site.wait_role(node)
+    check_deep(site.cluster)
+
+
+def test_a_state_that_was_never_finished_begins_anew(world: World, cloud: Cloud) -> None:
+    """The power went while a new node's state was being made: it has acknowledged nothing, and begins anew.
+    LMDB writes two pages first and syncs once, before the log is begun; of those sectors any may be there, of
+    the file any size."""
+    node = Node(world, "y", cloud)
+    node.prefix = ["env", "MUSTER_FAULT=wal.open:0:kill"]
+    node.spawn()
+    node.must_live = False
+    check_equal("how y ended", node.process.wait(60), -signal.SIGKILL)
+    node.prefix = []
+    first = f"{node.data}.first"
+    shutil.copytree(node.data, first)
+    for size, pages in ((0, ()), (4096, (0,)), (8192, ()), (8192, (0,)), (8192, (1,)), (None, ()), (None, (0,))):
+        path = os.path.join(lineage(node), "store", "data.mdb")
+        with open(path, "r+b") as file:
+            for page in {0, 1} - set(pages):
+                file.seek(page * 4096)
+                file.write(bytes(4096))
+            file.truncate(size if size is not None else os.path.getsize(path))
         node.start()
-        wait_for("z is damaged", lambda: is_damaged(node), 30, PASSING)
-        text = node.muster("cluster", "rebuild", "--yes", expect=3)
-        check("no other member" in text, f"z does not say why it cannot be rebuilt: {text}")
+        wait_for(f"y leads itself after {size} bytes with the pages {pages}",
+                 lambda: node.status()["leader"] == "y", 30, PASSING)
         node.stop()
-
-    def identity_files(self):
-        """Not to be had from peers: found, and the file and what helps are named."""
-        node = self.victim()
-        rows = [("identity", lambda: os.path.join(lineage(node), "identity"), "identity", 1),
-                ("CURRENT", lambda: os.path.join(node.data, "CURRENT"), "CURRENT", 1),
-                ("root.secret", lambda: os.path.join(node.data, "root.secret"), "root", 78)]
-        for name, place, word, _ in rows:
-            node.stop()
-            path = place()
-            with open(path, "rb") as file:
-                whole = file.read()
-            where = flip(path, self.rng)
-            self.forget_log(node)
-            node.spawn()
-            node.must_live = False
-
-            def said():
-                with open(node.log, errors="replace") as file:
-                    lines = [line for line in file if word in line and "started" not in line]
-                return lines or None
-            line = wait_for(f"musterd speaks of {name} ({where})", said, 30)[0]
-            print(f"{name}: {where}: {line.strip()[:200]}", flush=True)
-            if node.is_running():
-                node.terminate()
-                node.process.wait(30)
-            with open(path, "wb") as file:
-                file.write(whole)
-            node.start()
-            self.wait_role(node)
-        check_deep(self.cluster)
+        shutil.rmtree(node.data)
+        shutil.copytree(first, node.data)
 
 
-def main():
-    flips = int(sys.argv[1]) if len(sys.argv) > 1 else 2
-    seed = os.environ.get("MUSTER_SEED", "1")
-    with World("damage") as world:
-        damage = Damage(world, flips, seed)
-        damage.files_at_rest()
-        damage.mended_by_hand()
-        damage.overwritten_pages()
-        damage.diverged(damage.victim(), lead=False)
-        damage.diverged(damage.cluster.leader(), lead=True)
-        damage.killed_on_the_way()
-        damage.removed_meanwhile()
-        damage.unborn()
-        damage.alone()
-        damage.identity_files()
-        check_replicas(damage.cluster)
-        print(f"{damage.found} found, {damage.harmless} in no state")
-
-
-if __name__ == "__main__":
-    main()
+def test_a_node_alone_cannot_be_rebuilt(world: World, cloud: Cloud) -> None:
+    """A node without others: it says what is possible."""
+    node = Node(world, "z", cloud, scrub_mib_per_s=64)
+    node.start_alone()
+    wait_for("z has written who the members are",
+             lambda: os.path.exists(os.path.join(lineage(node), "contacts")), 30)
+    node.stop()
+    os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0)
+    node.start()
+    wait_for("z is damaged", lambda: is_damaged(node), 30, PASSING)
+    text = node.muster("cluster", "rebuild", "--yes", expect=3)
+    check("no other member" in text, f"z does not say why it cannot be rebuilt: {text}")
+    node.stop()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Disks that run full, and disks that fail, under nodes that are being fed.
 
 Each node's data folder is a small file system of its own. It is filled (partly, wholly, by bytes, by
@@ -7,22 +6,23 @@ the node stops leading or takes nothing new, says what happened and what helps, 
 it; when the disk is as before it goes on by itself; all that was acknowledged is there exactly once, and
 the replicas agree.
 
-    disk_test.py [--rounds N] [--seed S] [--only NAME]
-
-Without --rounds (or MUSTER_ROUNDS) each scenario comes once. Needs root: it mounts, in a mount
+MUSTER_ROUNDS and MUSTER_SEED choose the rounds, and -k one scenario. Needs root: it mounts, in a mount
 namespace of its own that ends with it, and traces.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
 import json
 import os
 import random
 import signal
-import time
+from collections.abc import Callable
+
+import pytest
 
 from testenv.cluster import PASSING, Cluster, World
-from testenv.disk import RESERVE_MIB, Disk, Strace, enter_own_mounts
+from testenv.data_folder import lineage
+from testenv.disk import RESERVE_MIB, Disk, Strace
+from testenv.exploration import SEED, draw_rounds
 from testenv.ledger import Ledger, check_replicas, wait_delivered
 from testenv.page import begin
 from testenv.rpc import FULL, NO_QUORUM, SUSPENDED, UNREACHABLE, RpcError
@@ -281,7 +281,7 @@ class Disks:
         """A node begins on a full disk, without its log's reserve."""
         node = self.rng.choice(self.cluster.followers())
         node.stop()
-        log = self.log_of(node)
+        log = os.path.join(lineage(node), "log")
         for name in os.listdir(log):
             if name.endswith(".spare"):
                 os.unlink(os.path.join(log, name))
@@ -292,10 +292,6 @@ class Disks:
         feed.join()
         self.disks[node].empty()
         return self.settle(feed)
-
-    def log_of(self, node):
-        with open(os.path.join(node.data, "CURRENT")) as file:
-            return os.path.join(node.data, file.read().strip(), "log")
 
     # ---- Read-only ----
 
@@ -347,42 +343,23 @@ class Disks:
         return self.ledger.check_cloud(self.cluster_id)
 
 
-def plan(rounds, seed):
-    """(name, what to call) of each round; every one comes once before any comes twice."""
-    rows = [(row.__name__, lambda disks, row=row: row(disks)) for row in Disks.SCENARIOS]
-    rows += [(f"{calls}:{error}:{when}", lambda disks, row=(calls, error, when, kinds): disks.injected(*row))
-             for calls, error, when, kinds in INJECTIONS]
-    rng = random.Random(seed)
-    order = []
-    while len(order) < (rounds or len(rows)):
-        order += rng.sample(rows, len(rows))
-    return order[:rounds or len(rows)]
+ROWS = [pytest.param(scenario, (), id=scenario.__name__) for scenario in Disks.SCENARIOS]
+ROWS += [pytest.param(Disks.injected, row, id="-".join(row[:3])) for row in INJECTIONS]
 
 
-def main():
-    enter_own_mounts()
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--rounds", type=int, default=int(os.environ.get("MUSTER_ROUNDS", "0")))
-    parser.add_argument("--seed", type=int, default=int(os.environ.get("MUSTER_SEED", "1")))
-    parser.add_argument("--only")
-    options = parser.parse_args()
-    order = plan(0 if options.only else options.rounds, options.seed)
-    order = [row for row in order if options.only in (None, row[0])]
-    check(order, f"there is no scenario {options.only}")
-    with World("disk") as world:
-        cluster = Cluster(world, 3, disk_reserve_mib=RESERVE_MIB, snapshot_after_mib=1, web_user="nobody")
-        disks = {node: Disk(world, node) for node in cluster.nodes}
-        cluster.form()
-        cluster.register()
-        cluster.add_credentials()
-        work = Disks(cluster, disks, options.seed)
-        for name, scenario in order:
-            begun = time.monotonic()
-            print(f"{name}: ", end="", flush=True)
-            print(f"{scenario(work)} ({time.monotonic() - begun:.1f} s)", flush=True)
-        total = work.check_cloud()
-        print(f"disk_test: {len(order)} rounds passed; {total} records acknowledged, each there once", flush=True)
+@pytest.fixture(scope="module")
+def disks(own_mounts: None, module_world: World) -> Disks:
+    cluster = Cluster(module_world, 3, disk_reserve_mib=RESERVE_MIB, snapshot_after_mib=1, web_user="nobody")
+    mounted = {node: Disk(module_world, node) for node in cluster.nodes}
+    cluster.form()
+    cluster.register()
+    cluster.add_credentials()
+    made = Disks(cluster, mounted, SEED)
+    module_world.final_checks.append(made.check_cloud)
+    return made
 
 
-if __name__ == "__main__":
-    main()
+@pytest.mark.usefixtures("stop_at_failure")
+@pytest.mark.parametrize(("scenario", "arguments"), draw_rounds(ROWS))
+def test_the_cluster_outlives_its_disks(disks: Disks, scenario: Callable, arguments: tuple) -> None:
+    print(scenario(disks, *arguments))

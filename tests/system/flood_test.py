@@ -1,19 +1,17 @@
-#!/usr/bin/env python3
 """A thousand connections that say nothing and ten thousand that say rubbish, at every door of a cluster that
 works: memory stays bounded, nobody loses leadership, and a good client is served all the while.
 
-    flood_test.py [--unlimited]
-
-With --unlimited the nodes have no limits for one address: a control, which is to fail.
+With MUSTER_UNLIMITED=1 the nodes have no limits for one address: a control, which is to fail.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
 import contextlib
 import os
 import resource
 import socket
 import ssl
+import subprocess
+import sys
 import threading
 import time
 
@@ -22,7 +20,7 @@ from testenv.ledger import check_replicas
 from testenv.rpc import RpcClient, pack
 from testenv.steady_load import MemoryWatch, SteadyWriter
 from testenv.tls import tls_to
-from testenv.wait import Failure, check, check_equal, wait_for
+from testenv.wait import Failure, check, check_equal, must_fail, wait_for
 
 IDLE = 1000
 GARBAGE = 10000
@@ -146,7 +144,7 @@ def is_cut(stream):
         return True
 
 
-# ---- What must hold; harness_test.py sees each of these fail ----
+# ---- What must hold ----
 
 def check_cut(what, streams, deadline_s=30):
     wait_for(f"{what} is cut", lambda: all(is_cut(stream) for stream in streams), deadline_s)
@@ -218,38 +216,72 @@ def flood(cluster, good):
     wait_for("the connections are gone", lambda: totals(cluster)["connections"] <= before["connections"] + 20, 30)
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--unlimited", action="store_true")
-    settings = UNLIMITED if parser.parse_args().unlimited else SETTINGS
+def test_a_good_client_is_served_during_a_flood(world: World) -> None:
+    settings = UNLIMITED if "MUSTER_UNLIMITED" in os.environ else SETTINGS
     hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
-    with World("flood") as world:
-        cluster = Cluster(world, 3, **settings)
-        for node in cluster.nodes:  # What is freed is to be gone from the memory that is measured.
-            node.environment["ASAN_OPTIONS"] = "detect_leaks=1:abort_on_error=0:quarantine_size_mb=4"
-        cluster.form()
-        cluster.leader().muster("operator", "add", "otto", "viewer", "--directory", world.directory)
-        check_replicas(cluster)  # Every node knows him.
-        status = cluster.leader().status()
-        watch = MemoryWatch({node.name: node.process.pid for node in cluster.nodes})
-        writer = SteadyWriter(cluster.followers()[0].socket, "FLOOD-1", 10, 10)
-        good = GoodClient(cluster, tuple(os.path.join(world.directory, f"otto.{end}") for end in ("crt", "key")))
-        flood(cluster, good)
-        good.stop()
-        writer.stop()
+    cluster = Cluster(world, 3, **settings)
+    for node in cluster.nodes:  # What is freed is to be gone from the memory that is measured.
+        node.environment["ASAN_OPTIONS"] = "detect_leaks=1:abort_on_error=0:quarantine_size_mb=4"
+    cluster.form()
+    cluster.leader().muster("operator", "add", "otto", "viewer", "--directory", world.directory)
+    check_replicas(cluster)  # Every node knows him.
+    status = cluster.leader().status()
+    watch = MemoryWatch({node.name: node.process.pid for node in cluster.nodes})
+    writer = SteadyWriter(cluster.followers()[0].socket, "FLOOD-1", 10, 10)
+    good = GoodClient(cluster, tuple(os.path.join(world.directory, f"otto.{end}") for end in ("crt", "key")))
+    world.cleanups += [good.stop, writer.stop, watch.stop]
+    flood(cluster, good)
+    good.stop()
+    writer.stop()
+    peaks = watch.stop()
+    slowest = max(writer.latencies())
+    print(f"memory grew by {check_memory(watch.first, peaks)} MiB at most; "
+          f"at most {good.open_max} connections at a node; {len(writer.writes)} writes, "
+          f"the slowest {slowest:.2f} s, {writer.failures} tried again", flush=True)
+    check_served(good.served, good.problem)
+    check(slowest < WRITE_MAX_S and writer.failures == 0 and len(writer.writes) > 10, "the writes")
+    check(good.open_max <= OPEN_MAX, f"{good.open_max} connections at once")
+    check_leadership(status, {node.name: node.status() for node in cluster.nodes})
+    check_replicas(cluster)
+
+
+GREEDY = ("import sys; sys.stdin.readline(); held = b'x' * (%d << 20); "
+          "print(len(held), flush=True); sys.stdin.readline()")
+
+
+def memory_of_one_that_takes(size_mib):
+    """What the watch saw of a process, first and at most."""
+    with subprocess.Popen([sys.executable, "-c", GREEDY % (size_mib + 1)],  # The kernel's count is not exact.
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        watch = MemoryWatch({"greedy": process.pid})
+        process.stdin.write(b"\n")
+        process.stdin.flush()
+        process.stdout.readline()
+        wait_for("it is seen", lambda: watch.peaks["greedy"] >= watch.first["greedy"] + (size_mib << 20), 20)
         peaks = watch.stop()
-        slowest = max(writer.latencies())
-        print(f"memory grew by {check_memory(watch.first, peaks)} MiB at most; "
-              f"at most {good.open_max} connections at a node; {len(writer.writes)} writes, "
-              f"the slowest {slowest:.2f} s, {writer.failures} tried again", flush=True)
-        check_served(good.served, good.problem)
-        check(slowest < WRITE_MAX_S and writer.failures == 0 and len(writer.writes) > 10, "the writes")
-        check(good.open_max <= OPEN_MAX, f"{good.open_max} connections at once")
-        check_leadership(status, {node.name: node.status() for node in cluster.nodes})
-        check_replicas(cluster)
-        print("flood_test: passed")
+        process.stdin.close()
+    return watch.first, peaks
 
 
-if __name__ == "__main__":
-    main()
+def test_each_check_can_fail():
+    silent, end = socket.socketpair()
+    must_fail("one that says nothing and is not cut",
+              lambda: check_cut("silence", [silent], 0.1), "silence is cut")
+    end.close()
+    check_cut("silence", [silent], 5)
+    silent.close()
+
+    check_memory(*memory_of_one_that_takes(8))
+    must_fail("memory without a bound",
+              lambda: check_memory(*memory_of_one_that_takes(80)), "memory grew by")
+
+    before = {"leader": "a", "term": 7}
+    check_leadership(before, {"a": before, "b": before})
+    must_fail("another leader",
+              lambda: check_leadership(before, {"a": before, "b": {"leader": "b", "term": 7}}), "by b")
+    must_fail("another term", lambda: check_leadership(before, {"a": {"leader": "a", "term": 8}}), "by a")
+    must_fail("a flood that was let in", lambda: check_turned_away(
+        {"connections_refused": 5}, {"connections_refused": 900}), "turned away")
+    must_fail("a client that was not served", lambda: check_served(0, None), "a good client")
+    must_fail("a client that was cut", lambda: check_served(9, OSError("reset")), "reset")

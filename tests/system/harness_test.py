@@ -1,23 +1,22 @@
-#!/usr/bin/env python3
 """The checkers of these tests, each seen to fail: a test that cannot fail proves nothing.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import contextlib
-import io
 import os
+import pathlib
 import shutil
-import socket
 import subprocess
 import sys
+import textwrap
+from collections.abc import Callable
 
-import chaos_test
-import flood_test
-from testenv.cluster import World, fail_in_time
+import pytest
+
+from testenv.cluster import World
 from testenv.ledger import Ledger, balance_of, external_id
 from testenv.rpc import pack, unpack
-from testenv.steady_load import MemoryWatch
-from testenv.wait import Failure, check, wait_for
+from testenv.wait import Failure, check, check_equal, contains, must_fail, wait_for
 
 CLUSTER_ID = "0123456789abcdef0123456789abcdef"
 
@@ -42,16 +41,6 @@ class FakeCluster:
         self.cloud = cloud
 
 
-def must_fail(what, action, word):
-    try:
-        action()
-    except Failure as problem:
-        check(word in str(problem), f"{what}: failed with other words: {problem}")
-        print(f"{what}: seen to fail")
-        return
-    raise Failure(f"{what}: was not noticed")
-
-
 def name(mid):
     return external_id(CLUSTER_ID, "FEED-1", mid, 1)
 
@@ -64,7 +53,7 @@ def books(ids, **summary):
     return lambda: ledger.check_cloud(CLUSTER_ID)
 
 
-def test_books():
+def test_the_books_notice_each_wrong_entry():
     good = [name(1), name(2), name(3)]
     check(books(good)() == 3, "good books")
     check(books(good + [name(5)])() == 3, "what is in doubt may be there")
@@ -77,30 +66,19 @@ def test_books():
     must_fail("a doubled entity", books(good, doubled=1), "doubled")
 
 
-def test_balance():
+def test_a_wrong_balance_is_noticed():
     export = {"produced": 10, "delivered": 5, "pending": 2, "dead_lettered": 2, "discarded": 1}
     balance_of(export)
     must_fail("a balance that is off by one", lambda: balance_of({**export, "produced": 11}), "balance")
 
 
-def test_chaos():
-    """A cluster that waits for who is away, as it did when a leader that stopped took another's vote with it."""
-    cluster = FakeCluster(FakeCloud([]))
-    cluster.nodes = ["here"]
-    chaos = chaos_test.Chaos(cluster)
-    chaos.ledger.try_submit = lambda node, mids: "refused"
-    must_fail("a cluster without a quorum", lambda: chaos.wait_accepted(0.01), "a record is accepted without")
-    chaos.ledger.try_submit = lambda node, mids: "acknowledged"
-    chaos.wait_accepted(0.01)
-
-
-def test_waiting():
+def test_waiting_ends():
     must_fail("a condition that never holds", lambda: wait_for("pigs fly", lambda: False, 0.1), "pigs fly")
     must_fail("a condition that only throws",
               lambda: wait_for("it answers", lambda: 1 // 0, 0.1, (ZeroDivisionError,)), "division")
 
 
-def test_codec():
+def test_the_codec_reads_what_it_writes():
     values = [None, True, False, 0, 127, 128, 255, 256, 65536, 1 << 32, (1 << 64) - 1, -1, -32, -33, -(1 << 40), "",
               "x" * 31, "x" * 32, "x" * 256, "x" * 65536, "\u00e9", b"", b"y" * 300, [], list(range(20)), {},
               {str(i): [i, {"deep": None}] for i in range(20)}, 1.5]
@@ -111,114 +89,78 @@ def test_codec():
         raise Failure("a value that is cut short was read")
 
 
-GREEDY = ("import sys; sys.stdin.readline(); held = b'x' * (%d << 20); "
-          "print(len(held), flush=True); sys.stdin.readline()")
+# The body of a test that has the fixture `world`, and what the failure of its run must say.
+PLANTS = {
+    "a report of a sanitizer": ("""
+        log.write_text("fine\\n==1==ERROR: AddressSanitizer: heap-use-after-free\\n")
+        """, "heap-use-after-free"),
+    "a process that is left over": ("""
+        global stranger  # It ends when pytest does.
+        stranger = subprocess.Popen(["/bin/sh", "-c", f"echo; read x # {world.directory}"],
+                                    stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        stranger.stdout.readline()  # It bears its arguments only some time after Popen returns.
+        """, "left over"),
+    "a failure of the test itself": ('check(False, "planted")', "Failure: planted"),
+    "the end of the log after a failure": ("""
+        log.write_text("".join(f"line {i}\\n" for i in range(10000)) + "what the node said last\\n")
+        check(False, "planted")
+        """, "\nwhat the node said last\n"),
+    "a final check": ('world.final_checks.append(lambda: check(False, "planted"))', "Failure: planted"),
+}
+PLANTED = """
+import pathlib, subprocess, pytest
+from testenv.wait import Failure, check, wait_for
+
+def test_planted(world):
+    log = pathlib.Path(world.directory, "x.log")
+"""
 
 
-def memory_of_one_that_takes(size_mib):
-    """What the watch saw of a process, first and at most."""
-    with subprocess.Popen([sys.executable, "-c", GREEDY % (size_mib + 1)],  # The kernel's count is not exact.
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
-        watch = MemoryWatch({"greedy": process.pid})
-        process.stdin.write(b"\n")
-        process.stdin.flush()
-        process.stdout.readline()
-        wait_for("it is seen", lambda: watch.peaks["greedy"] >= watch.first["greedy"] + (size_mib << 20), 20)
-        peaks = watch.stop()
-        process.stdin.close()
-    return watch.first, peaks
+@pytest.fixture
+def run_planted(world: World) -> Callable[..., str]:
+    """Runs a test under a pytest of its own, with the project's conftest.py. Gives the output."""
+    def run(body: str, expect: int, **environment: str) -> str:
+        path = pathlib.Path(world.directory, "planted_test.py")
+        path.write_text(PLANTED + textwrap.indent(textwrap.dedent(body), "    "))
+        tests = pathlib.Path(__file__).resolve().parent.parent
+        for file in ("pytest.ini", "conftest.py"):
+            shutil.copy(tests / file, world.directory)
+        done = subprocess.run(
+            [sys.executable, "-B", "-m", "pytest", path.name], cwd=world.directory, capture_output=True, text=True,
+            check=False,
+            env={**world.environment(), "CI": "", "PYTHONPATH": str(tests), "TMPDIR": world.directory, **environment})
+        check_equal(f"the exit code after {done.stdout}{done.stderr}", done.returncode, expect)
+        wait_for("a planted process has ended", lambda: not world.leftovers())
+        for kept in list(world.logs()):  # A planted report must not fail this test's own world.
+            os.remove(kept)
+        return done.stdout
+    return run
 
 
-def test_flood():
-    silent, end = socket.socketpair()
-    must_fail("one that says nothing and is not cut",
-              lambda: flood_test.check_cut("silence", [silent], 0.1), "silence is cut")
-    end.close()
-    flood_test.check_cut("silence", [silent], 5)
-    silent.close()
-
-    flood_test.check_memory(*memory_of_one_that_takes(8))
-    must_fail("memory without a bound",
-              lambda: flood_test.check_memory(*memory_of_one_that_takes(80)), "memory grew by")
-
-    before = {"leader": "a", "term": 7}
-    flood_test.check_leadership(before, {"a": before, "b": before})
-    must_fail("another leader",
-              lambda: flood_test.check_leadership(before, {"a": before, "b": {"leader": "b", "term": 7}}), "by b")
-    must_fail("another term", lambda: flood_test.check_leadership(before, {"a": {"leader": "a", "term": 8}}), "by a")
-    must_fail("a flood that was let in", lambda: flood_test.check_turned_away(
-        {"connections_refused": 5}, {"connections_refused": 900}), "turned away")
-    must_fail("a client that was not served", lambda: flood_test.check_served(0, None), "a good client")
-    must_fail("a client that was cut", lambda: flood_test.check_served(9, OSError("reset")), "reset")
+def test_the_world_passes_a_good_test(world: World, run_planted: Callable[..., str]) -> None:
+    contains(run_planted('log.write_text("fine")', 0), "1 passed")
+    check_equal("what is left", list(pathlib.Path(world.directory).glob("muster-*")), [])
 
 
-def ended_with_failure(world, plant):
-    """Run a world in which something goes wrong; true if its end noticed."""
-    errors = io.StringIO()
-    with contextlib.redirect_stderr(errors):
-        try:
-            with world:
-                plant(world)
-        except SystemExit as problem:
-            return problem.code == 1, errors.getvalue()
-        finally:
-            shutil.rmtree(world.directory, ignore_errors=True)
-    return False, errors.getvalue()
+@pytest.mark.parametrize(("body", "words"), PLANTS.values(), ids=PLANTS)
+def test_the_world_notices(run_planted: Callable[..., str], body: str, words: str) -> None:
+    contains(run_planted(body, 1), words, "the scratch folder is kept")
 
 
-def test_world():
-    def plant_report(world):
-        with open(os.path.join(world.directory, "x.log"), "w") as file:
-            file.write("fine\n==1==ERROR: AddressSanitizer: heap-use-after-free\n")
+def test_a_test_that_hangs_fails(run_planted: Callable[..., str]) -> None:
+    said = run_planted('wait_for("pigs fly", lambda: False, 60, (Failure,))', 1, MUSTER_TIMEOUT_S="1")
+    contains(said, "the test takes longer than 1 s")
 
-    def plant_process(world):
-        process = subprocess.Popen(["/bin/sh", "-c", f"echo; read x # {world.directory}"],
-                                   stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        strangers.append(process)
-        process.stdout.readline()  # It bears its arguments only some time after Popen returns.
 
-    def plant_problem(_world):
+def test_a_skip_fails_in_ci(run_planted: Callable[..., str]) -> None:
+    contains(run_planted('pytest.skip("no root")', 0), "1 skipped")
+    contains(run_planted('pytest.skip("no root")', 1, CI="1"), "1 failed", "every test must run", "no root")
+
+
+def test_the_world_of_a_program_notices_a_failure(capsys: pytest.CaptureFixture[str]) -> None:
+    with World("harness"):
+        pass
+    with pytest.raises(SystemExit, match="^1$"), World("harness") as world:
         raise Failure("planted")
-
-    def plant_log(world):
-        with open(os.path.join(world.directory, "x.log"), "w") as file:
-            file.writelines(f"line {i}\n" for i in range(10000))
-            file.write("what the node said last\n")
-        raise Failure("planted")
-
-    def hang(_world):
-        os.environ["MUSTER_TIMEOUT_S"] = "1"
-        fail_in_time()
-        del os.environ["MUSTER_TIMEOUT_S"]
-        wait_for("pigs fly", lambda: False, 60, (Failure,))
-
-    strangers = []
-    for what, plant, word in (("a report of a sanitizer", plant_report, "heap-use-after-free"),
-                              ("a process that is left over", plant_process, "left over"),
-                              ("a failure of the test itself", plant_problem, "planted"),
-                              ("what the log of a failed node says", plant_log, "\nwhat the node said last\n"),
-                              ("a test that hangs", hang, "takes longer than")):
-        failed, errors = ended_with_failure(World("harness"), plant)
-        check(failed and word in errors, f"{what} was not noticed: {errors}")
-        print(f"{what}: seen to fail")
-    for process in strangers:
-        process.stdin.close()
-        process.stdout.close()
-        process.wait()
-    failed, errors = ended_with_failure(World("harness"), lambda world: None)
-    check(not failed, f"a world where nothing happened: {errors}")
-
-
-def main():
-    test_codec()
-    test_waiting()
-    test_books()
-    test_balance()
-    test_chaos()
-    test_flood()
-    test_world()
-    print("harness_test: every checker was seen to fail", file=sys.stdout)
-
-
-if __name__ == "__main__":
-    main()
+    shutil.rmtree(world.directory)
+    contains(capsys.readouterr().err, "planted")

@@ -1,26 +1,23 @@
-#!/usr/bin/env python3
 """Nodes die at the worst moments; nothing that was acknowledged is lost, and nothing happens twice.
-
-    kill_test.py [--rounds N] [--seed S] [--only FAULT]
 
 One cluster of three real nodes lives through all rounds. Each round draws a fault by its seed, feeds
 records through all nodes while it strikes, restarts what died, and checks the whole truth: the cloud
 holds each acknowledged record exactly once and nothing else, one device is registered, the replicas
 agree (rolling digest and deep one), the balance holds, and the audit's chain is good.
 
-Without --rounds (or MUSTER_ROUNDS) each fault comes once. To fit the time of a whole test run, one round feeds
-20,000 records and the others 2,000.
+MUSTER_ROUNDS and MUSTER_SEED choose the rounds, and `-k FAULT --count N` repeats one fault. To fit the time of a whole
+test run, one round feeds 20,000 records and the others 2,000.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
-import os
 import random
 import signal
-import sys
-import time
+from collections.abc import Callable
+
+import pytest
 
 from testenv.cluster import PASSING, Cluster, World
+from testenv.exploration import SEED, draw_rounds
 from testenv.ledger import Ledger, check_replicas, wait_delivered
 from testenv.wait import check, check_equal, wait_for
 
@@ -29,11 +26,10 @@ GIVE_UP = 0.3  # Of batches whose first try was refused: how many are not tried 
 
 
 class Killing:
-    def __init__(self, cluster, seed):
+    def __init__(self, cluster):
         self.cluster = cluster
         self.cloud = cluster.cloud
-        self.seed = seed
-        self.rng = random.Random(seed)
+        self.played = 0  # Rounds.
         self.ledger = Ledger(cluster)
         self.cluster_id = cluster.call("cluster.status")["cluster_id"]
         self.story = []
@@ -239,6 +235,10 @@ class Killing:
         return index, count
 
     def round(self, fault, count):
+        self.seed = f"{SEED}/{self.played}"
+        self.rng = random.Random(self.seed)
+        self.played += 1
+        print(f"round {self.played}, seed {self.seed}: ", end="", flush=True)
         self.story = []
         feed = self.feed(count)
         fault(self, feed)
@@ -249,46 +249,20 @@ class Killing:
         return f"{', '.join(self.story)}: {total} records, each once; replicas agree at {index}"
 
 
-def order_of(rounds, seed):
-    """Every fault comes once before any comes twice."""
-    rng = random.Random(seed)
-    order = []
-    while len(order) < rounds:
-        order += rng.sample(Killing.FAULTS, len(Killing.FAULTS))
-    return order[:rounds]
+ORDER = draw_rounds(Killing.FAULTS)
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--rounds", type=int, default=int(os.environ.get("MUSTER_ROUNDS", "0")) or len(Killing.FAULTS))
-    parser.add_argument("--seed", type=int, default=int(os.environ.get("MUSTER_SEED", "1")))
-    parser.add_argument("--only", choices=[fault.__name__ for fault in Killing.FAULTS])
-    options = parser.parse_args()
-    again = f"{sys.argv[0]} --rounds {options.rounds} --seed {options.seed}"
-    again += f" --only {options.only}" if options.only else ""
-    print(f"{options.rounds} rounds of {SMALL} records, one of them of {LARGE}; again with: {again}", flush=True)
-    if options.only:
-        order = [getattr(Killing, options.only)] * options.rounds
-    else:
-        order = order_of(options.rounds, options.seed)
-    with World("kill") as world:
-        cluster = Cluster(world, 3, snapshot_after_mib=1)
-        cluster.form()
-        cluster.register()
-        cluster.add_credentials()
-        cluster.cloud.post("/latency", {"ms": 50, "jitter_ms": 100, "family": "private-intel"})
-        killing = Killing(cluster, options.seed)
-        for number, fault in enumerate(order):
-            begun = time.monotonic()
-            killing.seed = f"{options.seed}/{number}"
-            killing.rng = random.Random(killing.seed)
-            print(f"round {number + 1} seed {killing.seed} {fault.__name__}: ", end="", flush=True)
-            told = killing.round(fault, LARGE if number == options.rounds // 2 else SMALL)
-            print(f"{told} ({time.monotonic() - begun:.1f} s)", flush=True)
-        print(f"kill_test: {options.rounds} rounds passed; {len(killing.ledger.acknowledged)} records acknowledged, "
-              f"{len(killing.ledger.refused)} refused for good and rightly not there, {len(killing.ledger.doubtful)} "
-              f"left in doubt, {killing.ledger.unknowns} answers unknown", flush=True)
+@pytest.fixture(scope="module")
+def killing(module_world: World) -> Killing:
+    cluster = Cluster(module_world, 3, snapshot_after_mib=1)
+    cluster.form()
+    cluster.register()
+    cluster.add_credentials()
+    cluster.cloud.post("/latency", {"ms": 50, "jitter_ms": 100, "family": "private-intel"})
+    return Killing(cluster)
 
 
-if __name__ == "__main__":
-    main()
+@pytest.mark.usefixtures("stop_at_failure")
+@pytest.mark.parametrize("fault", ORDER)
+def test_nothing_is_lost_or_doubled(killing: Killing, fault: Callable) -> None:
+    print(killing.round(fault, LARGE if killing.played == len(ORDER) // 2 else SMALL))
