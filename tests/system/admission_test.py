@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Joining when something else happens at once, what becomes of the joiner's own records, and reset.
 
 Each race is run on real processes, both sides at the same moment; whoever wins, one side only does.
@@ -12,31 +11,19 @@ import select
 import socket
 import ssl
 import subprocess
-import sys
 import threading
-import time
+
+import pytest
 
 from testenv.cluster import ASK_AGAIN, PASSING, Cluster, Node, World
 from testenv.fault import Mortal
 from testenv.ledger import check_replicas, external_id, record
 from testenv.rpc import BUSY, RpcClient, RpcError, Unpacker, pack
 from testenv.tls import openssl
+from testenv.tokens import crc32c, token_bytes
 from testenv.wait import Failure, check, check_equal, wait_for
 
 OWN_RECORDS = 1200
-
-
-def crc32c(data):
-    crc = 0xFFFFFFFF
-    for byte in data:
-        crc ^= byte
-        for _ in range(8):
-            crc = crc >> 1 ^ (0x82F63B78 if crc & 1 else 0)
-    return (crc ^ 0xFFFFFFFF).to_bytes(4, "big")
-
-
-def token_bytes(token):
-    return base64.urlsafe_b64decode(token[len("muster1."):] + "==")
 
 
 def at_once(*acts):
@@ -93,6 +80,7 @@ class Admission:
         self.cluster = Cluster(world, 3, join_timeout_s=5)
         self.cluster.form()
         self.cluster_id = self.cluster.nodes[0].status()["cluster_id"]
+        self.d = self.node("d")
 
     def node(self, name, kind=Node, **settings):
         node = kind(self.world, name, self.cluster.cloud, join_timeout_s=5, **settings)
@@ -162,7 +150,7 @@ class Admission:
         check(len(start) == 1, f"no ready command: {lines}")
         command = "\n".join(lines[start[0]:start[0] + 3]) + "\n"
         check("muster2." not in lines[start[0]], f"the token is an argument: {command}")
-        d = self.node("d")
+        d = self.d
         folder = os.path.dirname(self.world.program("muster"))
         done = subprocess.run(["sh"], input=command.replace("muster cluster", f"muster --socket {d.socket} cluster", 1),
                               capture_output=True, text=True, check=False, timeout=90,
@@ -177,7 +165,6 @@ class Admission:
         token = self.cluster.call("cluster.token.list")["tokens"][0]
         check_equal("a token's life by default", token["expires_at_ms"] - token["created_at_ms"] <= 3600000, True)
         self.leave(d)
-        self.d = d
 
     def imposters(self):
         """Neither a false CA nor another cluster behind the right one gets the secret, or a node."""
@@ -213,10 +200,10 @@ class Admission:
     # ---- Two at once ----
 
     def one_token_twice(self):
-        self.e = self.node("e")
+        e = self.node("e")
         token = self.token()
-        at_once(lambda: self.join(self.d, token), lambda: self.join(self.e, token))
-        winners = self.settle(self.d, self.e)
+        at_once(lambda: self.join(self.d, token), lambda: self.join(e, token))
+        winners = self.settle(self.d, e)
         check_equal(f"who joined with one token: {[node.name for node in winners]}", len(winners), 1)
         self.leave(*winners)
 
@@ -357,7 +344,7 @@ class Admission:
             problem for problem in f.status(stale=False).get("problems", [])
             if "before f" in problem["what"]], 30, PASSING)
         self.settle(f)
-        self.f = f
+        return f
 
     def saved_aside(self):
         """Without the flag they stay in a folder that is said, until somebody decides; and there are never many."""
@@ -391,39 +378,52 @@ class Admission:
 
     # ---- Reset ----
 
-    def reset(self):
+    def reset(self, f):
         """Removed while it was down; one command makes it standalone, and it joins again."""
-        refused = self.f.muster("cluster", "reset", "--yes", expect=3)
+        refused = f.muster("cluster", "reset", "--yes", expect=3)
         check("has not removed this node" in refused, f"a member was reset: {refused}")
-        self.f.on_death = lambda node, point: None
-        self.f.kill()
+        f.on_death = lambda node, point: None
+        f.kill()
         wait_for("f is removed",
                  lambda: self.cluster.leader().muster("cluster", "remove", "f", "--force", "--yes") or True,
                  30, Failure)
-        self.f.start()
-        wait_for("f knows", lambda: self.f.status()["standing"] == "removed", 30, PASSING)
-        told = self.f.muster("cluster", "reset", "--check")
+        f.start()
+        wait_for("f knows", lambda: f.status()["standing"] == "removed", 30, PASSING)
+        told = f.muster("cluster", "reset", "--check")
         check("nothing was changed" in told, f"reset --check: {told}")
-        self.f.muster("cluster", "reset", "--yes")
-        self.lead(self.f)
-        self.join(self.f, self.token())
-        check_equal("who joined after a reset", self.settle(self.f), [self.f])
-
-    STEPS = (ready_command, imposters, one_token_twice, one_name_twice, one_serial_twice, register_and_join,
-             leader_changes, two_changes, keep_records, saved_aside, reset)
+        f.muster("cluster", "reset", "--yes")
+        self.lead(f)
+        self.join(f, self.token())
+        check_equal("who joined after a reset", self.settle(f), [f])
 
 
-def main():
-    with World("admission") as world:
-        admission = Admission(world)
-        for step in Admission.STEPS:
-            began = time.monotonic()
-            step(admission)
-            print(f"{step.__name__}: as it must be, {time.monotonic() - began:.1f} s", flush=True)
-        admission.cluster.nodes += [admission.d, admission.f]
-        check_replicas(admission.cluster)
-        print("admission_test: passed")
+@pytest.fixture
+def site(world: World) -> Admission:
+    """Three voters, and the standalone node d."""
+    made = Admission(world)
+    world.final_checks.append(lambda: check_replicas(made.cluster))
+    return made
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+def test_a_token_joins_its_own_cluster_and_no_other(site: Admission) -> None:
+    site.ready_command()
+    site.imposters()
+
+
+def test_one_of_two_rivals_joins(site: Admission) -> None:
+    site.one_token_twice()
+    site.one_name_twice()
+    site.one_serial_twice()
+
+
+def test_a_join_meets_other_changes(site: Admission) -> None:
+    site.register_and_join()
+    site.leader_changes()
+    site.two_changes()
+
+
+def test_a_joiner_keeps_its_own_records(site: Admission) -> None:
+    f = site.keep_records()
+    site.saved_aside()
+    site.reset(f)
+    site.cluster.nodes += [site.d, f]

@@ -1,11 +1,9 @@
-#!/usr/bin/env python3
 """Garbage at every door: the cluster answers or hangs up, goes on working, and its state is untouched.
 
-    bad_input_test.py [--seed S]
+MUSTER_SEED chooses the garbage.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
 import contextlib
 import os
 import random
@@ -14,9 +12,13 @@ import socket
 import ssl
 import struct
 import subprocess
+from collections.abc import Callable
+
+import pytest
 
 from testenv.cluster import STEADY, Cluster, World
-from testenv.ledger import Ledger, check_replicas, wait_delivered, wait_quiet
+from testenv.exploration import SEED
+from testenv.ledger import Ledger, check_replicas, record, wait_delivered, wait_quiet
 from testenv.rpc import INVALID, UNAUTHORIZED, Lost, RpcClient, RpcError, Unpacker, pack
 from testenv.tls import make_certificate, stream_to, tls_to
 from testenv.wait import check, check_equal
@@ -129,7 +131,6 @@ def expect_refusal(node, method, params):
 
 
 def bad_records(cluster, rng):
-    from testenv.ledger import record
     node = rng.choice(cluster.nodes)
     good = record("BAD-1", 1)
     rows = [{**good, "serial": ""}, {**good, "last_ms": 0}, {**good, "disposition": "eaten"},
@@ -282,38 +283,53 @@ def refuse_configuration(world, path, word, what):
 
 
 DOORS = (local_garbage, unknown_methods, wrong_types, bad_records, network_garbage, strangers, bad_configurations)
-DOORS_WITH_TRACES = (peers, bad_tokens)  # An operator and a join token are made for them.
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--seed", type=int, default=int(os.environ.get("MUSTER_SEED", "1")))
-    seed = parser.parse_args().seed
-    rng = random.Random(seed)
-    with World("bad-input") as world:
-        cluster = Cluster(world, 3, **STEADY)
-        cluster.form()
-        cluster.register()
-        cluster.add_credentials()
-        ledger = Ledger(cluster)
-        ledger.feed(200, seed).join()
-        wait_delivered(cluster)
-        check_replicas(cluster)
-        before = wait_quiet(cluster)
-        term = cluster.leader().status()["term"]
-        for door in DOORS + DOORS_WITH_TRACES:
-            told = door(cluster, rng)
-            cluster.check_alive()
-            if door in DOORS:
-                check_equal("the state", [node.call("node.digest") for node in cluster.nodes], before)
-            print(f"{door.__name__}: {told}", flush=True)
-        check_equal("the term", cluster.leader().status()["term"], term)
-        ledger.feed(500, seed + 1).join()
-        wait_delivered(cluster)
-        check_replicas(cluster)
-        count = ledger.check_cloud(cluster.call("cluster.status")["cluster_id"])
-        print(f"bad_input_test: passed; {count} records, each once, afterwards")
+def fed_ledger(world: World) -> Ledger:
+    """Of a cluster that has stored and exported records."""
+    cluster = Cluster(world, 3, **STEADY)
+    cluster.form()
+    cluster.register()
+    cluster.add_credentials()
+    ledger = Ledger(cluster)
+    ledger.feed(200, SEED).join()
+    wait_delivered(cluster)
+    check_replicas(cluster)
+    return ledger
 
 
-if __name__ == "__main__":
-    main()
+def check_goes_on(ledger: Ledger, term: int) -> None:
+    cluster = ledger.cluster
+    check_equal("the term", cluster.leader().status()["term"], term)
+    ledger.feed(500, SEED + 1).join()
+    wait_delivered(cluster)
+    check_replicas(cluster)
+    ledger.check_cloud(cluster.call("cluster.status")["cluster_id"])
+
+
+@pytest.fixture(scope="module")
+def quiet(module_world: World) -> tuple[Cluster, list[dict]]:
+    """A cluster whose state no longer moves, and its digests. After the last test it must still work."""
+    ledger = fed_ledger(module_world)
+    digests = wait_quiet(ledger.cluster)
+    term = ledger.cluster.leader().status()["term"]
+    module_world.final_checks.append(lambda: check_goes_on(ledger, term))
+    return ledger.cluster, digests
+
+
+def test_strange_certificates_and_broken_tokens(world: World) -> None:
+    """An operator and a join token are made for them, so they change the state."""
+    ledger = fed_ledger(world)
+    term = ledger.cluster.leader().status()["term"]
+    for door in (peers, bad_tokens):
+        print(door(ledger.cluster, random.Random(SEED)))
+        ledger.cluster.check_alive()
+    check_goes_on(ledger, term)
+
+
+@pytest.mark.parametrize("door", DOORS)
+def test_the_state_is_untouched(quiet: tuple[Cluster, list[dict]], door: Callable) -> None:
+    cluster, before = quiet
+    print(door(cluster, random.Random(SEED)))
+    cluster.check_alive()
+    check_equal("the state", [node.call("node.digest") for node in cluster.nodes], before)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Secrets are planted, the whole main job is done, and then they are looked for everywhere.
 
 A client password, registration tokens and join tokens go in; standalone, join, registration, export,
@@ -71,7 +70,7 @@ class Watcher:
         self.thread.join()
 
 
-def test_search(world):
+def test_the_search_finds_each_spelling(world):
     """The search finds what is planted in a log, in each spelling, and nothing where nothing is."""
     secret = b"planted-on-purpose-0123456789"
     search = Search()
@@ -93,10 +92,9 @@ def test_search(world):
     process.wait()
     os.remove(os.path.join(world.directory, "cat.log"))
     os.remove(log)
-    print(f"search: found {len(plants)} plants")
 
 
-def test_memory():
+def test_the_search_reads_memory():
     """What stands in a process's memory is found there: in our own."""
     search = Search()
     plant = ("planted in " + "memory 5512").encode()
@@ -104,7 +102,7 @@ def test_memory():
     check(search.of(dumped_memory(os.getpid())) == ["the plant"], "the search does not find what is in memory")
 
 
-def test_watcher(world):
+def test_the_watcher_sees_arguments(world):
     """The watcher sees the arguments of a process that lives only a moment."""
     watcher = Watcher()
     process = world.spawn(["/bin/sleep", "30", "0.0"], os.path.join(world.directory, "sleep.log"))
@@ -203,32 +201,24 @@ def mistakes(cluster):
                   secret=PASSWORD, expect=2)
 
 
-def main():
+def test_no_secret_is_found_anywhere(world: World) -> None:
+    limits = resource.getrlimit(resource.RLIMIT_CORE)
+    world.cleanups.append(lambda: resource.setrlimit(resource.RLIMIT_CORE, limits))
     resource.setrlimit(resource.RLIMIT_CORE, (resource.RLIM_INFINITY, resource.RLIM_INFINITY))
-    with World("canary") as world:
-        test_memory()
-        test_search(world)
-        test_watcher(world)
-        search = Search()
-        watcher = Watcher()
-        cluster = work(world, search)
-        watcher.stop()
-        found = []
-        search_memory(cluster, search)
-        check_no_core(cluster.nodes[0])
-        for node in cluster.nodes:
-            found += search.of_tree(node.directory)
-        for data, where in watcher.seen.items():
-            found += [f"{name} in the {where}" for name in search.of(data)]
-        for arguments, out, err in world.cli_outputs:
-            said = (out + err).encode()
-            found += [f"{name} in what muster {' '.join(arguments)} said" for name in search.of(said)]
-        if found:
-            raise Failure("secrets in clear:\n" + "\n".join(found))
-        files = sum(len(names) for node in cluster.nodes for _, _, names in os.walk(node.directory))
-        print(f"canary_test: passed; {len(search.needles)} spellings of secrets looked for in {files} files, "
-              f"{len(watcher.seen)} argument lists and environments, {len(world.cli_outputs)} outputs of the tool")
-
-
-if __name__ == "__main__":
-    main()
+    search = Search()
+    watcher = Watcher()
+    world.cleanups.append(watcher.stop)
+    cluster = work(world, search)
+    watcher.stop()
+    found = []
+    search_memory(cluster, search)
+    check_no_core(cluster.nodes[0])
+    for node in cluster.nodes:
+        found += search.of_tree(node.directory)
+    for data, where in watcher.seen.items():
+        found += [f"{name} in the {where}" for name in search.of(data)]
+    for arguments, out, err in world.cli_outputs:
+        said = (out + err).encode()
+        found += [f"{name} in what muster {' '.join(arguments)} said" for name in search.of(said)]
+    if found:
+        raise Failure("secrets in clear:\n" + "\n".join(found))

@@ -8,6 +8,8 @@ import socket
 import threading
 import time
 
+import pytest
+
 from testenv.clock import Clock
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, STEADY, Cluster, Node, World
@@ -77,7 +79,16 @@ def restart(node, **settings):
     wait_for("it leads itself", lambda: node.status(stale=False)["leader"] == node.name, 30, PASSING)
 
 
-def all_well(node, cloud):
+@pytest.fixture
+def node(world: World, cloud: Cloud) -> Node:
+    """In no cluster."""
+    made = Node(world, "a", cloud, **STEADY)  # A sync that takes an election time-out is a failure.
+    os.chmod(made.data, 0o700)
+    restart(made)
+    return made
+
+
+def test_all_well(node: Node, cloud: Cloud) -> None:
     found = doctor(node, (WARNING, FAILURE))  # A busy disk may be one.
     finding = expect_code(found, "cloud", "region", "no-region", "muster doctor --region")
     check(finding["verdict"] == "ok", f"a site without a cloud is warned: {finding}")
@@ -97,7 +108,7 @@ def all_well(node, cloud):
     check("how to fix: " in text and "\ncluster\n" in text, f"the tree: {text}")
 
 
-def another_cloud(node: Node, cloud: Cloud) -> None:
+def test_another_cloud(node: Node, cloud: Cloud) -> None:
     """With the cloud's URLs replaced, only those hosts are tried."""
     urls = cloud.endpoints["regions"]["nam"]
     restart(node, sse_url="")
@@ -105,10 +116,9 @@ def another_cloud(node: Node, cloud: Cloud) -> None:
     expect_code(found, "cloud", "SSE host", "skipped", "not checked")
     subjects = {subject for group, subject in found if group == "cloud"}
     check(subjects == {host_of(urls["visibility"]), host_of(urls["private_intel"]), "SSE host", "clock"}, f"{subjects}")
-    restart(node, sse_url=urls["sse"])
 
 
-def broken_hosts(node, cloud):
+def test_broken_hosts(node: Node, cloud: Cloud) -> None:
     urls = cloud.endpoints["regions"]["nam"]
     closed = f"https://127.0.0.1:{node.world.free_port()}"
     restart(node, visibility_url="https://no-such-host.invalid", ctia_url=closed)
@@ -132,7 +142,7 @@ def broken_hosts(node, cloud):
     expect_code(found, "files", "data folder", "mode", "chmod 0700")
 
 
-def credentials(node, cloud):
+def test_credentials(node: Node, cloud: Cloud) -> None:
     """Whoever adds an API client reads at once what it may do, or why the cloud does not take it."""
     for name, scopes in (("full", "casebook enrich private-intel response inspect"),
                          ("casebook", "casebook private-intel inspect"),
@@ -163,20 +173,19 @@ def credentials(node, cloud):
     cloud.clear_faults()
 
 
-def wrong_ca_and_full_disk(node, cloud):
+def test_wrong_ca_and_full_disk(node: Node, cloud: Cloud) -> None:
     """The system's CAs do not know this cloud's; and no disk has what is to be kept back of this one."""
     urls = cloud.endpoints["regions"]["nam"]
-    restart(node, visibility_url=urls["visibility"], ctia_url=urls["private_intel"], cloud_ca_file="",
-            disk_reserve_mib=1048576)
+    restart(node, cloud_ca_file="", disk_reserve_mib=1048576)
     found = doctor(node, (FAILURE,), "--region", "AMERICAS")
     expect_code(found, "cloud", host_of(urls["visibility"]), "certificate-issuer", "cloud_ca_file")
     expect_code(found, "disk", "space", "full", "Free space")
 
 
-def behind_a_proxy(node, cloud):
+def test_behind_a_proxy(node: Node, cloud: Cloud) -> None:
     urls = cloud.endpoints["regions"]["nam"]
     proxy = Proxy(407)
-    restart(node, cloud_ca_file=cloud.endpoints["ca"], disk_reserve_mib=64, cloud_proxy=proxy.address)
+    restart(node, cloud_proxy=proxy.address)
     found = doctor(node, (FAILURE,), "--region", "AMERICAS")
     proxy.close()
     expect_code(found, "cloud", host_of(urls["visibility"]), "proxy-refusal", "answered 407")
@@ -184,9 +193,9 @@ def behind_a_proxy(node, cloud):
     expect_code(found, "cloud", host_of(urls["visibility"]), "proxy-connection", "cloud_proxy")
 
 
-def from_outside(node):
+def test_from_outside(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     node.kill()  # Its socket stays behind.
-    os.environ["PATH"] = os.path.dirname(node.binary) + ":" + os.environ["PATH"]
+    monkeypatch.setenv("PATH", os.path.dirname(node.binary), prepend=":")
     found = doctor(node, (NO_ANSWER,), "--config", node.config)
     expect_code(found, "musterd", "socket", "not-listening", "systemctl status musterd")
     expect_code(found, "musterd", "configuration", "ok", "valid")
@@ -287,7 +296,7 @@ def smaller_store(cluster):
             wait_problems(node, "store-size", wanted)
 
 
-def members_compared(world, cloud):
+def test_clocks_and_stores_of_members_are_compared(world: World, cloud: Cloud) -> None:
     cluster = Cluster(world, 3, cloud, store_size_max_mib=1024, **STEADY)
     clocks = {node: Clock(node) for node in cluster.nodes}
     cluster.form()
@@ -296,24 +305,3 @@ def members_compared(world, cloud):
     steady_problem(cluster, clocks)
     smaller_store(cluster)
     no_majority(cluster, clocks)
-
-
-def main():
-    with World("doctor") as world:
-        cloud = Cloud(world)
-        node = Node(world, "a", cloud, **STEADY)  # A sync that takes an election time-out is a failure.
-        os.chmod(node.data, 0o700)
-        restart(node)
-        all_well(node, cloud)
-        another_cloud(node, cloud)
-        credentials(node, cloud)
-        broken_hosts(node, cloud)
-        wrong_ca_and_full_disk(node, cloud)
-        behind_a_proxy(node, cloud)
-        from_outside(node)
-    with World("doctor-members") as world:
-        members_compared(world, Cloud(world))
-
-
-if __name__ == "__main__":
-    main()

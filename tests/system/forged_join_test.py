@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """At the leader: a joiner that lies, and statements that are not its own.
 
 A raw client speaks cluster.admit as a joining node would. The tool's joins ask themselves first, so
@@ -8,7 +7,6 @@ admitted, or the refusals would prove nothing.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import base64
 import contextlib
 import copy
 import os
@@ -18,10 +16,13 @@ import struct
 import threading
 import time
 
+import pytest
+
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import check_replicas
 from testenv.rpc import INVALID, REFUSED, UNAUTHORIZED, RpcClient, RpcError, pack
 from testenv.tls import openssl, tls_to
+from testenv.tokens import token_bytes
 from testenv.wait import Failure, check, check_equal, wait_for
 
 CONTEXT = b"muster admit statement 1\0"
@@ -75,9 +76,9 @@ class Joiner:
 
     def admit(self, token, **changes):
         """A whole request, signed; `changes` are stated as if they were true."""
-        token_bytes = base64.urlsafe_b64decode(token[len("muster1."):] + "==")
+        raw = token_bytes(token)
         return self.sign({
-            "token_id": token_bytes[:8].hex(), "secret": token_bytes[8:40], "name": self.name, "serial": self.serial,
+            "token_id": raw[:8].hex(), "secret": raw[8:40], "name": self.name, "serial": self.serial,
             "model": "C600V", "version": "0.1.0", "peer_address": f"127.0.0.1:{self.port}",
             "rpc_address": f"127.0.0.1:{self.port}", "request": self.request, "registration": "disabled",
             "level": LEVEL, "stated_at_ms": int(time.time() * 1000), **changes})
@@ -91,6 +92,11 @@ class Forging:
         self.cluster.form()
         self.cluster.add_credentials()
         self.joiner = Joiner(world, "mallory", "42MALLORY-1")
+
+    def check_as_it_was(self):
+        wait_for("the cluster is as it was",
+                 lambda: len(self.cluster.leader().status()["members"]) >= 2, 30, PASSING)
+        check_replicas(self.cluster)
 
     def token(self, *arguments):
         return self.cluster.leader().muster("cluster", "token", "create", *arguments).strip()
@@ -131,146 +137,134 @@ class Forging:
         check(asks_cloud == (self.asked() > asked), f"{what}: questions to the cloud: {self.asked() - asked}")
         print(f"{what}: refused, {word!r}", flush=True)
 
-    # ---- What the joiner says of itself ----
 
-    def registered_after_all(self):
-        """It says "not registered", and the cloud's list has its serial."""
-        node = Node(self.world, "y", self.cloud)
-        node.start()
-        wait_for("y leads itself", lambda: node.status()["leader"] == "y", 30, PASSING)
-        node.muster("registration", "enable", "AMERICAS")
-        node.muster("registration", "register", "--token-file", "-", secret=self.cloud.registration_token())
-        liar = Joiner(self.world, "liar", node.serial)
-        token = self.token()
-        for said in ("disabled", "enabled"):
-            self.refused(f"{said}, and the cloud's list says otherwise", liar.admit(token, registration=said), REFUSED,
-                         "still lists the appliance's serial number")
-        self.refused("the same, with words that no muster says", liar.admit(token, registration="Disabled"), REFUSED,
-                     "has not finished")
-        node.stop()
-
-    def everything_at_once(self):
-        """Name, serial number, registration and the cloud's list: one refusal names them all, with what helps."""
-        taken = self.cluster.nodes[0]
-        admit = self.joiner.admit(self.token("--for", "someone"), name=taken.name, serial=taken.serial,
-                                  registration="registered")
-        for word in ("for a node with another name", "registered with the cloud on its own", "is already in use",
-                     "with this serial number", "muster registration deregister", "token create --for NAME",
-                     "cluster remove NODE --force"):
-            self.refused("everything at once", admit, REFUSED, word)
-
-    def honest_about_it(self):
-        """What the joiner's own checks and lock would have kept from being said at all."""
-        token = self.token()
-        for said, word in (("registered", "registered with the cloud on its own"), ("registering", "has not finished"),
-                           ("deregistering", "has not finished")):
-            self.refused(f"a statement of {said!r}", self.joiner.admit(token, registration=said), REFUSED, word)
-        self.refused("a statement without a word", self.joiner.admit(token, registration=""),
-                     REFUSED, "has not finished")
-        # A joiner that locks itself settles a failure first; only apply knows that this one did not.
-        self.refused("a statement of 'failed'", self.joiner.admit(token, registration="failed"),
-                     REFUSED, "has not finished", is_audited=True)
-
-    # ---- Whose statement it is ----
-
-    def another_key(self):
-        token = self.token()
-        admit = self.joiner.admit(token)
-        Joiner(self.world, "other", "42OTHER-1").sign(admit)
-        self.refused("signed with another key", admit, UNAUTHORIZED, "not of this key")
-        other = Joiner(self.world, "thief", "42THIEF-1")
-        admit = {**self.joiner.admit(token), "request": other.request}
-        self.refused("another's certificate request", admit, UNAUTHORIZED, "not of this key")
-        admit = {**self.joiner.admit(token), "signature": b"\x30\x06\x02\x01\x01\x02\x01\x01"}
-        self.refused("a signature of ones", admit, UNAUTHORIZED, "not of this key")
-        self.refused("a signature that is none", {**admit, "signature": b"nonsense"}, UNAUTHORIZED, "not of this key")
-
-    def altered(self):
-        token = self.token()
-        good = self.joiner.admit(token)
-        for name, value in (("registration", "enabled"), ("serial", "42MALLORY-2"), ("name", "mallory2"),
-                            ("peer_address", "127.0.0.1:1"), ("rpc_address", "127.0.0.1:1"), ("model", "X"),
-                            ("version", "9"), ("stated_at_ms", good["stated_at_ms"] + 1)):
-            self.refused(f"{name} altered after signing", {**good, name: value}, UNAUTHORIZED, "not of this key")
-
-    def replayed(self):
-        """One's own statement, for another token, of another cluster, of another day."""
-        first, second = self.token(), self.token()
-        elsewhere = Node(self.world, "z", self.cloud)
-        elsewhere.start()
-        wait_for("z leads itself", lambda: elsewhere.status()["leader"] == "z", 30, PASSING)
-        elsewhere.muster("cluster", "init", "elsewhere")
-        foreign = elsewhere.muster("cluster", "token", "create").strip()
-        stated, wanted = self.joiner.admit(first), self.joiner.admit(second)
-        self.refused("a statement made for another token",
-                     {**stated, "token_id": wanted["token_id"], "secret": wanted["secret"]},
-                     UNAUTHORIZED, "not of this key")
-        self.refused("a token id with another token's secret", {**stated, "secret": wanted["secret"]},
-                     REFUSED, NO_TOKEN)
-        self.refused("a token of another cluster", self.joiner.admit(foreign), REFUSED, NO_TOKEN)
-        abroad = self.joiner.admit(foreign)
-        self.refused("a statement made for another cluster",
-                     {**abroad, "token_id": wanted["token_id"], "secret": wanted["secret"]},
-                     UNAUTHORIZED, "not of this key")
-        for hours in (-1, 1):
-            stated_at_ms = int(time.time() * 1000) + hours * 3600000
-            self.refused(f"stated {hours} h from now", self.joiner.admit(first, stated_at_ms=stated_at_ms),
-                         INVALID, "clocks")
-        elsewhere.stop()
-
-    # ---- And an honest one ----
-
-    def honest(self):
-        """Admitted, never seen, forgotten; and its statement serves no second time."""
-        token = self.token()
-        before = self.trace()[0]
-        admit = self.joiner.admit(token)
-        asked = self.asked()
-        for only in (True, False):
-            answer = self.ask(self.cluster.followers()[0], {**admit, "check": only})
-            check_equal("whether the cluster's key is given away", "cluster_key" in answer, not only)
-            check_equal("what the cloud said", answer["cloud_check"], "unregistered")
-        check(self.asked() > asked, "the cloud was not asked")
-        check(("mallory", "joining") in self.trace()[0], "an honest statement is not admitted")
-        self.refused("the same again", admit, REFUSED, USED)
-        wait_for("who never came is forgotten", lambda: [row for row in self.trace()[0] if row[1] != "removed"]
-                 == [row for row in before if row[1] != "removed"], 60, PASSING)
-        self.refused("the same again, when it is forgotten", admit, REFUSED, USED)
-
-    def forgotten(self):
-        """Admitted twice, with one key, and never a member: no member lets it in afterwards."""
-        drifter = Joiner(self.world, "drifter", "42DRIFTER-1")
-
-        def answers():
-            return {knock(node, files) for node in self.cluster.nodes}
-
-        def listed():
-            answers()  # It does not stop knocking.
-            return ("drifter", "joining") in self.trace()[0]
-        for _ in range(2):
-            answer = self.ask(self.cluster.leader(), drifter.admit(self.token()))
-            files = (f"{drifter.key}.crt", drifter.key)
-            with open(files[0], "w") as file:
-                file.write(answer["certificate"])
-            wait_for("a joining node is let in", lambda: answers() == {HELLO}, 30, PASSING)
-            wait_for("who never came is forgotten", lambda: not listed(), 60, PASSING)
-        wait_for("every member refuses who was forgotten", lambda: answers() == {TURNED_AWAY}, 30, PASSING)
-        print("forgotten twice: refused at every replication port", flush=True)
-
-    STEPS = (registered_after_all, everything_at_once, honest_about_it, another_key, altered,
-             replayed, honest, forgotten)
+@pytest.fixture
+def site(world: World) -> Forging:
+    made = Forging(world)
+    world.final_checks.append(made.check_as_it_was)
+    return made
 
 
-def main():
-    with World("forged") as world:
-        forging = Forging(world)
-        for step in Forging.STEPS:
-            step(forging)
-        wait_for("the cluster is as it was",
-                 lambda: len(forging.cluster.leader().status()["members"]) >= 2, 30, PASSING)
-        check_replicas(forging.cluster)
-        print("forged_join_test: passed", flush=True)
+def test_the_cloud_lists_it_after_all(site: Forging) -> None:
+    """It says "not registered", and the cloud's list has its serial."""
+    node = Node(site.world, "y", site.cloud)
+    node.start_alone()
+    node.muster("registration", "enable", "AMERICAS")
+    node.muster("registration", "register", "--token-file", "-", secret=site.cloud.registration_token())
+    liar = Joiner(site.world, "liar", node.serial)
+    token = site.token()
+    for said in ("disabled", "enabled"):
+        site.refused(f"{said}, and the cloud's list says otherwise", liar.admit(token, registration=said), REFUSED,
+                     "still lists the appliance's serial number")
+    site.refused("the same, with words that no muster says", liar.admit(token, registration="Disabled"), REFUSED,
+                 "has not finished")
+    node.stop()
 
 
-if __name__ == "__main__":
-    main()
+def test_one_refusal_names_every_reason(site: Forging) -> None:
+    """Name, serial number, registration and the cloud's list: one refusal names them all, with what helps."""
+    taken = site.cluster.nodes[0]
+    admit = site.joiner.admit(site.token("--for", "someone"), name=taken.name, serial=taken.serial,
+                              registration="registered")
+    for word in ("for a node with another name", "registered with the cloud on its own", "is already in use",
+                 "with this serial number", "muster registration deregister", "token create --for NAME",
+                 "cluster remove NODE --force"):
+        site.refused("everything at once", admit, REFUSED, word)
+
+
+def test_it_admits_a_registration(site: Forging) -> None:
+    """What the joiner's own checks and lock would have kept from being said at all."""
+    token = site.token()
+    for said, word in (("registered", "registered with the cloud on its own"), ("registering", "has not finished"),
+                       ("deregistering", "has not finished")):
+        site.refused(f"a statement of {said!r}", site.joiner.admit(token, registration=said), REFUSED, word)
+    site.refused("a statement without a word", site.joiner.admit(token, registration=""),
+                 REFUSED, "has not finished")
+    # A joiner that locks itself settles a failure first; only apply knows that this one did not.
+    site.refused("a statement of 'failed'", site.joiner.admit(token, registration="failed"),
+                 REFUSED, "has not finished", is_audited=True)
+
+
+def test_a_statement_of_another_key(site: Forging) -> None:
+    token = site.token()
+    admit = site.joiner.admit(token)
+    Joiner(site.world, "other", "42OTHER-1").sign(admit)
+    site.refused("signed with another key", admit, UNAUTHORIZED, "not of this key")
+    other = Joiner(site.world, "thief", "42THIEF-1")
+    admit = {**site.joiner.admit(token), "request": other.request}
+    site.refused("another's certificate request", admit, UNAUTHORIZED, "not of this key")
+    admit = {**site.joiner.admit(token), "signature": b"\x30\x06\x02\x01\x01\x02\x01\x01"}
+    site.refused("a signature of ones", admit, UNAUTHORIZED, "not of this key")
+    site.refused("a signature that is none", {**admit, "signature": b"nonsense"}, UNAUTHORIZED, "not of this key")
+
+
+def test_an_altered_statement(site: Forging) -> None:
+    token = site.token()
+    good = site.joiner.admit(token)
+    for name, value in (("registration", "enabled"), ("serial", "42MALLORY-2"), ("name", "mallory2"),
+                        ("peer_address", "127.0.0.1:1"), ("rpc_address", "127.0.0.1:1"), ("model", "X"),
+                        ("version", "9"), ("stated_at_ms", good["stated_at_ms"] + 1)):
+        site.refused(f"{name} altered after signing", {**good, name: value}, UNAUTHORIZED, "not of this key")
+
+
+def test_a_replayed_statement(site: Forging) -> None:
+    """One's own statement, for another token, of another cluster, of another day."""
+    first, second = site.token(), site.token()
+    elsewhere = Node(site.world, "z", site.cloud)
+    elsewhere.start_alone()
+    elsewhere.muster("cluster", "init", "elsewhere")
+    foreign = elsewhere.muster("cluster", "token", "create").strip()
+    stated, wanted = site.joiner.admit(first), site.joiner.admit(second)
+    site.refused("a statement made for another token",
+                 {**stated, "token_id": wanted["token_id"], "secret": wanted["secret"]},
+                 UNAUTHORIZED, "not of this key")
+    site.refused("a token id with another token's secret", {**stated, "secret": wanted["secret"]},
+                 REFUSED, NO_TOKEN)
+    site.refused("a token of another cluster", site.joiner.admit(foreign), REFUSED, NO_TOKEN)
+    abroad = site.joiner.admit(foreign)
+    site.refused("a statement made for another cluster",
+                 {**abroad, "token_id": wanted["token_id"], "secret": wanted["secret"]},
+                 UNAUTHORIZED, "not of this key")
+    for hours in (-1, 1):
+        stated_at_ms = int(time.time() * 1000) + hours * 3600000
+        site.refused(f"stated {hours} h from now", site.joiner.admit(first, stated_at_ms=stated_at_ms),
+                     INVALID, "clocks")
+    elsewhere.stop()
+
+
+def test_an_honest_statement_is_admitted_once(site: Forging) -> None:
+    """Admitted, never seen, forgotten; and its statement serves no second time."""
+    token = site.token()
+    before = site.trace()[0]
+    admit = site.joiner.admit(token)
+    asked = site.asked()
+    for only in (True, False):
+        answer = site.ask(site.cluster.followers()[0], {**admit, "check": only})
+        check_equal("whether the cluster's key is given away", "cluster_key" in answer, not only)
+        check_equal("what the cloud said", answer["cloud_check"], "unregistered")
+    check(site.asked() > asked, "the cloud was not asked")
+    check(("mallory", "joining") in site.trace()[0], "an honest statement is not admitted")
+    site.refused("the same again", admit, REFUSED, USED)
+    wait_for("who never came is forgotten", lambda: [row for row in site.trace()[0] if row[1] != "removed"]
+             == [row for row in before if row[1] != "removed"], 60, PASSING)
+    site.refused("the same again, when it is forgotten", admit, REFUSED, USED)
+
+
+def test_a_forgotten_joiner_is_turned_away(site: Forging) -> None:
+    """Admitted twice, with one key, and never a member: no member lets it in afterwards."""
+    drifter = Joiner(site.world, "drifter", "42DRIFTER-1")
+
+    def answers():
+        return {knock(node, files) for node in site.cluster.nodes}
+
+    def listed():
+        answers()  # It does not stop knocking.
+        return ("drifter", "joining") in site.trace()[0]
+    for _ in range(2):
+        answer = site.ask(site.cluster.leader(), drifter.admit(site.token()))
+        files = (f"{drifter.key}.crt", drifter.key)
+        with open(files[0], "w") as file:
+            file.write(answer["certificate"])
+        wait_for("a joining node is let in", lambda: answers() == {HELLO}, 30, PASSING)
+        wait_for("who never came is forgotten", lambda: not listed(), 60, PASSING)
+    wait_for("every member refuses who was forgotten", lambda: answers() == {TURNED_AWAY}, 30, PASSING)

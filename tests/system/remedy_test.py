@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Listing on simulated gateways, and their quarantines: what a term matches, every fault, and a leader that is killed
 at each step. The truth is what the simulators received and hold.
 
@@ -12,12 +11,14 @@ import string
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from testenv.appliance import Appliance
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.fault import Mortal
 from testenv.ledger import record
 from testenv.rpc import RpcError
-from testenv.wait import Failure, check, check_equal, wait_for
+from testenv.wait import Failure, check, check_equal, contains, wait_for
 
 EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE, EXIT_UNKNOWN = 1, 2, 3, 4, 6
 SENDERS, URLS = "muster_senders", "muster_urls"
@@ -48,10 +49,6 @@ REFUSED = [
 ]
 
 
-def contains(text: str, *parts: str) -> None:
-    check(all(part in text for part in parts), f"{parts} are not all in: {text}")
-
-
 def near_misses(text: str, first: int) -> set[str]:
     """The text with one character replaced, added or removed, from `first` on."""
     signs = set(string.printable) - set(string.whitespace + '"<>')
@@ -69,7 +66,7 @@ def is_same_link(text: str, link: str) -> bool:
     return any(one[:end].lower() + one[end:] == link for one in inner)
 
 
-class Test:
+class Site:
     """`alone` is standalone; `one` and `two` share their configuration."""
 
     def __init__(self, world: World) -> None:
@@ -372,15 +369,23 @@ class Test:
                         [DELETE if verb == "delete" else RELEASE] * is_sent)
 
 
-def main() -> None:
-    with World("remedy") as world:
-        test = Test(world)
-        for step in (test.add_gateways, test.terms_match_only_their_value, test.refusals, test.listing,
-                     test.late_member, test.quarantines, test.leader_stops, test.leader_hands_over,
-                     test.leader_dies_before_the_intent, test.leader_dies):
-            print(step.__name__, flush=True)
-            step()
+@pytest.fixture
+def site(world: World) -> Site:
+    made = Site(world)
+    made.add_gateways()
+    return made
 
 
-if __name__ == "__main__":
-    main()
+def test_listing_on_each_gateway(site: Site) -> None:
+    site.terms_match_only_their_value()
+    site.refusals()
+    site.listing()
+    site.late_member()
+
+
+def test_an_action_is_sent_once_whatever_happens_to_the_leader(site: Site) -> None:
+    site.quarantines()
+    site.leader_stops()
+    site.leader_hands_over()
+    site.leader_dies_before_the_intent()
+    site.leader_dies()
