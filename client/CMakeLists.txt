@@ -203,25 +203,27 @@ add_program(muster-feed
     USES client
     NEEDS PkgConfig::JANSSON PkgConfig::UV Threads::Threads)
 
-# The page is built by npm, which fetches its packages. Without npm or a network, muster-web lacks
-# only the page, and serves a note at "/". The placeholder file is dated 1970, so that the next build tries again.
-find_program(NPM npm)
-set(page ${CMAKE_CURRENT_SOURCE_DIR}/web/page)
+# The page is built by npm, which fetches its packages. Without the page, muster-web serves a note at "/".
 option(WEB_PAGE "Build the web page into muster-web" ON)
 set(page_files web/web_no_page.c)
-if(WEB_PAGE AND NPM AND EXISTS ${page}/make_page.sh)
+if(WEB_PAGE)
+    find_program(NPM npm)
+    if(NOT NPM)
+        message(FATAL_ERROR "npm is missing, and the web page needs it. Install it (deploy/packages build), "
+            "or leave the page out with -DWEB_PAGE=OFF.")
+    endif()
+    set(page ${CMAKE_CURRENT_SOURCE_DIR}/web/page)
     set(page_files ${CMAKE_CURRENT_BINARY_DIR}/page_files.c)
     file(GLOB_RECURSE page_sources CONFIGURE_DEPENDS ${page}/src/* ${page}/*.json ${page}/*.mjs)
-    # A problem or refusal that the page cannot word does fail the build.
+    # A problem or refusal that the page cannot word fails the build, too.
     add_custom_command(OUTPUT ${page_files}
         COMMAND node ${page}/check_codes.mjs ${PROJECT_SOURCE_DIR}
-        COMMAND sh -c "\"$1\" \"$2\" \"$3\" || { echo 'muster-web: the page was not built' >&2; cp \"$4\" \"$3\"; touch -d @1 \"$3\"; }"
-            page ${page}/make_page.sh ${CMAKE_CURRENT_BINARY_DIR}/page ${page_files}
-            ${CMAKE_CURRENT_SOURCE_DIR}/web/web_no_page.c
-        DEPENDS ${page_sources} ${page}/make_page.sh ${page}/index.html
+        COMMAND ${page}/make_page.sh ${CMAKE_CURRENT_BINARY_DIR}/page ${page_files}
+        DEPENDS ${page_sources} ${page}/make_page.sh ${page}/index.html ${page}/icon.svg
             ${PROJECT_SOURCE_DIR}/server/health/problem_table.h ${PROJECT_SOURCE_DIR}/store/apply/refusal.c
         VERBATIM)
 endif()
+add_custom_target(page DEPENDS ${page_files})
 add_program(muster-web
     SOURCES
         web/web_api.c
@@ -242,5 +244,5 @@ add_program(muster-web
         ${page_files}
     USES client
     NEEDS PkgConfig::MICROHTTPD PkgConfig::JANSSON OpenSSL::Crypto Threads::Threads)
-add_dependencies(muster-web muster-mime)
+add_dependencies(muster-web muster-mime page)
 target_include_directories(muster-web PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/web)

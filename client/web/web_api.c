@@ -475,8 +475,8 @@ static void handle_triage(struct web_api *api, const struct web_request *request
 static void handle_file(const struct web_request *request, struct web_answer *answer)
 {
     static const char no_page[] =
-        "muster-web runs, but was built without its page: npm or a network was missing.\n"
-        "Install npm (deploy/packages web) and build again.\n";
+        "muster-web runs, but was built without its page.\n"
+        "Install npm (deploy/packages build) and build again with -DWEB_PAGE=ON.\n";
     for (size_t i = 0; i < page_file_count; i++) {
         const struct page_file *file = &page_files[i];
         if (strcmp(file->path, request->path) == 0) {

@@ -1,5 +1,5 @@
 /*
- * In place of the page's files when they could not be built.
+ * In place of the page's files in a build with WEB_PAGE=OFF.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -36,6 +36,11 @@ if(NODE)
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/codes_test.sh ${NODE} ${check_codes} ${PROJECT_SOURCE_DIR})
 endif()
 
+if(WEB_PAGE)
+    add_test(NAME tidy.page_can_fail
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+endif()
+
 # What the documents name exists; needs the programs of this build.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME tidy.documents

@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { gzip } from './gzip.mjs';
+import { gzipSync } from 'node:zlib';
 
 const types = {
   '.html': 'text/html; charset=utf-8',
@@ -32,7 +32,7 @@ const names = readdirSync(dist, { recursive: true })
 
 const files = names.map((name, at) => {
   const content = readFileSync(join(dist, name));
-  const bytes = gzip(content);
+  const bytes = gzipSync(content);
   const hash = createHash('sha256').update(content).digest('hex');
   const lines = bytes
     .toString('hex')

@@ -10,7 +10,7 @@ mkdir -p "$1" "$(dirname "$2")"
 out=$(cd "$(dirname "$2")" && pwd)/$(basename "$2")
 
 cd "$1"
-for name in .npmrc package.json package-lock.json tsconfig.json index.html icon.svg build.mjs gzip.mjs pack_sentences.mjs embed.mjs src; do
+for name in .npmrc package.json package-lock.json tsconfig.json index.html icon.svg build.mjs embed.mjs src; do
     rm -rf "./$name"
     cp -R "$here/$name" "$name"
 done

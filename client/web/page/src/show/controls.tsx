@@ -275,7 +275,7 @@ export function Dialog({
     }
   }, [problem]);
   return (
-    <dialog ref={box} class="dialog" aria-labelledby={id} {...{ onclose: onClose }}>
+    <dialog ref={box} class="dialog" aria-labelledby={id} onClose={onClose}>
       <form
         onInput={({ target }) => {
           if ((target as Element).matches('select, [type=radio]')) {
