@@ -16,6 +16,10 @@ target_link_libraries(rpc_doc PRIVATE protocol room_flags)
 set(generated ${CMAKE_CURRENT_SOURCE_DIR}/generated_test.sh)
 add_test(NAME system.rpc_doc
     COMMAND ${generated} ${PROJECT_SOURCE_DIR}/docs/rpc.md $<TARGET_FILE:rpc_doc>)
+add_executable(page_types page_types.c)
+target_link_libraries(page_types PRIVATE client room_flags)
+add_test(NAME system.page_types
+    COMMAND ${generated} ${PROJECT_SOURCE_DIR}/client/web/page/src/wire/types.ts $<TARGET_FILE:page_types>)
 add_test(NAME system.configuration_doc
     COMMAND ${generated} ${PROJECT_SOURCE_DIR}/docs/configuration.md $<TARGET_FILE:musterd> --print-markdown)
 add_executable(refusal_doc refusal_doc.c)
@@ -188,14 +192,6 @@ add_system_test(wrapped_site 240 RELEASED COST 20)
 add_system_test(redundancy 240 RELEASED COST 30)
 add_system_test(spool 120 COST 25)
 add_system_test(foreign 120 QUICK COST 5)
-
-add_test(NAME system.wire
-    COMMAND Python3::Interpreter ${PROJECT_SOURCE_DIR}/tests/web/wire_test.py ${PROJECT_SOURCE_DIR}/docs/rpc.md
-        ${PROJECT_SOURCE_DIR}/client/web/page/src/wire/types.ts)
-add_test(NAME system.wire_can_fail
-    COMMAND ${PROJECT_SOURCE_DIR}/tests/web/wire_can_fail.sh $<TARGET_FILE:Python3::Interpreter>
-        ${PROJECT_SOURCE_DIR}/tests/web/wire_test.py ${PROJECT_SOURCE_DIR}/docs/rpc.md
-        ${PROJECT_SOURCE_DIR}/client/web/page/src/wire/types.ts)
 
 add_test(NAME system.monitoring
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/monitoring_test.sh ${PROJECT_SOURCE_DIR}/deploy/monitoring

@@ -6,12 +6,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { atRest, stage } from './harness';
+import { sketch } from './mock/sketch';
 
 test('backup: the last snapshot and the key are shown, and so is their lack', async () => {
   await stage.visit({ at: 'overview' }, async page => {
     await page.getByText(/^Last snapshot 9 .* ago, on mx1$/).waitFor();
     await page.getByText('A recovery key is saved').waitFor();
-    stage.mock.world.status.backup = { state: 'none', key: 'none' };
+    stage.mock.world.status.backup = sketch({ state: 'none', key: 'none' });
     await page.reload();
     await page.getByText('No snapshot is recorded').waitFor();
     await page.getByText('No recovery key is saved').waitFor();
@@ -20,7 +21,7 @@ test('backup: the last snapshot and the key are shown, and so is their lack', as
 
 test('backup: after a restore, the settings are shown before the cluster resumes', async () => {
   await stage.visit({ at: 'overview' }, async page => {
-    stage.mock.world.status.problems = [{ what: 'paused since a restore', remedy: '', topic: 'restored' }];
+    stage.mock.world.status.problems = sketch([{ what: 'paused since a restore', remedy: '', topic: 'restored' }]);
     await page.reload();
     await page.getByRole('button', { name: 'Review and resume…' }).click();
     await page.getByRole('row', { name: 'Withheld subjects, URLs of web requests' }).waitFor();
@@ -33,7 +34,9 @@ test('backup: after a restore, the settings are shown before the cluster resumes
 
 test('backup: the dialog that resumes is Japanese throughout', async () => {
   await stage.visit({ at: 'overview', language: 'ja' }, async page => {
-    stage.mock.world.status.problems = [{ code: 'restored', what: 'English', remedy: 'English', topic: 'restored' }];
+    stage.mock.world.status.problems = sketch([
+      { code: 'restored', what: 'English', remedy: 'English', topic: 'restored' },
+    ]);
     await page.reload();
     await page.getByRole('button', { name: '確認して再開…' }).click();
     const dialog = page.getByRole('dialog', { name: '復元後の再開' });

@@ -11,6 +11,7 @@ import type { Page } from 'playwright-core';
 import { until } from './browser';
 import { dropFile } from './dropping';
 import { atRest, hands, stage } from './harness';
+import { sketch } from './mock/sketch';
 import { reportedMail } from './mock/triage';
 
 const HELD = { who: 'analyst', at: 'cases', state: 'held mail' };
@@ -40,7 +41,7 @@ for (const [when, gap, note] of [
   test(`contain: it is not offered for a triage made while ${when}`, async () => {
     await stage.visit(HELD, async page => {
       const { status } = stage.mock.world;
-      status.freshness = { ...status.freshness, ...gap };
+      status.freshness = sketch({ ...status.freshness, ...gap });
       await dropFile(page, reportedMail(stage.mock.world));
       await page.getByText(/^Found by its Message-ID/).waitFor();
       await page.getByText(note).waitFor();

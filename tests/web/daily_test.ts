@@ -9,6 +9,7 @@ import { anyOfLines, narrowed, queryOfText } from '../../client/web/page/src/pag
 import type { StoredRecord } from '../../client/web/page/src/wire/types';
 import { atRest, hands, stage } from './harness';
 import { addRequests, payUrl, wave } from './mock/mail';
+import { sketch } from './mock/sketch';
 
 const CASE = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
 
@@ -117,7 +118,7 @@ test('a case and the pivot menu count mail and web requests apart, and the list 
     const observable = { type: 'domain', value: 'games.example' };
     mail.at(-1)?.record.observables?.push(observable);
     addRequests(mail, appliances[1]?.serial ?? '', 'ann');
-    cases[0]?.observables.push({ ...observable, by: 'analyst', at: null });
+    cases[0]?.observables.push(sketch({ ...observable, by: 'analyst', at: null }));
     await page
       .getByRole('link', { name: /Invoice phishing/ })
       .first()
@@ -246,8 +247,8 @@ test('the first sentence says that a message was removed later, or expired', asy
   await stage.visit({ who: 'helpdesk' }, async page => {
     const [removed, expired] = stage.mock.world.mail.slice(-2).reverse() as [StoredRecord, StoredRecord];
     const recipients = ['ann@example.com'];
-    removed.results = [{ disposition: 'delivered', cause: 'removed', recipients }];
-    expired.results = [{ disposition: 'dropped', cause: 'expired', quarantine: 'Policy', recipients }];
+    removed.results = sketch([{ disposition: 'delivered', cause: 'removed', recipients }]);
+    expired.results = sketch([{ disposition: 'dropped', cause: 'expired', quarantine: 'Policy', recipients }]);
     const outcomes = [{ recipient: 'gone@example.com', disposition: 'rejected' }];
     Object.assign(removed.record, { recipients, recipient_count: 1, outcomes });
     await page.reload();
@@ -279,7 +280,7 @@ test('a rewritten original is folded into its copy, unless it has a finding of i
     const add = (mid: number, relation: string, other: number, kind: 'clean' | 'threat') => {
       const disposition = relation.endsWith('_from') ? 'delivered' : 'split';
       const record = { ...model.record, mid, subject: 'Twice', disposition, relations: [{ relation, mid: other }] };
-      mail.push({ ...model, sequence: mail.length + 1, class: kind, record });
+      mail.push(sketch({ ...model, sequence: mail.length + 1, class: kind, record }));
     };
     add(10, 'rewritten_as', 11, 'clean');
     add(11, 'rewritten_from', 10, 'clean');

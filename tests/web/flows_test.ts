@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { until } from './browser';
 import { atRest, hands, stage } from './harness';
 import { wave } from './mock/mail';
+import { sketch } from './mock/sketch';
 import { STILL_AT } from './still';
 
 for (const { name: by, press, write } of hands) {
@@ -391,7 +392,10 @@ test('a list of From domains has pivot menus', async () => {
 test('who is affected says that older clicks have been deleted', async () => {
   await stage.visit({ at: 'messages?q=invoice-portal.example&view=affected' }, async page => {
     const { status } = stage.mock.world;
-    status.freshness = { ...status.freshness, deleted: { mail_before: null, web_before: '2026-01-02T03:04:05.000Z' } };
+    status.freshness = {
+      ...status.freshness,
+      deleted: sketch({ mail_before: null, web_before: '2026-01-02T03:04:05.000Z' }),
+    };
     await page.reload();
     await page.getByText(/^Web requests from before .* have been deleted\.$/).waitFor();
     await page.getByRole('link', { name: 'Cases' }).click();

@@ -11,6 +11,7 @@ import type { MessageRecord, StoredRecord } from '../../client/web/page/src/wire
 import { atRest, hands, stage } from './harness';
 import table from './held_cases.json';
 import { heldMessage } from './mock/held';
+import { sketch } from './mock/sketch';
 
 const HELD = { at: 'messages?message_id=<same@evil.example>', who: 'analyst', state: 'held mail' };
 
@@ -214,7 +215,7 @@ test('a held message is found in a central quarantine, and told from those of ot
     const { world } = stage.mock;
     const central = (id: number, gateway: string, serial: string, subject: string) =>
       heldMessage(id, 30, { appliance: 'sma', mid: 501, gateway, serial, subject });
-    world.entries.push({ name: 'sma', serial: 'SMA', rest: 'ok', management: true });
+    world.entries.push(sketch({ name: 'sma', serial: 'SMA', rest: 'ok', management: true }));
     world.held = [
       central(31, 'mx2', '564D0A1B2C3D-0002', 'Without REST'),
       central(32, 'mx1', '564D0A1B2C3D-0001', 'Wanted'),

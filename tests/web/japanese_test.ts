@@ -9,11 +9,12 @@ import type { Locator, Page } from 'playwright-core';
 import type { Problem } from '../../client/web/page/src/wire/types';
 import { atRest, stage } from './harness';
 import { directory } from './mock/organisation';
+import { type Sketch, sketch } from './mock/sketch';
 
 const ja = { language: 'ja' } as const;
 
-async function showProblems(page: Page, problems: Problem[]): Promise<Locator> {
-  stage.mock.world.status.problems = problems;
+async function showProblems(page: Page, problems: Sketch<Problem>[]): Promise<Locator> {
+  stage.mock.world.status.problems = sketch(problems);
   await page.reload();
   const notes = page.locator('.note details');
   await notes.nth(problems.length - 1).waitFor();
@@ -30,7 +31,7 @@ const refuse = (page: Page, method: string, code: number, message: string, helps
     },
   );
 
-const paused: Problem = {
+const paused = {
   code: 'export_paused',
   values: [
     { name: 'note', text: '<b>点検</b> {count}' },

@@ -6,10 +6,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import type { ApiClient, Registration } from '../../client/web/page/src/wire/types';
+import type { Credential, Registration } from '../../client/web/page/src/wire/types';
 import { until } from './browser';
 import { atRest, stage } from './harness';
 import { wave } from './mock/mail';
+import type { Sketch } from './mock/sketch';
 import { client } from './mock/world';
 
 test('who has no password is told how to get one, and a wrong one is refused without a reason', async () => {
@@ -60,7 +61,7 @@ test('a missing scope takes away only what needs it, and is named', async () => 
 });
 
 /* Change the mock's world, and open the page of the cloud service in it. */
-async function openCloud(page: Page, registration: Partial<Registration>, clients?: ApiClient[]): Promise<void> {
+async function openCloud(page: Page, registration: Sketch<Registration>, clients?: Credential[]): Promise<void> {
   Object.assign(stage.mock.world.status.registration, registration);
   stage.mock.world.clients = clients ?? stage.mock.world.clients;
   await page.reload();

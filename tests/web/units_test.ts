@@ -16,6 +16,7 @@ import type { Flow } from '../../client/web/page/src/wire/types';
 import { actorName, auditSentence, infinitive, isRefusal } from '../../client/web/page/src/words/audit_text';
 import { sentences } from '../../client/web/page/src/words/sentences';
 import { dist, quick } from './harness';
+import { sketch } from './mock/sketch';
 
 const page = join(dist, '..');
 
@@ -34,7 +35,7 @@ function flowOf([from, until]: [number, number]): Flow {
       threat_delivered: 0,
     });
   }
-  return { steps, appliances: [], freshness: {} as Flow['freshness'] };
+  return sketch({ steps, appliances: [], freshness: {} as Flow['freshness'] });
 }
 
 test('days are those of the calendar, in every zone', () => {

@@ -4,13 +4,14 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { Alert, Params, Watch } from '../../../client/web/page/src/wire/types';
+import { sketch } from './sketch';
 import { ago, type Person, type World } from './world';
 
 const HOUR_MS = 3_600_000;
 
 function alert(number: number, hours: number, more: Partial<Alert> & Pick<Alert, 'kind' | 'search'>): Alert {
   const times = { raised: ago(hours * HOUR_MS), since: ago((hours + 1) * HOUR_MS), until: ago(hours * HOUR_MS) };
-  return { number, what: '', count: 1, reached: true, ...times, ...more };
+  return sketch({ number, what: '', count: 1, reached: true, ...times, ...more });
 }
 
 function invented(): { alerts: Alert[]; watches: Watch[] } {
@@ -55,11 +56,11 @@ function invented(): { alerts: Alert[]; watches: Watch[] } {
         people: people.slice(0, 2),
       }),
     ],
-    watches: [
+    watches: sketch([
       { name: 'Threats', search: 'class:threat', ...added },
       { name: 'Payroll', case_id: 1, ...added },
       { name: 'Bulletin 12', indicators: 200, ...added },
-    ],
+    ]),
   };
 }
 
@@ -83,7 +84,7 @@ export function alertMethods(world: World) {
     'watch.list': () => ({ watches: state.watches }),
     'watch.add': ({ indicators, ...watch }: Params<'watch.add'>, who: Person) => {
       const count = indicators ? { indicators: indicators.split('\n').length } : {};
-      state.watches.push({ ...watch, ...count, created: ago(0), created_by: `operator ${who.name}` });
+      state.watches.push(sketch({ ...watch, ...count, created: ago(0), created_by: `operator ${who.name}` }));
       return done;
     },
     'watch.remove': ({ name }: Params<'watch.remove'>) => {

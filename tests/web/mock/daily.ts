@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { Affected, AffectedList, HeldPlace, StoredRecord } from '../../../client/web/page/src/wire/types';
+import { sketch } from './sketch';
 
 const isWeb = (one: StoredRecord) => one.record.direction === 'web';
 
@@ -34,7 +35,7 @@ export function affected(found: StoredRecord[]): Affected {
         recipient: web && names.has(person),
       };
     });
-    return { list: name, people: rows.length, recipients: rows.filter(row => row.recipient).length, rows };
+    return sketch({ list: name, people: rows.length, recipients: rows.filter(row => row.recipient).length, rows });
   };
   const requests = found.filter(isWeb).length;
   const lists = [
@@ -43,19 +44,21 @@ export function affected(found: StoredRecord[]): Affected {
     list('clicked', true, 'delivered'),
     list('blocked', true, 'dropped'),
   ];
-  return { lists, messages: found.length - requests, requests, unnamed: 0, complete: true };
+  return sketch({ lists, messages: found.length - requests, requests, unnamed: 0, complete: true });
 }
 
 export function heldPlaces(found: StoredRecord[]): HeldPlace[] {
   const held = found.filter(one => one.record.disposition === 'quarantined');
   const messages = held.length;
-  return held.slice(0, 1).map(oldest => ({
-    disposition: 'quarantined',
-    place: 'Policy',
-    messages,
-    recipients: messages,
-    oldest: oldest.record.start,
-    reasons: [{ cause: 'filter', name: 'Hold_Files', messages }],
-    query: 'result:quarantined',
-  }));
+  return held.slice(0, 1).map(oldest =>
+    sketch({
+      disposition: 'quarantined',
+      place: 'Policy',
+      messages,
+      recipients: messages,
+      oldest: oldest.record.start,
+      reasons: [{ cause: 'filter', name: 'Hold_Files', messages }],
+      query: 'result:quarantined',
+    }),
+  );
 }

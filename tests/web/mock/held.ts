@@ -3,11 +3,12 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { HeldMessage, RecordResult } from '../../../client/web/page/src/wire/types';
+import type { QuarantineMessage, RecordResult } from '../../../client/web/page/src/wire/types';
 import { clock } from './mail';
+import { sketch } from './sketch';
 import type { World } from './world';
 
-export type Held = HeldMessage & { quarantine: string };
+export type Held = QuarantineMessage & { quarantine: string };
 
 const ESA1 = '564D0A1B2C3D-0001';
 const SENDER = 'billing@evil.example';
@@ -15,33 +16,36 @@ const ANN = 'ann@corp.test';
 
 const minutesAgo = (minutes: number) => new Date(clock.now() - minutes * 60_000).toISOString();
 
-export const heldMessage = (id: number, minutes: number, more: Partial<Held>): Held => ({
-  appliance: 'esa1',
-  serial: ESA1,
-  quarantine: 'Policy',
-  id,
-  generation: 3,
-  at: minutesAgo(minutes),
-  sender: SENDER,
-  recipients: [ANN],
-  recipient_count: 1,
-  size: '1.50K',
-  ...more,
-});
+export const heldMessage = (id: number, minutes: number, more: Partial<Held>): Held =>
+  sketch({
+    appliance: 'esa1',
+    serial: ESA1,
+    quarantine: 'Policy',
+    id,
+    generation: 3,
+    at: minutesAgo(minutes),
+    sender: SENDER,
+    recipients: [ANN],
+    recipient_count: 1,
+    size: '1.50K',
+    ...more,
+  });
 
 export function addHeldMail(world: World): void {
   const log = (subject: string, serial: string, mid: number, result: Partial<RecordResult> = {}) => {
     const at = minutesAgo(30);
     const { disposition = 'quarantined' } = result;
     const mail = { sender: SENDER, recipients: [ANN], subject, message_id: '<same@evil.example>' };
-    world.mail.push({
-      sequence: world.mail.length + 1,
-      fate: 'pending',
-      external_id: '',
-      stored_at: at,
-      results: [{ disposition, recipients: [ANN], quarantine: 'Policy', ...result }],
-      record: { serial, mid, revision: 1, start: at, last: at, disposition, direction: 'incoming', ...mail },
-    });
+    world.mail.push(
+      sketch({
+        sequence: world.mail.length + 1,
+        fate: 'pending',
+        external_id: '',
+        stored_at: at,
+        results: [{ disposition, recipients: [ANN], quarantine: 'Policy', ...result }],
+        record: { serial, mid, revision: 1, start: at, last: at, disposition, direction: 'incoming', ...mail },
+      }),
+    );
   };
   log('Wanted', ESA1.toLowerCase(), 501);
   log('Without REST', '564D0A1B2C3D-0002', 501);

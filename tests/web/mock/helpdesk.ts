@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { Deliveries } from '../../../client/web/page/src/wire/types';
+import { sketch } from './sketch';
 import { ago } from './world';
 
 const RECIPIENT = 'ann@example.com';
@@ -19,10 +20,10 @@ export function deliveries(text: string): Deliveries {
     { ...result, disposition: 'finished', code: '' },
     { ...result, disposition: 'dropped', cause: 'expired', quarantine: 'Policy', code: '' },
   ].map(one => ({ ...one, unlisted: 0 }));
-  return {
+  return sketch({
     messages: text === RECIPIENT ? [{ ...message, results, findings: [] }] : [],
     more: false,
     incomplete: false,
     deleted_before: null,
-  };
+  });
 }

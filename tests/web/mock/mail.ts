@@ -4,7 +4,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { MailClass, Observable, StoredRecord } from '../../../client/web/page/src/wire/types';
+import type { Observable, StoredRecord } from '../../../client/web/page/src/wire/types';
+import type { MailClass } from '../../../client/web/page/src/wire/unions';
+import { sketch } from './sketch';
 
 const HOUR_MS = 3_600_000;
 
@@ -129,45 +131,53 @@ export function makeMail(count: number, serials: string[], until = clock.now()):
     const sender = waves ? wave : (parcels ?? pick(senders[kind], one => one.share, random));
     const start = until - back;
     const to = people[i % people.length] ?? 'info';
-    mail.push({
-      sequence: 0,
-      fate: back > 60_000 ? 'delivered' : 'pending',
-      external_id: '',
-      stored_at: new Date(start + 5000).toISOString(),
-      class: kind,
-      record: {
-        serial: serials[i % serials.length] ?? '',
-        mid: 24_600_000 + i,
-        revision: start,
-        start: new Date(start).toISOString(),
-        last: new Date(start + 3000).toISOString(),
-        complete: true,
-        disposition: outcomeOf(kind, random),
-        response: kind === 'refused' ? 'sender rejected' : '2.0.0 Ok: queued',
-        direction: 'incoming',
-        sender: kind === 'refused' && i % 2 === 0 ? '' : `${waves ? 'billing' : 'office'}@${sender.domain}`,
-        recipients: [`${to}@example.com`],
-        recipient_count: random() < 0.1 ? 3 : 1,
-        subject: waves ? `${sender.subject} ${4000 + (i % 900)}` : sender.subject,
-        message_id: `<${i}.1@${sender.domain}>`,
-        size: 20_000 + i,
-        sender_ip: sender.ip,
-        sender_host: `mx.${sender.domain}`,
-        sbrs: kind === 'clean' ? '3.5' : '-3.1',
-        sender_group: kind === 'clean' ? 'ACCEPTLIST' : 'UNKNOWNLIST',
-        policy: 'DEFAULT',
-        tls: 'TLSv1.2',
-        verdicts: verdictsOf[kind],
-        attachments: sender === wave ? [{ name: 'invoice_4711.pdf', sha256: pdf }] : [],
-        quarantine_events:
-          kind === 'spam'
-            ? [{ at: new Date(start + 2000).toISOString(), action: 'released', text: 'released from "Bulk" (manual)' }]
-            : [],
-        deliveries: [],
-        relations: [],
-        observables: observablesOf(kind, sender),
-      },
-    });
+    mail.push(
+      sketch({
+        sequence: 0,
+        fate: back > 60_000 ? 'delivered' : 'pending',
+        external_id: '',
+        stored_at: new Date(start + 5000).toISOString(),
+        class: kind,
+        record: {
+          serial: serials[i % serials.length] ?? '',
+          mid: 24_600_000 + i,
+          revision: start,
+          start: new Date(start).toISOString(),
+          last: new Date(start + 3000).toISOString(),
+          complete: true,
+          disposition: outcomeOf(kind, random),
+          response: kind === 'refused' ? 'sender rejected' : '2.0.0 Ok: queued',
+          direction: 'incoming',
+          sender: kind === 'refused' && i % 2 === 0 ? '' : `${waves ? 'billing' : 'office'}@${sender.domain}`,
+          recipients: [`${to}@example.com`],
+          recipient_count: random() < 0.1 ? 3 : 1,
+          subject: waves ? `${sender.subject} ${4000 + (i % 900)}` : sender.subject,
+          message_id: `<${i}.1@${sender.domain}>`,
+          size: 20_000 + i,
+          sender_ip: sender.ip,
+          sender_host: `mx.${sender.domain}`,
+          sbrs: kind === 'clean' ? '3.5' : '-3.1',
+          sender_group: kind === 'clean' ? 'ACCEPTLIST' : 'UNKNOWNLIST',
+          policy: 'DEFAULT',
+          tls: 'TLSv1.2',
+          verdicts: verdictsOf[kind],
+          attachments: sender === wave ? [{ name: 'invoice_4711.pdf', sha256: pdf }] : [],
+          quarantine_events:
+            kind === 'spam'
+              ? [
+                  {
+                    at: new Date(start + 2000).toISOString(),
+                    action: 'released',
+                    text: 'released from "Bulk" (manual)',
+                  },
+                ]
+              : [],
+          deliveries: [],
+          relations: [],
+          observables: observablesOf(kind, sender),
+        },
+      }),
+    );
   }
   mail.sort((a, b) => (a.record.start ?? '').localeCompare(b.record.start ?? ''));
   mail.forEach((one, i) => {
@@ -180,24 +190,26 @@ export function makeMail(count: number, serials: string[], until = clock.now()):
 export function addRequests(mail: StoredRecord[], serial: string, user: string): void {
   const at = new Date(clock.now() - 2 * HOUR_MS).toISOString();
   for (const disposition of ['dropped', 'dropped', 'delivered']) {
-    mail.unshift({
-      sequence: mail.length + 1,
-      fate: 'pending',
-      external_id: '',
-      stored_at: at,
-      record: {
-        serial,
-        mid: 0,
-        revision: 1,
-        start: at,
-        last: at,
-        disposition,
-        direction: 'web',
-        from: user,
-        subject: 'GET http://games.example/',
-        verdicts: ['category IW_game'],
-        observables: [{ type: 'domain', value: 'games.example' }],
-      },
-    });
+    mail.unshift(
+      sketch({
+        sequence: mail.length + 1,
+        fate: 'pending',
+        external_id: '',
+        stored_at: at,
+        record: {
+          serial,
+          mid: 0,
+          revision: 1,
+          start: at,
+          last: at,
+          disposition,
+          direction: 'web',
+          from: user,
+          subject: 'GET http://games.example/',
+          verdicts: ['category IW_game'],
+          observables: [{ type: 'domain', value: 'games.example' }],
+        },
+      }),
+    );
   }
 }

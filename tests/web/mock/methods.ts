@@ -5,21 +5,22 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import {
-  type Answer,
   type Case,
   type CaseBrief,
+  type CaseObservable,
   type FlowStep,
   type Found,
-  type MailClass,
   type Method,
   type Observable,
   type Params,
+  type PivotAnswer,
   type Result,
   roleNeeded,
   type Search,
   type StoredRecord,
   type Verdict,
 } from '../../../client/web/page/src/wire/types';
+import type { MailClass } from '../../../client/web/page/src/wire/unions';
 import { alertMethods } from './alerts';
 import { apiTokenMethods } from './api_tokens';
 import { affected, explained, heldPlaces } from './daily';
@@ -29,6 +30,7 @@ import { accesses, directory } from './organisation';
 import { remedyMethods } from './remedies';
 import { confirmPlans, deletionLog, retentionOf } from './retention';
 import { kindsOf, similarTo, termsOf } from './search_text';
+import { type Sketch, sketch } from './sketch';
 import { triage } from './triage';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
 
@@ -49,7 +51,7 @@ const classes: MailClass[] = ['clean', 'graymail', 'spam', 'threat', 'refused'];
 const notThere = (what: string) => new Refusal(404, 3, `there is no ${what}`);
 const refused = (name: string, why: string, helps: string) => new Refusal(409, 1000, `[${name}] ${why}`, helps);
 
-type Handlers = { [M in Method]: (params: Params<M>, who: Person) => Result<M> };
+type Handlers = { [M in Method]?: (params: Required<Params<M>>, who: Person) => Sketch<Result<M>> };
 
 function valuesOf({ record, class: kindOf }: StoredRecord, kind: string): string[] {
   switch (kind) {
@@ -165,10 +167,10 @@ function flow(world: World, params: Params<'report.flow'>): Result<'report.flow'
   }));
   const unknown = select(world, { ...params, since: params.from, direction: '' }).filter(one => !one.record.direction);
   const oldest = world.mail[0]?.record.start ?? null;
-  return { steps, appliances, oldest, unknown_direction: unknown.length, freshness: world.status.freshness };
+  return sketch({ steps, appliances, oldest, unknown_direction: unknown.length, freshness: world.status.freshness });
 }
 
-function top(world: World, params: Params<'report.top'>): Result<'report.top'> {
+function top(world: World, params: Required<Params<'report.top'>>): Result<'report.top'> {
   const groups = new Map<string, StoredRecord[]>();
   for (const one of select(world, { ...params, since: params.from })) {
     for (const value of new Set(valuesOf(one, params.kind))) {
@@ -185,14 +187,14 @@ function top(world: World, params: Params<'report.top'>): Result<'report.top'> {
     last_seen: all.at(-1)?.record.start ?? null,
   }));
   const by = params.by;
-  return {
+  return sketch({
     values: values
       .filter(one => one[by] > 0)
       .sort((a, b) => b[by] - a[by])
       .slice(0, params.limit),
     exact: params.kind !== 'ip' /* So that both can be seen. */,
     freshness: world.status.freshness,
-  };
+  });
 }
 
 function requestsIn(found: StoredRecord[]): { requests?: number } {
@@ -219,7 +221,7 @@ function shown(world: World, one: Case, who: Person): Case {
       days,
     };
   });
-  return { ...one, observables: counted, current: world.current.get(who.name) === one.id };
+  return sketch({ ...one, observables: counted, current: world.current.get(who.name) === one.id });
 }
 
 function caseOf(world: World, id: string | undefined, who: Person): Case {
@@ -236,12 +238,14 @@ const same = (a: Observable) => (b: Observable) => a.type === b.type && a.value 
 function change(one: Case, who: Person, what: string, count = 0): void {
   one.revision++;
   one.changed = ago(0);
-  one.activity.unshift({ at: ago(0), by: who.name, what, count });
+  one.activity.unshift(sketch({ at: ago(0), by: who.name, what, count }));
 }
 
 function addTo(one: Case, observables: Observable[], who: Person): number {
   const fresh = observables.filter(observable => !one.observables.some(same(observable)));
-  one.observables.push(...fresh.map(({ type, value }) => ({ type, value, by: who.name, at: ago(0) })));
+  one.observables.push(
+    ...fresh.map(({ type, value }) => sketch<CaseObservable>({ type, value, by: who.name, at: ago(0) })),
+  );
   if (fresh.length > 0) {
     change(one, who, 'added', fresh.length);
   }
@@ -260,18 +264,18 @@ export function findObservables(text: string): Found[] {
   const all = patterns.flatMap(([type, pattern]) =>
     (plain.match(pattern) ?? []).map(value => ({ type, value, stood: value })),
   );
-  return [...new Map(all.map(one => [one.value, one])).values()];
+  return sketch([...new Map(all.map(one => [one.value, one])).values()]);
 }
 
 function verdictOf(world: World, observable: Observable): Verdict {
   if (world.faults.quotaUntil) {
-    return { ...observable, why: 'quota', until: world.faults.quotaUntil };
+    return sketch({ ...observable, why: 'quota', until: world.faults.quotaUntil });
   }
   if (/^10\./.test(observable.value)) {
-    return { ...observable, why: 'internal' };
+    return sketch({ ...observable, why: 'internal' });
   }
   const disposition = world.verdicts.get(observable.value) ?? 'unknown';
-  return { ...observable, disposition, say: disposition === 'unknown' ? 5 : 2, sources: 5, at: ago(180_000) };
+  return sketch({ ...observable, disposition, say: disposition === 'unknown' ? 5 : 2, sources: 5, at: ago(180_000) });
 }
 
 function find<T extends { name: string }>(all: T[], name: string): T {
@@ -344,8 +348,8 @@ function clusterMethods(world: World, confirmed: Set<string>) {
       suspended: false,
       reason: '',
       remedy: '',
-      disk_free: status.members[0]?.disk_free ?? 0,
-      disk_size: status.members[0]?.disk_size ?? 0,
+      disk_free: 141 * 1024 ** 3,
+      disk_size: 240 * 1024 ** 3,
     }),
     'node.check': () => ({
       name: status.node_name,
@@ -359,7 +363,7 @@ function clusterMethods(world: World, confirmed: Set<string>) {
       })),
       took_ms: 90,
     }),
-  } satisfies Partial<Handlers>;
+  } satisfies Handlers;
 }
 
 function cloudMethods(world: World, confirmed: Set<string>) {
@@ -439,12 +443,14 @@ function cloudMethods(world: World, confirmed: Set<string>) {
     }),
     'appliance.add': ({ name, serial, ssh, ssh_user, rest_url }) => {
       world.entries = world.entries.filter(entry => entry.name !== name);
-      world.entries.push({
-        name,
-        serial,
-        ...(ssh && { ssh: `${ssh_user}@${ssh}`, registration: 'unchecked' as const }),
-        ...(rest_url && { rest_url, rest: 'unchecked' as const }),
-      });
+      world.entries.push(
+        sketch({
+          name,
+          serial,
+          ...(ssh && { ssh: `${ssh_user}@${ssh}`, registration: 'unchecked' as const }),
+          ...(rest_url && { rest_url, rest: 'unchecked' as const }),
+        }),
+      );
       return { entries: world.entries };
     },
     'appliance.check': ({ name }) => {
@@ -549,7 +555,7 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       world.status.export.dead_lettered = 0;
       return done();
     },
-  } satisfies Partial<Handlers>;
+  } satisfies Handlers;
 }
 
 function peopleMethods(world: World, confirmed: Set<string>) {
@@ -606,7 +612,7 @@ function peopleMethods(world: World, confirmed: Set<string>) {
       });
       return { lines: all.slice(0, limit), next: all.length > limit ? (all[limit - 1]?.sequence ?? 0) : 0 };
     },
-  } satisfies Partial<Handlers>;
+  } satisfies Handlers;
 }
 
 function mailMethods(world: World) {
@@ -659,7 +665,7 @@ function mailMethods(world: World) {
     },
     'report.flow': params => flow(world, params),
     'report.top': params => top(world, params),
-  } satisfies Partial<Handlers>;
+  } satisfies Handlers;
 }
 
 function caseMethods(world: World) {
@@ -676,7 +682,7 @@ function caseMethods(world: World) {
   });
   const handle = (id: string | undefined, who: Person, what: string, to: Partial<Case>) => {
     const one = Object.assign(caseOf(world, id, who), to);
-    one.activity.unshift({ at: ago(0), by: who.name, what, detail: to.owner ?? '' });
+    one.activity.unshift(sketch({ at: ago(0), by: who.name, what, detail: to.owner ?? '' }));
     return answer(one, who);
   };
   return {
@@ -696,7 +702,7 @@ function caseMethods(world: World) {
     'case.refresh': (params, who) => shown(world, caseOf(world, params.case, who), who),
     'case.new': ({ title = 'Casebook', observables = [], current }, who) => {
       const one = emptyCase(crypto.randomUUID(), title, { created_by: who.name, saved: null, cloud: 'waiting' });
-      one.activity = [{ at: ago(0), by: who.name, what: 'opened' }];
+      one.activity = sketch([{ at: ago(0), by: who.name, what: 'opened' }]);
       addTo(one, observables, who);
       world.cases.push(one);
       if (current) {
@@ -749,7 +755,7 @@ function caseMethods(world: World) {
       world.cases = world.cases.filter(other => other !== one);
       return done();
     },
-  } satisfies Partial<Handlers>;
+  } satisfies Handlers;
 }
 
 function pivotMethods(world: World) {
@@ -797,7 +803,7 @@ function pivotMethods(world: World) {
       faults: world.faults.modules,
     }),
     'pivot.act': ({ observable, module, action, reason }, who) => {
-      const answer: Answer = {
+      const answer: PivotAnswer = sketch({
         id: crypto.randomUUID(),
         state: world.faults.actions,
         at: ago(0),
@@ -808,7 +814,7 @@ function pivotMethods(world: World) {
         ...observable,
         reason,
         error: world.faults.actions === 'failed' ? 'the module says: not allowed' : '',
-      };
+      });
       world.actions.unshift(answer);
       return answer;
     },
@@ -817,7 +823,7 @@ function pivotMethods(world: World) {
       return { actions: world.actions.filter(one => values.includes(one.value)) };
     },
     'pivot.actions': () => ({ actions: world.actions }),
-  } satisfies Partial<Handlers>;
+  } satisfies Handlers;
 }
 
 export function makeMethods(world: World): Handlers {

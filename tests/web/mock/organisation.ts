@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { Access, Params, Result } from '../../../client/web/page/src/wire/types';
+import { sketch } from './sketch';
 
 const MINUTE_MS = 60_000;
 const deeds = [
@@ -18,15 +19,16 @@ const deeds = [
 export function accesses({ before, limit = 100, actor = '', text = '', action }: Params<'access.list'>) {
   const all = deeds
     .map(
-      ([who = '', did = '', target = ''], n): Access => ({
-        position: deeds.length - n,
-        at: new Date(Date.now() - (n + 1) * MINUTE_MS).toISOString(),
-        node: 'mx1',
-        actor: who,
-        origin: '192.0.2.40, web on mx1',
-        action: did,
-        target,
-      }),
+      ([who = '', did = '', target = ''], n): Access =>
+        sketch({
+          position: deeds.length - n,
+          at: new Date(Date.now() - (n + 1) * MINUTE_MS).toISOString(),
+          node: 'mx1',
+          actor: who,
+          origin: '192.0.2.40, web on mx1',
+          action: did,
+          target,
+        }),
     )
     .filter(one => (!before || one.position < before) && (!action || one.action === action))
     .filter(one => one.actor?.includes(actor) && one.target?.includes(text));
@@ -37,7 +39,7 @@ export function accesses({ before, limit = 100, actor = '', text = '', action }:
   };
 }
 
-export const directory: Result<'directory.status'> = {
+export const directory: Result<'directory.status'> = sketch({
   enabled: true,
   settings: { url: 'ldaps://dc1.example.com', viewers: 'CN=Help desk,OU=Groups,DC=example,DC=com' },
-};
+});

@@ -3,15 +3,16 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { Answer, HeldSearch, Observable, Params } from '../../../client/web/page/src/wire/types';
+import type { Observable, Params, PivotAnswer, QuarantineSearch } from '../../../client/web/page/src/wire/types';
 import { Refusal } from './methods';
+import { type Sketch, sketch } from './sketch';
 import { waveMethods } from './wave';
 import { ago, type Person, type World } from './world';
 
 const DOWN = 'it does not answer';
 const ROWS_MAX = 100;
 
-function heldBy(world: World, { quarantine, appliance, sender = '', recipient = '', since, until }: HeldSearch) {
+function heldBy(world: World, { quarantine, appliance, sender = '', recipient = '', since, until }: QuarantineSearch) {
   const name = quarantine.toLowerCase() === 'spam' ? 'spam' : quarantine;
   return (world.held ?? []).filter(
     ({ at, ...one }) =>
@@ -32,11 +33,11 @@ export function remedyMethods(world: World) {
     rest: Observable & { reason: string },
     who: Person,
   ) => {
-    const outcomes: NonNullable<Answer['outcomes']> = names.map(appliance =>
+    const outcomes: Sketch<PivotAnswer['outcomes']> = names.map(appliance =>
       appliance === 'down' ? { appliance, state: 'failed', error: DOWN } : { appliance, state: 'done' },
     );
     const state = names.includes('down') ? 'failed' : 'done';
-    const answer: Answer = {
+    const answer: PivotAnswer = sketch({
       id: crypto.randomUUID(),
       state,
       at: ago(0),
@@ -45,7 +46,7 @@ export function remedyMethods(world: World) {
       action,
       outcomes,
       ...rest,
-    };
+    });
     world.actions.unshift(answer);
     return answer;
   };
@@ -71,7 +72,7 @@ export function remedyMethods(world: World) {
     ...waveMethods(world),
     'dictionary.add': change('list'),
     'dictionary.remove': change('unlist'),
-    'quarantine.search': (search: HeldSearch) => {
+    'quarantine.search': (search: QuarantineSearch) => {
       const found = heldBy(world, search).map(({ quarantine: _, ...message }) => message);
       const isDown = gateways().includes('down') && (search.appliance ?? 'down') === 'down';
       return {

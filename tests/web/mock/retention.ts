@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { DeletionLog, DeletionPlan, Params, Retention } from '../../../client/web/page/src/wire/types';
+import { sketch } from './sketch';
 import { ago, type World } from './world';
 
 const DAY_MS = 86_400_000;
@@ -29,23 +30,24 @@ export function retentionOf(world: World, settings = world.retention): Retention
   const caused = stored
     .filter(({ kind, reach }) => daysOf(kind) > 0 && daysOf(kind) < reach && !isPlanned(kind))
     .map(
-      ({ kind, reach, daily }): DeletionPlan => ({
-        id: kind,
-        kind,
-        reason: 'age',
-        records: (reach - daysOf(kind)) * daily,
-        from: ago(reach * DAY_MS),
-        before: ago(daysOf(kind) * DAY_MS),
-      }),
+      ({ kind, reach, daily }): DeletionPlan =>
+        sketch({
+          id: kind,
+          kind,
+          reason: 'age',
+          records: (reach - daysOf(kind)) * daily,
+          from: ago(reach * DAY_MS),
+          before: ago(daysOf(kind) * DAY_MS),
+        }),
     );
-  return {
-    kinds,
+  return sketch({
+    kinds: kinds,
     outlook: 'fits',
     limit: 'store',
     days_held: 94,
     has_archive: world.hasArchive ?? false,
     ...(world.makesNoPlans ? {} : { plans: [...(world.plans ?? []), ...caused] }),
-  };
+  });
 }
 
 /* False if no plan has this id. */
@@ -54,22 +56,24 @@ export function confirmPlans(world: World, id: string, name: string): boolean {
   world.plans = world.plans?.filter(plan => plan.id !== id) ?? [];
   world.deletions ??= [];
   for (const { kind, reason, records, from, before } of plans) {
-    world.deletions.unshift({
-      number: world.deletions.length + 1,
-      began: ago(0),
-      kind,
-      reason,
-      messages: records,
-      records,
-      oldest: from,
-      newest: before,
-      confirmed_by: `operator ${name}`,
-    });
+    world.deletions.unshift(
+      sketch({
+        number: world.deletions.length + 1,
+        began: ago(0),
+        kind,
+        reason,
+        messages: records,
+        records,
+        oldest: from,
+        newest: before,
+        confirmed_by: `operator ${name}`,
+      }),
+    );
   }
   return plans.length > 0;
 }
 
 export function deletionLog(world: World, { before, limit = 100 }: Params<'retention.log'>): DeletionLog {
   const older = world.deletions?.filter(line => !before || line.number < before) ?? [];
-  return { lines: older.slice(0, limit), next: older.length > limit ? (older[limit - 1]?.number ?? 0) : 0 };
+  return sketch({ lines: older.slice(0, limit), next: older.length > limit ? (older[limit - 1]?.number ?? 0) : 0 });
 }

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { Offer, Term } from '../../../client/web/page/src/wire/types';
+import { sketch } from './sketch';
 
 /* The kinds that a key of a text stands for, if not only its own. */
 export const kindsOf: Record<string, string[]> = {
@@ -39,13 +40,14 @@ export function termsOf(text: string): Term[] {
 
 /* What a node offers for mail that did not arrive, for two texts. */
 export function similarTo(text: string): Offer[] {
-  const offer = (change: Offer['change'], value: string, query: string): Offer => ({
-    change,
-    key: 'from',
-    value,
-    query,
-    count: 1,
-  });
+  const offer = (change: Offer['change'], value: string, query: string): Offer =>
+    sketch({
+      change,
+      key: 'from',
+      value,
+      query,
+      count: 1,
+    });
   const offers: Record<string, Offer[]> = {
     'Hanna Roth': [
       offer('person', 'hr@example.com', 'address:hr@example.com'),

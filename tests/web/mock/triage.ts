@@ -14,6 +14,7 @@ import type {
 import { affected } from './daily';
 import { clock, payUrl, wave } from './mail';
 import { Refusal } from './methods';
+import { sketch } from './sketch';
 import { ago, type World } from './world';
 
 const DAY_MS = 86_400_000;
@@ -58,7 +59,7 @@ const has = ({ record }: StoredRecord, value: string) =>
 function replies(after: string | undefined): AffectedList {
   const person = after ? 'office@example.com' : 'hr@example.com';
   const rows = [{ person, count: 1, last: ago(60_000), detail: 'RE: Overdue' }];
-  return { list: 'replied', people: 2, rows, next: after ? '' : person };
+  return sketch({ list: 'replied', people: 2, rows, next: after ? '' : person });
 }
 
 function clicks(): AffectedList {
@@ -67,10 +68,10 @@ function clicks(): AffectedList {
     { ...row, person: 'CORP\\ann@AD', wrapped: true },
     { ...row, person: 'CORP\\hr@AD', recipient: true },
   ];
-  return { list: 'clicked', people: 2, recipients: 1, rows };
+  return sketch({ list: 'clicked', people: 2, recipients: 1, rows });
 }
 
-export function triage(world: World, { mails, use = [], ignore = [], since, after }: TriageQuery): Triage {
+export function triage(world: World, { mails = [], use = [], ignore = [], since, after }: TriageQuery): Triage {
   const [mail = {}] = mails;
   const own = world.mail.findLast(({ record }) =>
     mail.message_id ? record.message_id === mail.message_id : record.subject === mail.subject,
@@ -87,7 +88,7 @@ export function triage(world: World, { mails, use = [], ignore = [], since, afte
   });
   const answer = { mails, features, messages: 0, requests: 0, unnamed: 0, complete: true };
   if (!own) {
-    return { ...answer, found: false };
+    return sketch({ ...answer, found: false });
   }
   const used = features.filter(one => one.used);
   const because = (one: StoredRecord) => used.filter(({ value }) => has(one, value)).map(({ kind }) => kind);
@@ -105,7 +106,7 @@ export function triage(world: World, { mails, use = [], ignore = [], since, afte
     };
   };
   const members = period.filter(one => because(one).length > 0);
-  return {
+  return sketch({
     ...answer,
     found: true,
     freshness: world.status.freshness,
@@ -123,5 +124,5 @@ export function triage(world: World, { mails, use = [], ignore = [], since, afte
     observables: used.map(({ kind, value }) => ({ type: kind === 'sender' ? 'email' : 'domain', value })),
     messages: members.length,
     requests: 2,
-  };
+  });
 }

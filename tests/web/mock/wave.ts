@@ -5,6 +5,7 @@
  */
 import type { HeldCopy, Params, Result, Wave } from '../../../client/web/page/src/wire/types';
 import { makeMethods } from './methods';
+import { type Sketch, sketch } from './sketch';
 import { ago, type Person, type World } from './world';
 
 const SENDER = 'billing@evil.example';
@@ -15,52 +16,54 @@ const LINES_MAX = 700;
 
 const minutesAgo = (minutes: number) => ago(minutes * 60_000);
 
-const wave = (search = ''): Wave => ({
-  search,
-  at: ago(0),
-  message_count: 4,
-  held_count: 3,
-  first: minutesAgo(40),
-  last: minutesAgo(30),
-  messages: [501, 502, 504, 505].map(mid => ({
+const wave = (search = ''): Wave =>
+  sketch({
+    search,
+    at: ago(0),
+    message_count: 4,
+    held_count: 3,
+    first: minutesAgo(40),
+    last: minutesAgo(30),
+    messages: [501, 502, 504, 505].map(mid => ({
+      appliance: 'esa1',
+      mid,
+      at: minutesAgo(30),
+      sender: SENDER,
+      from: 'Payroll <payroll@corp.test>',
+      subject: '<b>Confirm</b> your details',
+      recipients: [ANN],
+      recipient_count: 1,
+      disposition: mid === 502 ? 'delivered' : 'quarantined',
+    })),
+    lists: [
+      { list: 'received', people: 1, rows: [{ person: 'bob@corp.test', count: 1, last: minutesAgo(30) }] },
+      { list: 'held', people: 1, rows: [{ person: ANN, count: 3, last: minutesAgo(30) }] },
+      {
+        list: 'clicked',
+        people: 1,
+        rows: [{ person: 'CORP\\bob', count: 2, last: minutesAgo(20), detail: 'https://evil.example/pay' }],
+      },
+    ],
+    malware: ['Troj/Doc-A'],
+    has_web: true,
+    complete: true,
+  });
+
+const copy = (state: HeldCopy['state'], mid: number, id: number, quarantine = 'Policy'): HeldCopy =>
+  sketch({
+    state,
     appliance: 'esa1',
     mid,
-    at: minutesAgo(30),
+    quarantine,
+    recipient: ANN,
+    search: { quarantine, appliance: 'esa1' },
+    id,
+    generation: 3,
     sender: SENDER,
-    from: 'Payroll <payroll@corp.test>',
     subject: '<b>Confirm</b> your details',
-    recipients: [ANN],
-    recipient_count: 1,
-    disposition: mid === 502 ? 'delivered' : 'quarantined',
-  })),
-  lists: [
-    { list: 'received', people: 1, rows: [{ person: 'bob@corp.test', count: 1, last: minutesAgo(30) }] },
-    { list: 'held', people: 1, rows: [{ person: ANN, count: 3, last: minutesAgo(30) }] },
-    {
-      list: 'clicked',
-      people: 1,
-      rows: [{ person: 'CORP\\bob', count: 2, last: minutesAgo(20), detail: 'https://evil.example/pay' }],
-    },
-  ],
-  malware: ['Troj/Doc-A'],
-  has_web: true,
-  complete: true,
-});
+  });
 
-const copy = (state: HeldCopy['state'], mid: number, id: number, quarantine = 'Policy'): HeldCopy => ({
-  state,
-  appliance: 'esa1',
-  mid,
-  quarantine,
-  recipient: ANN,
-  search: { quarantine, appliance: 'esa1' },
-  id,
-  generation: 3,
-  sender: SENDER,
-  subject: '<b>Confirm</b> your details',
-});
-
-function lookUp({ text, more }: Params<'report.indicators'>): Result<'report.indicators'> {
+function lookUp({ text = '', more }: Params<'report.indicators'>): Result<'report.indicators'> {
   const lines = (text.match(more ? /.*\n/g : /.*\n|.+/g) ?? []).slice(0, LINES_MAX);
   const values = lines.map(line => line.trim().replaceAll('[.]', '.')).filter(Boolean);
   const unread = values.filter(value => !value.includes('.'));
@@ -71,44 +74,56 @@ function lookUp({ text, more }: Params<'report.indicators'>): Result<'report.ind
       const seen = { messages: minutes, requests: 0, last_seen: minutes ? minutesAgo(minutes) : null };
       return { type: 'domain', value, query: `domain:${value}`, ...seen };
     });
-  return { rows, unread, unread_count: unread.length, rest: text.slice(lines.join('').length) };
+  return sketch({ rows, unread, unread_count: unread.length, rest: text.slice(lines.join('').length) });
 }
 
 export function waveMethods(world: World) {
   const kept = new Map<string | undefined, Wave>();
   return {
-    'case.plan': ({ search, title = TITLE }: Params<'case.plan'>): Result<'case.plan'> => ({
-      wave: wave(search.value),
-      until: ago(0),
-      title,
-      copies: [
-        copy('found', 501, 11),
-        copy('found', 504, 13),
-        copy('guessed', 505, 22, 'spam'),
-        copy('gone', 506, 0),
-        {
-          ...copy('guessed', 507, 12),
-          sender: 'books@partner.example',
-          subject: 'Invoice 7',
-          other_header: 'From: shop.example',
-          unlike: true,
-        },
-      ],
-      blocks: [
-        { type: 'email', value: SENDER, messages: 4, earlier: 0, suggested: true },
-        { type: 'from', value: 'payroll@corp.test', messages: 4, earlier: 9, refusal: 'corp.test is your own domain' },
-        { type: 'domain', value: 'evil.example', messages: 4, earlier: 12 },
-      ],
-      gateways: world.entries.filter(entry => entry.rest).map(entry => entry.name),
-    }),
-    'case.contain': ({ search, title = TITLE, observables = [], guesses }: Params<'case.contain'>, who: Person) => {
-      const change: Result<'case.new'> = makeMethods(world)['case.new']({ title, observables, current: true }, who);
+    'case.plan': ({ search, title = TITLE }: Params<'case.plan'>): Result<'case.plan'> =>
+      sketch({
+        wave: wave(search.value),
+        until: ago(0),
+        title,
+        copies: [
+          copy('found', 501, 11),
+          copy('found', 504, 13),
+          copy('guessed', 505, 22, 'spam'),
+          copy('gone', 506, 0),
+          {
+            ...copy('guessed', 507, 12),
+            sender: 'books@partner.example',
+            subject: 'Invoice 7',
+            other_header: 'From: shop.example',
+            unlike: true,
+          },
+        ],
+        blocks: [
+          { type: 'email', value: SENDER, messages: 4, earlier: 0, suggested: true },
+          {
+            type: 'from',
+            value: 'payroll@corp.test',
+            messages: 4,
+            earlier: 9,
+            refusal: 'corp.test is your own domain',
+          },
+          { type: 'domain', value: 'evil.example', messages: 4, earlier: 12 },
+        ],
+        gateways: world.entries.filter(entry => entry.rest).map(entry => entry.name),
+      }),
+    'case.contain': (
+      { search, title = TITLE, observables = [], guesses = [] }: Params<'case.contain'>,
+      who: Person,
+    ) => {
+      const change: Result<'case.new'> = sketch(
+        makeMethods(world)['case.new']?.(sketch({ title, observables, current: true }), who) ?? {},
+      );
       kept.set(change.case.id, { ...wave(search.value), guesses });
       return change;
     },
-    'case.wave': (params: Params<'case.wave'>, who: Person): Result<'case.wave'> => ({
+    'case.wave': (params: Params<'case.wave'>, who: Person): Sketch<Result<'case.wave'>> => ({
       wave: kept.get(params.case) ?? { search: '', message_count: 0, complete: false },
-      actions: makeMethods(world)['pivot.history'](params, who).actions,
+      actions: makeMethods(world)['pivot.history']?.(sketch(params), who).actions,
       left_count: kept.has(params.case) ? 1 : 0,
     }),
     'case.report': (params: Params<'case.report'>) => ({ markdown: `# Case ${params.case}\n` }),

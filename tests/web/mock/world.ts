@@ -5,28 +5,27 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type {
-  Answer,
-  ApiClient,
   Appliance,
   AuditLine,
   Case,
   CloudCase,
   ClusterStatus,
+  Credential,
   DeadLetter,
   DeletionLine,
   DeletionPlan,
-  Disposition,
   Entry,
-  JoinToken,
   Member,
   Operator,
-  Role,
+  PivotAnswer,
   StoredRecord,
+  Token,
 } from '../../../client/web/page/src/wire/types';
+import type { Disposition, Role } from '../../../client/web/page/src/wire/unions';
 import { addHeldMail, type Held, heldMessage } from './held';
 import { addRequests, clock, makeMail, payUrl, pdf, wave } from './mail';
+import { sketch } from './sketch';
 
-const GB = 1024 ** 3;
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
@@ -54,8 +53,8 @@ export interface World {
   people: Person[];
   status: ClusterStatus;
   settings: { voters: number };
-  clients: ApiClient[];
-  tokens: JoinToken[];
+  clients: Credential[];
+  tokens: Token[];
   appliances: Appliance[];
   entries: Entry[];
   held?: Held[];
@@ -76,12 +75,12 @@ export interface World {
   current: Map<string, string>;
   theirs: CloudCase[];
   verdicts: Map<string, Disposition>;
-  actions: Answer[];
+  actions: PivotAnswer[];
   faults: Faults;
 }
 
 function member(at: number, more: Partial<Member>): Member {
-  return {
+  return sketch({
     node_id: String(6797163609066428341n + BigInt(at)),
     name: `mx${at}`,
     serial: `0123456789ABCDEF0123-${at}`,
@@ -101,14 +100,12 @@ function member(at: number, more: Partial<Member>): Member {
     image_size: 0,
     quarantine: 'none',
     damage: '',
-    disk_size: 240 * GB,
-    disk_free: 141 * GB,
     ...more,
-  };
+  });
 }
 
-export function client(name: string, more: Partial<ApiClient> = {}): ApiClient {
-  return {
+export function client(name: string, more: Partial<Credential> = {}): Credential {
+  return sketch({
     name,
     client_id: 'client-1f0c7a52-8e0b-4c1e-9d5e-2b7a4f6d9031',
     region: 'EUROPE',
@@ -123,22 +120,30 @@ export function client(name: string, more: Partial<ApiClient> = {}): ApiClient {
       { feature: 'export', available: true, missing: '' },
     ],
     ...more,
-  };
+  });
 }
 
 let lines = 0;
 
 export function line(actor: string, command: string, target: string, backMs: number, origin: string): AuditLine {
-  return { sequence: ++lines, at: ago(backMs), actor, origin, command, target, outcome: 'done', comment: '' };
+  return sketch({ sequence: ++lines, at: ago(backMs), actor, origin, command, target, outcome: 'done', comment: '' });
 }
 
 function appliance(name: string, serial: string, more: Partial<Appliance> = {}): Appliance {
   const counts = { records_last_hour: 1840, lines: 412_000, lines_not_understood: 12 };
-  return { name, serial, logs: ['mail_logs', 'scanner'], state: 'active', last_arrival: ago(3000), ...counts, ...more };
+  return sketch({
+    name,
+    serial,
+    logs: ['mail_logs', 'scanner'],
+    state: 'active',
+    last_arrival: ago(3000),
+    ...counts,
+    ...more,
+  });
 }
 
 export function emptyCase(id: string, title: string, more: Partial<Case>): Case {
-  return {
+  return sketch({
     id,
     title,
     description: '',
@@ -158,7 +163,7 @@ export function emptyCase(id: string, title: string, more: Partial<Case>): Case 
     related: [],
     investigate_url: `https://xdr.eu.security.cisco.com/investigate?spid=${id}`,
     ...more,
-  };
+  });
 }
 
 const verdicts: [string, Disposition][] = [
@@ -184,7 +189,7 @@ function cases(): Case[] {
     created: ago(40 * MINUTE_MS),
     changed: ago(8 * MINUTE_MS),
     saved: ago(8 * MINUTE_MS),
-    observables: [
+    observables: sketch([
       { type: 'domain', value: wave.domain, ...by('analyst', 40) },
       { type: 'url', value: payUrl, ...by('analyst', 38) },
       { type: 'domain', value: 'cdn-files.example.org', ...by('cloud', 14) },
@@ -194,17 +199,17 @@ function cases(): Case[] {
       { type: 'domain', value: 'parcel-notice.example', ...by('analyst', 8) },
       { type: 'domain', value: 'pay.example.net', ...by('analyst', 8) },
       { type: 'domain', value: 'example.com', ...by('analyst', 8) },
-    ],
+    ]),
     notes: [
       { id: 'n1', ...by('analyst', 20), text: 'Three people opened it: told to change their passwords.' },
       { id: 'n2', ...by('cloud', 14), text: 'Same sender hit the branch office on Monday.' },
     ],
-    activity: [
+    activity: sketch([
       { ...by('analyst', 8), what: 'added', count: 3 },
       { ...by('analyst', 10), what: 'acted', detail: 'Umbrella to block invoice-portal.example: done' },
       { ...by('cloud', 14), what: 'cloud_added', count: 2 },
       { ...by('analyst', 40), what: 'opened' },
-    ],
+    ]),
     related: [{ id: 'c2', title: 'Parcel notices, 11 Dec', value: wave.ip }],
   });
   const old = (id: string, title: string, days: number) =>
@@ -212,8 +217,8 @@ function cases(): Case[] {
       created: ago(days * DAY_MS),
       changed: ago(days * DAY_MS),
       saved: ago(days * DAY_MS),
-      observables: [{ type: 'ip', value: wave.ip, ...by('analyst', days * 1440) }],
-      activity: [{ ...by('analyst', days * 1440), what: 'opened' }],
+      observables: sketch([{ type: 'ip', value: wave.ip, ...by('analyst', days * 1440) }]),
+      activity: sketch([{ ...by('analyst', days * 1440), what: 'opened' }]),
     });
   return [
     invoice,
@@ -224,11 +229,7 @@ function cases(): Case[] {
 }
 
 export function makeWorld(messages = 4000): World {
-  const members = [
-    member(1, { self: true }),
-    member(2, { leader: true, disk_free: 149 * GB }),
-    member(3, { lag: 12, disk_free: 21 * GB }),
-  ];
+  const members = [member(1, { self: true }), member(2, { leader: true }), member(3, { lag: 12 })];
   const mail = makeMail(
     messages,
     members.map(one => one.serial),
@@ -242,7 +243,7 @@ export function makeWorld(messages = 4000): World {
       { name: 'analyst', role: 'operator', password: 'correct horse' },
       { name: 'helpdesk', role: 'viewer', password: 'correct horse' },
     ],
-    status: {
+    status: sketch({
       cluster_id: 'eb0ae054797c002d025511904ff99d5c',
       name: 'headquarters',
       standing: 'member',
@@ -297,12 +298,12 @@ export function makeWorld(messages = 4000): World {
       ],
       freshness: fresh,
       voters: 3,
-    },
+    }),
     settings: { voters: 3 },
     clients: [client('main')],
     tokens: [],
     retention: { mail: 90, web: 3 },
-    entries: [
+    entries: sketch([
       {
         name: 'esa1',
         serial: '564D0A1B2C3D-0001',
@@ -311,17 +312,17 @@ export function makeWorld(messages = 4000): World {
         registration: 'unknown',
         detail: 'an unfamiliar menu offers LINK',
       },
-    ],
+    ]),
     appliances: [
       appliance('esa1.corp.test', '564D0A1B2C3D-0001'),
       appliance('wsa1.corp.test', '564D0A1B2C3D-0002', { logs: ['access'], lines_not_understood: 10_300 }),
     ],
-    operators: [
+    operators: sketch([
       { name: 'admin', role: 'admin', fingerprint: '', not_after: null, web: true },
       { name: 'analyst', role: 'operator', fingerprint: '', not_after: null, web: true },
       { name: 'backup', role: 'viewer', fingerprint: 'a24b4e84aa9c094f', not_after: ago(-200 * DAY_MS) },
       { name: 'helpdesk', role: 'viewer', fingerprint: '', not_after: null, web: true },
-    ],
+    ]),
     audit: [
       line('uid 0', 'cluster_form', 'headquarters', 40 * DAY_MS, 'local on mx1'),
       line('uid 0', 'operator_put', 'analyst', 39 * DAY_MS, 'local on mx1'),
@@ -343,10 +344,10 @@ export function makeWorld(messages = 4000): World {
     })),
     cases: cases(),
     current: new Map([['analyst', 'b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031']]),
-    theirs: [
+    theirs: sketch([
       { cloud_id: 'cloud-9', title: 'Branch office, invoices', count: 4, by: 'branch' },
       { cloud_id: 'cloud-10', title: 'Everything of last year', count: 1200, by: 'branch', too_large: true },
-    ],
+    ]),
     verdicts: new Map(verdicts),
     actions: [],
     faults: {
@@ -484,28 +485,30 @@ export const states: Record<string, (world: World) => void> = {
   'deleting waits': world => {
     const dated = (from: number, before: number) => ({ from: ago(from * DAY_MS), before: ago(before * DAY_MS) });
     const space = { id: 'space', reason: 'space', waits: true, is_estimate: true } as const;
-    world.plans = [
+    world.plans = sketch([
       { id: 'web', kind: 'web', reason: 'age', records: 310, ...dated(3.1, 3) },
       { id: 'mail', kind: 'mail', reason: 'age', records: 2_440_000, waits: true, ...dated(61, 0) },
       { ...space, kind: 'web', records: 1_500_000, ...dated(3, 0) },
       { ...space, kind: 'blocked', records: 42_000, ...dated(61, 47) },
-    ];
-    world.deletions = Array.from({ length: 25 }, (_, i) => ({
-      number: 25 - i,
-      began: ago((i + 1) * DAY_MS),
-      kind: 'web',
-      reason: i === 1 ? 'space' : 'age',
-      messages: 500_025 - i,
-      records: 500_025 - i,
-      unexported: i === 1 ? 1200 : 0,
-      oldest: ago((i + 5) * DAY_MS),
-      newest: ago((i + 4) * DAY_MS),
-    }));
-    world.status.problems = [
+    ]);
+    world.deletions = Array.from({ length: 25 }, (_, i) =>
+      sketch({
+        number: 25 - i,
+        began: ago((i + 1) * DAY_MS),
+        kind: 'web',
+        reason: i === 1 ? 'space' : 'age',
+        messages: 500_025 - i,
+        records: 500_025 - i,
+        unexported: i === 1 ? 1200 : 0,
+        oldest: ago((i + 5) * DAY_MS),
+        newest: ago((i + 4) * DAY_MS),
+      }),
+    );
+    world.status.problems = sketch([
       { what: 'deleting waits for a confirmation', remedy: 'Check the clock.', topic: 'deletion:age:mail' },
       { what: 'records of 0001 arrive older than the retention', remedy: 'Check the clock.', topic: 'expired:0001' },
       { what: 'the export is paused', remedy: 'Resume it.', topic: 'paused' },
-    ];
+    ]);
   },
   'no updates': world => {
     world.faults.noEvents = true;
@@ -532,9 +535,9 @@ export const states: Record<string, (world: World) => void> = {
     for (const one of world.cases) {
       Object.assign(one, { title: hostile, description: hostile });
       one.notes.push({ id: 'x', by: hostile, at: ago(0), text: hostile });
-      one.observables.push({ type: 'url', value: `http://${hostile}`, by: hostile, at: ago(0) });
+      one.observables.push(sketch({ type: 'url', value: `http://${hostile}`, by: hostile, at: ago(0) }));
     }
     world.audit.push({ ...line('admin', 'credential_put', hostile, 0, hostile), comment: hostile, outcome: hostile });
-    world.status.problems = [{ what: hostile, remedy: hostile, severe: true }];
+    world.status.problems = sketch([{ what: hostile, remedy: hostile, severe: true }]);
   },
 };

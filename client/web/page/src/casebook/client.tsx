@@ -9,7 +9,7 @@ import { Dialog, Field, Select } from '../show/controls';
 import { Icon } from '../show/icon';
 import { tell } from '../show/notice';
 import { CallError, call } from '../wire/call';
-import { type ApiClient, code } from '../wire/types';
+import { type Credential, code } from '../wire/types';
 import { t, word } from '../words/words';
 
 /* The hosts of each region. One without `devices`, the portal for registration tokens, takes no appliances. */
@@ -51,13 +51,13 @@ const scopeSets = [
   ['scopes_pivot', ['enrich', 'response']],
 ] as const;
 
-const featuresOf = (client: ApiClient | undefined) =>
+const featuresOf = (client: Credential | undefined) =>
   client?.verified ? (client.features ?? []).filter(one => one.available).map(one => one.feature) : [];
 
 const featureWords = (features: string[]) => features.map(feature => word('feature', feature)).join(', ');
 
 /* Tell that a client is in use now, and what worked only with the one before. */
-export function tellInUse(text: string, before: ApiClient | undefined, after: ApiClient | undefined): void {
+export function tellInUse(text: string, before: Credential | undefined, after: Credential | undefined): void {
   const lost = after?.selected ? featuresOf(before).filter(one => !featuresOf(after).includes(one)) : [];
   tell(lost.length > 0 ? { text, helps: t('features_lost', { features: featureWords(lost) }), bad: true } : { text });
 }

@@ -13,9 +13,9 @@ import { CallError, call, randomId } from '../wire/call';
 import { exists } from '../wire/session';
 import {
   code,
-  type Guess,
   type HeldCopy,
   type Observable,
+  type TriageGuess,
   type TriageMember,
   type WaveBlock,
   type WavePlan,
@@ -36,7 +36,7 @@ interface ContainProps {
   message: TriageMember;
   /* What tells the wave from other mail: of the types email, domain, url, sha256 and ip. */
   observables: Observable[];
-  guesses?: Guess[];
+  guesses?: TriageGuess[];
 }
 
 type Held = 'delete' | 'release' | 'keep';

@@ -8,7 +8,7 @@
  */
 import { failure } from '../show/notice';
 import { CallError, call, randomId, wait } from '../wire/call';
-import { type Answer, code, type HeldCopy } from '../wire/types';
+import { code, type HeldCopy, type PivotAnswer } from '../wire/types';
 import { t } from '../words/words';
 
 /* As in the terminal. */
@@ -25,10 +25,10 @@ export interface Purpose {
 export interface Item {
   name: string;
   copy?: HeldCopy;
-  send: (to: Purpose, options: { request_id: string }) => Promise<Answer>;
-  state: Answer['state'] | 'unsent';
+  send: (to: Purpose, options: { request_id: string }) => Promise<PivotAnswer>;
+  state: PivotAnswer['state'] | 'unsent';
   requestId?: string | undefined;
-  answer?: Answer | undefined;
+  answer?: PivotAnswer | undefined;
   note?: string | undefined;
 }
 

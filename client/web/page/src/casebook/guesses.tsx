@@ -3,7 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { Guess } from '../wire/types';
+import type { TriageGuess } from '../wire/types';
 import { sentenceFor, t, word } from '../words/words';
 
 /* These say what is missing; the others, what was assumed. */
@@ -20,7 +20,7 @@ const gaps = [
 ];
 
 /* A sentence's second line is the remedy, which is of no use once the triage is done. */
-export function Guesses({ of: { guesses = [] }, isDone }: { of: { guesses?: Guess[] }; isDone?: boolean }) {
+export function Guesses({ of: { guesses = [] }, isDone }: { of: { guesses?: TriageGuess[] }; isDone?: boolean }) {
   return (
     <>
       {guesses.map(({ code, count = 0 }) => {

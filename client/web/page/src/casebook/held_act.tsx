@@ -12,7 +12,13 @@ import { failure, type Notice, tell } from '../show/notice';
 import { address } from '../show/route';
 import { Moment } from '../show/time';
 import { CallError, call } from '../wire/call';
-import { type Answer, code, type HeldMessage, type HeldSearch, type MessageRecord } from '../wire/types';
+import {
+  code,
+  type MessageRecord,
+  type PivotAnswer,
+  type QuarantineMessage,
+  type QuarantineSearch,
+} from '../wire/types';
 import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
 import { compareByMid, type Hold, isSame, type Match, matchOf, searchesFor } from './held_match';
@@ -24,10 +30,10 @@ export type Act = (typeof acts)[number];
 export const messageName = ({ mid, serial }: MessageRecord, on = applianceName(serial)) =>
   t('message_on', { mid: String(mid), on });
 
-export const senderName = (of?: HeldMessage) => t(of?.from_header ? 'key_header_from' : 'remedy_envelope');
+export const senderName = (of?: QuarantineMessage) => t(of?.from_header ? 'key_header_from' : 'remedy_envelope');
 
 /* With all recipients that the gateway named: the action concerns each of them. */
-function Facts({ of, search }: { of: HeldMessage; search: HeldSearch }) {
+function Facts({ of, search }: { of: QuarantineMessage; search: QuarantineSearch }) {
   const { recipients = [], recipient_count = 0 } = of;
   const more = recipient_count - recipients.length;
   const numbers = [t('held_number', { id: String(of.id) }), of.mid && `MID ${of.mid}`, of.size].filter(Boolean);
@@ -68,12 +74,12 @@ function Facts({ of, search }: { of: HeldMessage; search: HeldSearch }) {
 }
 
 /* A lost answer ends the dialog like any other, so that one more press cannot send it again. */
-async function send(act: Act, search: HeldSearch, message: HeldMessage, reason: string): Promise<void> {
+async function send(act: Act, search: QuarantineSearch, message: QuarantineMessage, reason: string): Promise<void> {
   const { appliance, id, generation } = message;
   const params = { search: { ...search, appliance }, id, generation, reason };
-  const { state, error }: Pick<Answer, 'state' | 'error'> = await call(`quarantine.${act}`, params).catch(lost => {
+  const { state, error }: Pick<PivotAnswer, 'state' | 'error'> = await call(`quarantine.${act}`, params).catch(lost => {
     if (lost instanceof CallError && lost.code === code.unknown) {
-      return { state: 'unknown' };
+      return { state: 'unknown', error: '' };
     }
     throw lost;
   });
@@ -88,7 +94,7 @@ async function send(act: Act, search: HeldSearch, message: HeldMessage, reason: 
 interface ConfirmProps extends Match {
   act: Act;
   /* The one that showed the messages. */
-  search: HeldSearch;
+  search: QuarantineSearch;
   about?: preact.ComponentChildren;
   done?: () => void;
   onClose: () => void;
@@ -136,7 +142,7 @@ export interface RecordAct {
   appliances: string[];
 }
 
-type Found = Match & { search: HeldSearch };
+type Found = Match & { search: QuarantineSearch };
 
 type Absence = Notice | 'cut' | 'gone';
 

@@ -8,7 +8,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { Entry, HeldMessage, HeldSearch, MessageRecord, StoredRecord } from '../wire/types';
+import type { Entry, MessageRecord, QuarantineMessage, QuarantineSearch, StoredRecord } from '../wire/types';
 
 const NEAR_MS = 10 * 60_000;
 const FAR_MS = 24 * 3_600_000; /* A log may have been read in the wrong time zone. */
@@ -55,7 +55,11 @@ export function holdersOf({ serial }: MessageRecord, entries: Entry[] = []): str
 }
 
 /* To be tried in turn. A gateway gives only the newest 100 of each, so the narrow one comes first. */
-export function searchesFor(record: MessageRecord, { quarantine, recipient }: Hold, appliance: string): HeldSearch[] {
+export function searchesFor(
+  record: MessageRecord,
+  { quarantine, recipient }: Hold,
+  appliance: string,
+): QuarantineSearch[] {
   const around = (ms: number, name = quarantine) => ({
     quarantine: name,
     appliance,
@@ -75,7 +79,7 @@ export function searchesFor(record: MessageRecord, { quarantine, recipient }: Ho
 }
 
 export interface Match {
-  messages: HeldMessage[];
+  messages: QuarantineMessage[];
   /* There is one, and it is the record's. */
   isSure: boolean;
 }
@@ -84,7 +88,7 @@ export interface Match {
 const CUT_SIZE_MIN = 252;
 
 /* This and the next: undefined if they cannot be compared. */
-function hasRecipient({ recipients = [], recipient_count = 0 }: HeldMessage, logged: string[] = []) {
+function hasRecipient({ recipients = [], recipient_count = 0 }: QuarantineMessage, logged: string[] = []) {
   const isWhole = recipients.length > 0 && recipients.length >= recipient_count && logged.length > 0;
   return recipients.some(one => logged.some(other => isSame(one, other))) || (isWhole ? false : undefined);
 }
@@ -93,7 +97,7 @@ const UNREADABLE = /[=?]\?|\ufffd|&(#|amp;|lt;|gt;|quot;)/;
 const isTags = (text: string) => /^(\[[^\]]*\])*$/.test(text);
 
 /* After logging a subject, a gateway may prepend or append any text. Only tags such as [SPAM] are surely its own. */
-function hasSubject({ subject = '' }: HeldMessage, logged = '') {
+function hasSubject({ subject = '' }: QuarantineMessage, logged = '') {
   const isCut = new TextEncoder().encode(subject).length >= CUT_SIZE_MIN;
   const wanted = logged.replace(/[ \t\r\n]/g, '');
   const shown = subject.replace(/[ \t\r\n]/g, '');
@@ -110,7 +114,7 @@ function hasSubject({ subject = '' }: HeldMessage, logged = '') {
   return mayAgree ? undefined : false;
 }
 
-export function compareByMid(record: MessageRecord, held: HeldMessage): 'found' | 'guessed' | 'unsure' | 'gone' {
+export function compareByMid(record: MessageRecord, held: QuarantineMessage): 'found' | 'guessed' | 'unsure' | 'gone' {
   const hasSender = isSame(held.sender, record.sender);
   const hasGateway = held.serial ? isSame(held.serial, record.serial) : undefined;
   if (held.mid !== record.mid || hasGateway === false || (record.sender && !hasSender)) {
@@ -123,7 +127,7 @@ export function compareByMid(record: MessageRecord, held: HeldMessage): 'found' 
   return all.includes(undefined) ? 'guessed' : 'found';
 }
 
-export function matchOf(record: MessageRecord, held: HeldMessage[]): Match {
+export function matchOf(record: MessageRecord, held: QuarantineMessage[]): Match {
   for (const state of ['found', 'guessed']) {
     const messages = held.filter(one => compareByMid(record, one) === state);
     if (messages.length > 0) {
@@ -134,9 +138,9 @@ export function matchOf(record: MessageRecord, held: HeldMessage[]): Match {
     one => (!one.serial || isSame(one.serial, record.serial)) && hasRecipient(one, record.recipients) !== false,
   );
   const senders = [record.sender, record.from?.replace(/^.*<(.*)>$/s, '$1')];
-  const resembles = (one: HeldMessage) =>
+  const resembles = (one: QuarantineMessage) =>
     (record.subject && hasSubject(one, record.subject) !== false) ||
     (one.sender && senders.some(sender => isSame(sender, one.sender)));
-  const rank = (one: HeldMessage) => Number(!hasSubject(one, record.subject));
+  const rank = (one: QuarantineMessage) => Number(!hasSubject(one, record.subject));
   return { messages: own.filter(one => !one.mid && resembles(one)).sort((a, b) => rank(a) - rank(b)), isSure: false };
 }

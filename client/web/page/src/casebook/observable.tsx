@@ -22,7 +22,7 @@ type About = { observable: Observable } | { message: StoredRecord };
 /* The pivot menu that is open. */
 export const pivot = signal<(About & { anchor: Element }) | null>(null);
 
-function missing(verdict: Verdict | undefined): string {
+function missing(verdict: Partial<Verdict> | undefined): string {
   switch (verdict?.why) {
     case 'quota':
       return verdict.until ? t('verdict_quota', { time: clock(verdict.until) }) : t('verdict_quota_used');

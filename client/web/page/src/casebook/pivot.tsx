@@ -16,7 +16,7 @@ import { address, go, type Query } from '../show/route';
 import { ago, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
 import { exists, mayCall } from '../wire/session';
-import type { Answer, Observable, PivotAction, PivotLink } from '../wire/types';
+import type { Observable, PivotAction, PivotAnswer, PivotLink } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { mailAndWeb } from '../words/counts';
 import { errorWords, outcomeText } from '../words/trouble';
@@ -211,7 +211,7 @@ function Modules({ of, reply, act, more }: ModulesProps) {
 }
 
 /* `actions` has the newest first. A listing that failed at one gateway may have reached another. */
-const mayBeListed = (actions: Answer[]) =>
+const mayBeListed = (actions: PivotAnswer[]) =>
   actions.some(
     (one, at) =>
       one.action === 'list' &&

@@ -10,7 +10,7 @@ import { Foreign, plain } from '../show/foreign';
 import { tell } from '../show/notice';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
-import type { Answer, Entry, Observable } from '../wire/types';
+import type { Entry, Observable, PivotAnswer } from '../wire/types';
 import { messagesIn } from '../words/counts';
 import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
@@ -39,7 +39,7 @@ const kindNames = { email: 'remedy_envelope', from: 'key_header_from', domain: '
 export const kindName = (type: string) => t(kindNames[type as 'email'] ?? 'key_url');
 
 /* "Umbrella: Block this domain". The cloud's modules have their own words; muster's are translated. */
-export function actionName({ module, action, title, type, outcomes }: Answer): string {
+export function actionName({ module, action, title, type, outcomes }: PivotAnswer): string {
   if (!outcomes?.length) {
     return plain(`${module}: ${title ?? action}`);
   }
@@ -49,12 +49,12 @@ export function actionName({ module, action, title, type, outcomes }: Answer): s
 }
 
 /* A release or deletion is kept under the sender, but concerns one message, which its title names. */
-export const isAboutMessage = ({ action, outcomes }: Answer) =>
+export const isAboutMessage = ({ action, outcomes }: PivotAnswer) =>
   Boolean(outcomes?.length) && (action === 'release' || action === 'delete');
 
-export const isDoneToValue = (one: Answer) => one.state === 'done' && !isAboutMessage(one);
+export const isDoneToValue = (one: PivotAnswer) => one.state === 'done' && !isAboutMessage(one);
 
-export function StateTag({ state, error }: Pick<Answer, 'state' | 'error'>) {
+export function StateTag({ state, error }: { state: PivotAnswer['state']; error?: string }) {
   return (
     <span class={`tag ${state === 'done' ? '' : state === 'asked' ? 'warn' : 'bad'}`} title={outcomeText(error)}>
       {word('action', state)}
@@ -63,7 +63,7 @@ export function StateTag({ state, error }: Pick<Answer, 'state' | 'error'>) {
 }
 
 /* Without `all`, only the gateways at which it is not done, or that warn of something. */
-export function Outcomes({ of, all }: { of: Answer; all?: boolean }) {
+export function Outcomes({ of, all }: { of: PivotAnswer; all?: boolean }) {
   const outcomes = of.outcomes?.filter(one => all || one.state !== 'done' || one.error) ?? [];
   return (
     <>
@@ -78,7 +78,7 @@ export function Outcomes({ of, all }: { of: Answer; all?: boolean }) {
   );
 }
 
-export function actionSummary(actions: { state: string; outcomes?: Answer['outcomes'] }[]): string {
+export function actionSummary(actions: { state: string; outcomes?: PivotAnswer['outcomes'] }[]): string {
   const open = actions.filter(one => one.state !== 'done');
   const n = open.filter(one => one.outcomes?.some(at => at.state === 'done')).length;
   const summary = t('contain_summary', { done: actions.length - open.length, n: actions.length });
@@ -180,7 +180,7 @@ export function ListOnGateways({ observable, listing, onClose }: ListProps) {
   const { isUnseen, isTagged, isOnlyHeader, others } = useEnvelopes(observable, listing);
   const { type, value } = picked ?? observable;
   const [reason, setReason] = useState(current.value?.title ?? '');
-  const [answer, setAnswer] = useState<Answer | null>(null);
+  const [answer, setAnswer] = useState<PivotAnswer | null>(null);
   const gateways = useGateways();
   const site = observable.type === 'email' ? { type: 'domain', value: value.replace(/.*@/, '') } : { type, value };
   const domains = useOwnDomains();

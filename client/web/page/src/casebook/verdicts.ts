@@ -17,7 +17,7 @@ const WAITING_MS = 5000; /* Sources that had not answered yet: then the node has
 
 interface Known {
   observable: Observable;
-  verdict: Signal<Verdict | undefined>;
+  verdict: Signal<Partial<Verdict> | undefined>;
   askedAt: number;
 }
 

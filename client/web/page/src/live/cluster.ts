@@ -6,11 +6,11 @@
 import { computed, signal } from '@preact/signals';
 import { plain } from '../show/foreign';
 import { exists } from '../wire/session';
-import type { ApiClient, Appliance, ClusterStatus, Method } from '../wire/types';
+import type { Appliance, ClusterStatus, Credential, Method } from '../wire/types';
 import { t } from '../words/words';
 
 export const cluster = signal<ClusterStatus | undefined>(undefined);
-export const apiClients = signal<ApiClient[] | undefined>(undefined);
+export const apiClients = signal<Credential[] | undefined>(undefined);
 
 /* Those whose logs arrive. */
 export const appliances = signal<Appliance[]>([]);

@@ -143,8 +143,8 @@ export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: b
       )}
       <dl class="facts">
         {headline.map(name => {
-          const list = listOf(name) ?? { list: name, people: 0 };
-          const n = list.recipients ?? 0;
+          const list = listOf(name) ?? { list: name, people: 0, recipients: 0, rows: [], next: '' };
+          const n = list.recipients;
           return (
             <div>
               <dt>{t(`affected_${name}`)}</dt>

@@ -23,7 +23,7 @@ import { clock, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
 import { caseFile, download } from '../wire/files';
 import { exists, mayCall } from '../wire/session';
-import type { Answer, Case, CaseObservable, Wave } from '../wire/types';
+import type { Case, CaseObservable, PivotAnswer, Wave } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { messagesIn } from '../words/counts';
 import { outcomeText } from '../words/trouble';
@@ -180,7 +180,7 @@ function Trends({ of }: { of: CaseObservable }) {
 interface RowProps {
   of: CaseObservable;
   /* The last response action that was completed on it. */
-  done: Answer | undefined;
+  done: PivotAnswer | undefined;
   /* Of the case: only others are named. */
   creator: string;
   ticked: boolean;
@@ -230,7 +230,7 @@ function ObservableRow({ of, done, creator, ticked, tick }: RowProps) {
 
 const showsPeople = () => route.value.query.view === 'affected';
 
-function Observables({ of, actions, put }: { of: Case; actions: Answer[]; put: (value: Case) => void }) {
+function Observables({ of, actions, put }: { of: Case; actions: PivotAnswer[]; put: (value: Case) => void }) {
   const [ticked, setTicked] = useState<ReadonlySet<string>>(new Set());
   const chosen = of.observables.filter(one => ticked.has(one.value));
   const all = chosen.length > 0 && chosen.length === of.observables.length;

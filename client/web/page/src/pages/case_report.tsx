@@ -14,7 +14,7 @@ import { Foreign, plain } from '../show/foreign';
 import { address } from '../show/route';
 import { clock, fullDay, period, whole } from '../show/time';
 import { saveFile } from '../wire/files';
-import type { Answer, Case, Result, Wave, WaveList } from '../wire/types';
+import type { Case, PivotAnswer, Result, Wave, WaveList } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { number, t, word } from '../words/words';
 
@@ -88,10 +88,10 @@ function People({ of: { list, people, rows = [] } }: { of: WaveList }) {
   );
 }
 
-type DoneProps = { actions: Answer[]; more: boolean | undefined; left: number; wave: Wave };
+type DoneProps = { actions: PivotAnswer[]; more: boolean | undefined; left: number; wave: Wave };
 
 function Done({ actions, more, left, wave }: DoneProps) {
-  const totals = new Map<string, Answer[]>();
+  const totals = new Map<string, PivotAnswer[]>();
   for (const one of actions) {
     const name = isAboutMessage(one) ? word('remedy', one.action) : actionName(one);
     totals.set(name, [...(totals.get(name) ?? []), one]);

@@ -14,14 +14,14 @@ import { Foreign } from '../show/foreign';
 import { address, go, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { exists, session } from '../wire/session';
-import type { Answer } from '../wire/types';
+import type { PivotAnswer } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { number, t } from '../words/words';
 import { Failed, Freshness } from './freshness';
 
 const CASES_MAX = 1000;
 
-export function ActionLog({ actions = [] }: { actions: Answer[] | undefined }) {
+export function ActionLog({ actions = [] }: { actions: PivotAnswer[] | undefined }) {
   return actions.length > 0 ? (
     <div class="panel">
       <header>

@@ -5,7 +5,8 @@
  */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { clock, stepName, weekday } from '../show/time';
-import type { FlowStep, MailClass } from '../wire/types';
+import type { FlowStep } from '../wire/types';
+import type { MailClass } from '../wire/unions';
 import { number, t, word } from '../words/words';
 
 export const classes: MailClass[] = ['clean', 'graymail', 'spam', 'threat', 'refused'];

@@ -26,7 +26,7 @@ import { Reason } from '../show/reason';
 import { fullDay, Moment } from '../show/time';
 import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
-import type { ApiClient, Finding, Registration } from '../wire/types';
+import type { Credential, Finding, Registration } from '../wire/types';
 import { errorWords, findingWords, keptWords, registrationWords } from '../words/trouble';
 import { t, word } from '../words/words';
 import { Entries } from './entries';
@@ -404,7 +404,7 @@ function RegisterStep({
   );
 }
 
-function Available({ client, feature }: { client: ApiClient; feature: string }) {
+function Available({ client, feature }: { client: Credential; feature: string }) {
   const has = client.features?.find(one => one.feature === feature);
   if (!client.verified || !has) {
     const words = client.error ? keptWords(client.error, t('client_refused')) : { text: t('not_checked') };

@@ -12,7 +12,7 @@ import { Foreign, plain } from '../show/foreign';
 import { attempt, notice, tell } from '../show/notice';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
-import type { Entry, EntryChecked, EntryPins } from '../wire/types';
+import type { Entry, EntryChecked, EntryNeed, EntryPins } from '../wire/types';
 import { needName, outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
 import { Failed } from './freshness';
@@ -32,7 +32,7 @@ function Cause({ text }: { text: string | undefined }) {
   );
 }
 
-function Rest({ entry, needs = [] }: Pick<EntryChecked, 'entry' | 'needs'>) {
+function Rest({ entry, needs = [] }: { entry: Entry; needs?: EntryNeed[] }) {
   if (!entry.rest) {
     return <span class="dim">{t('rest_none')}</span>;
   }

@@ -6,7 +6,7 @@
 import { useState } from 'preact/hooks';
 import { Dialog, Select } from '../show/controls';
 import { call } from '../wire/call';
-import type { Balance } from '../wire/types';
+import type { Export } from '../wire/types';
 import { t } from '../words/words';
 
 const omissions = [
@@ -16,7 +16,7 @@ const omissions = [
   ['web-urls', 'omit_web_urls'],
 ] as const;
 
-export function ExportSettings({ balance, onClose }: { balance: Balance; onClose: () => void }) {
+export function ExportSettings({ balance, onClose }: { balance: Export; onClose: () => void }) {
   const off = balance.enabled === 'no';
   const present = off ? 'none' : balance.only ? 'threats' : 'all';
   const [records, setRecords] = useState<string>(off ? 'threats' : present);

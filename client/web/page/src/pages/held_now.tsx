@@ -14,16 +14,16 @@ import { rangeOf } from '../show/range';
 import { route } from '../show/route';
 import { Moment } from '../show/time';
 import { call } from '../wire/call';
-import type { HeldMessage, HeldMessages, HeldSearch } from '../wire/types';
+import type { QuarantineMessage, QuarantineMessages, QuarantineSearch } from '../wire/types';
 import { outcomeText } from '../words/trouble';
 import { number, t, word } from '../words/words';
 
 interface Picked {
   act: Act;
-  message: HeldMessage;
+  message: QuarantineMessage;
 }
 
-function Recipients({ of }: { of: HeldMessage }) {
+function Recipients({ of }: { of: QuarantineMessage }) {
   const others = (of.recipient_count ?? 0) - 1;
   return (
     <>
@@ -33,7 +33,7 @@ function Recipients({ of }: { of: HeldMessage }) {
   );
 }
 
-function Messages({ messages, pick }: { messages: HeldMessage[]; pick: (picked: Picked) => void }) {
+function Messages({ messages, pick }: { messages: QuarantineMessage[]; pick: (picked: Picked) => void }) {
   return (
     <table class="fixed slim">
       <thead>
@@ -86,7 +86,7 @@ function Messages({ messages, pick }: { messages: HeldMessage[]; pick: (picked: 
   );
 }
 
-function Found({ found, pick }: { found: HeldMessages; pick: (picked: Picked) => void }) {
+function Found({ found, pick }: { found: QuarantineMessages; pick: (picked: Picked) => void }) {
   const { messages = [], faults = [] } = found;
   return (
     <>
@@ -107,12 +107,12 @@ export function HeldNow({ known }: { known: string[] }) {
   const gateways = useRestEntries().map(entry => entry.name);
   const { quarantine = 'Policy', recipient = '' } = route.value.query;
   const [form, setForm] = useState({ quarantine, sender: '', recipient });
-  const [shown, setShown] = useState<{ search: HeldSearch; found: HeldMessages } | null>(null);
+  const [shown, setShown] = useState<{ search: QuarantineSearch; found: QuarantineMessages } | null>(null);
   const [picked, pick] = useState<Picked | null>(null);
   const [isAsking, setAsking] = useState(false);
   const heading = useRef<HTMLHeadingElement>(null);
   const turn = useRef(0); /* Answers can overtake each other. */
-  const ask = async (search: HeldSearch) => {
+  const ask = async (search: QuarantineSearch) => {
     const own = ++turn.current;
     setShown(null);
     setAsking(true);

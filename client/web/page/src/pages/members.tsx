@@ -80,7 +80,7 @@ export function MembersTable({
 }) {
   const own = useReply('node.status', {}, ['cluster']).value;
   const today = useToday();
-  const disks = status.members.some(member => member.disk_size) || status.members.length === 1;
+  const disks = status.members.length === 1; /* A node tells of its own disk only. */
   return (
     <div class="scroll">
       <table class="slim">
@@ -118,8 +118,8 @@ export function MembersTable({
               {disks && (
                 <td class="nowrap">
                   <Disk
-                    free={member.disk_free ?? (member.name === own?.name ? own.disk_free : undefined)}
-                    size={member.disk_size ?? (member.name === own?.name ? own.disk_size : undefined)}
+                    free={member.name === own?.name ? own.disk_free : undefined}
+                    size={member.name === own?.name ? own.disk_size : undefined}
                   />
                 </td>
               )}

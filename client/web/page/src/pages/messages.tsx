@@ -35,7 +35,7 @@ const STEP = 100;
 const SHOWN_MAX = 1000;
 const PAGES_MAX = 20;
 
-const related = (record: Pick<MessageRecord, 'relations'>, name: string) =>
+const related = (record: Partial<Pick<MessageRecord, 'relations'>>, name: string) =>
   record.relations?.find(one => one.relation === name)?.mid;
 
 /* A rewritten or split original is shown as its copies, unless a scanner found something in it that they lack. */
@@ -88,7 +88,7 @@ export const useHasWeb = () => Boolean(useCount({ key: 'class', value: 'web' })?
 const isWeb = (of: { direction?: string | undefined }) => of.direction === 'web';
 
 /* `split` is stored for every message that went on as others. */
-function outcomeOf(of: Pick<MessageRecord, 'direction' | 'relations'>, disposition: string): string {
+function outcomeOf(of: Partial<Pick<MessageRecord, 'direction' | 'relations'>>, disposition: string): string {
   const rewritten = disposition === 'split' && related(of, 'rewritten_as') && !related(of, 'split_into');
   return word(isWeb(of) ? 'web' : 'outcome', rewritten ? 'rewritten' : disposition);
 }

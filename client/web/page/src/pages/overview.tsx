@@ -17,7 +17,7 @@ import { address } from '../show/route';
 import { ago, day, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
 import { atLeast, exists } from '../wire/session';
-import type { Balance, ClusterStatus, Problem } from '../wire/types';
+import type { ClusterStatus, Export, Problem } from '../wire/types';
 import { outcomeText, problemWords, registrationWords } from '../words/trouble';
 import { number, t, word } from '../words/words';
 import { Appliances } from './appliances';
@@ -79,7 +79,7 @@ function NoQuorum({ status }: { status: ClusterStatus }) {
   );
 }
 
-function exportState({ paused, state, exporter, delivered_at }: Balance, quorum: boolean): [string, string] {
+function exportState({ paused, state, exporter, delivered_at }: Export, quorum: boolean): [string, string] {
   const last = delivered_at ? t('last_delivery', { ago: ago(delivered_at) }) : t('no_delivery');
   if (!quorum) {
     return [t('waiting'), t('no_leader')];
@@ -211,7 +211,7 @@ function Refused({ onClose }: { onClose: () => void }) {
   );
 }
 
-function ExportBalance({ balance }: { balance: Balance }) {
+function ExportBalance({ balance }: { balance: Export }) {
   const [asked, ask] = useState<'pause' | 'refused' | 'settings' | null>(null);
   const range = rangeOf(24);
   const flow = useReply('report.flow', range ? { from: range.from, until: range.until, step: 'hour' } : null).value;

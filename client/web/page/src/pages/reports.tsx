@@ -16,15 +16,8 @@ import { clock, Moment, moment, period, stepName, zone } from '../show/time';
 import { CallError } from '../wire/call';
 import { reportFile } from '../wire/files';
 import { exists } from '../wire/session';
-import {
-  code,
-  type Flow,
-  type FlowStep,
-  type MailClass,
-  type Observable,
-  type Params,
-  type TopValue,
-} from '../wire/types';
+import { code, type Flow, type FlowStep, type Observable, type Params, type TopValue } from '../wire/types';
+import type { MailClass } from '../wire/unions';
 import { number, t, word } from '../words/words';
 import { classes, FlowChart, sumOf } from './charts';
 import { dayRuns, joinDays } from './flow_days';

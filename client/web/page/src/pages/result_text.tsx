@@ -23,7 +23,10 @@ export function whyOf({ cause = '', name = '', quarantine = '', response = '' }:
   return about ? t('why_named', { why: word('cause', cause), name: plain(about, 80) }) : word('cause', cause);
 }
 
-function Who({ result: { recipients = [], unlisted = 0 }, max }: { result: RecordResult; max: number }) {
+/* The help desk's results have these fields, too. */
+type Told = Pick<RecordResult, 'disposition' | 'recipients' | 'unlisted' | 'cause' | 'quarantine'>;
+
+function Who({ result: { recipients = [], unlisted = 0 }, max }: { result: Told; max: number }) {
   const more = Math.max(recipients.length - max, 0) + unlisted;
   return (
     <b title={more > 0 ? plain(recipients.join(', '), 4000) : undefined}>
@@ -46,7 +49,7 @@ const told = [
 ] as const;
 
 /* It names up to `max` recipients. What happened later belongs into the sentence itself, in place of `why`. */
-export function sentenceOf(result: RecordResult, why: string, max: number, kind: 'web' | 'outcome' = 'outcome') {
+export function sentenceOf(result: Told, why: string, max: number, kind: 'web' | 'outcome' = 'outcome') {
   const { disposition, cause, recipients = [] } = result;
   const quarantine = plain(result.quarantine ?? '', 80);
   const who = recipients.length > 0 && <Who result={result} max={max} />;

@@ -99,7 +99,7 @@ function Mail({ of }: { of: Triage }) {
             <span>
               {word('found_by', of.identified_by ?? '')}:{' '}
               <a href={messageAddress(message)}>
-                {t('message_on', { mid: String(message.mid), on: applianceName(message.serial) })}
+                {t('message_on', { mid: String(message.mid), on: applianceName(message.serial ?? '') })}
               </a>
             </span>
           </p>
@@ -141,7 +141,7 @@ function Member({ of }: { of: TriageMember }) {
       <td class="cut">
         <Foreign text={of.subject} />
       </td>
-      <td>{word('outcome', of.disposition)}</td>
+      <td>{word('outcome', of.disposition ?? '')}</td>
       <td class="dim">{of.because?.map(kind => word('feature', kind)).join(', ')}</td>
     </tr>
   );

@@ -9,10 +9,46 @@
  */
 import { signal } from '@preact/signals';
 import { askPassword } from './password';
-import { code, type Method, type Params, patience, type Result, repeatable, roleNeeded } from './types';
+import { code, type Method, type Params, type Result, roleNeeded } from './types';
 
 const PATIENCE_MS = 5000;
 const SLOW_AFTER_MS = 300;
+
+/* Those that carry a request_id: the same id again gives the first answer, so a lost answer can be asked for. */
+const repeatable: ReadonlySet<Method> = new Set<Method>([
+  'case.new',
+  'case.contain',
+  'case.add',
+  'case.drop',
+  'case.edit',
+  'case.note',
+  'case.current',
+  'case.mirror',
+  'case.remove',
+  'pivot.act',
+  'dictionary.add',
+  'dictionary.remove',
+  'quarantine.release',
+  'quarantine.delete',
+]);
+
+/* Answers that wait for others' products: how long they may take, beyond the usual 10 s. */
+const patience: Partial<Record<Method, number>> = {
+  'appliance.identify': 30_000,
+  'appliance.add': 30_000,
+  'appliance.check': 30_000,
+  'pivot.menu': 65_000,
+  'pivot.observe': 95_000,
+  'pivot.act': 65_000,
+  'case.plan': 65_000,
+  'case.contain': 65_000,
+  'report.indicators': 30_000,
+  'dictionary.add': 65_000,
+  'dictionary.remove': 65_000,
+  'quarantine.search': 65_000,
+  'quarantine.release': 65_000,
+  'quarantine.delete': 65_000,
+};
 
 export class CallError extends Error {
   constructor(

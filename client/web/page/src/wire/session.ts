@@ -5,7 +5,8 @@
  */
 import { computed, signal } from '@preact/signals';
 import { CallError, request } from './call';
-import { type Method, type Role, roleNeeded, type Time } from './types';
+import { type Method, roleNeeded, type Time } from './types';
+import type { Role } from './unions';
 
 export interface Session {
   name: string;

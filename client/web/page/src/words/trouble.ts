@@ -20,7 +20,7 @@ export interface Words {
   detail?: string /* English, and perhaps a stranger's. */;
 }
 
-type Values = Record<string, Omit<ProblemValue, 'name'> | undefined>;
+type Values = Record<string, Partial<ProblemValue> | undefined>;
 
 const VALUE_MAX = 512;
 const HOLE = /\{(@?)(\w+)(?::(\w+))?\}/g;

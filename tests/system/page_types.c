@@ -1,0 +1,195 @@
+/*
+ * page_types: prints client/web/page/src/wire/types.ts, the methods that muster-web passes on and their messages
+ * as TypeScript, in the forms of json_view.h. A test compares the file with what this prints.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <assert.h>
+#include <ctype.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/json_view.h"
+#include "protocol/protocol.h"
+
+#define CODECS_MAX 1024
+
+/* Messages, in the order in which they are met. */
+struct codecs {
+    const struct codec *items[CODECS_MAX];
+    size_t count;
+};
+
+static bool has_codec(const struct codecs *codecs, const struct codec *codec)
+{
+    for (size_t i = 0; i < codecs->count; i++) {
+        if (codecs->items[i] == codec) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Adds the messages within it, too. */
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
+static void add_codec(struct codecs *codecs, const struct codec *codec)
+{
+    if (codec == NULL || has_codec(codecs, codec)) {
+        return;
+    }
+    assert(codecs->count < CODECS_MAX);
+    codecs->items[codecs->count++] = codec;
+    for (size_t i = 0; i < codec->field_count; i++) {
+        add_codec(codecs, codec->fields[i].of);
+    }
+}
+
+/* "ClusterStatus" for cluster_status. TypeScript has a Record of its own, and the page a Result. */
+static void print_name(const struct codec *codec)
+{
+    const char *name = codec->name;
+    if (strcmp(name, "record") == 0) {
+        name = "stored_record";
+    } else if (strcmp(name, "result") == 0) {
+        name = "record_result";
+    }
+    for (const char *at = name; *at != '\0'; at++) {
+        if (*at != '_') {
+            (void)putchar(at == name || at[-1] == '_' ? toupper((unsigned char)*at) : *at);
+        }
+    }
+}
+
+static const char *number_type(const struct codec_field *field)
+{
+    switch (json_view_number_of(field->name)) {
+    case JSON_VIEW_TIME: return "Time";
+    case JSON_VIEW_NODE: return "string";
+    case JSON_VIEW_COUNT:
+    case JSON_VIEW_SPAN: break;
+    }
+    return "number";
+}
+
+static void print_field(const struct codec_field *field, bool is_sent)
+{
+    char room[JSON_VIEW_NAME_SIZE];
+    (void)printf("    %s%s: ", json_view_name(field, room), is_sent && field->optional ? "?" : "");
+    switch (field->kind) {
+    case CODEC_U64: (void)printf("%s", number_type(field)); break;
+    case CODEC_BOOL: (void)printf("boolean"); break;
+    case CODEC_TEXT:
+    case CODEC_BYTES:
+    case CODEC_TEXTS: (void)printf("string"); break;
+    case CODEC_MESSAGE:
+    case CODEC_LIST: print_name(field->of); break;
+    }
+    (void)printf("%s;\n", field->kind == CODEC_LIST || field->kind == CODEC_TEXTS ? "[]" : "");
+}
+
+static void print_messages(void)
+{
+    static struct codecs sent;
+    static struct codecs all;
+    for (size_t i = 0; i < RPC_METHOD_COUNT; i++) {
+        if (rpc_methods[i].web) {
+            add_codec(&sent, rpc_methods[i].params);
+            add_codec(&all, rpc_methods[i].params);
+            add_codec(&all, rpc_methods[i].result);
+        }
+    }
+    (void)printf(
+        "\n/* An answer has every field. Only in a message that can be sent may one be absent. */\n"
+        "export interface Tables {\n");
+    for (size_t i = 0; i < all.count; i++) {
+        const struct codec *codec = all.items[i];
+        (void)printf("  %s: {\n", codec->name);
+        for (size_t k = 0; k < codec->field_count; k++) {
+            print_field(&codec->fields[k], has_codec(&sent, codec));
+        }
+        (void)printf("%s  };\n", codec->field_count == 0 ? "    [field: string]: never;\n" : "");
+    }
+    (void)printf("}\n\n");
+    for (size_t i = 0; i < all.count; i++) {
+        (void)printf("export type ");
+        print_name(all.items[i]);
+        (void)printf(" = Narrowed<'%s'>;\n", all.items[i]->name);
+    }
+}
+
+static void print_methods(void)
+{
+    (void)printf(
+        "\n/* The params of each method, and what it answers. */\nexport interface Methods {\n");
+    for (size_t i = 0; i < RPC_METHOD_COUNT; i++) {
+        const struct rpc_method_row *row = &rpc_methods[i];
+        if (row->web) {
+            (void)printf("  '%s': [", row->name);
+            print_name(row->params);
+            (void)printf(", ");
+            print_name(row->result);
+            (void)printf("];\n");
+        }
+    }
+    (void)printf("}\n\n"
+                 "export type Method = keyof Methods;\n"
+                 "export type Params<M extends Method> = Methods[M][0];\n"
+                 "export type Result<M extends Method> = Methods[M][1];\n");
+}
+
+static void print_roles(void)
+{
+    (void)printf("\n/* The least role that each method takes, unless a viewer may call it. */\n"
+                 "export const roleNeeded: Partial<Record<Method, Role>> = {\n");
+    for (size_t i = 0; i < RPC_METHOD_COUNT; i++) {
+        const struct rpc_method_row *row = &rpc_methods[i];
+        /* Everybody may change their own password. */
+        const bool is_open =
+            rpc_role_allows(RPC_ROLE_VIEWER, (enum rpc_method)i) || i == RPC_OPERATOR_PASSWORD;
+        if (row->web && !is_open) {
+            (void)printf("  '%s': '%s',\n", row->name, rpc_role_name(row->role));
+        }
+    }
+    (void)printf("};\n");
+}
+
+static void print_errors(void)
+{
+    static const struct {
+        const char *name;
+        enum rpc_error code;
+    } errors[] = {
+        {"invalid", RPC_INVALID},      {"notFound", RPC_NOT_FOUND},
+        {"denied", RPC_UNAUTHORIZED},  {"noQuorum", RPC_NO_QUORUM},
+        {"noLeader", RPC_UNREACHABLE}, {"unknown", RPC_OUTCOME_UNKNOWN},
+        {"limit", RPC_BUSY},           {"late", RPC_TIMEOUT},
+        {"internal", RPC_INTERNAL},    {"suspended", RPC_SUSPENDED},
+        {"refused", RPC_REFUSED},
+    };
+    (void)printf("\n/* The codes of errors. From `refused` on, the state says no. */\nexport const "
+                 "code = {\n");
+    for (size_t i = 0; i < sizeof errors / sizeof errors[0]; i++) {
+        (void)printf("  %s: %d,\n", errors[i].name, (int)errors[i].code);
+    }
+    (void)printf("} as const;\n");
+}
+
+int main(void)
+{
+    (void)printf(
+        "/*\n"
+        " * The admin RPC's methods and messages, in the shapes that `muster ... -o json` prints.\n"
+        " *\n"
+        " * Generated by tests/system/page_types.c from the tables in protocol/; do not edit.\n"
+        " *\n"
+        " * SPDX-License-Identifier: Apache-2.0\n"
+        " */\n"
+        "import type { Narrowed, Role } from './unions';\n\n"
+        "export type Time = string | null;\n");
+    print_messages();
+    print_methods();
+    print_roles();
+    print_errors();
+    return fflush(stdout) == 0 ? 0 : 1;
+}
