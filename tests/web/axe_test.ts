@@ -8,8 +8,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import type { Look } from './browser';
-import { atRest, quick, stage, type Visit } from './harness';
+import { atRest, stage, type Visit } from './harness';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
@@ -79,12 +78,12 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
   { at: 'reports', state: 'no API client', waits: 'table', act: page => page.locator('.launch').click() },
 ];
 
-const looks: Look[] = quick
-  ? [{}]
-  : (['light', 'dark'] as const).flatMap(theme => (['en', 'ja'] as const).map(language => ({ theme, language })));
+const looks = (['light', 'dark'] as const).flatMap(theme =>
+  (['en', 'ja'] as const).map(language => ({ theme, language })),
+);
 
 for (const look of looks) {
-  test(`no finding in the ${look.theme ?? 'light'} theme, language ${look.language ?? 'en'}`, async () => {
+  test(`no finding in the ${look.theme} theme, language ${look.language}`, async () => {
     for (const { waits, act, ...where } of pages) {
       await stage.visit({ ...where, ...look }, async page => {
         await page.locator(waits).first().waitFor();

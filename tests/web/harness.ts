@@ -11,7 +11,6 @@ import { Mock } from './mock/server';
 import { STILL_AT, standStill } from './still';
 
 export const dist = process.env.MUSTER_PAGE ?? '';
-export const quick = process.env.MUSTER_QUICK === 'yes';
 
 const MESSAGES = 600;
 const TABS_MAX = 150;
@@ -107,7 +106,7 @@ async function reach(target: Locator): Promise<void> {
   assert.fail(`no key leads to ${target}`);
 }
 
-const both: Hand[] = [
+export const hands: Hand[] = [
   { name: 'clicks', press: target => target.click(), write: (target, text) => target.fill(text) },
   {
     name: 'keys',
@@ -121,6 +120,3 @@ const both: Hand[] = [
     },
   },
 ];
-
-/* What the keyboard can do, the mouse can mostly do too: the short form leaves the mouse out. */
-export const hands = quick ? both.filter(hand => hand.name === 'keys') : both;

@@ -15,7 +15,7 @@ import { decodeHost } from '../../client/web/page/src/show/punycode';
 import type { Flow } from '../../client/web/page/src/wire/types';
 import { actorName, auditSentence, infinitive, isRefusal } from '../../client/web/page/src/words/audit_text';
 import { sentences } from '../../client/web/page/src/words/sentences';
-import { dist, quick } from './harness';
+import { dist } from './harness';
 import { sketch } from './mock/sketch';
 
 const page = join(dist, '..');
@@ -141,7 +141,7 @@ function checked(from: string | RegExp, to: string): string {
   }
 }
 
-test('a missing sentence, a missing translation and a strange hole fail the build', { skip: quick }, () => {
+test('a missing sentence, a missing translation and a strange hole fail the build', () => {
   assert.match(checked(/ {2}undo: .*\n/, ''), /frame\.tsx/);
   assert.match(checked("['Undo', '元に戻す']", "['Undo']"), /undo/);
   assert.match(checked("'{node} に接続中'", "'{machine} に接続中'"), /connected_to/);
