@@ -32,7 +32,7 @@ def digest_of(path: pathlib.Path) -> str:
 def scan(compilations: list[Compilation]) -> dict[str, list[str]]:
     """The files that each object is made of. It lacks those whose sources cannot be preprocessed."""
     database = json.dumps([{**one, "command": f"{one['command']} -O0 -w"} for one in compilations])
-    rules = subprocess.run(["clang-scan-deps-14", "-j", "1", "-compilation-database", "/dev/stdin"], input=database,
+    rules = subprocess.run(["clang-scan-deps", "-j", "1", "-compilation-database", "/dev/stdin"], input=database,
                            capture_output=True, text=True, check=False).stdout.replace("\\\n", " ").splitlines()
     split = (shlex.split(rule) if "\\" in rule else rule.split() for rule in rules)  # shlex is slow.
     return {words[0].removesuffix(":"): words[1:] for words in split if words}

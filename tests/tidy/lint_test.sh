@@ -18,7 +18,6 @@ complains() { # File, its text, a part of the complaint.
 
 complains import.py 'import os\n' F401
 complains script "#!/bin/sh\nrm \$1\n" SC2086
-clang-format --version | grep -q 'version 14\.' || exit 0 # See tests/lint.
 complains format.h 'int  two_blanks;\n' clang-format-violations
 complains name.c 'int CamelCase;\n' readability-identifier-naming
 complains warning.c 'static int unused;\n' unused-variable
@@ -26,6 +25,7 @@ printf 'int fine;\n' >"$work/fine.c"
 "$lint" "$work/fine.c"
 
 # A pass is remembered, but not beyond a change of a header or of the settings.
+PATH=$("${lint%/*}/tidy/clang_14.sh"):$PATH
 cached() { XDG_CACHE_HOME=$work /usr/bin/python3 -B "${lint%/*}/tidy/cached_tidy.py" "$work" "$work" "$work/user.c"; }
 cp "${lint%/*}/../.clang-tidy" "$work"
 printf '[{"directory": "%s", "file": "%s", "command": "clang -o user.o -c user.c"}]' "$work" "$work/user.c" \
