@@ -1,12 +1,13 @@
-#!/usr/bin/env python3
 """kill -9 at every fault point of the real musterd, then a restart and a comparison.
 
-    kill_points_test.py                       each point once, at the next visit
-    kill_points_test.py --share 6             a sixth of the points of each deed; the seed says which, and
-                                              unless it is given it moves with the time (in CI)
-    kill_points_test.py --walk [--visits N]   each point in each deed that comes by it, at the visits
-                                              0, 1, 2, 4, 8 ... up to N of them (all), compared after each
-    kill_points_test.py --walk --deed join    of one deed only; --point wal.sync: of one point only
+By default a sixth of the points of each deed is tried once, at its next visit. The environment changes that:
+
+    MUSTER_SHARE=N          one in N of the points; 1 is all
+    MUSTER_SEED=N           which of them; unless it is given it moves with the time
+    MUSTER_WALK=N           each point in each deed that comes by it, at the visits 0, 1, 2, 4, 8 ... up to N of
+                            them (40 is all), compared after each
+    MUSTER_DEED=join        one deed only
+    MUSTER_POINT=wal.sync   one point only, in a walk
 
 The deeds are the main job: feed and export, catch up by an image, join, be refused, leave, leave as
 leader, be removed, register, verify. While a deed goes on a point is armed on all nodes; whoever comes
@@ -15,7 +16,6 @@ is compared: balance and cloud, digests, audit, devices, members, folders, token
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
 import contextlib
 import os
 import random
@@ -25,9 +25,15 @@ import threading
 import time
 
 from testenv.cluster import PASSING, Cluster, World
+from testenv.data_folder import check_lineages
 from testenv.fault import Mortal
 from testenv.ledger import Ledger, check_replicas, wait_delivered
 from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
+
+SHARE = int(os.environ.get("MUSTER_SHARE", "6"))
+SEED = int(os.environ.get("MUSTER_SEED", time.time() / 60))
+WALK = int(os.environ.get("MUSTER_WALK", "0"))
+DEED, POINT = os.environ.get("MUSTER_DEED"), os.environ.get("MUSTER_POINT")
 
 # Which deed meets a point, and in which order they are armed in it: one dies, the next is armed.
 DEEDS = {
@@ -60,22 +66,6 @@ REPETITIONS_MAX = 6  # Of a deed in vain, until its points count as not met.
 FEEDS_MAX = 12  # Until a follower has taken two snapshots, whoever dies meanwhile.
 
 
-def lineages(node):
-    return sorted(name for name in os.listdir(node.data) if os.path.isdir(os.path.join(node.data, name)))
-
-
-def check_lineages(node, count):
-    """So many whole ones, and nothing besides."""
-    wait_for(f"{node.name} has {count} lineages, older saved ones are removed",
-             lambda: len(lineages(node)) == count, 30)
-    found = lineages(node)
-    for name in found:
-        inside = os.listdir(os.path.join(node.data, name))
-        check({"identity", "log", "store"} <= set(inside), f"{node.name}/{name} is half a lineage: {inside}")
-    strays = set(os.listdir(node.data)) - set(found) - {"CURRENT", "root.secret"}
-    check(not strays, f"{node.name} has left over {strays}")
-
-
 class Office(Cluster):
     """A cluster whose nodes may die at any moment; whoever looks at it starts them again."""
 
@@ -96,8 +86,7 @@ class Killing:
         self.ledger = Ledger(self.cluster)
         self.rng = random.Random(seed)
         self.guest = Mortal(world, "d", self.cloud, join_timeout_s=5, snapshot_after_mib=1)
-        self.guest.start()
-        wait_for("d leads itself", lambda: self.guest.status()["leader"] == "d", 30, PASSING)
+        self.guest.start_alone()
         self.cluster_id = self.machine.status()["cluster_id"]
         self.ids = {node.name: self.node_id(node) for node in world.nodes}
         self.folders = {node.name: 1 for node in world.nodes}
@@ -430,12 +419,12 @@ def visits_to_try(count, limit):
     return visits[:limit]
 
 
-def once_each(killing, options):
+def once_each(killing):
     unmet = []
     killing.patience = 2
     for number, (deed, points) in enumerate(DEEDS.items()):
-        points = points[(options.seed + number) % options.share::options.share]
-        if options.deed not in (None, deed) or not points:
+        points = points[(SEED + number) % SHARE::SHARE]
+        if DEED not in (None, deed) or not points:
             continue
         begun = time.monotonic()
         unmet += killing.chain(deed, [(point, 0) for point in points])
@@ -444,15 +433,15 @@ def once_each(killing, options):
     check(not unmet, f"fault points that were not met: {unmet}")
 
 
-def walk(killing, options):
+def walk(killing):
     runs = 0
-    for deed in [options.deed] if options.deed else DEEDS:
+    for deed in [DEED] if DEED else DEEDS:
         counts = killing.count(deed)
         print(f"{deed} comes by {len(counts)} points: "
               + ", ".join(f"{point} {count}" for point, count in counts.items()), flush=True)
         for point, count in counts.items():
-            if options.point in (None, point):
-                for visit in visits_to_try(count, options.visits):
+            if POINT in (None, point):
+                for visit in visits_to_try(count, WALK):
                     begun = time.monotonic()
                     unmet = killing.chain(deed, [(point, visit)])
                     runs += 1
@@ -462,28 +451,15 @@ def walk(killing, options):
     print(f"kill_points_test: {runs} runs", flush=True)
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--walk", action="store_true")
-    parser.add_argument("--visits", type=int, default=40)
-    parser.add_argument("--deed", choices=DEEDS)
-    parser.add_argument("--point")
-    parser.add_argument("--share", type=int, default=1)
-    parser.add_argument("--seed", type=int, default=int(os.environ.get("MUSTER_SEED", time.time() / 60)))
-    options = parser.parse_args()
-    print(f"kill_points_test.py --share {options.share} --seed {options.seed}", flush=True)
-    with World("killpoints") as world:
-        killing = Killing(world, options.seed)
-        listed = {point for points in DEEDS.values() for point in points} | set(NOT_HERE)
-        points = [point for point in killing.machine.table.offsets if not point.startswith(NOT_HERE_PREFIXES)]
-        check_equal("points in the table and here", sorted(points), sorted(listed))
-        killing.check_everything()
-        if options.walk:
-            walk(killing, options)
-        else:
-            once_each(killing, options)
-        print("kill_points_test: passed", flush=True)
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+def test_each_deed_ends_well_despite_kills(world: World) -> None:
+    check(DEED in (None, *DEEDS), f"there is no deed {DEED}")
+    print(f"MUSTER_SHARE={SHARE} MUSTER_SEED={SEED}", flush=True)
+    killing = Killing(world, SEED)
+    listed = {point for points in DEEDS.values() for point in points} | set(NOT_HERE)
+    points = [point for point in killing.machine.table.offsets if not point.startswith(NOT_HERE_PREFIXES)]
+    check_equal("points in the table and here", sorted(points), sorted(listed))
+    killing.check_everything()
+    if WALK:
+        walk(killing)
+    else:
+        once_each(killing)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """`muster setup` on hosts of their own: the plan, interruptions, joins, a replaced host, and files that people wrote.
 
 SPDX-License-Identifier: Apache-2.0
@@ -12,11 +11,11 @@ import ssl
 import subprocess
 import time
 
-from hints_test import answer_questions
 from testenv.cluster import World
 from testenv.hosts import ENVIRONMENT, Host, find_on_page, send_message
 from testenv.network import Network
-from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
+from testenv.terminal import answer_questions
+from testenv.wait import PATIENCE, Failure, check, check_equal, contains, wait_for
 
 USAGE, REFUSED, UNREACHABLE, WARNED, KILLED = 2, 3, 4, 7, (-9, 137)
 PASSWORD = "twelve and more characters"
@@ -24,11 +23,6 @@ FIRST = ("muster setup --cluster hq --gateway esa1=SERIAL-1 --gateway esa2=SERIA
          "--password-file - --keep-mail 90 --notify ops@example.com")
 SYSLOG = "OPTIONS=--listen tcp:514 --timezone UTC --serial esa1=SERIAL-1 --serial esa2=SERIAL-2"
 UNITS = ["muster-notify", "muster-snapshot.timer", "muster-syslog@mail", "muster-web", "musterd"]
-
-
-def contains(text: str, *words: str) -> None:
-    for word in words:
-        check(word in text, f"{word!r} is not in: {text}")
 
 
 def lines_of(host: Host, name: str) -> list[str]:
@@ -69,8 +63,8 @@ def shake_hands(host: Host, trusted: str, name: str) -> None:
         ssl.create_default_context(cafile=host.file(trusted)).wrap_socket(link, server_hostname=name).close()
 
 
-def refusals(host: Host) -> None:
-    """None of them changes anything."""
+def test_refusals_change_nothing(world: World) -> None:
+    host = Host(world, Network(world, ["a"]), "a", "mx1")
     for options, words in (("--yes", "give --cluster NAME"), ("--cluster hq", "Confirmation is required"),
                            ("--cluster hq --yes --gateway 'a=b --remove'", "--gateway takes HOST=SERIAL"),
                            ("--cluster hq --yes --notify 'a@b\nCOMMAND=id'", "--notify takes"),
@@ -289,40 +283,37 @@ def moves(host: Host) -> None:
              lambda: ask(host, "cluster members")["members"][0]["peer_address"] == f"{address}:7671")
 
 
-def main() -> None:
-    with World("setup") as world:
-        network = Network(world, list("abcdef"))
-        first, second, third, spare, single = (Host(world, network, place, name) for place, name in zip(
-            "abcde", ("mx1", "mx2", "mx3", "mx3", "lab1")))
-        refusals(first)
-        interrupted(first)
-        zones(first)
-        contains(second.run("muster setup --join - --check --keep-mail 7", token_of(first)),
-                 "keep mail records for 7 days, in the whole cluster", "NOT checked")
-        joins(first, second, "muster setup --join - --yes")
-        contains(third.run("muster setup --join - --yes --host 127.0.0.1", token_of(first), expect=REFUSED),
-                 "at 127.0.0.1, add --host")
-        joins(first, third, f"muster setup --join TOKEN --yes --host {third.address}")
-        wait_for("three voters", lambda: ask(first, "status")["can_lose"] == 1)
-        changes(first, second)
-        third.switch_off()
-        contains(spare.run("muster setup --join - --yes", token_of(first), expect=REFUSED), "[name_exists]",
-                 "muster cluster remove")
-        first.run("muster cluster remove mx3 --force --yes --timeout 60")
-        contains(spare.run("muster setup --join - --check", revoked_token_of(first), expect=REFUSED), "[token_revoked]")
-        contains(spare.run("muster setup --join - --check", token_of(first)), "this node can join")
-        joins(first, spare, "umask 077; cat >/run/token; muster setup --join /run/token --yes")
-        send_message(spare.address, "esa1", 1, "first@example.org")
-        check_equal("found", find_on_page(f"{spare.address}:8443", "ann", PASSWORD, "first@example.org"),
-                    [("SERIAL-1", 1)])
-        own_certificate(spare)
-        left_behind(first, spare)
-        without_effect(first)
-        restored_copy(first, second, spare, Host(world, network, "f", "copy"))
-        at_a_terminal(single)
-        moves(single)
-        print("setup_test: passed")
+def test_hosts_form_a_cluster_and_change_it(world: World) -> None:
+    network = Network(world, list("abcde"))
+    first, second, third, spare = (Host(world, network, place, name)
+                                   for place, name in zip("abcd", ("mx1", "mx2", "mx3", "mx3")))
+    interrupted(first)
+    zones(first)
+    contains(second.run("muster setup --join - --check --keep-mail 7", token_of(first)),
+             "keep mail records for 7 days, in the whole cluster", "NOT checked")
+    joins(first, second, "muster setup --join - --yes")
+    contains(third.run("muster setup --join - --yes --host 127.0.0.1", token_of(first), expect=REFUSED),
+             "at 127.0.0.1, add --host")
+    joins(first, third, f"muster setup --join TOKEN --yes --host {third.address}")
+    wait_for("three voters", lambda: ask(first, "status")["can_lose"] == 1)
+    changes(first, second)
+    third.switch_off()
+    contains(spare.run("muster setup --join - --yes", token_of(first), expect=REFUSED), "[name_exists]",
+             "muster cluster remove")
+    first.run("muster cluster remove mx3 --force --yes --timeout 60")
+    contains(spare.run("muster setup --join - --check", revoked_token_of(first), expect=REFUSED), "[token_revoked]")
+    contains(spare.run("muster setup --join - --check", token_of(first)), "this node can join")
+    joins(first, spare, "umask 077; cat >/run/token; muster setup --join /run/token --yes")
+    send_message(spare.address, "esa1", 1, "first@example.org")
+    check_equal("found", find_on_page(f"{spare.address}:8443", "ann", PASSWORD, "first@example.org"),
+                [("SERIAL-1", 1)])
+    own_certificate(spare)
+    left_behind(first, spare)
+    without_effect(first)
+    restored_copy(first, second, spare, Host(world, network, "e", "copy"))
 
 
-if __name__ == "__main__":
-    main()
+def test_a_host_is_set_up_at_a_terminal_and_moves(world: World) -> None:
+    host = Host(world, Network(world, ["a"]), "a", "lab1")
+    at_a_terminal(host)
+    moves(host)
