@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """As many appliances as are allowed, and all but one silent: muster looks at that one, and acts on it, before any of
 the others has timed out. Some of them share its configuration.
 
@@ -62,8 +61,8 @@ def acting(node: Node, healthy: Appliance, pool: ThreadPoolExecutor) -> None:
     raise Failure(f"the healthy gateway has waited for silent ones: {states}")
 
 
-def main() -> None:
-    with World("appliance_silent") as world, socket.socket() as listener:
+def test_silent_appliances_delay_no_other(world: World) -> None:
+    with socket.socket() as listener:
         healthy = Appliance(world, "healthy", "S1")
         cluster = Cluster(world, 1)
         cluster.form()
@@ -79,7 +78,3 @@ def main() -> None:
         with ThreadPoolExecutor(4) as pool:
             acting(node, healthy, pool)
             node.stop()
-
-
-if __name__ == "__main__":
-    main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """One recovery key opens every snapshot, and the status says how the backup stands.
 
 The key is saved once. Snapshots follow a join, a removal, rotations, a recovery and a restore; `snapshot verify`
@@ -19,20 +18,12 @@ import time
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import Ledger
 from testenv.rpc import RpcError
+from testenv.tokens import crc32c
 from testenv.wait import Failure, check, check_equal, wait_for
 
 ERROR, REFUSED = 1, 3  # Exit codes.
 KEYS_MAX = 16
 RECORDS = 200
-
-
-def crc32c(data):
-    crc = 0xFFFFFFFF
-    for byte in data:
-        crc ^= byte
-        for _ in range(8):
-            crc = crc >> 1 ^ 0x82F63B78 * (crc & 1)
-    return crc ^ 0xFFFFFFFF
 
 
 def iso(at_ms):
@@ -86,7 +77,7 @@ class Safe:
         text = read(self.path(key)).strip().removeprefix(b"muster-recovery2.")
         half = base64.urlsafe_b64decode(text + b"==")[:32]
         return self.write(key + ".half",
-                          b"muster-recovery1." + base64.urlsafe_b64encode(half + crc32c(half).to_bytes(4, "big")))
+                          b"muster-recovery1." + base64.urlsafe_b64encode(half + crc32c(half)))
 
     def verify(self, snapshot, key, expect=0):
         """Without a node."""
@@ -267,25 +258,19 @@ def overdue(world, cluster, safe):
     safe.verify("other", "key", REFUSED)
 
 
-def main():
-    with World("backup") as world:
-        cluster, safe = Cluster(world), Safe(world)
-        cluster.form()
-        cluster.add_credentials()
-        Ledger(cluster).feed(RECORDS, 1).join()
-        first_key(cluster, safe)
-        damaged(safe)
-        members_change(world, cluster, safe)
-        older_program(cluster, safe)
-        recover(cluster, safe)
-        restore(world, cluster, safe)
-        for name in ("early", "first", "joined", "removed", "rotated", "alone", "recovered", "restored",
-                     "restored again"):
-            safe.verify(name, "key")
-        replace(cluster, safe)
-        overdue(world, cluster, safe)
-    print("backup_test: passed")
-
-
-if __name__ == "__main__":
-    main()
+def test_one_recovery_key_opens_every_snapshot(world: World) -> None:
+    cluster, safe = Cluster(world), Safe(world)
+    cluster.form()
+    cluster.add_credentials()
+    Ledger(cluster).feed(RECORDS, 1).join()
+    first_key(cluster, safe)
+    damaged(safe)
+    members_change(world, cluster, safe)
+    older_program(cluster, safe)
+    recover(cluster, safe)
+    restore(world, cluster, safe)
+    for name in ("early", "first", "joined", "removed", "rotated", "alone", "recovered", "restored",
+                 "restored again"):
+        safe.verify(name, "key")
+    replace(cluster, safe)
+    overdue(world, cluster, safe)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """A running member is removed, reset, and joins again, and its log feed goes on by itself.
 
 Whoever is root on the node stays root: what the leader says of the node is never told as if he lacked a right.
@@ -75,7 +74,7 @@ def remove_and_return(world, cluster):
     check_equal("the feed ends in good order", feed.wait(30), 0)
 
 
-def miss_a_return(cluster: Cluster) -> None:
+def test_a_node_misses_the_return_of_its_leader(cluster: Cluster) -> None:
     """A node was down while another one was removed and came back, and that one leads now."""
     stays, sleeper, returner = cluster.nodes
     stays.muster("cluster", "remove", returner.name, "--yes", "--force")
@@ -120,18 +119,7 @@ def blocks_signals(pid):
     return mask >> (signal.SIGTERM - 1) & 1 == 1
 
 
-def main():
-    with World("removal") as world:
-        cluster = Cluster(world, 3)
-        cluster.form()
-        cluster.add_credentials()
-        remove_and_return(world, cluster)
-        stop_while_starting(cluster.nodes[1])
-    with World("return") as world:
-        cluster = Cluster(world, 3)
-        cluster.form()
-        miss_a_return(cluster)
-
-
-if __name__ == "__main__":
-    main()
+def test_a_removed_member_returns_and_a_starting_one_stops(world: World, cluster: Cluster) -> None:
+    cluster.add_credentials()
+    remove_and_return(world, cluster)
+    stop_while_starting(cluster.nodes[1])

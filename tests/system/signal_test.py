@@ -32,16 +32,11 @@ def stop_while_retrying(node: Node, count: int) -> None:
     node.stop()
 
 
-def main() -> None:
-    with World("signal") as world:
-        cluster = Cluster(world, 1)
-        cluster.form()
-        node = cluster.nodes[0]
-        node.stop()
-        node.environment = {"MUSTER_FAULT": "wal.sync:0:fail-forever"}
-        for number in range(ROUNDS):
-            stop_while_retrying(node, 3 + number)
-
-
-if __name__ == "__main__":
-    main()
+def test_signals_reach_a_node_that_keeps_trying(world: World) -> None:
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node = cluster.nodes[0]
+    node.stop()
+    node.environment = {"MUSTER_FAULT": "wal.sync:0:fail-forever"}
+    for number in range(ROUNDS):
+        stop_while_retrying(node, 3 + number)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """A member that was down while all that it knew left: the last to leave warns, and the member says how it gets back.
 So does one that was also removed meanwhile, although nobody calls it.
 
@@ -22,8 +21,10 @@ def leave(cluster, node):
     return told
 
 
-def removed_unawares(cluster):
+def test_a_member_is_removed_unawares(world: World) -> None:
     """It knows one member, which is gone for good; the cluster goes on with a node that it has never heard of."""
+    cluster = Cluster(world, 2)
+    cluster.form()
     known, gone = cluster.leader(), cluster.followers()[0]
     gone.stop()
     cluster.nodes.remove(gone)
@@ -49,39 +50,27 @@ def removed_unawares(cluster):
     check_replicas(cluster)
 
 
-def main():
-    with World("stranded") as world:
-        cluster = Cluster(world)
-        cluster.form()
-        first = cluster.followers()[0]
-        check(WARNING not in leave(cluster, first), "a warning while all are up")
-        cluster.wait_voters(1)
-        check_replicas(cluster)
-        last, down = cluster.leader(), cluster.followers()[0]
-        down.stop()
-        cluster.join(first, through=last)
-        cluster.nodes.append(first)
-        wait_for("the leader misses it", lambda: any(
-            each["what"] == f"{down.name} is unreachable" for each in last.status().get("problems", [])), 30, PASSING)
-        told = leave(cluster, last)
-        check(f"{down.name} is down, and {WARNING}" in told, f"the last one that it knows leaves: {told}")
-        down.start()
+def test_a_member_whose_peers_all_left_says_how_it_gets_back(cluster: Cluster) -> None:
+    first = cluster.followers()[0]
+    check(WARNING not in leave(cluster, first), "a warning while all are up")
+    cluster.wait_voters(1)
+    check_replicas(cluster)
+    last, down = cluster.leader(), cluster.followers()[0]
+    down.stop()
+    cluster.join(first, through=last)
+    cluster.nodes.append(first)
+    wait_for("the leader misses it", lambda: any(
+        each["what"] == f"{down.name} is unreachable" for each in last.status().get("problems", [])), 30, PASSING)
+    told = leave(cluster, last)
+    check(f"{down.name} is down, and {WARNING}" in told, f"the last one that it knows leaves: {told}")
+    down.start()
 
-        def said():
-            return next((each for each in down.status().get("problems", []) if "is calling" in each["what"]), None)
-        problem = wait_for("it says who calls", said, 60, PASSING)
-        check(f"{first.name}, which this node knows as removed" in problem["what"], f"who calls: {problem}")
-        check(f"`muster cluster remove {down.name} --force`" in problem["remedy"], f"the way back: {problem}")
-        wait_for("it is removed", lambda: [first.muster("cluster", "remove", down.name, "--force", "--yes")], 30,
-                 (Failure,))
-        cluster.join(down, through=first)
-        check_replicas(cluster)
-    with World("stranded-removed") as world:
-        cluster = Cluster(world, 2)
-        cluster.form()
-        removed_unawares(cluster)
-    print("stranded_test: passed")
-
-
-if __name__ == "__main__":
-    main()
+    def said():
+        return next((each for each in down.status().get("problems", []) if "is calling" in each["what"]), None)
+    problem = wait_for("it says who calls", said, 60, PASSING)
+    check(f"{first.name}, which this node knows as removed" in problem["what"], f"who calls: {problem}")
+    check(f"`muster cluster remove {down.name} --force`" in problem["remedy"], f"the way back: {problem}")
+    wait_for("it is removed", lambda: [first.muster("cluster", "remove", down.name, "--force", "--yes")], 30,
+             (Failure,))
+    cluster.join(down, through=first)
+    check_replicas(cluster)
