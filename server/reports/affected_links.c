@@ -37,15 +37,14 @@ struct affected_link *affected_links_add(struct affected_links *links, struct re
         }
     }
     if (links->items == NULL) {
-        links->items = arena_try_alloc(&report->arena, AFFECTED_LINKS_MAX, sizeof *links->items);
+        links->items = arena_alloc(&report->arena, AFFECTED_LINKS_MAX, sizeof *links->items);
     }
-    const bool has_space = links->items != NULL && links->count < AFFECTED_LINKS_MAX;
-    value = has_space ? arena_try_copy(&report->arena, value) : (struct slice){0};
-    if (value.data == NULL) {
+    if (links->count == AFFECTED_LINKS_MAX) {
         links->is_full = true;
         return NULL;
     }
-    links->items[links->count] = (struct affected_link){.value = value, .first_ms = at_ms};
+    links->items[links->count] =
+        (struct affected_link){.value = arena_copy(&report->arena, value), .first_ms = at_ms};
     return &links->items[links->count++];
 }
 

@@ -98,11 +98,12 @@ static enum familiarity probe(struct gathering *gathering, struct affected_links
     if (gathering->wave != NULL) {
         history.memory = gathering->wave->link_memory;
     }
-    const uint64_t end_at_ms = report->end_at_ms;
+    const uint64_t archive_before_ms = report->archive_ms;
     const enum familiarity found = depth == PROBE_TO_ONSET && gathering->wave == NULL
                                        ? link_history_trace(&history, link)
                                        : link_history_find(&history, link);
-    gathering->finder.end_at_ms += report->end_at_ms - end_at_ms;
+    /* The walk that is under way does not pay for the archive either. */
+    gathering->finder.end_at_ms += report->archive_ms - archive_before_ms;
     gathering->is_complete =
         gathering->is_complete && found != FAMILIARITY_UNKNOWN && !link->is_doubtful;
     return found;
@@ -670,8 +671,8 @@ static void list_links(const struct gathering *gathering, const struct affected_
     }
 }
 
-static struct status make_answer(struct gathering *gathering,
-                                 const struct rpc_affected_query *asked, struct rpc_affected *out)
+static void make_answer(struct gathering *gathering, const struct rpc_affected_query *asked,
+                        struct rpc_affected *out)
 {
     struct arena *arena = &gathering->report->arena;
     enum affected_list last = AFFECTED_SAME_HOST;
@@ -681,18 +682,15 @@ static struct status make_answer(struct gathering *gathering,
                slice_equal(asked->list, slice_of(affected_list_name(AFFECTED_FAMILIAR)))) {
         last = AFFECTED_FAMILIAR;
     }
-    out->links.items = arena_try_alloc(arena, gathering->urls.count + gathering->hosts.count,
-                                       sizeof(struct rpc_affected_link));
-    if (out->links.items == NULL) {
-        return fail(STATUS_NO_MEMORY, "list the affected people");
-    }
+    out->links.items = arena_alloc(arena, gathering->urls.count + gathering->hosts.count,
+                                   sizeof(struct rpc_affected_link));
     list_links(gathering, &gathering->urls, &out->links);
     list_links(gathering, &gathering->hosts, &out->links);
     qsort(out->links.items, out->links.count, sizeof(struct rpc_affected_link), compare_links);
     if (out->links.count > RPC_AFFECTED_LINKS_MAX) {
         out->links.count = RPC_AFFECTED_LINKS_MAX;
     }
-    return affected_tally_lists(&gathering->tally, asked, last, arena, out);
+    affected_tally_lists(&gathering->tally, asked, last, arena, out);
 }
 
 static void gather(struct gathering *gathering, const struct rpc_affected_query *asked,
@@ -707,7 +705,7 @@ static void gather(struct gathering *gathering, const struct rpc_affected_query 
         walk_replies(gathering);
     }
     if (!failed(report->status)) {
-        report->status = make_answer(gathering, asked, out);
+        make_answer(gathering, asked, out);
     }
     out->limited = !gathering->is_complete || gathering->urls.is_full || gathering->hosts.is_full ||
                    gathering->addresses.is_full;

@@ -143,22 +143,19 @@ static int compare_names(const void *left, const void *right)
     return order != 0 ? order : strncasecmp(l->data, r->data, l->size);
 }
 
-/* The names of all recipients, sorted. False when memory runs out. */
-static bool list_names(struct affected_tally *tally, size_t count, struct codec_list *out)
+/* The names of all recipients, sorted. */
+static struct codec_list list_names(struct affected_tally *tally, size_t count)
 {
     const struct meeting *meetings = meetings_of(tally);
-    struct slice *names = arena_try_alloc(&tally->texts, count, sizeof *names);
-    *out = (struct codec_list){.items = names};
-    if (names == NULL) {
-        return false;
-    }
+    struct slice *names = arena_alloc(&tally->texts, count, sizeof *names);
+    size_t name_count = 0;
     for (size_t i = 0; i < count; i++) {
         if (meetings[i].list < AFFECTED_CLICKED) {
-            names[out->count++] = name_of(meetings[i].person);
+            names[name_count++] = name_of(meetings[i].person);
         }
     }
-    qsort(names, out->count, sizeof *names, compare_names);
-    return true;
+    qsort(names, name_count, sizeof *names, compare_names);
+    return (struct codec_list){names, name_count};
 }
 
 /* ---- Totals ---- */
@@ -213,10 +210,10 @@ static struct slice place_of(const struct meeting *meeting, char out[PLACE_SIZE]
 static struct rpc_affected_row row_of(const struct meeting *meetings, size_t count,
                                       struct arena *arena)
 {
-    struct rpc_affected_row row = {.person = arena_try_copy(arena, meetings[0].person),
+    struct rpc_affected_row row = {.person = arena_copy(arena, meetings[0].person),
                                    .first_ms = meetings[0].at_ms,
                                    .last_ms = meetings[count - 1].at_ms,
-                                   .detail = arena_try_copy(arena, meetings[count - 1].detail),
+                                   .detail = arena_copy(arena, meetings[count - 1].detail),
                                    .wrapped = true};
     for (size_t i = 0; i < count; i++) {
         row.wrapped = row.wrapped && meetings[i].is_wrapped;
@@ -236,8 +233,7 @@ struct listing {
     const struct meeting *added;
 };
 
-/* False when memory runs out. */
-static bool add_row(struct listing *listing, const struct meeting *meetings, size_t count,
+static void add_row(struct listing *listing, const struct meeting *meetings, size_t count,
                     struct arena *arena)
 {
     struct rpc_affected_list *list = listing->list;
@@ -253,63 +249,56 @@ static bool add_row(struct listing *listing, const struct meeting *meetings, siz
     listing->previous = meetings;
     if (listing->row_max == 0 || list->next.size > 0 ||
         slice_compare(place_of(meetings, place), listing->after) <= 0) {
-        return true;
+        return;
     }
     if (list->rows.count == listing->row_max) {
-        list->next = arena_try_copy(arena, place_of(listing->added, place));
-        return list->next.data != NULL;
+        list->next = arena_copy(arena, place_of(listing->added, place));
+        return;
     }
     struct rpc_affected_row row = row_of(meetings, count, arena);
     row.recipient = is_recipient;
     ((struct rpc_affected_row *)list->rows.items)[list->rows.count++] = row;
     listing->added = meetings;
-    return row.person.data != NULL && row.detail.data != NULL;
 }
 
-static bool begin_lists(const struct rpc_affected_query *asked, struct codec_list names,
+static void begin_lists(const struct rpc_affected_query *asked, struct codec_list names,
                         struct arena *arena, struct listing listings[AFFECTED_LIST_COUNT],
                         struct codec_list *out)
 {
-    struct rpc_affected_list *lists = arena_try_alloc(arena, AFFECTED_LIST_COUNT, sizeof *lists);
-    bool done = lists != NULL;
-    for (size_t i = 0; i < AFFECTED_LIST_COUNT && done; i++) {
+    struct rpc_affected_list *lists = arena_alloc(arena, AFFECTED_LIST_COUNT, sizeof *lists);
+    for (size_t i = 0; i < AFFECTED_LIST_COUNT; i++) {
         lists[i].list = slice_of(affected_list_name((enum affected_list)i));
         const size_t row_max = asked->list.size == 0                     ? RPC_AFFECTED_ROWS_FIRST
                                : slice_equal(asked->list, lists[i].list) ? RPC_AFFECTED_ROWS_MAX
                                                                          : 0;
         listings[i] = (struct listing){
             .list = &lists[i], .row_max = row_max, .after = asked->after, .names = names};
-        lists[i].rows.items = arena_try_alloc(arena, row_max, sizeof(struct rpc_affected_row));
-        done = lists[i].rows.items != NULL;
+        lists[i].rows.items = arena_alloc(arena, row_max, sizeof(struct rpc_affected_row));
     }
     *out =
         (struct codec_list){.items = lists, .count = AFFECTED_FAMILIAR + (size_t)asked->familiar};
-    return done;
 }
 
-struct status affected_tally_lists(struct affected_tally *tally,
-                                   const struct rpc_affected_query *asked, enum affected_list last,
-                                   struct arena *arena, struct rpc_affected *out)
+void affected_tally_lists(struct affected_tally *tally, const struct rpc_affected_query *asked,
+                          enum affected_list last, struct arena *arena, struct rpc_affected *out)
 {
     struct meeting *meetings = meetings_of(tally);
     const size_t count = count_of(tally) > 0 ? fold_wrappers(meetings, count_of(tally), last) : 0;
     struct listing listings[AFFECTED_LIST_COUNT];
-    struct codec_list names;
-    bool done =
-        list_names(tally, count, &names) && begin_lists(asked, names, arena, listings, &out->lists);
+    begin_lists(asked, list_names(tally, count), arena, listings, &out->lists);
     out->lists.count = (size_t)last + 1;
     if (count > 0) {
         count_totals(meetings, count, out);
         qsort(meetings, count, sizeof *meetings, compare_meetings);
     }
-    for (size_t first = 0, end = 0; first < count && done; first = end) {
+    for (size_t first = 0, end = 0; first < count; first = end) {
         while (end < count && compare_rows(&meetings[first], &meetings[end]) == 0) {
             end++;
         }
-        done = meetings[first].person.size == 0 ||
-               add_row(&listings[meetings[first].list], &meetings[first], end - first, arena);
+        if (meetings[first].person.size > 0) {
+            add_row(&listings[meetings[first].list], &meetings[first], end - first, arena);
+        }
     }
-    return done ? OK : fail(STATUS_NO_MEMORY, "list the affected people");
 }
 
 void affected_tally_release(struct affected_tally *tally)

@@ -44,11 +44,9 @@ void affected_tally_add(struct affected_tally *tally, struct meeting meeting);
 bool affected_tally_has_subject(const struct affected_tally *tally, struct slice person,
                                 struct slice subject);
 
-/* Set the lists up to `last` and the totals, in `arena`. STATUS_NO_MEMORY. */
-MUST_USE struct status affected_tally_lists(struct affected_tally *tally,
-                                            const struct rpc_affected_query *asked,
-                                            enum affected_list last, struct arena *arena,
-                                            struct rpc_affected *out);
+/* Set the lists up to `last` and the totals, in `arena`. */
+void affected_tally_lists(struct affected_tally *tally, const struct rpc_affected_query *asked,
+                          enum affected_list last, struct arena *arena, struct rpc_affected *out);
 
 void affected_tally_release(struct affected_tally *tally);
 

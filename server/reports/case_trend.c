@@ -213,15 +213,14 @@ static struct status on_done(struct read_job *job)
 }
 
 /* Room for the days of all; `count` stays 0 until they are counted. */
-static bool make_room(struct call *call, struct rpc_case *casebook)
+static void make_room(struct call *call, struct rpc_case *casebook)
 {
     struct rpc_case_observable *observables = casebook->observables.items;
     size_t count = casebook->observables.count;
-    struct rpc_case_day *days = arena_try_alloc(&call->arena, count * RPC_CASE_DAYS, sizeof *days);
-    for (size_t i = 0; days != NULL && i < count; i++) {
+    struct rpc_case_day *days = arena_alloc(&call->arena, count * RPC_CASE_DAYS, sizeof *days);
+    for (size_t i = 0; i < count; i++) {
         observables[i].days.items = days + i * RPC_CASE_DAYS;
     }
-    return days != NULL;
 }
 
 struct status case_trend_begin(struct call *call, struct rpc_case *casebook, case_trend_done done)
@@ -232,10 +231,10 @@ struct status case_trend_begin(struct call *call, struct rpc_case *casebook, cas
     const struct reads *reads = call->daemon->reads;
     const bool is_busy =
         reads_are_busy(reads) || (reads->archive != NULL && reads_are_busy(reads->archive));
-    bool wanted = casebook->observables.count > 0 && !(call->changing && is_busy);
-    if (!wanted || !make_room(call, casebook)) {
+    if (casebook->observables.count == 0 || (call->changing && is_busy)) {
         return done(call, casebook);
     }
+    make_room(call, casebook);
     struct trend *trend = reads_create(call, &kind, sizeof *trend);
     report_read_init(&trend->report, &trend->job);
     trend->casebook = casebook;

@@ -23,14 +23,11 @@ struct holding {
     struct slice disposition;
     /* For each place, the last message that was counted there. */
     uint64_t counted[RPC_HELD_PLACES_MAX];
-    bool no_memory;
 };
 
 static struct slice keep(struct holding *holding, struct slice text)
 {
-    const struct slice kept = arena_try_copy(&holding->report->arena, text);
-    holding->no_memory = holding->no_memory || kept.data == NULL;
-    return kept;
+    return arena_copy(&holding->report->arena, text);
 }
 
 /* CEF writes the name of a quarantine in capitals. */
@@ -55,14 +52,12 @@ static struct rpc_held_place *find_place(struct holding *holding, struct slice n
             return &places[i];
         }
     }
-    struct rpc_held_reason *reasons =
-        list->count < RPC_HELD_PLACES_MAX
-            ? arena_try_alloc(&holding->report->arena, RPC_HELD_REASONS_MAX, sizeof *reasons)
-            : NULL;
-    if (reasons == NULL) {
+    if (list->count == RPC_HELD_PLACES_MAX) {
         holding->out->complete = false;
         return NULL;
     }
+    struct rpc_held_reason *reasons =
+        arena_alloc(&holding->report->arena, RPC_HELD_REASONS_MAX, sizeof *reasons);
     places[list->count] = (struct rpc_held_place){.disposition = holding->disposition,
                                                   .place = keep(holding, name),
                                                   .oldest_ms = UINT64_MAX,
@@ -143,7 +138,7 @@ static struct status visit(void *context, const struct message_story *story)
     struct arena arena = {0};
     struct codec_list list = {0};
     record_results(&story->whole, &arena, &list);
-    for (size_t i = 0; i < list.count && !holding->no_memory; i++) {
+    for (size_t i = 0; i < list.count; i++) {
         const struct record_result *result = (const struct record_result *)list.items + i;
         const struct slice *recipients = result->recipients.items;
         if (!slice_equal(result->disposition, holding->disposition)) {
@@ -157,7 +152,7 @@ static struct status visit(void *context, const struct message_story *story)
         }
     }
     arena_release(&arena);
-    return holding->no_memory ? fail(STATUS_NO_MEMORY, "list held mail") : OK;
+    return OK;
 }
 
 static void walk(struct holding *holding, struct search_plan plan, uint64_t span_ms)
@@ -203,16 +198,14 @@ static void finish_place(struct holding *holding, struct rpc_held_place *place)
 {
     struct buffer text = {0};
     const bool is_quarantine = is_held(place->disposition);
-    bool done = buffer_try_print(&text, "result:%.*s", SLICE_ARG(place->disposition));
+    buffer_print(&text, "result:%.*s", SLICE_ARG(place->disposition));
     if (place->place.size > 0 && is_quarantine) {
-        done = done && buffer_try_append(&text, " ", 1);
+        buffer_append(&text, " ", 1);
         search_value_print(&text, slice_of("quarantine"), place->place);
     } else if (place->place.size > 0) {
-        done = done && buffer_try_print(&text, " to:@%.*s", SLICE_ARG(place->place));
+        buffer_print(&text, " to:@%.*s", SLICE_ARG(place->place));
     }
-    place->query = keep(holding, buffer_slice(&text));
-    holding->no_memory = holding->no_memory || !done;
-    buffer_release(&text);
+    place->query = report_keep_text(holding->report, &text);
     qsort(place->reasons.items, place->reasons.count, sizeof(struct rpc_held_reason),
           compare_reasons);
 }
@@ -221,11 +214,7 @@ void held_mail(struct report *report, const struct search_plan *plan, struct rpc
 {
     struct holding holding = {.report = report, .out = out};
     struct rpc_held_place *places =
-        arena_try_alloc(&report->arena, RPC_HELD_PLACES_MAX, sizeof *places);
-    if (places == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "list held mail");
-        return;
-    }
+        arena_alloc(&report->arena, RPC_HELD_PLACES_MAX, sizeof *places);
     *out = (struct rpc_held){.places.items = places, .complete = true};
     holding.disposition = slice_of(message_disposition_name(MESSAGE_QUARANTINED));
     walk(&holding, *plan, REPORT_MS_MAX * 2 / 3);
@@ -234,8 +223,5 @@ void held_mail(struct report *report, const struct search_plan *plan, struct rpc
     qsort(places, out->places.count, sizeof *places, compare_places);
     for (size_t i = 0; i < out->places.count; i++) {
         finish_place(&holding, &places[i]);
-    }
-    if (holding.no_memory) {
-        report->status = fail(STATUS_NO_MEMORY, "list held mail");
     }
 }

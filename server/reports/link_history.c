@@ -119,7 +119,7 @@ static struct archive_turn begin_turn(struct archive_reach *reach)
 static void end_turn(struct report *report, struct archive_turn turn)
 {
     if (failed(report->reach->status)) {
-        report->end_at_ms += clock_monotonic_ms() - turn.began_ms;
+        report_exclude_archive_time(report, turn.began_ms);
     }
     archive_reach_set_deadline(report->reach, turn.end_at_ms);
 }

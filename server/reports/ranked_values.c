@@ -5,6 +5,7 @@
  */
 #include "ranked_values.h"
 
+#include <assert.h>
 #include <regex.h>
 #include <stdlib.h>
 
@@ -16,25 +17,22 @@ static bool matches(void *expression, struct slice value)
     return slice_to_text(value, text, sizeof text) && regexec(expression, text, 0, NULL, 0) == 0;
 }
 
-struct status ranked_values_compile(const struct key_row *key, struct value_filter *out)
+struct value_filter ranked_values_compile(const struct key_row *key)
 {
-    *out = (struct value_filter){0};
     if (key->ranked == NULL) {
-        return OK;
+        return (struct value_filter){0};
     }
     struct buffer anchored = {0};
-    regex_t *expression = alloc_try_bytes(sizeof *expression);
-    const bool is_compiled = expression != NULL &&
-                             buffer_try_print(&anchored, "^(%s)$", key->ranked) &&
-                             buffer_try_append(&anchored, "", 1) &&
-                             regcomp(expression, anchored.data, REG_EXTENDED | REG_NOSUB) == 0;
-    buffer_release(&anchored);
-    if (!is_compiled) {
-        free(expression);
-        return fail(STATUS_NO_MEMORY, "make a report");
+    buffer_print(&anchored, "^(%s)$", key->ranked);
+    buffer_append(&anchored, "", 1);
+    regex_t *expression = alloc_bytes(sizeof *expression);
+    const int code = regcomp(expression, anchored.data, REG_EXTENDED | REG_NOSUB);
+    if (code == REG_ESPACE) {
+        alloc_out_of_memory(anchored.size);
     }
-    *out = (struct value_filter){matches, expression};
-    return OK;
+    assert(code == 0);
+    buffer_release(&anchored);
+    return (struct value_filter){matches, expression};
 }
 
 void ranked_values_release(struct value_filter filter)

@@ -9,9 +9,7 @@
 #include "protocol/key_table.h"
 #include "store/selection.h"
 
-/* Fails only for lack of memory. `out` then needs no release. */
-MUST_USE struct status ranked_values_compile(const struct key_row *key, struct value_filter *out);
-
+struct value_filter ranked_values_compile(const struct key_row *key);
 void ranked_values_release(struct value_filter filter);
 
 #endif

@@ -32,6 +32,20 @@ bool report_goes_on(struct report *report)
     return !failed(report->status);
 }
 
+void report_exclude_archive_time(struct report *report, uint64_t began_ms)
+{
+    const uint64_t took_ms = clock_monotonic_ms() - began_ms;
+    report->archive_ms += took_ms;
+    report->end_at_ms += took_ms;
+}
+
+struct slice report_keep_text(struct report *report, struct buffer *text)
+{
+    const struct slice kept = arena_copy(&report->arena, buffer_slice(text));
+    buffer_release(text);
+    return kept;
+}
+
 static bool has_time(void *context)
 {
     const struct report *report = context;
@@ -200,9 +214,8 @@ static void count_appliances(struct report *report, struct selection *selection,
         uint64_t count = appliances->count == RPC_MEMBERS_MAX || is_listed(appliances, key.value)
                              ? 0
                              : selection_narrow(selection, messages, &key, share);
-        struct slice serial =
-            count > 0 ? arena_try_copy(&report->arena, key.value) : (struct slice){0};
-        if (serial.data != NULL) {
+        if (count > 0) {
+            const struct slice serial = arena_copy(&report->arena, key.value);
             rows[appliances->count++] =
                 (struct rpc_flow_appliance){.serial = serial, .messages = count};
             listed += count;
@@ -309,11 +322,7 @@ void report_flow(struct report *report, const struct search_plan *plan, struct r
 {
     const size_t count =
         (steps.period.until_ms - steps.period.from_ms + steps.step_ms - 1) / steps.step_ms;
-    struct rpc_flow_step *rows = arena_try_alloc(&report->arena, count, sizeof *rows);
-    if (rows == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "make a report");
-        return;
-    }
+    struct rpc_flow_step *rows = arena_alloc(&report->arena, count, sizeof *rows);
     for (size_t i = 0; i < count; i++) {
         rows[i].at_ms = steps.period.from_ms + i * steps.step_ms;
     }

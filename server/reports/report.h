@@ -28,12 +28,20 @@ struct report {
     struct archive_reach *reach;
     struct arena arena; /* Of the answer. */
     uint64_t end_at_ms; /* On the monotonic clock. */
+    /* The time that report_exclude_archive_time() has added to that. */
+    uint64_t archive_ms;
     /* The first failure; after it every count is 0. STATUS_BUSY: the time is up. */
     struct status status;
 };
 
 /* False once the report has failed, or its time is up, which is a failure. */
 bool report_goes_on(struct report *report);
+
+/* The time limit is for the cluster's part. Add the time since the monotonic `began_ms`, which the archive took. */
+void report_exclude_archive_time(struct report *report, uint64_t began_ms);
+
+/* Move a text into the report's arena. The buffer is released. */
+struct slice report_keep_text(struct report *report, struct buffer *text);
 
 /* Begin a selection with the report's time limit. Its sets lie in `arena`. Ending it releases that
  * arena, and makes its failure the report's. */

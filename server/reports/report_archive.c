@@ -47,7 +47,7 @@ static uint64_t begin(struct report *report, const struct search_plan *plan)
         search_archive_note_unkeyed(report->reach, plan, NULL);
         report_overlap_find(report, plan);
     }
-    report->end_at_ms += clock_monotonic_ms() - began_ms;
+    report_exclude_archive_time(report, began_ms);
     return link != NULL && !failed(report->reach->status) ? cut_ms : 0;
 }
 
@@ -74,10 +74,9 @@ static json_t *aggregate(struct report *report, json_t *query, json_t *aggregati
     if (link == NULL) {
         json_decref(body);
     } else {
-        /* The report's time limit is for the cluster's part. */
         const uint64_t began_ms = clock_monotonic_ms();
         (void)archive_reach_note(report->reach, archive_query_send(link, body, &answer));
-        report->end_at_ms += clock_monotonic_ms() - began_ms;
+        report_exclude_archive_time(report, began_ms);
     }
     return answer;
 }
@@ -198,7 +197,7 @@ static bool read_doubtful(struct report *report, struct doubts doubts)
         }
         arena_release(&arena);
     }
-    report->end_at_ms += clock_monotonic_ms() - began_ms;
+    report_exclude_archive_time(report, began_ms);
     return status.code != STATUS_TIMEOUT && archive_reach_note(report->reach, status) &&
            found.count < READ_COUNT;
 }
@@ -333,13 +332,13 @@ static void read_appliances(const json_t *scope, struct arena *arena, struct rpc
     for (size_t i = 0; i < json_array_size(buckets); i++) {
         const json_t *bucket = json_array_get(buckets, i);
         const struct slice serial =
-            arena_try_copy(arena, slice_cut(json_text(bucket, "key"), RECORD_SERIAL_SIZE_MAX));
+            arena_copy(arena, slice_cut(json_text(bucket, "key"), RECORD_SERIAL_SIZE_MAX));
         const uint64_t messages = json_number(bucket, "doc_count", 0);
         size_t row = 0;
         while (row < out->appliances.count && !slice_equal(rows[row].serial, serial)) {
             row++;
         }
-        if (row < RPC_MEMBERS_MAX && serial.data != NULL && messages <= left) {
+        if (row < RPC_MEMBERS_MAX && messages <= left) {
             out->appliances.count += row == out->appliances.count;
             rows[row].serial = serial;
             rows[row].messages = messages;
@@ -409,15 +408,11 @@ struct ranked_values report_archive_rank(struct archive_ranking *ranking, size_t
         json_number(values, "doc_count_error_upper_bound", values == NULL ? 0 : UINT32_MAX);
     const size_t count = at_most(json_array_size(buckets), count_max);
     struct ranked_values out = {
-        .items = arena_try_alloc(arena, count, sizeof *out.items), .error = error, .bound = error};
+        .items = arena_alloc(arena, count, sizeof *out.items), .error = error, .bound = error};
     for (; out.count < count; out.count++) {
         const json_t *bucket = json_array_get(buckets, out.count);
         const struct slice value =
-            arena_try_copy(arena, slice_cut(json_text(bucket, "key"), RECORD_KEY_SIZE_MAX));
-        if (out.items == NULL || value.data == NULL) {
-            ranking->report->status = fail(STATUS_NO_MEMORY, "make a report");
-            break;
-        }
+            arena_copy(arena, slice_cut(json_text(bucket, "key"), RECORD_KEY_SIZE_MAX));
         out.items[out.count] =
             (struct top_value){.value = value, .count = json_number(bucket, "doc_count", 0)};
     }
@@ -457,8 +452,8 @@ static void read_row(const struct archive_ranking *ranking, const json_t *bucket
     if (!failed(archive_query_read_hits(json_object_get(bucket, "newest"), &arena, &hits)) &&
         hits.count > 0 && !failed(archive_hit_story(hits.items, &arena, &story))) {
         row->label =
-            arena_try_copy(&ranking->report->arena,
-                           report_top_label(&story.whole, ranking->asked.key->kind, row->value));
+            arena_copy(&ranking->report->arena,
+                       report_top_label(&story.whole, ranking->asked.key->kind, row->value));
     }
     arena_release(&arena);
 }

@@ -39,9 +39,10 @@ static bool add_sequence(void *context, size_t word, uint64_t bit, uint64_t sequ
     if (sequence > held->last_sequence) {
         held->last_sequence = sequence;
     }
-    return ++held->count > ARCHIVE_OVERLAP_MAX ||
-           buffer_try_append(&held->sequences, &sequence, sizeof sequence) ||
-           archive_reach_note(held->reach, fail(STATUS_NO_MEMORY, "count messages"));
+    if (++held->count <= ARCHIVE_OVERLAP_MAX) {
+        buffer_append(&held->sequences, &sequence, sizeof sequence);
+    }
+    return true;
 }
 
 /* As archive_query_class(). */

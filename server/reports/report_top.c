@@ -107,11 +107,7 @@ static const void *describe_row(void *context, struct top_value row, const uint6
 {
     const struct columns *columns = context;
     struct report *report = columns->report;
-    struct rpc_top_value *out = arena_try_alloc(columns->selection->arena, 1, sizeof *out);
-    if (out == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "make a report");
-        return NULL;
-    }
+    struct rpc_top_value *out = arena_alloc(columns->selection->arena, 1, sizeof *out);
     out->messages = member_count;
     out->threats = count_column(columns, columns->threats, row, members);
     if (out->threats > 0) {
@@ -154,12 +150,7 @@ static struct columns select_columns(struct report *report, const struct search_
 
 static struct top_values find_top(struct columns *columns, size_t limit, bool describes)
 {
-    struct value_filter filter;
-    const struct status status = ranked_values_compile(columns->key, &filter);
-    if (failed(status)) {
-        columns->report->status = status;
-        return (struct top_values){0};
-    }
+    const struct value_filter filter = ranked_values_compile(columns->key);
     const struct top_question question = {.set = columns->ranked,
                                           .kind = columns->key->kind,
                                           .limit = limit,
@@ -180,10 +171,7 @@ static void rank_in_cluster(struct columns *columns, size_t limit, struct rpc_to
     const struct top_values top = find_top(columns, limit, true);
     for (size_t i = 0; i < top.count && !failed(report->status); i++) {
         rows[i] = *(const struct rpc_top_value *)top.items[i].details;
-        rows[i].value = arena_try_copy(&report->arena, top.items[i].value);
-        if (rows[i].value.data == NULL) {
-            report->status = fail(STATUS_NO_MEMORY, "make a report");
-        }
+        rows[i].value = arena_copy(&report->arena, top.items[i].value);
     }
     out->values = (struct codec_list){.items = rows, .count = top.count};
     out->exact = top.is_exact;
@@ -282,25 +270,19 @@ static struct candidate choose_values(struct archive_ranking *ranking, struct to
                                       .count = top.count,
                                       .bound = top.count == depth ? top.items[depth - 1].count : 0};
     const struct ranked_values archived = report_archive_rank(ranking, depth);
-    struct candidate *all =
-        arena_try_alloc(&report->arena, own.count + archived.count, sizeof *all);
-    const size_t count = all == NULL ? 0 : list_candidates(own, archived, all);
+    struct candidate *all = arena_alloc(&report->arena, own.count + archived.count, sizeof *all);
+    const size_t count = list_candidates(own, archived, all);
     const bool is_own_later = slice_compare(last_named(own), last_named(archived)) > 0;
     struct candidate rival = {.value = last_named(is_own_later ? own : archived),
                               .count_min = own.bound + archived.bound};
-    bool has_memory = all != NULL;
     out->values.count = 0;
-    for (size_t i = 0; i < count && has_memory; i++) {
+    for (size_t i = 0; i < count; i++) {
         if (i < ranking->asked.limit + SPARE_ROWS) {
-            rows[i] = (struct rpc_top_value){.value = arena_try_copy(&report->arena, all[i].value)};
-            has_memory = rows[i].value.data != NULL;
-            out->values.count += has_memory;
+            rows[i] = (struct rpc_top_value){.value = arena_copy(&report->arena, all[i].value)};
+            out->values.count++;
         } else {
             raise_rival(&rival, all[i].value, all[i].count_max);
         }
-    }
-    if (!has_memory) {
-        report->status = fail(STATUS_NO_MEMORY, "make a report");
     }
     return rival;
 }
@@ -314,17 +296,16 @@ static void add_own_numbers(struct columns *columns, struct rpc_top *out)
         const struct index_key key = {.kind = columns->key->kind, .value = rows[i].value};
         const uint64_t count =
             selection_narrow(columns->selection, columns->messages, &key, members);
-        const struct rpc_top_value *own =
-            count == 0
-                ? NULL
-                : describe_row(columns, (struct top_value){.value = key.value}, members, count);
-        if (own != NULL) {
-            rows[i].messages += own->messages;
-            rows[i].threats += own->threats;
-            rows[i].delivered += own->delivered;
-            rows[i].blocked += own->blocked;
+        if (count == 0) {
+            continue;
         }
-        if (own != NULL && own->last_seen_ms >= rows[i].last_seen_ms) {
+        const struct rpc_top_value *own =
+            describe_row(columns, (struct top_value){.value = key.value}, members, count);
+        rows[i].messages += own->messages;
+        rows[i].threats += own->threats;
+        rows[i].delivered += own->delivered;
+        rows[i].blocked += own->blocked;
+        if (own->last_seen_ms >= rows[i].last_seen_ms) {
             rows[i].last_seen_ms = own->last_seen_ms;
             rows[i].label = own->label;
         }
@@ -353,19 +334,26 @@ static bool rank_both(struct archive_ranking *ranking, struct columns columns, s
     return !is_proven && ranking->cut_ms != 0;
 }
 
+/* A deep round takes longer than the shallow one that has just ended. So that one must have been quick in the cluster,
+ * and the caller must still wait for twice its whole time. */
+static bool has_time_for_deep_round(const struct report *report, uint64_t shallow_ms,
+                                    uint64_t shallow_archive_ms)
+{
+    const uint64_t cluster_ms = shallow_ms - shallow_archive_ms;
+    return cluster_ms < SHALLOW_MS_MAX &&
+           clock_monotonic_ms() + 2 * shallow_ms < report->reach->end_at_ms;
+}
+
 static void count_rows(struct archive_ranking *ranking, struct rpc_top *out)
 {
     struct report *report = ranking->report;
     struct search_set set;
     const struct columns columns = select_columns(report, ranking->plan, ranking->asked, &set);
-    const size_t depth = ranking->asked.limit + SPARE_ROWS;
     const uint64_t began_ms = clock_monotonic_ms();
-    const uint64_t end_at_ms = report->end_at_ms;
-    const bool is_open = rank_both(ranking, columns, depth, out);
-    const uint64_t took_ms = clock_monotonic_ms() - began_ms;
-    /* The report's end has moved by the archive's share. */
-    if (is_open && took_ms < SHALLOW_MS_MAX + (report->end_at_ms - end_at_ms) &&
-        began_ms + 3 * took_ms < report->reach->end_at_ms) {
+    const uint64_t archive_before_ms = report->archive_ms;
+    const bool needs_more = rank_both(ranking, columns, ranking->asked.limit + SPARE_ROWS, out);
+    if (needs_more && has_time_for_deep_round(report, clock_monotonic_ms() - began_ms,
+                                              report->archive_ms - archive_before_ms)) {
         (void)rank_both(ranking, columns, DEEP_COUNT, out);
     }
     report_selection_end(report, &set.selection);
@@ -390,11 +378,7 @@ void report_top(struct report *report, const struct search_plan *plan, struct re
 {
     asked.limit = asked.limit == 0 ? RPC_TOP_DEFAULT : asked.limit;
     struct rpc_top_value *rows =
-        arena_try_alloc(&report->arena, asked.limit + SPARE_ROWS, sizeof *rows);
-    if (rows == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "make a report");
-        return;
-    }
+        arena_alloc(&report->arena, asked.limit + SPARE_ROWS, sizeof *rows);
     out->values = (struct codec_list){.items = rows};
     const uint64_t key_level = store_key_level(report->store);
     /* Below the key's level, this is so although no pass has begun. */

@@ -139,11 +139,7 @@ static void add_term_or_lacking(struct gap_search *search, struct search_plan *p
     }
     struct search_term wider = *term;
     wider.choices =
-        arena_try_alloc(&search->report.arena, 2 * term->count + FACT_COUNT, sizeof *wider.choices);
-    if (wider.choices == NULL) {
-        search->report.status = fail(STATUS_NO_MEMORY, "check an answer");
-        return;
-    }
+        arena_alloc(&search->report.arena, 2 * term->count + FACT_COUNT, sizeof *wider.choices);
     memcpy(wider.choices, term->choices, term->count * sizeof *wider.choices);
     add_reply_domains(term, &wider);
     for (size_t i = 0; i < FACT_COUNT; i++) {
@@ -176,11 +172,7 @@ static bool may_lack(struct gap_search *search, const struct key_row *ranked,
 static bool may_have_address(struct gap_search *search, const struct search_term *term)
 {
     struct search_term domains = {
-        .choices = arena_try_alloc(&search->report.arena, term->count, sizeof *term->choices)};
-    if (domains.choices == NULL) {
-        search->report.status = fail(STATUS_NO_MEMORY, "check an answer");
-        return false;
-    }
+        .choices = arena_alloc(&search->report.arena, term->count, sizeof *term->choices)};
     add_reply_domains(term, &domains);
     if (domains.count == 0) {
         return false;
@@ -226,11 +218,7 @@ static bool adapt_to_scan(struct report *report, struct search_term *term)
     if (term->excludes) {
         return false;
     }
-    struct search_choice *choices = arena_try_alloc(&report->arena, term->count, sizeof *choices);
-    if (choices == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "check an answer");
-        return false;
-    }
+    struct search_choice *choices = arena_alloc(&report->arena, term->count, sizeof *choices);
     bool found = false;
     for (size_t i = 0; i < term->count; i++) {
         choices[i] = term->choices[i];

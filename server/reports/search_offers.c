@@ -45,21 +45,17 @@ static struct search_count count(struct report *report, const struct rpc_search 
     return found;
 }
 
-static bool add_time(struct buffer *text, const char *key, struct slice time)
+static void add_time(struct buffer *text, const char *key, struct slice time)
 {
-    return time.size == 0 ||
-           buffer_try_print(text, "%s%s:%.*s", text->size > 0 ? " " : "", key, SLICE_ARG(time));
+    if (time.size > 0) {
+        buffer_print(text, "%s%s:%.*s", text->size > 0 ? " " : "", key, SLICE_ARG(time));
+    }
 }
 
-/* Move a text to the report's arena. `done`: it was written whole. */
-static struct slice keep_text(struct offering *offering, struct buffer *text, bool done)
+static void add_period(const struct offering *offering, struct buffer *text)
 {
-    const struct slice kept = arena_try_copy(&offering->report->arena, buffer_slice(text));
-    buffer_release(text);
-    if (!done || kept.data == NULL) {
-        offering->report->status = fail(STATUS_NO_MEMORY, "explain a search");
-    }
-    return kept;
+    add_time(text, "since", offering->terms.since);
+    add_time(text, "until", offering->terms.until);
 }
 
 /* The text with `key:value` in place of the terms from `first` up to `end`; without a key, nothing. */
@@ -67,23 +63,17 @@ static struct slice rewrite(struct offering *offering, size_t first, size_t end,
                             struct rpc_search_key with)
 {
     struct buffer text = {0};
-    bool done = true;
-    for (size_t i = 0; i < offering->terms.count && done; i++) {
-        const bool stays = i < first || i >= end;
-        if (stays || (i == first && with.key.size > 0)) {
-            if (text.size > 0) {
-                buffer_append(&text, " ", 1);
-            }
-            if (stays) {
-                buffer_print(&text, "%.*s", SLICE_ARG(offering->terms.items[i].typed));
-            } else {
-                search_value_print(&text, with.key, with.value);
-            }
+    for (size_t i = 0; i < offering->terms.count; i++) {
+        const char *blank = text.size > 0 ? " " : "";
+        if (i < first || i >= end) {
+            buffer_print(&text, "%s%.*s", blank, SLICE_ARG(offering->terms.items[i].typed));
+        } else if (i == first && with.key.size > 0) {
+            buffer_print(&text, "%s", blank);
+            search_value_print(&text, with.key, with.value);
         }
     }
-    done = done && add_time(&text, "since", offering->terms.since) &&
-           add_time(&text, "until", offering->terms.until);
-    return keep_text(offering, &text, done);
+    add_period(offering, &text);
+    return report_keep_text(offering->report, &text);
 }
 
 static bool is_offered(const struct codec_list *offers, struct slice query)
@@ -183,12 +173,11 @@ static bool is_one_of(struct slice key, const char *const *keys)
 }
 
 /* The search as asked, with this text. */
-static struct rpc_search with_text(struct offering *offering, struct buffer *text, bool done)
+static struct rpc_search with_text(struct offering *offering, struct buffer *text)
 {
     struct rpc_search search = *offering->asked;
-    done = done && add_time(text, "since", offering->terms.since) &&
-           add_time(text, "until", offering->terms.until);
-    search.value = keep_text(offering, text, done);
+    add_period(offering, text);
+    search.value = report_keep_text(offering->report, text);
     return search;
 }
 
@@ -218,16 +207,15 @@ static void try_browsing(struct offering *offering)
 {
     struct rpc_search_key words = {0};
     struct buffer text = {0};
-    bool done = true;
     for (size_t i = 0; i < offering->terms.count; i++) {
         const struct search_term *term = &offering->terms.items[i];
-        done = done && buffer_try_print(&text, "%.*s ", SLICE_ARG(term->typed));
+        buffer_print(&text, "%.*s ", SLICE_ARG(term->typed));
         if (!term->excludes && words.value.size == 0) {
             words.value = term->values[0].value;
         }
     }
-    done = done && buffer_try_print(&text, "class:" RECORD_DIRECTION_WEB);
-    try_offer(offering, "browsing", words, with_text(offering, &text, done));
+    buffer_print(&text, "class:" RECORD_DIRECTION_WEB);
+    try_offer(offering, "browsing", words, with_text(offering, &text));
 }
 
 /* Whether the search excludes an outcome, and no class says whether it means originals. */
@@ -263,13 +251,12 @@ static void try_counted(struct offering *offering, struct search_count own)
     const char *classes = own.requests > 0 ? "(" RECORD_CLASS_MAIL " or " RECORD_DIRECTION_WEB ")"
                                            : RECORD_CLASS_MAIL;
     /* The period comes first, since the last term may lack its closing quote. */
-    bool done = buffer_try_print(&text, "class:%s", classes) &&
-                add_time(&text, "since", offering->terms.since) &&
-                add_time(&text, "until", offering->terms.until);
-    for (size_t i = 0; i < offering->terms.count && done; i++) {
-        done = buffer_try_print(&text, " %.*s", SLICE_ARG(offering->terms.items[i].typed));
+    buffer_print(&text, "class:%s", classes);
+    add_period(offering, &text);
+    for (size_t i = 0; i < offering->terms.count; i++) {
+        buffer_print(&text, " %.*s", SLICE_ARG(offering->terms.items[i].typed));
     }
-    search.value = keep_text(offering, &text, done);
+    search.value = report_keep_text(offering->report, &text);
     if (search.value.size <= RECORD_KEY_SIZE_MAX) {
         try_offer(offering, "counted", (struct rpc_search_key){0}, search);
     }
@@ -292,12 +279,11 @@ static void try_connections(struct offering *offering, struct slice sender)
     if (!record_key_normalise(RECORD_KEY_DOMAIN, domain_of(sender), buffer, &domain)) {
         return;
     }
-    const bool done =
-        buffer_try_print(&text, "domain:%.*s -to:%.*s reason:sender_group or tls or login or limit",
-                         SLICE_ARG(domain), SLICE_ARG(domain));
+    buffer_print(&text, "domain:%.*s -to:%.*s reason:sender_group or tls or login or limit",
+                 SLICE_ARG(domain), SLICE_ARG(domain));
     try_offer(offering, "connections",
               (struct rpc_search_key){slice_of("domain"), domain_of(sender)},
-              with_text(offering, &text, done));
+              with_text(offering, &text));
 }
 
 /* The messages that are compared are those of the other terms. An address narrows them by each half. */
@@ -329,9 +315,10 @@ static void try_blanks(struct offering *offering, size_t index)
         if (bytes[at] < JAPANESE_FIRST_BYTE_MIN) {
             continue;
         }
-        const bool done = buffer_try_append(&text, bytes, at) && buffer_try_append(&text, " ", 1) &&
-                          buffer_try_append(&text, bytes + at, typed->value.size - at);
-        const struct rpc_search_key about = {typed->key, keep_text(offering, &text, done)};
+        buffer_append(&text, bytes, at);
+        buffer_append(&text, " ", 1);
+        buffer_append(&text, bytes + at, typed->value.size - at);
+        const struct rpc_search_key about = {typed->key, report_keep_text(offering->report, &text)};
         struct rpc_search search = *offering->asked;
         search.value = rewrite(offering, index, index + 1, about);
         try_offer(offering, "near_miss", about, search);
@@ -432,12 +419,8 @@ void search_explain(struct report *report, const struct rpc_search *asked,
                     struct rpc_explanation *out)
 {
     struct offering offering = {.report = report, .asked = asked, .offers = &out->offers};
-    struct rpc_term *terms = arena_try_alloc(&report->arena, SEARCH_TERMS_MAX, sizeof *terms);
-    out->offers.items = arena_try_alloc(&report->arena, RPC_OFFERS_MAX, sizeof(struct rpc_offer));
-    if (terms == NULL || out->offers.items == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "explain a search");
-        return;
-    }
+    struct rpc_term *terms = arena_alloc(&report->arena, SEARCH_TERMS_MAX, sizeof *terms);
+    out->offers.items = arena_alloc(&report->arena, RPC_OFFERS_MAX, sizeof(struct rpc_offer));
     report->status = search_terms_parse(asked->value, &report->arena, &offering.terms);
     for (size_t i = 0; i < offering.terms.count; i++) {
         const struct search_term *term = &offering.terms.items[i];

@@ -46,13 +46,12 @@ static size_t find_last(struct slice text, char byte)
     return at == NULL ? text.size : (size_t)(at - (const char *)text.data);
 }
 
-/* Empty when memory runs out. */
 static struct slice fold(struct slice text, struct arena *arena)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice folded;
     (void)record_key_normalise(RECORD_KEY_USER, text, buffer, &folded);
-    return arena_try_copy(arena, folded);
+    return arena_copy(arena, folded);
 }
 
 static void add_value(struct comparing *comparing, struct slice value)
@@ -63,12 +62,11 @@ static void add_value(struct comparing *comparing, struct slice value)
         at++;
     }
     if (at == found->count) {
-        value = at < SEARCH_SIMILAR_MAX ? arena_try_copy(&comparing->report->arena, value)
-                                        : (struct slice){0};
-        if (value.data == NULL) {
+        if (at == SEARCH_SIMILAR_MAX) {
             return;
         }
-        found->items[found->count++] = (struct similar_value){.value = value};
+        found->items[found->count++] =
+            (struct similar_value){.value = arena_copy(&comparing->report->arena, value)};
     }
     const struct similar_value counted = {found->items[at].value, found->items[at].count + 1};
     for (; at > 0 && found->items[at - 1].count < counted.count; at--) {

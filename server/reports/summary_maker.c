@@ -68,7 +68,7 @@ static void save_lists(struct selection *selection, uint64_t thousand_size_max)
     for (size_t i = 0; i < KEY_ROW_COUNT && !failed(selection->status); i++) {
         const struct key_row *key = &key_rows[i];
         lists.kinds |= key->is_unranked ? 0 : UINT64_C(1) << key->kind;
-        selection->status = ranked_values_compile(key, &lists.filters[key->kind]);
+        lists.filters[key->kind] = ranked_values_compile(key);
     }
     selection_save(selection, lists);
     for (size_t kind = 0; kind < SAVED_KIND_END; kind++) {

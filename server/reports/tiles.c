@@ -125,27 +125,22 @@ static json_t *make_bar(const struct filling *filling, const struct rpc_flow_ste
                      count_all(step), "values", values);
 }
 
-/* False if memory ran out. Unlike report_step(), it continues in the archive. */
-static bool count_flow(const struct filling *filling, struct rpc_flow *out)
+/* Unlike report_step(), it continues in the archive. */
+static void count_flow(const struct filling *filling, struct rpc_flow *out)
 {
     const struct search_plan plan = search_plan_all(filling->period, RECORD_CLASS_MAIL);
     const struct report_steps steps = {filling->period,
                                        filling->query->days == 1 ? REPORT_HOUR_MS : REPORT_DAY_MS};
-    *out = (struct rpc_flow){.appliances.items =
-                                 arena_try_alloc(&filling->report->arena, RPC_MEMBERS_MAX,
-                                                 sizeof(struct rpc_flow_appliance))};
-    if (out->appliances.items != NULL) {
-        report_flow(filling->report, &plan, steps, out);
-    }
-    return out->appliances.items != NULL;
+    *out =
+        (struct rpc_flow){.appliances.items = arena_alloc(&filling->report->arena, RPC_MEMBERS_MAX,
+                                                          sizeof(struct rpc_flow_appliance))};
+    report_flow(filling->report, &plan, steps, out);
 }
 
 static json_t *fill_flow(const struct filling *filling)
 {
     struct rpc_flow flow;
-    if (!count_flow(filling, &flow)) {
-        return NULL;
-    }
+    count_flow(filling, &flow);
     const struct rpc_flow_step *steps = flow.steps.items;
     json_t *keys = json_array();
     json_t *bars = json_array();
@@ -182,9 +177,7 @@ static json_t *fill_threats(const struct filling *filling)
     struct rpc_flow flow;
     struct rpc_flow_step sums = {0};
     uint64_t messages = 0;
-    if (!count_flow(filling, &flow)) {
-        return NULL;
-    }
+    count_flow(filling, &flow);
     const struct rpc_flow_step *steps = flow.steps.items;
     for (size_t i = 0; i < flow.steps.count; i++) {
         messages += (uint64_t)count_all(&steps[i]);
@@ -201,7 +194,7 @@ static json_t *fill_threats(const struct filling *filling)
 /* ---- Top lists ---- */
 
 /* A row that is withheld keeps its place and its numbers, so that the others' ranks stay true. */
-static bool append_value(const struct filling *filling, const struct rpc_top_value *row,
+static void append_value(const struct filling *filling, const struct rpc_top_value *row,
                          struct buffer *out)
 {
     const struct withheld withheld = {.omitted = filling->query->omitted};
@@ -209,24 +202,27 @@ static bool append_value(const struct filling *filling, const struct rpc_top_val
     struct buffer masked = {0};
     if (type != NULL && (withheld_by(&withheld, slice_of(type), row->value) != 0 ||
                          record_ip_is_internal(row->value))) {
-        return buffer_try_print(out, "(withheld)");
+        buffer_print(out, "(withheld)");
+        return;
     }
     withheld_append(&withheld, row->label.size > 0 ? row->label : row->value, &masked);
     markdown_append_cell(out, buffer_slice(&masked));
     buffer_release(&masked);
-    return true;
 }
 
 static json_t *make_line(const struct filling *filling, const struct rpc_top_value *row)
 {
     struct buffer line = {0};
-    bool done = buffer_try_print(&line, "| ") && append_value(filling, row, &line) &&
-                buffer_try_print(&line, " | %llu |", (unsigned long long)row->messages) &&
-                (filling->query->tile->is_web
-                     ? buffer_try_print(&line, " %llu |", (unsigned long long)row->blocked)
-                     : buffer_try_print(&line, " %llu | %llu |", (unsigned long long)row->threats,
-                                        (unsigned long long)row->delivered));
-    json_t *text = done ? json_stringn(line.data, line.size) : NULL;
+    buffer_print(&line, "| ");
+    append_value(filling, row, &line);
+    buffer_print(&line, " | %llu |", (unsigned long long)row->messages);
+    if (filling->query->tile->is_web) {
+        buffer_print(&line, " %llu |", (unsigned long long)row->blocked);
+    } else {
+        buffer_print(&line, " %llu | %llu |", (unsigned long long)row->threats,
+                     (unsigned long long)row->delivered);
+    }
+    json_t *text = json_stringn(line.data, line.size);
     buffer_release(&line);
     return text;
 }

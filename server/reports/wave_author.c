@@ -77,13 +77,9 @@ void wave_author_find(const struct message_record *record, const struct rpc_repo
 static struct slice print_header(struct report *report, const char *name, struct slice value)
 {
     struct buffer text = {0};
-    struct slice kept = {0};
-    if (buffer_try_print(&text, "%s: %.*s", name, SLICE_ARG(value))) {
-        kept = arena_try_copy(&report->arena, slice_cut(buffer_slice(&text), WAVE_TEXT_SIZE_MAX));
-    }
-    if (kept.data == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "read a wave");
-    }
+    buffer_print(&text, "%s: %.*s", name, SLICE_ARG(value));
+    const struct slice kept =
+        arena_copy(&report->arena, slice_cut(buffer_slice(&text), WAVE_TEXT_SIZE_MAX));
     buffer_release(&text);
     return kept;
 }

@@ -82,10 +82,7 @@ static struct rpc_wave_block *find_or_add(struct choosing *choosing, enum block_
     }
     struct rpc_wave_block *block = &blocks[choosing->counts[kind]++];
     block->type = slice_of(kinds[kind].type);
-    block->value = arena_try_copy(&choosing->report->arena, text);
-    if (block->value.data == NULL) {
-        choosing->report->status = fail(STATUS_NO_MEMORY, "read a wave");
-    }
+    block->value = arena_copy(&choosing->report->arena, text);
     return block;
 }
 
@@ -208,16 +205,11 @@ struct wave_blocks wave_blocks(struct report *report, const struct wave_reading 
                                struct codec_list observables)
 {
     struct choosing choosing = {.report = report, .observables = observables};
-    struct rpc_wave_block *blocks =
-        arena_try_alloc(&report->arena, WAVE_BLOCKS_MAX, sizeof *blocks);
-    struct slice *more = arena_try_alloc(&report->arena, BLOCK_KIND_COUNT, sizeof *more);
+    struct rpc_wave_block *blocks = arena_alloc(&report->arena, WAVE_BLOCKS_MAX, sizeof *blocks);
+    struct slice *more = arena_alloc(&report->arena, BLOCK_KIND_COUNT, sizeof *more);
     size_t more_count = 0;
     size_t count = 0;
     _Static_assert(BLOCK_KIND_COUNT * OF_KIND_MAX <= WAVE_BLOCKS_MAX, "a plan has all");
-    if (blocks == NULL || more == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "read a wave");
-        return (struct wave_blocks){0};
-    }
     /* A gateway need not log links, so these come whether a message has them or not. */
     add_named_links(&choosing);
     /* Unlike messages come last, so that they do not take the room of the others. */

@@ -97,11 +97,7 @@ static struct slice normalise_sender(struct report *report, struct slice sender,
     if (!record_key_normalise(RECORD_KEY_SENDER, sender, buffer, &key)) {
         return sender;
     }
-    key = arena_try_copy(&report->arena, key);
-    if (key.data == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "read a wave");
-        return sender;
-    }
+    key = arena_copy(&report->arena, key);
     return ignores_tags ? sender_strip_tag(key) : key;
 }
 
@@ -398,11 +394,7 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
     const size_t count = reading->member_count;
     const bool ignores_tags = may_ignore_tags(reading, search, reported, observables);
     struct candidate model = {0};
-    struct candidate *all = arena_try_alloc(&report->arena, count, sizeof *all);
-    if (all == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "read a wave");
-        return;
-    }
+    struct candidate *all = arena_alloc(&report->arena, count, sizeof *all);
     if (reported != NULL) {
         model.traits[TRAIT_SENDER] =
             normalise_sender(report, slice_cut(reported->sender, WAVE_TEXT_SIZE_MAX), ignores_tags);

@@ -29,33 +29,23 @@ struct walk {
     /* Of struct wave_member. One may be there several times. */
     struct buffer members;
     struct codec_list malware;
-    bool has_no_memory;
     bool is_complete;
 };
 
 static struct slice keep(struct walk *walk, struct slice text, size_t size_max)
 {
-    const struct slice copy = arena_try_copy(&walk->report->arena, slice_cut(text, size_max));
-    walk->has_no_memory |= copy.data == NULL;
-    return copy;
-}
-
-static void *allocate(struct walk *walk, size_t count, size_t size)
-{
-    void *items = arena_try_alloc(&walk->report->arena, count, size);
-    walk->has_no_memory |= items == NULL;
-    return items;
+    return arena_copy(&walk->report->arena, slice_cut(text, size_max));
 }
 
 static struct codec_list keep_addresses(struct walk *walk, struct codec_list texts,
                                         size_t count_max)
 {
     const size_t count = texts.count < count_max ? texts.count : count_max;
-    struct slice *copies = allocate(walk, count, sizeof *copies);
-    for (size_t i = 0; copies != NULL && i < count; i++) {
+    struct slice *copies = arena_alloc(&walk->report->arena, count, sizeof *copies);
+    for (size_t i = 0; i < count; i++) {
         copies[i] = keep(walk, ((const struct slice *)texts.items)[i], WAVE_TEXT_SIZE_MAX);
     }
-    return (struct codec_list){copies, copies != NULL ? count : 0};
+    return (struct codec_list){copies, count};
 }
 
 /* ---- What tells ---- */
@@ -106,9 +96,10 @@ static struct codec_list values_of(struct walk *walk, const struct message_recor
                                    const char *type)
 {
     const struct record_observable *all = record->observables.items;
-    struct slice *values = allocate(walk, record->observables.count, sizeof *values);
+    struct slice *values =
+        arena_alloc(&walk->report->arena, record->observables.count, sizeof *values);
     size_t count = 0;
-    for (size_t i = 0; values != NULL && i < record->observables.count; i++) {
+    for (size_t i = 0; i < record->observables.count; i++) {
         if (slice_equal(all[i].type, slice_of(type))) {
             values[count++] = keep(walk, all[i].value, RECORD_KEY_SIZE_MAX);
         }
@@ -136,10 +127,10 @@ static struct codec_list holds_of(struct walk *walk, const struct message_record
     struct codec_list results = {0};
     record_results(record, &arena, &results);
     const struct record_result *all = results.items;
-    struct record_result *holds =
-        allocate(walk, results.count + record->quarantine_events.count, sizeof *holds);
+    struct record_result *holds = arena_alloc(
+        &walk->report->arena, results.count + record->quarantine_events.count, sizeof *holds);
     size_t count = 0;
-    for (size_t i = 0; !walk->has_no_memory && i < results.count; i++) {
+    for (size_t i = 0; i < results.count; i++) {
         if (slice_equal(all[i].disposition, slice_of("quarantined"))) {
             holds[count++] = (struct record_result){
                 .quarantine = keep(walk, all[i].quarantine, RPC_NAME_SIZE_MAX),
@@ -208,7 +199,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
         .holds = holds,
         .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
     };
-    walk->has_no_memory |= !buffer_try_append(&walk->members, &member, sizeof member);
+    buffer_append(&walk->members, &member, sizeof member);
 }
 
 /* A copy need not have the link that found its original. But it must be for a recipient who was asked
@@ -271,7 +262,7 @@ static struct status visit_message(void *context, const struct message_story *st
         status = add_with_copies(walk, family.members[i], &family);
     }
     arena_release(&family.arena);
-    return walk->has_no_memory ? fail(STATUS_NO_MEMORY, "read a wave") : status;
+    return status;
 }
 
 static int compare_members(const void *left, const void *right)
@@ -290,10 +281,11 @@ static int compare_members(const void *left, const void *right)
 static void list_members(struct walk *walk, struct wave_reading *out)
 {
     const size_t count = walk->members.size / sizeof(struct wave_member);
-    struct wave_member *members = allocate(walk, count, sizeof *members);
-    struct rpc_wave_message *messages = allocate(walk, WAVE_MESSAGES_MAX, sizeof *messages);
+    struct wave_member *members = arena_alloc(&walk->report->arena, count, sizeof *members);
+    struct rpc_wave_message *messages =
+        arena_alloc(&walk->report->arena, WAVE_MESSAGES_MAX, sizeof *messages);
     struct rpc_wave *wave = &out->wave;
-    if (count == 0 || walk->has_no_memory) {
+    if (count == 0) {
         return;
     }
     memcpy(members, walk->members.data, walk->members.size);
@@ -353,8 +345,8 @@ static struct rpc_wave_list keep_list(struct walk *walk, const struct rpc_affect
 {
     const struct rpc_affected_row *rows = list->rows.items;
     const size_t count = list->rows.count < WAVE_PEOPLE_MAX ? list->rows.count : WAVE_PEOPLE_MAX;
-    struct rpc_wave_person *people = allocate(walk, count, sizeof *people);
-    for (size_t i = 0; people != NULL && i < count; i++) {
+    struct rpc_wave_person *people = arena_alloc(&walk->report->arena, count, sizeof *people);
+    for (size_t i = 0; i < count; i++) {
         people[i] = (struct rpc_wave_person){
             .person = slice_cut(rows[i].person, WAVE_TEXT_SIZE_MAX),
             .count = rows[i].count,
@@ -386,10 +378,10 @@ static const struct rpc_affected_list *read_on(struct walk *walk,
 static void list_people(struct walk *walk, struct rpc_wave *wave)
 {
     const struct rpc_affected first = find_people(walk, (struct slice){0});
-    struct rpc_wave_list *lists = allocate(walk, WAVE_LISTS_MAX, sizeof *lists);
+    struct rpc_wave_list *lists = arena_alloc(&walk->report->arena, WAVE_LISTS_MAX, sizeof *lists);
     _Static_assert(AFFECTED_LIST_COUNT <= WAVE_LISTS_MAX, "a wave has every list");
     wave->lists.items = lists;
-    for (size_t i = 0; lists != NULL && i < first.lists.count; i++) {
+    for (size_t i = 0; i < first.lists.count; i++) {
         const struct rpc_affected_list *list = (struct rpc_affected_list *)first.lists.items + i;
         if (list->people > 0 && i != AFFECTED_FAMILIAR) {
             const bool is_web = affected_list_is_web((enum affected_list)i);
@@ -418,9 +410,6 @@ void wave_read(struct report *report, const struct search_plan *plan,
     if (out->member_count > 0 && !failed(report->status)) {
         list_people(&walk, &out->wave);
         out->wave.has_web = out->wave.has_web || has_requests(report, out->wave.first_ms);
-    }
-    if (walk.has_no_memory) {
-        report->status = fail(STATUS_NO_MEMORY, "read a wave");
     }
     out->wave.malware = walk.malware;
     out->wave.complete = walk.is_complete;
