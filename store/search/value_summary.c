@@ -24,29 +24,34 @@ _Static_assert(SEGMENT_SIZE <= UINT16_MAX && STORE_KEY_SIZE_MAX <= UINT16_MAX, "
 
 /* ---- Counting ---- */
 
-/* A value that the record has twice counts once, as it does in the index and in a column. */
-static void tally_keys(struct packed_keys keys, uint64_t kind, struct value_table *table)
+/* False if the record is gone. A value that it has twice counts once, as it does in the index and in a column. */
+static bool tally_record(struct txn *txn, uint64_t sequence, uint64_t kind,
+                         struct value_table *table)
 {
+    struct record_row row;
     struct index_key key;
+    if (!record_row_get(txn, sequence, &row)) {
+        return false;
+    }
     value_table_begin_record(table);
-    while (packed_keys_next(&keys, &key)) {
+    while (packed_keys_next(&row.keys, &key)) {
         if (key.kind == kind && !slice_equal(key.value, slice_of(STORE_KEY_OVERFLOW))) {
             value_table_add_once(table, key.value);
         }
     }
+    return true;
 }
 
 void value_summary_tally(struct txn *txn, struct summary *summary, struct value_table *table)
 {
     for (size_t word = 0; word < SEGMENT_WORDS; word++) {
-        for (uint64_t left = summary->cover[word]; left != 0;) {
+        uint64_t left = summary->cover[word];
+        summary->cover[word] = 0;
+        while (left != 0) {
             const unsigned bit = bit_take(&left);
-            struct record_row row;
-            if (record_row_get(txn, summary->first + word * 64 + bit, &row)) {
-                tally_keys(row.keys, summary->kind, table);
-            } else {
-                summary->cover[word] &= ~(UINT64_C(1) << bit);
-            }
+            const bool exists =
+                tally_record(txn, summary->first + word * 64 + bit, summary->kind, table);
+            summary->cover[word] |= (uint64_t)exists << bit;
         }
     }
 }
