@@ -194,6 +194,11 @@ add_room(server
         reports/summary_maker.c
         reports/tiles.c
         reports/triage_features.c
+        reports/triage_plan.c
+        reports/triage_judge.c
+        reports/triage_collect.c
+        reports/triage_search.c
+        reports/triage_doubts.c
         reports/triage_others.c
         reports/triage_identify.c
         reports/triage_wave.c

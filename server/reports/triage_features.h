@@ -1,8 +1,15 @@
 /*
- * The features of a reported mail, and which of them tell (docs/triage.md).
+ * The features of a reported mail, and how a message compares with them (docs/triage.md).
  *
- * A feature is the text of a search. So each of its counts opens as many messages as it says, and
- * the wave is the features that are used, joined by "or".
+ * A feature is something that other messages may have too, such as the sender or the host of a link. It is *used* if
+ * it is new to the site, or if the analyst asks for it. The wave is the mail that has a used feature. Each feature is
+ * shown with the text of a search, which opens as many messages as its count says.
+ *
+ *     triage_collect.h   takes the features from the mail, and sets aside the new ones that seem harmless
+ *     triage_judge.h     decides whether one feature is new, and counts its mail
+ *     triage_plan.h      makes the plans for those questions
+ *     triage_search.h    joins the used features into the search of the wave
+ *     triage_doubts.h    finds mail that may be missing from the wave
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -18,6 +25,68 @@
 
 /* So many hosts, links and files always fit, beside six features of addresses and three weak ones. */
 #define TRIAGE_CONTENT_MIN (TRIAGE_FEATURES_MAX - 9)
+
+/* Of the report's time, so much is kept for the wave's people while features are judged. */
+#define TRIAGE_PEOPLE_MS 3000
+
+enum feature_kind {
+    FEATURE_SENDER,
+    FEATURE_SENDER_DOMAIN,
+    FEATURE_FROM,
+    FEATURE_REPLY_TO,
+    FEATURE_FILE,
+    FEATURE_HOST,
+    FEATURE_LINK,
+    FEATURE_SENDER_SUBJECT,
+    FEATURE_SUBJECT,
+    FEATURE_IP,
+};
+
+/* Why a feature is used or not, before the analyst's choice. Only a new one is used. */
+enum feature_reason {
+    /* The time ran out, or the archive may lack its earlier mail. */
+    REASON_UNKNOWN,
+    REASON_NEW,
+    /* It was seen before the wave's period. */
+    REASON_FAMILIAR,
+    /* Honest mail may well share it, as a subject or an IP address. */
+    REASON_WEAK,
+    /* An address of the site itself. */
+    REASON_OWN,
+    /* A link or file that known senders have in unrelated mail. */
+    REASON_SHARED,
+    /* A link to the site's own pages, or to those of a known sender. */
+    REASON_FOOTER,
+};
+
+/* Its texts lie in the report's arena. */
+struct triage_feature {
+    enum feature_kind kind;
+    /* Of a file its SHA-256, and its name in `label`. Of FEATURE_SENDER_SUBJECT the subject, and the sender in `label`. */
+    struct slice value;
+    struct slice label;
+
+    /* A message has the feature if it answers the criterion, and for FEATURE_SENDER_SUBJECT also `sender`. */
+    struct search_choice criterion;
+    struct search_choice sender;
+    /* The same as the text of a search. No two features have the same text. */
+    struct slice query;
+
+    enum feature_reason reason;
+    bool is_used;
+    /* The analyst has asked to use it. */
+    bool is_asked;
+    /* The analyst has made `is_used` differ from what the reason says. */
+    bool is_switched;
+
+    /* In the wave's period, and before it. */
+    uint64_t messages;
+    uint64_t requests;
+    uint64_t earlier_messages;
+    uint64_t earlier_requests;
+    /* There may be more than these four say. */
+    bool may_have_more;
+};
 
 /* A known sender whose mail shares only links or files with the reported one. */
 struct triage_outsider {
@@ -39,7 +108,7 @@ struct triage_features {
     /* What was seen in this time makes a link or a file familiar. */
     struct period link_memory;
 
-    struct rpc_triage_feature items[TRIAGE_FEATURES_MAX];
+    struct triage_feature items[TRIAGE_FEATURES_MAX];
     size_t count;
     /* Some had no space. */
     bool is_cut;
@@ -50,38 +119,68 @@ struct triage_features {
     size_t outsider_count;
     /* So many of them the search of the wave excludes. */
     size_t left_out_count;
-
-    /* Private: a bit for each one that the analyst asked for, and the terms of each one's `query`. */
-    uint64_t asked;
-    struct search_terms terms[TRIAGE_FEATURES_MAX];
 };
 
-/* List, judge and count them. A failure becomes the report's. */
-void triage_features_find(struct triage_features *features);
+/* ---- One feature ---- */
 
-/* When familiar features first came; 0 for none. */
-struct triage_onset {
-    /* The latest of those known only since `limit_ms`, and of links and files seen only with the reported subject. */
-    uint64_t any_ms;
-    /* The earliest of those known only since `limit_ms`, and only with that subject. */
-    uint64_t copy_ms;
-};
-struct triage_onset triage_features_onset(const struct triage_features *features,
-                                          uint64_t limit_ms);
+/* A feature that is not judged yet. It borrows the value. */
+struct triage_feature triage_feature_make(struct report *report, enum feature_kind kind,
+                                          struct slice value);
+
+/* Whether it stands in the mail's body: a host, a link or a file. Web requests can have those, too. */
+static inline bool triage_feature_is_content(const struct triage_feature *feature)
+{
+    return feature->kind == FEATURE_HOST || feature->kind == FEATURE_LINK ||
+           feature->kind == FEATURE_FILE;
+}
+
+/* Whether the period has mail with it, as far as that is known. */
+static inline bool triage_feature_may_find_mail(const struct triage_feature *feature)
+{
+    return feature->messages > 0 || feature->may_have_more;
+}
+
+/* Whether it is a new link or file that seems harmless, and that the analyst has left at that. */
+static inline bool triage_feature_is_aside(const struct triage_feature *feature)
+{
+    return !feature->is_used &&
+           (feature->reason == REASON_SHARED || feature->reason == REASON_FOOTER);
+}
+
+bool triage_feature_matches(const struct triage_feature *feature,
+                            const struct message_record *message);
+
+/* The text of a search for a criterion, such as "to:ann@example.com", in the report's arena. */
+struct slice triage_criterion_text(struct report *report, struct search_choice criterion);
+
+/* The value's one form as a key of this kind, in the report's arena. Empty if it has none. */
+struct slice triage_normalise(struct report *report, enum record_key_kind kind, struct slice text);
+
+/* What follows the first such mark, as the domain of an address or the parent of a host. Empty if there is none. */
+struct slice triage_text_after(struct slice text, char mark);
+
+/* ---- The list ---- */
+
+/* The feature that has just this criterion, or NULL. */
+const struct triage_feature *triage_features_find(const struct triage_features *features,
+                                                  enum record_key_kind kind, struct slice text);
+
+/* The first used feature of this kind, or NULL. */
+const struct triage_feature *triage_features_find_used(const struct triage_features *features,
+                                                       enum feature_kind kind);
 
 /* Apply the analyst's choice. STATUS_INVALID names a feature that the mail does not have. */
 MUST_USE struct status triage_features_switch(struct triage_features *features,
                                               const struct rpc_triage_query *asked);
 
-/* The search of the wave, which always finds the record. */
-struct rpc_search triage_features_search(struct triage_features *features);
+/* A list of struct rpc_triage_feature. */
+struct codec_list triage_features_view(const struct triage_features *features);
 
-/* Put the mail's links and hosts into `wave`, as they were judged or switched. */
-void triage_features_links(const struct triage_features *features, struct affected_wave *wave);
+/* ---- Comparing a message ---- */
 
-/* The kinds of the used features that a message has, each once: texts. False when memory runs out. */
-bool triage_features_of(const struct triage_features *features,
-                        const struct message_record *message, struct codec_list *out);
+/* The kinds of the used features that a message has, each once: texts. */
+struct codec_list triage_features_of(const struct triage_features *features,
+                                     const struct message_record *message);
 
 /* Whether a message has a feature that is used. */
 bool triage_features_match(const struct triage_features *features,
@@ -93,21 +192,6 @@ bool triage_features_same_subject(const struct triage_features *features,
 bool triage_features_is_reported(const struct triage_features *features,
                                  const struct message_record *message);
 
-/* Whether the mail's own record lacks a link or file that is used. */
-bool triage_features_are_unlogged(const struct triage_features *features);
-
-/* An abused account's copies may differ in subject and link, or the log may lack the link. Nothing
- * then tells them from honest mail: count the sender's messages outside the wave. */
-uint64_t triage_features_count_doubtful(const struct triage_features *features);
-
-/* Whether mail outside the wave shares an unused file with the reported one, and either is infected.
- * The file is not simply used: it may be the logo beside the malware, or its verdict may have been withdrawn. */
-bool triage_features_miss_malware(const struct triage_features *features);
-
-/* Copies may differ in sender, link and file: count the messages outside the wave that have its
- * subject, if that is new. */
-uint64_t triage_features_count_same_subject(const struct triage_features *features);
-
 /* Whether it has all links and files that are used. */
 bool triage_features_have_bait(const struct triage_features *features,
                                const struct message_record *message);
@@ -116,15 +200,10 @@ bool triage_features_have_bait(const struct triage_features *features,
 bool triage_features_relate(const struct triage_features *features,
                             const struct message_record *message);
 
-/* New links and files that are not used, and that other mail or a web request has. */
-size_t triage_features_count_aside(const struct triage_features *features);
-
-/* Whether a case is to get a feature. A case takes each domain and IP address for the host of a link,
- * so it does not get that of a sender if that would add clicks. */
-bool triage_features_is_observable(const struct triage_features *features,
-                                   const struct rpc_triage_feature *feature);
-
-/* Whether a feature of this kind is used. */
-bool triage_features_use(const struct triage_features *features, const char *kind);
+/* Whether the reported mail left the site. */
+static inline bool triage_features_are_outgoing(const struct triage_features *features)
+{
+    return slice_equal(features->record->direction, slice_of("outgoing"));
+}
 
 #endif

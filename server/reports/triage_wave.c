@@ -10,8 +10,12 @@
 #include "malware.h"
 #include "protocol/sender_tag.h"
 #include "search_gaps.h"
-#include "triage_features.h"
+#include "triage_collect.h"
+#include "triage_doubts.h"
 #include "triage_identify.h"
+#include "triage_judge.h"
+#include "triage_plan.h"
+#include "triage_search.h"
 #include "wave_author.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -111,7 +115,7 @@ static uint64_t find_features(struct triage *triage, uint64_t at_ms, uint64_t as
         until_ms = lead_ms > until_ms ? lead_ms : until_ms;
     }
     features->link_memory = affected_memory_before(until_ms);
-    triage_features_find(features);
+    triage_collect(features);
     return days;
 }
 
@@ -132,10 +136,10 @@ static void choose_period(struct triage *triage, uint64_t asked_since_ms)
     }
     const uint64_t limit_ms = found ? before(at_ms, AFFECTED_ONSET_MS) : UINT64_MAX;
     uint64_t days = find_features(triage, at_ms, asked_since_ms);
-    struct triage_onset onset = triage_features_onset(features, limit_ms);
+    struct triage_onset onset = triage_judge_onset(features, limit_ms);
     if (asked_since_ms == 0 && is_onset(triage->report, onset.copy_ms)) {
         days = find_features(triage, onset.copy_ms, 0);
-        onset = triage_features_onset(features, before(onset.copy_ms, AFFECTED_ONSET_MS));
+        onset = triage_judge_onset(features, before(onset.copy_ms, AFFECTED_ONSET_MS));
     }
     guess_if(triage, days < HISTORY_DAYS_MIN, "short_history", days);
     guess_if(triage, is_onset(triage->report, onset.any_ms), "began_earlier", 0);
@@ -159,9 +163,8 @@ static void view_member(struct triage *triage, const struct message_record *reco
                                                                                 : (struct slice){0},
                                       .recipient_count = record->recipient_count};
     if (!failed(report->status)) {
-        report->status = triage_features_of(&triage->features, record, &out->because)
-                             ? codec_keep(&rpc_triage_member_codec, out, &report->arena, &size)
-                             : fail(STATUS_NO_MEMORY, "triage a mail");
+        out->because = triage_features_of(&triage->features, record);
+        report->status = codec_keep(&rpc_triage_member_codec, out, &report->arena, &size);
     }
 }
 
@@ -196,8 +199,8 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     const struct rpc_affected_query page = {.list = asked->list, .after = asked->after};
     struct rpc_affected people = {0};
     struct search_plan plan;
-    out->search = triage_features_search(features);
-    triage_features_links(features, &wave);
+    out->search = triage_search_write(features);
+    triage_search_add_links(features, &wave);
     (void)affected_links_add(&wave.addresses, report, RECORD_KEY_RECIPIENT, features->mail->from,
                              UINT64_MAX);
     (void)affected_links_add(&wave.addresses, report, RECORD_KEY_RECIPIENT,
@@ -254,6 +257,36 @@ static void add_observable(struct triage *triage, struct slice value)
     }
 }
 
+/* Whether somebody may have requested this domain or address, other than at the hosts that are used. */
+static bool has_other_requests(const struct triage_features *features, struct slice name)
+{
+    struct report *report = features->report;
+    const struct search_choice web = {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)};
+    const struct triage_feature as_host = triage_feature_make(report, FEATURE_HOST, name);
+    struct search_plan plan = triage_plan_feature(report, &as_host, triage_plan_period(features));
+    triage_plan_require(report, &plan, &web, 1);
+    for (size_t i = 0; i < features->count && plan.terms.count < SEARCH_TERMS_MAX; i++) {
+        const struct triage_feature *host = &features->items[i];
+        if (host->is_used && host->kind == FEATURE_HOST) {
+            triage_plan_exclude(report, &plan, &host->criterion, 1);
+        }
+    }
+    return !triage_plan_finish(report, &plan) || affected_probe(report, &plan) != FAMILIARITY_NEW;
+}
+
+/* Whether a case is to get a feature. A case takes each domain and IP address for the host of a link,
+ * so it does not get that of a sender if that would add clicks. */
+static bool is_observable(const struct triage_features *features,
+                          const struct triage_feature *feature)
+{
+    if (!feature->is_used || feature->kind == FEATURE_SUBJECT ||
+        feature->kind == FEATURE_SENDER_SUBJECT) {
+        return false;
+    }
+    return triage_feature_is_content(feature) || triage_text_after(feature->value, '@').size > 0 ||
+           !has_other_requests(features, feature->value);
+}
+
 /* A case proposes its observables for the block list. So beside the features that are used, it gets
  * only what its people depend on; and that first, in case there is no space for all. */
 static void list_observables(struct triage *triage)
@@ -271,7 +304,7 @@ static void list_observables(struct triage *triage)
         add_observable(triage, features->mail->reply_to);
     }
     for (size_t i = 0; i < features->count; i++) {
-        if (triage_features_is_observable(features, &features->items[i])) {
+        if (is_observable(features, &features->items[i])) {
             add_observable(triage, features->items[i].value);
         }
     }
@@ -302,21 +335,20 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     const struct rpc_affected_list *lists = out->lists.items;
     const uint64_t wrapped = count_wrapped(&lists[AFFECTED_CLICKED]);
     const uint64_t replied = lists[AFFECTED_REPLIED].people;
-    const uint64_t aside = triage_features_count_aside(features);
-    const uint64_t doubtful = triage_features_count_doubtful(features);
-    const uint64_t outside = triage_features_count_same_subject(features);
+    const struct triage_doubts doubts = triage_doubts_find(features);
     const struct period period = {.from_ms = features->since_ms};
     guess_if(triage, identity->key == TRIAGE_BY_SUBJECT, "by_subject", 0);
     guess_if(triage, identity->index > 0 && slice_equal(mail->form, slice_of(TRIAGE_FORM_INLINE)),
              "quoted", 0);
     guess_if(triage, identity->equal_count > 1, "several", identity->equal_count);
     guess_if(triage, identity->index + 1 < out->mails.count, "holds_another", 0);
-    guess_if(triage, triage_features_use(features, "sender_subject"), "same_subject", 0);
-    guess_if(triage, doubtful > 0, "same_sender", doubtful);
-    guess_if(triage, triage_features_miss_malware(features), "malware_outside", 0);
-    guess_if(triage, outside > 0, "subject_outside", outside);
-    guess_if(triage, triage_features_are_unlogged(features), "unlogged", 0);
-    guess_if(triage, aside > 0, "set_aside", aside);
+    guess_if(triage, triage_features_find_used(features, FEATURE_SENDER_SUBJECT) != NULL,
+             "same_subject", 0);
+    guess_if(triage, doubts.same_sender_count > 0, "same_sender", doubts.same_sender_count);
+    guess_if(triage, doubts.has_malware_outside, "malware_outside", 0);
+    guess_if(triage, doubts.same_subject_count > 0, "subject_outside", doubts.same_subject_count);
+    guess_if(triage, !triage_features_have_bait(features, features->record), "unlogged", 0);
+    guess_if(triage, doubts.aside_count > 0, "set_aside", doubts.aside_count);
     guess_if(triage, features->left_out_count > 0, "left_out", features->left_out_count);
     guess_if(triage, triage->content_only_count > 0, "content_only", triage->content_only_count);
     guess_if(triage, out->links.count == 0 || triage->has_hidden_link, "no_links", 0);
@@ -358,14 +390,13 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
     struct rpc_triage *out = triage->out;
     out->identified_by = slice_of(keys[identity->key]);
     choose_period(triage, asked->since_ms);
-    out->features = (struct codec_list){features->items, features->count};
     const bool was_cut = features->is_cut || features->mail->cut;
     guess_if(triage, was_cut, "cut", 0);
     guess_if(triage, may_be_answer(triage, identity) || may_be_report(triage, identity),
              "own_sender", 0);
     if (!out->found) {
         for (size_t i = 0; i < features->count; i++) {
-            features->items[i].used = false;
+            features->items[i].is_used = false;
         }
         return;
     }
@@ -389,11 +420,7 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
 void triage_mail(struct report *report, const struct rpc_triage_query *asked,
                  const struct rpc_own_domains *own, struct rpc_triage *out)
 {
-    struct triage *triage = arena_try_alloc(&report->arena, 1, sizeof *triage);
-    if (triage == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "triage a mail");
-        return;
-    }
+    struct triage *triage = arena_alloc(&report->arena, 1, sizeof *triage);
     struct rpc_freshness gaps = {0};
     const struct triage_identity identity = triage_identify(report, &asked->mails, &gaps);
     *out = (struct rpc_triage){.found = identity.key != TRIAGE_NOT_FOUND,
@@ -410,6 +437,7 @@ void triage_mail(struct report *report, const struct rpc_triage_query *asked,
     triage->features.mail = (const struct rpc_reported_mail *)asked->mails.items + identity.index;
     triage->features.record = &identity.record;
     examine(triage, asked, &identity);
+    out->features = triage_features_view(&triage->features);
     out->limited = out->limited || !identity.is_complete || triage->features.is_limited;
     out->complete = !out->limited && out->unnamed == 0;
     if (out->found && !out->limited && !failed(report->status)) {

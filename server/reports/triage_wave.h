@@ -2,7 +2,7 @@
  * From a reported mail to its people (docs/triage.md). On a worker thread:
  *
  * 1. triage_identify.h finds the mail among the stored messages.
- * 2. triage_features.h asks the index which of its features are new here, and makes a search of those.
+ * 2. The index is asked which of its features are new here, and those make a search (triage_features.h has the parts).
  * 3. affected_people.h walks through that search, its clicks and its replies.
  *
  * SPDX-License-Identifier: Apache-2.0

@@ -1,0 +1,26 @@
+/*
+ * Reasons to doubt that a wave is complete. The answer shows each as a guess (docs/triage.md).
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_TRIAGE_DOUBTS_H
+#define SERVER_TRIAGE_DOUBTS_H
+
+#include "triage_features.h"
+
+struct triage_doubts {
+    /* New links and files that are not used, and that other mail or a web request has. */
+    uint64_t aside_count;
+    /* The sender's messages outside the wave. An abused account's copies may differ in subject and link, or the log
+     * may lack the link, and then nothing tells them from honest mail. */
+    uint64_t same_sender_count;
+    /* Messages outside the wave that have its subject, if that is new. Copies may differ in sender, link and file. */
+    uint64_t same_subject_count;
+    /* Mail outside the wave shares an unused file with the reported one, and either is infected. The file is not
+     * simply used: it may be the logo beside the malware, or its verdict may have been withdrawn. */
+    bool has_malware_outside;
+};
+
+struct triage_doubts triage_doubts_find(const struct triage_features *features);
+
+#endif

@@ -1,0 +1,43 @@
+/*
+ * Judging one feature of a reported mail by its history at this site (docs/triage.md).
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_TRIAGE_JUDGE_H
+#define SERVER_TRIAGE_JUDGE_H
+
+#include "triage_features.h"
+
+/* Where a feature may have been seen before. That can be wider than the feature: a sender to whom the site has only
+ * written is not new either. */
+enum triage_history {
+    HISTORY_OF_FEATURE,
+    /* The address in any role. */
+    HISTORY_OF_ADDRESS,
+    /* The domain, or that of the address, in any role and with its subdomains. */
+    HISTORY_OF_DOMAIN,
+};
+
+/* Set the feature's reason, `is_used` and its counts. False if it cannot be searched for, as a subject without a word,
+ * or if the report has failed. */
+bool triage_judge(struct triage_features *features, struct triage_feature *feature,
+                  enum triage_history history);
+
+/* Senders vary the front of a name. Replace a new host or sender's domain by the lowest new domain above it that finds
+ * the most, but not by that of a provider, whose other customers are harmless. */
+void triage_judge_widen(struct triage_features *features, struct triage_feature *feature);
+
+/* Whether a link or file seems harmless: see triage_others_vouch(), which also says what `bit` is. */
+bool triage_judge_is_shared(struct triage_features *features, const struct triage_feature *feature,
+                            uint64_t bit);
+
+/* When familiar features first came; 0 for none. */
+struct triage_onset {
+    /* The latest of those known only since `limit_ms`, and of links and files seen only with the reported subject. */
+    uint64_t any_ms;
+    /* The earliest of those known only since `limit_ms`, and only with that subject. */
+    uint64_t copy_ms;
+};
+struct triage_onset triage_judge_onset(const struct triage_features *features, uint64_t limit_ms);
+
+#endif
