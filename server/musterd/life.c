@@ -408,8 +408,12 @@ static struct status open_handles(struct life *life)
     return OK;
 }
 
-static void release(struct daemon *daemon)
+/* After the loop has ended, which it does only when nothing is under way. */
+static void release(struct life *life)
 {
+    struct daemon *daemon = &life->daemon;
+    assert(daemon->calls == NULL && life->parts_open + life->workers_open == 0);
+    assert(chore_runner_is_idle(&life->chores));
     fault_step(FAULT_DAEMON_CLOSED);
     if (daemon->store != NULL && daemon->consensus != NULL) {
         struct status status = store_sync(daemon->store);
@@ -429,7 +433,7 @@ static void release(struct daemon *daemon)
     snapshotter_destroy(daemon->snapshotter);
     restorer_destroy(daemon->restorer);
     file_verdicts_destroy(daemon->file_verdicts);
-    inspector_stop(&life_of(daemon)->inspector);
+    inspector_stop(&life->inspector);
     store_close(daemon->store);
     tls_context_destroy(daemon->tls_server);
     tls_context_destroy(daemon->tls_client);
@@ -559,9 +563,7 @@ int life_run(const struct config *config, struct life_next *next)
     if (life->signal_fd >= 0) {
         (void)close(life->signal_fd);
     }
-    assert(daemon->calls == NULL && life->parts_open + life->workers_open == 0);
-    assert(chore_runner_is_idle(&life->chores));
-    release(daemon);
+    release(life);
     int busy = uv_loop_close(&loop);
     assert(busy == 0); /* A handle left open would be one more at every restart. */
     (void)busy;
