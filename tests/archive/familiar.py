@@ -14,10 +14,10 @@ from daily import keep
 from front import Answer, Request
 from opensearch import ask
 from writing import message, submit
-from alert_test import alerts, close_all
 from testenv.feed import Feed
 from testenv.log_lines import DELIVERED, HELD, lines, scan_lines, verdict_line
 from testenv.cluster import Cluster, Node, World
+from testenv.stored import alerts, close_all
 from testenv.wait import check, check_equal, wait_for
 from testenv.appliance import Appliance
 

@@ -26,7 +26,7 @@ from stories import PAYROLL_LINK, SUPPLIER, TERMS
 from traffic import Plan
 from true_answers import (check_held, check_people, check_search, parts, people_in_csv, random_search, true_parts,
                           true_people, where_of)
-from try_test import Trial
+from testenv.trial import Trial
 
 HOUR = 3600
 ROUNDS, SEED = int(os.environ.get("MUSTER_SEARCHES", 30)), int(os.environ.get("MUSTER_SEED", 1))

@@ -8,12 +8,11 @@ import socket
 import subprocess
 import sys
 
-from helpdesk_test import MARK, records
 from testenv.cluster import Cluster, World
+from testenv.marked_mail import MARK, records
+from testenv.page import Proxied, begin
 from testenv.slapd import make_certificate
 from testenv.wait import Failure, check_equal, wait_for
-from proxy_test import Proxied
-from testenv.page import begin
 
 MANUAL = pathlib.Path(__file__).parents[2] / "docs/single-sign-on.md"
 MODULES = ("mpm_event", "authn_core", "authz_core", "authz_user", "auth_openidc", "headers", "proxy", "proxy_http",

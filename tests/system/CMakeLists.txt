@@ -1,14 +1,4 @@
-# Programs of this folder.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-add_test(NAME system.feed
-    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/feed_test.py
-        $<TARGET_FILE:muster-feed> ${CMAKE_CURRENT_SOURCE_DIR}/make_mail_log.py)
-set_tests_properties(system.feed PROPERTIES TIMEOUT 1200 COST 20)
-
-add_test(NAME system.cloudsim
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/cloudsim_test.py
-        $<TARGET_FILE:muster-cloudsim>)
-set_tests_properties(system.cloudsim PROPERTIES TIMEOUT 1200)
 
 # Files that programs print are kept in the tree, and up to date.
 add_executable(rpc_doc rpc_doc.c)
@@ -27,20 +17,6 @@ target_link_libraries(refusal_doc PRIVATE store room_flags)
 add_test(NAME system.refusal_doc
     COMMAND ${generated} --from "## Refusals" ${PROJECT_SOURCE_DIR}/docs/troubleshooting.md
         $<TARGET_FILE:refusal_doc>)
-
-# With the python3 of the system, which has Debian's python3-msgpack.
-add_test(NAME system.muster
-    COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/muster_test.py $<TARGET_FILE:muster>)
-set_tests_properties(system.muster PROPERTIES TIMEOUT 1200 COST 10)
-add_test(NAME system.status_text COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/status_text_test.py)
-set_tests_properties(system.status_text PROPERTIES TIMEOUT 480 ENVIRONMENT MUSTER_BUILD=${PROJECT_BINARY_DIR})
-add_test(NAME system.notify
-    COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/notify_test.py $<TARGET_FILE:muster>)
-set_tests_properties(system.notify PROPERTIES TIMEOUT 600)
-add_test(NAME system.follow
-    COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/follow_test.py $<TARGET_FILE:muster>)
-set_tests_properties(system.follow PROPERTIES TIMEOUT 600)
-
 
 # The cloud's workers with a real store, against the simulated cloud.
 add_library(cloud_world STATIC cloud_world.c)
@@ -108,8 +84,12 @@ function(add_system_test name timeout_s)
         ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=${own_timeout_s};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests")
 endfunction()
 
-set_tests_properties(system.feed system.cloudsim system.muster system.status_text system.notify system.follow PROPERTIES
-    ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests")
+add_system_test(feed 300 QUICK COST 20)
+add_system_test(cloudsim 300 QUICK COST 10)
+add_system_test(muster 300 QUICK COST 10)
+add_system_test(status_text 120 QUICK COST 2)
+add_system_test(notify 150 QUICK COST 5)
+add_system_test(follow 150 QUICK COST 5)
 add_system_test(harness 120 QUICK COST 5)
 add_system_test(damage 480 COST 90)
 add_system_test(kill 600 RELEASED COST 100)
@@ -168,10 +148,9 @@ add_system_test(casebook 180 QUICK COST 10)
 add_system_test(phishing 180 RELEASED COST 10)
 add_system_test(contain 240 RELEASED COST 45)
 add_system_test(indicators 180 RELEASED COST 5)
-add_system_test(cloudsim_casebook 120 QUICK COST 1 ARGUMENTS $<TARGET_FILE:muster-cloudsim>)
+add_system_test(cloudsim_casebook 120 QUICK COST 1)
 add_system_test(try 180 COST 5)
 add_system_test(try_disk 60 QUICK COST 1)
-set_tests_properties(system.try_disk PROPERTIES SKIP_RETURN_CODE 77)
 add_system_test(page 180 QUICK COST 15)
 add_system_test(report 180 QUICK COST 5)
 add_system_test(search 180 QUICK COST 25)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The access log of two nodes: what is recorded where, without a quorum too, and what it says of its gaps.
 
 SPDX-License-Identifier: Apache-2.0
@@ -8,6 +7,8 @@ import json
 import os
 import signal
 import urllib.parse
+
+import pytest
 
 from testenv.cluster import Cluster, Node, World
 from testenv.page import begin, make_people
@@ -34,8 +35,18 @@ def gaps(node: Node, **query) -> list[tuple[str, str]]:
     return [(one["node"], one["cause"]) for one in review(node, **query).get("gaps", [])]
 
 
-def recording(world: World, leader: Node, other: Node) -> None:
+@pytest.fixture
+def cluster(world: World) -> Cluster:
+    """Two nodes with small access logs."""
+    made = Cluster(world, 2, web_user="nobody", access_log_mib=1)
+    made.form()
+    return made
+
+
+def test_each_look_is_recorded_once(world: World, cluster: Cluster) -> None:
     """The follower records what the leader answers, and the leader does not record it again."""
+    leader, other = cluster.leader(), cluster.followers()[0]
+    make_people(leader)
     leader.call("records.submit", {"feed": "test", "records": [RECORD]})
     audit = leader.call("audit.list", {"actor": "vera"})
     browser = begin(world, other)
@@ -71,7 +82,8 @@ def recording(world: World, leader: Node, other: Node) -> None:
     leader.muster("access", "list", "--action", "read", expect=2)
 
 
-def paging(leader: Node, other: Node) -> None:
+def test_pages_join_the_entries_of_both_nodes(cluster: Cluster) -> None:
+    leader, other = cluster.leader(), cluster.followers()[0]
     for number in range(30):
         (leader, other)[number % 3 == 0].call("records.search", {"key": "subject", "value": f"page{number}"})
     seen, before = [], 0
@@ -103,18 +115,7 @@ def limit(node: Node) -> None:
     check_equal("the newest is kept", len(deeds(node, text="/699/", action="search")), 1)
 
 
-def main() -> None:
-    with World("access") as world:
-        cluster = Cluster(world, 2, web_user="nobody", access_log_mib=1)
-        cluster.form()
-        leader = cluster.leader()
-        other = cluster.followers()[0]
-        make_people(leader)
-        recording(world, leader, other)
-        paging(leader, other)
-        without_quorum(leader, other)
-        limit(other)
-
-
-if __name__ == "__main__":
-    main()
+def test_gaps_are_named(cluster: Cluster) -> None:
+    leader, other = cluster.leader(), cluster.followers()[0]
+    without_quorum(leader, other)
+    limit(other)

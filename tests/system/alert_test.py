@@ -10,11 +10,14 @@ import shlex
 import time
 from typing import Any
 
+import pytest
+
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
 from testenv.ledger import check_replicas
 from testenv.log_lines import DELIVERED, HELD, lines, request
 from testenv.page import begin, password_of
+from testenv.stored import alerts, close_all
 from testenv.wait import check, check_equal, wait_for
 
 Record = dict[str, Any]
@@ -56,21 +59,8 @@ def submit(cluster: Cluster, records: list[Record]) -> None:
     cluster.call("records.submit", {"records": records})
 
 
-def alerts(cluster: Cluster) -> list[Record]:
-    """The open ones, once all that is stored has been looked at."""
-    def settled() -> list[Record] | None:
-        answer = cluster.call("alert.list")
-        return None if answer.get("waiting") else [answer]
-    return wait_for("all records are looked at", settled, 60, PASSING)[0].get("alerts", [])
-
-
 def sentences(cluster: Cluster) -> list[str]:
     return [alert["what"] for alert in alerts(cluster)]
-
-
-def close_all(cluster: Cluster) -> None:
-    while found := alerts(cluster):
-        cluster.leader().muster("alert", "done", *(str(alert["number"]) for alert in found))
 
 
 def convict(cluster: Cluster, record: Record, count: int) -> None:
@@ -79,7 +69,15 @@ def convict(cluster: Cluster, record: Record, count: int) -> None:
     wait_for("the verdict reaches the mail", lambda: cluster.call("report.count", search)["count"] == count)
 
 
-def test_malware(cluster: Cluster) -> None:
+@pytest.fixture
+def cluster(world: World) -> Cluster:
+    """One node."""
+    made = Cluster(world, 1)
+    made.form()
+    return made
+
+
+def check_malware(cluster: Cluster) -> None:
     node, old = cluster.followers()[0], "cd" * 32
     submit(cluster, [with_file("old@example.com", 9 * DAY_MS, old), with_file("ann@example.com", 3 * DAY_MS),
                      with_file("bob@example.com", 3 * DAY_MS, result="quarantined"),
@@ -118,12 +116,12 @@ def check_two_files(cluster: Cluster, names: str, first_verdict: str) -> None:
         close_all(cluster)
 
 
-def test_two_files(cluster: Cluster) -> None:
+def test_each_convicted_file_raises_an_alert(cluster: Cluster) -> None:
     check_two_files(cluster, "12", "antivirus positive 'Troj/A'")
     check_two_files(cluster, "56", "AMP file reputation verdict : MALWARE")
 
 
-def test_later_details(cluster: Cluster) -> None:
+def test_later_details_raise_no_second_alert(cluster: Cluster) -> None:
     """A second file and the threat's name are no news."""
     first = with_file("ann@example.com", MINUTE_MS, "3" * 64, verdicts=["AMP file reputation verdict : MALWARE"])
     more = {"attachments": [*first["attachments"], {"name": "logo.png", "sha256": "4" * 64}]}
@@ -134,7 +132,7 @@ def test_later_details(cluster: Cluster) -> None:
     close_all(cluster)
 
 
-def test_one_threat(cluster: Cluster) -> None:
+def test_one_threat_is_one_alert(cluster: Cluster) -> None:
     """It comes alone, beside a logo, with another digest, under another threat's name, and is convicted later."""
     ann, ben, cat = (with_file(f"{name}@example.com", MINUTE_MS, digit * 64, verdicts=["MALICIOUS W32.K"])
                      for name, digit in (("ann", "7"), ("ben", "7"), ("cat", "8")))
@@ -151,9 +149,10 @@ def test_one_threat(cluster: Cluster) -> None:
     close_all(cluster)
 
 
-def test_campaign(cluster: Cluster) -> None:
+def test_an_alert_leads_to_its_campaign(cluster: Cluster) -> None:
     """It began two days ago. Today's message is held, rewritten at its release, and clicked."""
     node, sender, link, now_s = cluster.leader(), "a@gift.example", "https://gift.example/a", NOW_MS // 1000
+    submit(cluster, [mail("old@example.com", 9 * DAY_MS)])  # The logs reach back to before the link was seen.
     feed = Feed(node)
     feed.mail("MX", lines(1, "ann", DELIVERED, sender, link), now_s - 2 * 86400)
     node.muster("watch", "add", "gift", f"sender:{sender}")
@@ -179,7 +178,7 @@ def test_campaign(cluster: Cluster) -> None:
     close_all(cluster)
 
 
-def test_roles(cluster: Cluster) -> None:
+def check_roles(cluster: Cluster) -> None:
     node = cluster.leader()
     browser = begin(cluster.world, node)
     for role, expected in (("helpdesk", [403, 403, 403, 403]), ("viewer", [200, 200, 200, 403])):
@@ -191,7 +190,7 @@ def test_roles(cluster: Cluster) -> None:
     wait_for("the access log has the look", lambda: "alert:1" in node.muster("access", "list", "--actor", "viewer"))
 
 
-def test_search(cluster: Cluster) -> None:
+def check_search(cluster: Cluster) -> None:
     node = cluster.leader()
     earlier = mail("early@example.com", domain="evil.example")
     submit(cluster, [earlier])
@@ -220,7 +219,7 @@ def test_search(cluster: Cluster) -> None:
     close_all(cluster)
 
 
-def test_table(cluster: Cluster) -> None:
+def test_a_watch_takes_a_table(cluster: Cluster) -> None:
     """Only its column of indicators counts; a range is a range, and a link is not its whole domain."""
     node, path = cluster.leader(), pathlib.Path(cluster.world.directory, "table")
     path.write_text("reference,ioc,seen\r\nhttps://cert.example/1,https://bad.example/a,today\r\n"
@@ -245,7 +244,7 @@ def test_table(cluster: Cluster) -> None:
     node.muster("watch", "add", "table", "--indicators", str(path), expect=EXIT_USAGE)
 
 
-def test_indicators_and_case(cluster: Cluster) -> None:
+def test_watches_of_indicators_and_cases(cluster: Cluster) -> None:
     node, path = cluster.leader(), pathlib.Path(cluster.world.directory, "indicators")
     path.write_text("# A bulletin\nvalue,seen\nboss[@]lure[.]example,today\nhxxps://files[.]example/a\n"
                     + "".join(f"d{i}[.]example\n" for i in range(9998)))
@@ -284,7 +283,7 @@ def sent(who: str, count: int, ago_ms: int) -> list[Record]:
     return [mail("x@far.example", ago_ms - 1000 * i, direction="outgoing", sender=who) for i in range(count)]
 
 
-def test_account(cluster: Cluster) -> None:
+def check_account(cluster: Cluster) -> None:
     submit(cluster, sent("ann@example.com", 2, 9 * DAY_MS) + sent("news@example.com", 30, 31 * DAY_MS))
     submit(cluster, sent("ann@example.com", 19, 9 * MINUTE_MS) + sent("news@example.com", 90, 9 * MINUTE_MS)
            + sent("first-issue@example.com", 90, 9 * MINUTE_MS))
@@ -296,7 +295,7 @@ def test_account(cluster: Cluster) -> None:
     close_all(cluster)
 
 
-def test_account_after_retention(cluster: Cluster) -> None:
+def check_account_after_retention(cluster: Cluster) -> None:
     """The last issue of a monthly newsletter is deleted."""
     who = "monthly@example.com"
     submit(cluster, sent(who, 30, 31 * DAY_MS) + sent(who, 1, 2 * DAY_MS))
@@ -308,7 +307,7 @@ def test_account_after_retention(cluster: Cluster) -> None:
     close_all(cluster)
 
 
-def test_leader_change(cluster: Cluster) -> None:
+def check_leader_change(cluster: Cluster) -> None:
     """One leader dies as soon as it has stored a part of the wave, the next after it has raised the alert."""
     for count, has_raised in ((10, False), (20, True)):
         submit(cluster, [mail(f"p{i}@example.com", domain="evil.example") for i in range(10)])
@@ -320,7 +319,7 @@ def test_leader_change(cluster: Cluster) -> None:
     check_replicas(cluster)
 
 
-def test_restore(cluster: Cluster) -> None:
+def check_restore(cluster: Cluster) -> None:
     path, key = (os.path.join(cluster.world.directory, name) for name in ("snapshot", "key"))
     close_all(cluster)
     submit(cluster, [mail("x@example.com")])
@@ -336,15 +335,10 @@ def test_restore(cluster: Cluster) -> None:
     check_equal("after a restore", sentences(cluster), [])
 
 
-def main() -> None:
-    with World("alert") as world:
-        cluster = Cluster(world, 3, web_user="nobody")
-        cluster.form()
-        for test in (test_malware, test_roles, test_two_files, test_later_details, test_campaign, test_search,
-                     test_account, test_account_after_retention, test_leader_change, test_restore, test_table,
-                     test_one_threat, test_indicators_and_case):
-            test(cluster)
-
-
-if __name__ == "__main__":
-    main()
+def test_alerts_outlast_leaders_and_a_restore(world: World) -> None:
+    """The replicas are compared, and the snapshot is taken, with all that the earlier steps have left."""
+    cluster = Cluster(world, 3, web_user="nobody")
+    cluster.form()
+    for step in (check_malware, check_roles, check_search, check_account, check_account_after_retention,
+                 check_leader_change, check_restore):
+        step(cluster)

@@ -9,6 +9,8 @@ import signal
 import subprocess
 
 import jsonschema
+import pytest
+
 from testenv.clock import Clock
 from testenv.cluster import Cluster, Node, World
 from testenv.page import Browser, Script, begin, download, make_people, new_script, password_of
@@ -22,6 +24,10 @@ RECORDS = [{"serial": "ESA1", "mid": day + 1, "revision": 1, "start_ms": FIRST_M
             "last_ms": FIRST_MS + day * DAY_MS, "disposition": "delivered", "sender": "greta@example.org",
             "subject": "請求書", "recipients": ["board@example.com"], "recipient_count": 1} for day in range(5)]
 GRETA = {"key": "sender", "value": "greta"}
+
+
+def wait_for_tokens(leader: Node) -> None:
+    wait_for("tokens can be made", lambda: leader.muster("api", "token", "create", "first", "viewer"), 30, (Failure,))
 
 
 def tokens(leader: Node, other: Node, viewer: Script, admin: Script) -> None:
@@ -133,8 +139,21 @@ def help_desk(leader: Node, other: Node, address: str) -> None:
                     hana.call("operator.password", {"name": name, "password": "another long one"})[0], wanted)
 
 
-def monitoring(world: World, leader: Node, other: Node) -> None:
+def no_words_for_the_gateway(world: World, other: Node) -> None:
+    said = subprocess.run([world.program("muster"), "--socket", other.socket, "--stale", "-o", "json", "cluster",
+                           "status"], user="nobody", group="nogroup", extra_groups=[0], capture_output=True,
+                          check=False)
+    problems = json.loads(said.stdout)["problems"]
+    check(problems and not any(one["what"] or one["remedy"] or ":" in one["topic"] for one in problems),
+          f"the gateway's user gets no words of problems: {problems}")
+
+
+def test_monitoring_with_a_token(world: World) -> None:
     """With a proper certificate, on the node that does not lead."""
+    cluster = Cluster(world, 2, web_user="nobody")
+    cluster.form()
+    leader, other = cluster.nodes
+    wait_for_tokens(leader)
     certificate, key = (os.path.join(world.directory, name) for name in ("page.crt", "page.key"))
 
     def issue(days: int, key_path: str = key) -> None:
@@ -163,19 +182,16 @@ def monitoring(world: World, leader: Node, other: Node) -> None:
     check(other.name in warnings()[0], warnings())
     check(("page", other.name, "ending") in [(one["kind"], one["name"], one["state"]) for one in
                                              leader.call("cluster.certificates")["certificates"]], "it is listed")
-    if os.geteuid() == 0:  # Only then is the gateway a user of its own.
-        said = subprocess.run([world.program("muster"), "--socket", other.socket, "--stale", "-o", "json", "cluster",
-                               "status"], user="nobody", group="nogroup", extra_groups=[0], capture_output=True,
-                              check=False)
-        problems = json.loads(said.stdout)["problems"]
-        check(problems and not any(one["what"] or one["remedy"] or ":" in one["topic"] for one in problems),
-              f"the gateway's user gets no words of problems: {problems}")
+    if os.geteuid() == 0:
+        no_words_for_the_gateway(world, other)
     issue(90, key + ".other")
     gateway.send_signal(signal.SIGHUP)
     wait_for("a certificate without its key is logged",
              lambda: "the old one stays" in open(os.path.join(world.directory, "web.log")).read())
     issue(90)
     wait_for("the warning ends", lambda: gateway.send_signal(signal.SIGHUP) or not warnings())
+    if os.geteuid() != 0:
+        pytest.skip("the rest has passed, but only under root is the gateway a user of its own")
 
 
 def ends(world: World, nodes: list[Node], clock: Clock, viewer: Script, admin: Script) -> None:
@@ -193,31 +209,21 @@ def ends(world: World, nodes: list[Node], clock: Clock, viewer: Script, admin: S
         check(not any(secret in content for secret in secrets), f"a token in {path}")
 
 
-def main() -> None:
-    with World("api") as world:
-        cluster = Cluster(world, 2, web_user="nobody")
-        clock = Clock(cluster.nodes[1])
-        cluster.form()
-        leader, other = cluster.nodes
-        make_people(leader)
-        wait_for("tokens can be made", lambda: leader.muster("api", "token", "create", "first", "viewer"), 30,
-                 (Failure,))
-        leader.call("records.submit", {"feed": "test", "records": RECORDS})
-        person = begin(world, other)
-        gateway = world.processes[-1]
-        viewer = new_script(leader, person.address, "reports", "viewer")
-        admin = new_script(other, person.address, "deploy", "admin", "--days", "1")
-        wait_for("the follower has the users", lambda: other.call("session.invite", {"name": "adam"}), 30, (RpcError,))
-        check_equal("adam signs in", person.sign_in("adam")[0], 200)
-        tokens(leader, other, viewer, admin)
-        fields(viewer, person)
-        help_desk(leader, other, person.address)
-        gateway.send_signal(signal.SIGSTOP)  # A node has one gateway that reports.
-        monitoring(world, leader, other)
-        gateway.send_signal(signal.SIGCONT)
-        description(admin)
-        ends(world, cluster.nodes, clock, viewer, admin)
-
-
-if __name__ == "__main__":
-    main()
+def test_tokens_from_creation_to_their_end(world: World) -> None:
+    cluster = Cluster(world, 2, web_user="nobody")
+    clock = Clock(cluster.nodes[1])
+    cluster.form()
+    leader, other = cluster.nodes
+    make_people(leader)
+    wait_for_tokens(leader)
+    leader.call("records.submit", {"feed": "test", "records": RECORDS})
+    person = begin(world, other)
+    viewer = new_script(leader, person.address, "reports", "viewer")
+    admin = new_script(other, person.address, "deploy", "admin", "--days", "1")
+    wait_for("the follower has the users", lambda: other.call("session.invite", {"name": "adam"}), 30, (RpcError,))
+    check_equal("adam signs in", person.sign_in("adam")[0], 200)
+    tokens(leader, other, viewer, admin)
+    fields(viewer, person)
+    help_desk(leader, other, person.address)
+    description(admin)
+    ends(world, cluster.nodes, clock, viewer, admin)

@@ -124,17 +124,12 @@ def journal(cluster):
     check(not journal_lines(other)[0], "lines in a journal that was not asked for")
 
 
-def main():
-    with World("audit") as world:
-        cluster = Cluster(world, 2, audit_max=AUDIT_MAX)
-        cluster.nodes[0].settings["audit_journal"] = 1
-        cluster.form()
-        filters(cluster)
-        who(cluster, world)
-        snapshot(cluster, world)
-        trimming(cluster)
-        journal(cluster)
-
-
-if __name__ == "__main__":
-    main()
+def test_the_audit_of_two_nodes(world: World) -> None:
+    cluster = Cluster(world, 2, audit_max=AUDIT_MAX)
+    cluster.nodes[0].settings["audit_journal"] = 1
+    cluster.form()
+    filters(cluster)
+    who(cluster, world)
+    snapshot(cluster, world)
+    trimming(cluster)
+    journal(cluster)

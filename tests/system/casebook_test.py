@@ -102,7 +102,7 @@ def repeats(cluster):
     cluster.leader().muster("case", "remove", first, "--yes")
 
 
-def cloud(cluster, number):
+def copy_in_the_cloud(cluster, number):
     """It is saved as soon as there is an API client, by whoever leads, and once."""
     cluster.add_credentials()
 
@@ -157,18 +157,11 @@ def missing_scopes(cluster: Cluster, number: str) -> None:
                  lambda: "Add the scope" in node.muster("case", *words, expect=REFUSED), 60, (Failure,))
 
 
-def main():
-    with World("casebook") as world:
-        cluster = Cluster(world, 3)
-        cluster.form()
-        number = terminal(cluster)
-        files(cluster.leader(), number)
-        refusals(cluster, world, number)
-        repeats(cluster)
-        cloud(cluster, number)
-        disabled(cluster)
-        missing_scopes(cluster, number)
-
-
-if __name__ == "__main__":
-    main()
+def test_a_case_on_three_nodes(world: World, cluster: Cluster) -> None:
+    number = terminal(cluster)
+    files(cluster.leader(), number)
+    refusals(cluster, world, number)
+    repeats(cluster)
+    copy_in_the_cloud(cluster, number)
+    disabled(cluster)
+    missing_scopes(cluster, number)

@@ -1,12 +1,9 @@
-#!/usr/bin/env python3
 """Records are compressed while leaders are killed. They are still found, shown and known as duplicates.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import os
-import subprocess
-
-from testenv.cluster import PASSING, Cluster, World
+from testenv.cluster import PASSING, Cluster
+from testenv.feed import Feed
 from testenv.ledger import Ledger, check_replicas
 from testenv.log_lines import access_line
 from testenv.wait import check_equal, wait_for
@@ -16,12 +13,6 @@ REQUESTS = 2500
 
 # Plain, these records take over 800 bytes each. The state's other rows count here, too.
 BYTES_MAX = 500
-
-
-def feed_requests(cluster: Cluster, log: str) -> None:
-    world = cluster.nodes[0].world
-    subprocess.run([world.program("muster-feed"), "-q", "--socket", cluster.leader().socket, "--serial", "W",
-                    "--format", "access", log], check=True, env=world.environment())
 
 
 def check_found(cluster: Cluster) -> None:
@@ -34,29 +25,19 @@ def check_found(cluster: Cluster) -> None:
                 ["count"], REQUESTS // 50)
 
 
-def main() -> None:
-    with World("compress") as world:
-        cluster = Cluster(world)
-        cluster.form()
-        log = os.path.join(world.directory, "access.log")
-        with open(log, "w", encoding="utf-8") as out:
-            out.writelines(access_line(number) for number in range(REQUESTS))
-        feed_requests(cluster, log)
-        feed = Ledger(cluster).feed(MESSAGES, "compress")
-        for taken in (1, MESSAGES // 2):
-            feed.wait_taken(taken)
-            cluster.leader().kill()
-            cluster.restart_dead()
-        feed.join()
-        for node in cluster.nodes:
-            wait_for(f"the records of {node.name} are compressed",
-                     lambda node=node: node.status()["store_used"] < BYTES_MAX * (MESSAGES + REQUESTS), 60, PASSING)
-        check_found(cluster)
-        feed_requests(cluster, log)
-        check_equal("records after the log was read again", cluster.export()["produced"], MESSAGES + REQUESTS)
-        check_replicas(cluster)
-        print("compress_test: passed")
-
-
-if __name__ == "__main__":
-    main()
+def test_records_are_compressed_while_leaders_die(cluster: Cluster) -> None:
+    log = "".join(access_line(number) for number in range(REQUESTS))
+    Feed(cluster.leader()).read("W", log, "--format", "access")
+    feed = Ledger(cluster).feed(MESSAGES, "compress")
+    for taken in (1, MESSAGES // 2):
+        feed.wait_taken(taken)
+        cluster.leader().kill()
+        cluster.restart_dead()
+    feed.join()
+    for node in cluster.nodes:
+        wait_for(f"the records of {node.name} are compressed",
+                 lambda node=node: node.status()["store_used"] < BYTES_MAX * (MESSAGES + REQUESTS), 60, PASSING)
+    check_found(cluster)
+    Feed(cluster.leader()).read("W", log, "--format", "access")
+    check_equal("records after the log was read again", cluster.export()["produced"], MESSAGES + REQUESTS)
+    check_replicas(cluster)

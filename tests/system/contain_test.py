@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """A wave is contained in one step, and its case still tells of it after retention. The truth is what the logs were
 written to say, and what the simulated appliances hold.
 
@@ -11,11 +10,14 @@ import pathlib
 import re
 import time
 
+import pytest
+
 from testenv.appliance import Appliance
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
 from testenv.ledger import record
-from testenv.log_lines import DELIVERED, HELD, LINK, SENDER, START_S, SUBJECT, lines, request, scan_lines, verdict_line
+from testenv.log_lines import (DELIVERED, HELD, LINK, SENDER, START_S, SUBJECT, lines, request, scan_lines, stamp,
+                               verdict_line)
 from testenv.tls import operator_files
 from testenv.wait import check, check_equal, wait_for
 
@@ -33,10 +35,12 @@ def held(number: int, mid: int, name: str, **more: object) -> dict:
             "recipients": [f"{name}@corp.example"], "received": START_S, **more}
 
 
-class Test:
-    def __init__(self, world: World) -> None:
+class Site:
+    """One node that knows two gateways."""
+
+    def __init__(self, world: World, gateways: list[Appliance]) -> None:
         self.world = world
-        self.one, self.two = Appliance(world, "mx1", "MX1"), Appliance(world, "mx2", "MX2")
+        self.one, self.two = gateways
         self.cluster = Cluster(world, 1, respond_role="admin")
         self.cluster.form()
         self.node = self.cluster.leader()
@@ -46,7 +50,6 @@ class Test:
                           case_sensitive=["muster_urls"])
             gateway.add_rest(self.node)
         self.node.muster("domain", "set", "corp.example", "annex.example")
-        self.report = ""
 
     def feed(self, serial: str, text: str, at_s: int = START_S) -> None:
         Feed(self.node).mail(serial, text, at_s)
@@ -79,739 +82,805 @@ class Test:
             held(106, 16, "eve", sender="x" + SENDER), held(12, 99, "ben")])
         self.two.state(requests=[], quarantined=[held(101, 12, "hal")])
 
-    def nothing_without_confirmation(self) -> None:
-        question = self.node.muster("case", "contain", SEARCH, "--reason", "why", expect=EXIT_USAGE)
-        contains(question, "Messages: 7,", "Received it: 2", "Held for: 5", "Clicked, and reached the site: 1",
-                 "Add 2 entries to the block list of 2 gateways. Delete 3 held copies")
-        plan = self.contain(SEARCH, "--check")["plan"]
-        check_equal("the copies", sorted((one["appliance"], one["mid"], one["state"]) for one in plan["copies"]),
-                    [("mx1", 12, "found"), ("mx1", 14, "found"), ("mx1", 15, "guessed"), ("mx1", 16, "gone"),
-                     ("mx2", 12, "found")])
-        check_equal("the block list", [(one["value"], one["earlier"], one["suggested"]) for one in plan["blocks"]],
-                    [(SENDER, 0, True), ("evil.example", 1, False), (LINK, 0, True)])
-        for arguments, code in [(("--", "-sender:a@b.example"), EXIT_USAGE), (("sender:no@no.example",), EXIT_REFUSED),
-                                ((SEARCH, "--held", "burn"), EXIT_USAGE), ((SEARCH, "--block", "link,"), EXIT_USAGE)]:
-            self.node.muster("case", "contain", *ACT, *arguments, expect=code)
-        self.node.muster("case", "contain", SEARCH, "--yes", expect=EXIT_USAGE)
-        check_equal("changes and cases", (self.changes(), self.node.call("case.list").get("cases", [])), ([], []))
-
-    def one_step(self) -> None:
-        done = self.contain(SEARCH, *ACT, expect=EXIT_LEFT)
-        check_equal("deleted", [sorted(one.state()["deleted"]) for one in (self.one, self.two)], [[101, 102], [101]])
-        for gateway in (self.one, self.two):
-            terms = gateway.state()["dictionaries"]["machine"]
-            check(len(terms["muster_senders"]) == 1 and re.search(terms["muster_senders"][0], SENDER), str(terms))
-            check(len(terms["muster_urls"]) == 1 and re.search(terms["muster_urls"][0], LINK), str(terms))
-        check_equal("the outcomes", sorted(one["state"] for one in done["items"]), ["done"] * 5 + ["left"] * 3)
-        audit = self.node.call("audit.list", {"method": "remedy_ask"})["lines"]
-        check_equal("the audit log", [one["comment"] for one in audit], ["payroll phishing"] * 5)
-        self.node.muster("case", "note", "# Called *Ann*\n1. [see](http://evil.example)\n\n===\n<script>")
-        self.report = self.node.muster("case", "report")
-        contains(self.report, "7 messages arrived", "2 people received the mail", "quarantine for 5", "1 user clicked",
-                 "3 held copies were deleted", "2 entries were added", r"`CORP\ann@AD`", "`gus@corp.example`",
-                 "At least 2 of them were not deleted or released", "| mx2 | 12 |", "mail that may be unrelated",
-                 r"`` Confirm \| <b>your</b> `pay` ``", "> &nbsp;===")
-        check_equal("uid 0 is called root", ("uid 0" in self.report, "by root" in self.report),
-                    (False, os.geteuid() == 0))
-        outside_code = re.sub(r"(`+)(?!`).*?(?<!`)\1(?!`)", "", self.report)
-        check(not re.search(r"<|evil\.|\*Ann|^> [#1=]", outside_code, re.M), f"text became markup: {outside_code}")
-
-    def later_deletions(self) -> None:
-        """Other mail of the wave's sender does not count as a copy."""
-        sender = "late@later.example"
-        self.feed("MX2", lines(8990, "ned", HELD, sender, "https://later.example/"))
-        self.two.state(quarantined=[held(mid, mid, "ned", sender=sender) for mid in (8990, 8991, 8992)])
-        for _ in range(2):
-            case = self.contain(f"sender:{sender}", "--held", "keep", "--block", "sender", *ACT)["case"]
-        self.node.muster("quarantine", "delete", "Policy", "mx2", "8990", "--case", "", *ACT, expect=EXIT_USAGE)
-        self.one.state(quarantined=[held(8990, 8990, "oda", sender=sender)])
-        self.node.muster("quarantine", "delete", "Policy", "mx1", "8990", "--since", "9d", *ACT)
-        for mid, options, is_shown in ((8991, (), False), (8992, ("--case", case), True), (8990, (), True)):
-            self.node.muster("quarantine", "delete", "Policy", "mx2", str(mid), "--since", "9d", *options, *ACT)
-            report = self.node.muster("case", "report", case)
-            check_equal(report, (f"Delete message {mid}" in report, "1 of them was not deleted" in report),
-                        (is_shown, mid != 8990))
-        contains(report, "1 entry was added", "2 held copies were deleted")
-
-    def only_what_was_confirmed(self) -> None:
-        """A message that comes after the plan stays out of the case, and a repeated request makes no second one."""
-        query = {"search": {"key": "query", "value": SEARCH}}
-        until_ms = self.node.call("case.plan", query, 60)["until_ms"]
-        self.feed("MX2", lines(20, "late", DELIVERED), until_ms // 1000 + 60)
-        query = {"search": {**query["search"], "until_ms": until_ms}, "request_id": os.urandom(16)}
-        first, second = (self.node.call("case.contain", query, 60)["case"]["id"] for _ in range(2))
-        check_equal("the case", (second, self.node.call("case.wave", {"case": first})["wave"]["message_count"]),
-                    (first, 7))
-        self.node.muster("case", "remove", first, "--yes")
-        self.node.muster("case", "report", first, expect=EXIT_REFUSED)
-
-    def roles(self) -> None:
-        """Here only administrators may act."""
-        before = self.changes()
-        for role, code in (("viewer", EXIT_NOT_AUTHORISED), ("operator", EXIT_REFUSED)):
-            certificate, key = operator_files(self.cluster, role, role)
-            far = ("--address", self.node.settings["rpc_listen"], "--certificate", certificate, "--key", key)
-            said = self.node.muster(*far, "case", "contain", SEARCH, *ACT, expect=code)
-            check_equal(f"a case of the {role}: {said}", "created: case" in said, role == "operator")
-            contains(self.node.muster(*far, "case", "report", "1"), "7 messages arrived")
-        check_equal("changes", self.changes(), before)
-
-    def unlogged_link(self) -> None:
-        """A triage knows it from the file, and passes it on."""
-        self.feed("MX1", lines(50, "kim", DELIVERED, "quiet@quiet.example", "https://good.example/"))
-        self.read("WEB", request("https://hidden.example/a", "kim") + request("https://hidden.example/b", "lee"))
-        query = {"search": {"key": "query", "value": "sender:quiet@quiet.example class:mail"},
-                 "observables": [{"type": "domain", "value": "hidden.example"}]}
-        self.feed("MX1", lines(2, "old", DELIVERED, "a@good.example", "https://good.example/"), START_S - 2 * 86400)
-        links = [{"type": "url", "value": f"https://{host}.example/new"} for host in ("good", "hidden")]
-        blocks = self.node.call("case.plan", {**query, "observables": links}, 60)["blocks"]
-        check_equal("a new link on a familiar host", [one["value"] for one in blocks if one.get("suggested")],
-                    ["https://hidden.example/new"])
-        case = self.node.call("case.contain", query, 60)["case"]["id"]
-        lists = {one["list"]: one["rows"] for one in self.node.call("case.wave", {"case": case})["wave"]["lists"]}
-        check_equal("who clicked", [(one["person"], one.get("recipient", False)) for one in lists["clicked"]],
-                    [("CORP\\kim@AD", True), ("CORP\\lee@AD", False)])
-
-    def strangers(self) -> None:
-        """A bank's own mail is in the wave because the phishing mail links to the bank, too."""
-        bank, bait = "https://www.bank.example/terms", "https://bait.example/a"
-        both = f"MID {{mid}} URL {bank} has reputation 0.0 matched Condition: URL Reputation Rule\n{HELD}"
-        mails = {70: ("a@bait.example", "Pay now"), 71: ("b@bait.example", "Pay now"),
-                 72: ("a@bait.example", "Pay today"), 73: ("news@bank.example", "Your statement")}
-        own = "https://portal.example/77"
-        self.feed("MX2", "".join(lines(mid, "ned", both.replace(bank, own) if mid == 72 else both, sender,
-                                       bank if mid == 73 else bait, subject)
-                                 for mid, (sender, subject) in mails.items()))
-        self.two.state(deleted=[], quarantined=[held(mid + 100, mid, "ned", sender=sender, subject=subject)
-                                                for mid, (sender, subject) in mails.items()])
-        search = "domain:bait.example or domain:bank.example"
-
-        def guessed(text: str, observables: list[dict] | None = None, **message: str) -> list[int]:
-            query = {"search": {"key": "query", "value": text}, "message": message, "observables": observables or []}
-            copies = self.node.call("case.plan", query, 60)["copies"]
-            return sorted(one["mid"] for one in copies if one["state"] == "guessed")
-
-        check_equal("beside the main part", guessed(search), [73])
-        check_equal("beside a reported mail", guessed(search, sender=mails[73][0], subject="Your statement"),
-                    [70, 71, 72])
-        check_equal("without a main part", guessed(f"{search} -sender:a@bait.example"), [71, 73])
-        check_equal("senders that are named", guessed("sender:b@bait.example or sender:news@bank.example"), [])
-        by_words, crook = "sender:a@bait.example subject:pay", mails[70][0]
-        for named, expected in (({}, [72]), ({"url": own}, [72]), ({"email": "a@bait.example"}, [72]),
-                                ({"url": bait}, [72])):
-            observables = [{"type": kind, "value": value} for kind, value in named.items()]
-            check_equal(f"the sender's mail with the subject's words, in a case with {named}",
-                        guessed(by_words, sender=crook, subject="Pay now", observables=observables), expected)
-            check_equal(f"the same, if no message has the reported subject ({named})",
-                        guessed(by_words, sender=crook, subject="Pay", observables=observables), [70, 72])
-        check_equal("the same, with the link in the search",
-                    guessed(f"{by_words} url:{bait}", sender=crook, subject="Pay now"), [72])
-        contains(self.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE),
-                 'from <news@bank.example> with the subject "Your statement":\n  leave   MID 73 ',
-                 'from <a@bait.example> with the subject "Pay now":\n  delete  MID 70 ')
-        done = self.contain(search, *ACT, expect=EXIT_LEFT)
-        check_equal("deleted", sorted(self.two.state()["deleted"]), [170, 171, 172])
-        check_equal("suggested", [one["value"] for one in done["plan"]["blocks"] if one["suggested"]],
-                    ["bait.example", bait])
-        check_equal("actions in `case show`", self.node.muster("case", "show").count(" completed\n"), 5)
-        self.contain(search, "--guessed", "--block", "none", *ACT)
-        check_equal("deleted by choice", sorted(self.two.state()["deleted"]), [170, 171, 172, 173])
-
-        self.read("WEB", request(bait, "ned") + request(bank, "oda"))
-        for told in ({"type": "domain", "value": "bait.example"}, {"type": "url", "value": bait}):
-            wave = self.node.call("case.plan", {"search": {"key": "query", "value": search + " class:mail"},
-                                                "observables": [told]}, 60)["wave"]
-            check_equal(f"clicks on {told}", [one["people"] for one in wave["lists"] if one["list"] == "clicked"], [1])
-
-    def reported_sender(self) -> None:
-        """A subject does not tell whose mail was reported: there may be none, or strangers may have it, too."""
-        logo, icon, bait, scan, known = map("https://{}.example/".format, ("logo", "icon", "lure", "scan", "good"))
-        sign, foot, own = map("https://{}.example/".format, ("sign", "foot", "own"))
-        abused, customer = "bob@partner.example", "customer@provider.example"
-        banner = "https://aka.ms/LearnAboutSenderIdentification"
-        many = " ".join(f"https://brand{n}.example/" for n in range(18))
-
-        def signature(first: int, count: int) -> str:
-            return " ".join(f"https://sign{first}-{n}.example/" for n in range(count))
-
-        # The reported file's links, where they are not those of the copy.
-        in_file = {8300: f"{signature(8300, 1)} https://bait8300.example/", 8500: "", 8600: signature(8600, 2),
-                   8150: f"[See {banner}] https://net.example/"}
-        # Each has the reported mail, a copy of it, and then honest mail.
-        waves = {
-            7100: [(abused, logo, "")] * 2 + [("news@shop.example", logo, "Offers")] * 3,
-            # The link may be the sender's signature, so the copy with another subject is a guess.
-            7200: [(abused, icon, "Reminder"), (abused, icon, "Last call"), ("desk@inn.example", icon, "Reminder"),
-                   *[("desk@inn.example", icon, "Receipt")] * 2],
-            7300: [("crook@provider.example", bait, "Question"), ("mate@provider.example", bait, "Question"),
-                   *[(customer, known, "Question")] * 2],
-            # Here all are copies, but the first and last lack the link, so the last looks like 7503.
-            7400: [(abused, known, "Scan"), ("x@far.example", scan, "Scan"), (abused, scan, "Scan"),
-                   (abused, known, "Scan")],
-            # The bait, a link or a file, comes in a real thread.
-            7500: [(abused, "https://thread.example/", "RE: Order")] * 2 + [(abused, known, "RE: Order")] * 2,
-            7600: [(abused, known, "RE: Quote")] * 4,
-            # Tags and capitals make no other sender, so 7703 is not even in the wave.
-            7700: [(f"prvs=0123abcdef={abused}", known, "Debt"), (f"prvs=0124fedcba={abused}", known, "Debt"),
-                   *[(f"prvs=0123abcdef={abused}", known, "Contract")] * 2],
-            7750: [(f"SRS0={tag}=far.example=bob@provider.example", known, subject) for tag, subject in
-                   (("aB3x=Q7", "Dues"), ("k9Lm=Q8", "Dues"), ("aB3x=Q7", "Lunch"), ("aB3x=Q7", "Lunch"))],
-            **{first: [(f"{local}@provider.example", known, subject) for subject in [f"Fee {first}"] * 2 + ["Tea"] * 2]
-               for first, local in ((7760, "al+SRS=bb=Q2=far.example=bob"),
-                                    (7770, "SRS1=b=one.example==bb=Q2=far.example=bob"))},
-            # A new sender's tag is not worth blocking.
-            7780: [("prvs=0123abcdef=x@tag.example", known, "Toll")] * 2,
-            # The last two may be copies, but share only the subject. That of 7795 is familiar.
-            **{first: [(f"x@{first}-{n // 2}.example", f"{known}{first}/{n}", subject) for n in range(4)]
-               for first, subject in ((7790, "Wages"), (7795, "Hello"))},
-            7800: [(abused.title(), known, "Loan"), (abused, known, "Loan")],
-            # Honest mail has the new signature or footer without the bait, or a clicked link of its own.
-            7900: [(abused, f"http://192.0.2.79/a {sign}", "Fax")] * 2 + [(abused, sign, "Terms")] * 2,
-            7950: [(abused, f"{many} https://last.example/", "Memo")] * 2 + [(abused, many, "Minutes")] * 2,
-            8000: [("x@fake.example", f"https://fake.example/ {foot}", "Bill")] * 2
-            + [("news@foot.example", foot, "Bill")] * 2,
-            # The bait is cut from the record (8200, 8500), not logged (8300), left out of the search (8400),
-            # or logged only for another copy (8600).
-            **{first: [(abused, f"{links} {last}", f"Pay {first}")] * 2 + [(abused, links, "Notes")] * 2
-               for first, links, last in (
-                   (8200, signature(8200, 32), "https://bait8200.example/"), (8300, signature(8300, 1), known),
-                   (8500, " ".join(f"{signature(8500, 1)}{n}" for n in range(64)), "https://z8500.example/"))},
-            8400: [(abused, signature(8400, 21), "Bonus")] * 2
-            + [("x@far.example", f"{signature(8400, 1)} https://sign8400-20.example/", "Bonus"),
-               (abused, signature(8400, 20), "Notes")],
-            8600: [(abused, signature(8600, count), subject)
-                   for count, subject in ((1, "Raise"), (1, "Raise"), (2, "Your raise"), (1, "Notes"))],
-            # A new sender is the same under each tag, and a known one is no stranger to its own wave.
-            8160: [(f"prvs=012{n}abcdef=new@partner.example", "https://tax.example/", f"Tax{n}") for n in range(4)],
-            # A new sender alone is not enough, nor is the beginning of a subject.
-            8130: [("tom@partner.example", "https://voice.example/", "Voicemail")] * 2
-            + [("tom@partner.example", known, "Contract")] * 2,
-            8140: [("sue@partner.example", known, "長" * 110 + end) for end in "AABB"],
-            8165: [("real@partner.example", known, "Bank")] * 2
-            + [("prvs=0123abcdef=real@partner.example", known, "Agenda")] * 2,
-            8170: [(f"prvs=0123abcdef={abused}", "https://trap.example/", "Fine")] * 2
-            + [(abused, "https://trap.example/", "Penalty")] * 2,
-            # Replies quote banners: Microsoft's, which somebody has opened, and the site's own.
-            8180: [(f"x@8180-{n}.example", f"https://web.example/ {banner}", "RE: Key") for n in range(2)],
-            8190: [(sender, "https://help.corp.example/", "RE: Sum")
-                   for sender in ["x@8190.example"] * 2 + [customer] * 2],
-            8195: [(sender, "https://wiki.annex.example/", "RE: Total")
-                   for sender in ["x@8195.example"] * 2 + [customer] * 2],
-            # All are copies. The mailbox has added a banner, whose link no log has.
-            8150: [(f"x@8150-{n}.example", "https://net.example/", "Parcel") for n in range(4)],
-            8100: [(abused, "https://hook.example/", "RE: Plan")] * 2 + [(abused, own, "RE: Plan")] * 2}
-        self.read("WEB", request(own, "ned") + request(banner, "oda"))
-        self.feed("MX2", lines(7001, "old", DELIVERED, abused, known, "Hello")
-                  + lines(7002, "old", DELIVERED, customer, known, "Hello"), START_S - 2 * 86400)
-        states, warned, suggested = [], [], {}
-        for first, wave in waves.items():
-            ends = [f"MID {first} Message-ID '<{first}@mail.example>'\n{DELIVERED}", HELD, DELIVERED, HELD, HELD]
-            if first == 8165:  # A delivery to another recipient logs the From header.
-                ends[3] = ("MID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
-                           "Message done DCID {mid} MID {mid} to RID [1] [('from', 'real@partner.example')]\n" + HELD)
-            if first == 7600:
-                ends[:2] = [f"MID {{mid}} SHA {'Ab' * 32} filename a.js queued for analysis\n{end}" for end in ends[:2]]
-            self.feed("MX2", "".join(lines(first + n, "ned", ends[n], *mail) for n, mail in enumerate(wave)))
-            self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
-                                        for mid, (sender, _, subject) in enumerate(wave, first)])
-            (sender, _, subject), (_, link, _) = wave[:2]
-            file = pathlib.Path(self.world.directory, "reported.eml")
-            file.write_text(f"Message-ID: <{first}@mail.example>\nFrom: {sender}\nTo: ned@corp.example\n"
-                            f"Subject: {subject}\n\n{in_file.get(first, link)}\n")
-            _, out, err = self.world.muster(self.node, "-o", "json", "triage", str(file), "--contain", "--check")
-            states += [(one["mid"], one["state"]) for one in json.loads(out)["plan"]["copies"]]
-            suggested[first] = [one["value"] for one in json.loads(out)["plan"]["blocks"] if one["suggested"]]
-            if "other mail with this subject" in err:
-                warned.append(first)
-            if first == 7780:
-                contains(self.world.muster(self.node, "triage", str(file), "--contain", "--check")[2], "its tag")
-            if first == 8300:
-                code, _, rest = self.world.muster(self.node, "triage", str(file), "--ignore", in_file[first].split()[1])
-                check(code == 0 and "the log lacks" not in rest, f"without the unlogged link: {rest}")
-            if first >= 8200:
-                contains(err, "the log lacks" if first in (8200, 8300, 8600) else "than were examined")
-                check(signature(first, 1) not in suggested[first], f"a signature is in {suggested[first]}")
-        for name, expected in (("real", {8166: "found", 8168: "guessed"}), ("new", {8161: "found", 8163: "found"})):
-            first = min(expected) - 1
-            self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
-                                        for mid, (sender, _, subject) in enumerate(waves[first], first)])
-            copies = self.contain(f"sender:{name}@partner.example", "--check")["plan"]["copies"]
-            check_equal(f"by a search for {name}@", {one["mid"]: one["state"] for one in copies}, expected)
-        check_equal("waves whose subject other mail has", warned, [7790, 8190, 8195])
-        check_equal("blocks with and without a tag", (suggested[7780], suggested[7790]), ([], ["x@7790-0.example"]))
-        check("tom@partner.example" in suggested[8130], f"the reported sender is not in {suggested[8130]}")
-        check_equal("blocked links", [one for one in suggested[8180] if "/" in one], ["https://web.example/"])
-        check("https://net.example/" in suggested[8150], f"the bait is not in {suggested[8150]}")
-        check_equal("the copies", dict(states),
-                    dict.fromkeys((7101, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
-                    | dict.fromkeys((7761, 7771, 7781, 7791, 7796, 7951, 8201, 8301, 8401, 8501, 8601), "found")
-                    | dict.fromkeys((8131, 8141, 8151, 8153, 8161, 8163, 8166, 8171, 8181, 8191, 8196), "found")
-                    | dict.fromkeys((7201, 8133, 8143, 8168, 8173, 8203, 8303, 8403, 8503, 8603), "guessed")
-                    | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 7953, 8003, 8103),
-                                    "guessed"))
-
-    def forged_from(self) -> None:
-        """The real owner of a new From address has held mail, too. A delivery to somebody else logs its header."""
-        for first, crook, tag in ((8700, "bounce-1-ned=corp.example@bulk.example", "prvs=0123abcdef="),
-                                  (8710, "x@8710.example", ""), (8720, "x@8720.example", "bounce-"), (8730, "", ""),
-                                  (8740, "", "bounce-")):
-            real = f"ann@real{first}.example"
-            wave = dict(enumerate([(crook, "Fee"), (crook, "Last call" if crook else "Fee"), (tag + real, "Minutes"),
-                                   (tag + real, "Fee")], first))
-            end = ("MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
-                   f"Message done DCID {{mid}} MID {{mid}} to RID [1] [('from', '{real}')]\n{HELD}")
-            self.feed("MX2", "".join(lines(mid, "ned", end, sender,
-                                           f"https://{first if sender == crook else mid}.example/", subject)
-                                     for mid, (sender, subject) in wave.items()))
-            self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
-                                        for mid, (sender, subject) in wave.items()])
-            source = f"Message-ID: <{first}@mail.example>\nFrom: {real}\nSubject: Fee\n\nPay.\n"
-            out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
-            check_equal(crook, {one["mid"] - first: one["state"] for one in json.loads(out)["plan"]["copies"]},
-                        {0: "found", 1: "found", 2: "guessed", 3: "guessed"})
-
-    def bulk_mailer(self) -> None:
-        """Its customers share the envelope sender, and here the subject. A delivery to somebody else logs From."""
-        known, site = "bounce@mailer.example", "https://mailer.example/"
-        self.feed("MX2", lines(8899, "old", DELIVERED, known, site, "Hi"), START_S - 2 * 86400)
-        sdr = "header-from: mailer.example, reply-to: desk.example"
-        copies = [("Desk <no@mailer.example>", sdr), ('"desk" <NO@mailer.example>', sdr), ("no@mailer.example", sdr),
-                  ("no@mailer.example (Desk)", ""), ("Desk <no@mailer.example (Desk)>", ""), ("", sdr), ("", "")]
-        others = [("Desk <shop@mailer.example>", sdr), ("Shop <no@mailer.example>", sdr),
-                  ("Shop: no@mailer.example;", sdr), ("no@mailer.example (Shop)", sdr),
-                  ("", sdr.replace("mailer", "shop")), ("", sdr.replace("desk", "shop")),
-                  ("", sdr.replace("desk.example", "Not Present"))]
-        for first, sender, link, likes in ((8900, known, site, copies), (8920, "bounce@mailer2.example", site, copies),
-                                           (8940, known, "https://bait8940.example/", copies + others),
-                                           (8960, known, site, [("", ""), ("", sdr), ("no@mailer.example", sdr)])):
-            subject, text = f"Bill {first}", ""
-            wave = {mid: [one.replace("mailer", f"m{first}").replace("desk.", f"d{first}.") for one in author]
-                    for mid, author in enumerate(dict.fromkeys(likes + others), first)}
-            for mid, (header, domains) in wave.items():
-                end = f"MID {mid} Message-ID '<{mid}@mail.example>'\n"
-                if domains:
-                    end += f"MID {mid} SDR: Domains for which SDR is requested: {domains}\n"
-                if header:
-                    end += (f"MID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
-                            f"Message done DCID {mid} MID {mid} to RID [1] [('from', '{header}')]\n")
-                text += lines(mid, "ned", end + HELD, sender, link, subject)
-            self.feed("MX2", text)
-            self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject) for mid in wave])
-            source = (f"Message-ID: <{first}@mail.example>\nFrom: Desk <no@m{first}.example>\n"
-                      f"Reply-To: pay@d{first}.example\nSubject: {subject}\n\n{link}\n")
-            out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
-            check_equal(subject, {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
-                        {mid: "found" if mid < first + len(likes) else "guessed" for mid in wave})
-            contains(self.node.muster("triage", "-", "--contain", "--reason", "why", secret=source, expect=EXIT_USAGE),
-                     "another From: shop.example:", "another Reply-To: shop.example:", "another Reply-To: <>:")
-
-    def shared_tracker(self) -> None:
-        """A mailer that is new to the site leads the links of all its customers through one host."""
-        sender = "bounce@mailer3.example"
-        wave = {8980: ("crook", "Fine"), 8981: ("crook", "Urgent"), 8982: ("crook2", "Fine"), 8983: ("shop", "Order"),
-                8984: ("crook", "Fine"), 8985: ("crook3", "Fine")}
-        links = {mid: f"https://hop.example/{8980 if mid == 8985 else mid}" for mid in wave}
-        end = ("MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} SDR: Domains for which SDR is requested: "
-               "header-from: %s.example, reply-to: Not Present\n" + HELD)
-        self.feed("MX2", "".join(lines(mid, "ned", end % author, sender, links[mid], subject)
-                                 for mid, (author, subject) in wave.items()))
-        self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
-                                    for mid, (_, subject) in wave.items()])
-        source = "Message-ID: <8980@mail.example>\nFrom: a@crook.example\nSubject: Fine\n\nhttps://hop.example/8980\n"
-        out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
-        plan = json.loads(out)["plan"]
-        check_equal("the copies", {one["mid"]: one["state"] for one in plan["copies"]},
-                    {8980: "found", 8981: "found", 8982: "guessed", 8983: "guessed", 8984: "found", 8985: "found"})
-        check_equal("preselected blocks", [one["value"] for one in plan["blocks"] if one["suggested"]], [])
-
-    def authors_by_dmarc(self) -> None:
-        """The gateway has no SDR, so only DMARC names the From domain, and nothing tells of a Reply-To."""
-        sender = "bounce@mailer4.example"
-        wave = {6130: ("thief", "Toll"), 6131: ("thief", "Reminder"), 6132: ("store", "Offers")}
-        end = ("MID {mid} Message-ID '<{mid}@mail.example>'\n"
-               "MID {mid} DMARC: Message from domain %s.example, DMARC pass\n" + HELD)
-        self.feed("MX2", "".join(lines(mid, "ned", end % author, sender, f"https://via.example/{mid}", subject)
-                                 for mid, (author, subject) in wave.items()))
-        self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
-                                    for mid, (_, subject) in wave.items()])
-        source = ("Message-ID: <6130@mail.example>\nFrom: a@thief.example\nReply-To: b@thief.example\n"
-                  "Subject: Toll\n\nhttps://via.example/6130\n")
-        out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
-        check_equal("the copies", {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
-                    {6130: "found", 6131: "found", 6132: "guessed"})
-
-    def commented_reply_to(self) -> None:
-        """Two customers of a mailer differ only in Reply-To, and one writes its name before the address."""
-        sender, stamp = "bounce@mailer5.example", time.strftime("%a %b %e %T %Y", time.gmtime(START_S))
-        wave = {6140: "pay@rogue.example", 6141: "pay@rogue.example", 6142: "(Shop) help@kiosk.example"}
-        self.read("MX2", "".join(
-            f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID={mid} "
-            f"start={stamp} end={stamp} suser={sender} duser=ned@corp.example act=QUARANTINED msg='Dues' "
-            f"cs4Label=ExternalMsgID cs4='<{mid}@mail.example>' ESAFriendlyFrom=no@mailer5.example "
-            f"ESAFinalActionDetails=To POLICY ESAReplyTo={header}\n" for mid, header in wave.items()))
-        self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject="Dues") for mid in wave])
-        source = f"Message-ID: <6140@mail.example>\nFrom: no@mailer5.example\nReply-To: {wave[6140]}\nSubject: Dues\n"
-        out = self.world.muster(self.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
-        check_equal("the copies", {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
-                    {6140: "found", 6141: "found", 6142: "guessed"})
-
-    def harmless_visits(self) -> None:
-        """The SOC follows the advice of a CERT that quotes the bait, and Zoe opens an app's front page as ever.
-        But Ned clicks a page that had a victim two days ago, and Ben a copy's link at another domain."""
-        app, advice, bait = "https://app.example/", "https://isac.example/advice", "https://bait8880.example/"
-        kit, rotated = "https://kit.example/", "https://r2.example/"
-        end = f"MID {{mid}} Message-ID '<{{mid}}@mail.example>'\n{DELIVERED}"
-        waves = {8880: (bait, 0), 8881: (f"{app}#/doc/evil", 0), 8882: (f"{app}login#ned", 1),
-                 8883: (f"https://r1.example/ {kit}", 1)}
-        copies = "".join(lines(mid, "ned", end, f"a@{mid}.example", link, "Sign") for mid, (link, _) in waves.items())
-        self.feed("MX2", copies + lines(8884, "soc", end, "cert@isac.example", f"{bait} {advice}", "Warning")
-                  + lines(8885, "ben", end, "a@r2.example", f"{rotated} {kit}", "Sign now"))
-        self.read("WEB", request(app, "zoe", START_S - 9 * 86400) + request(f"{app}login", "oda", START_S - 2 * 86400)
-                  + request(app, "zoe") + request(advice, "soc") + request(f"{app}login", "ned")
-                  + request(rotated, "ben"))
-        for mid, (link, clicks) in waves.items():
-            source = f"Message-ID: <{mid}@mail.example>\nFrom: a@{mid}.example\nSubject: Sign\n\n{link}\n"
-            _, out, err = self.world.muster(self.node, "triage", "-", "--contain", "--check", secret=source)
-            check_equal(f"in the triage and the plan: {out}{err}", (out + err).count("reached the site: 1"), 2 * clicks)
-            check_equal(err, "clicks may be missing" in err, mid == 8881)
-            report = self.report_of(source)
-            check_equal(report, "clicks may be missing" in report, mid == 8881)
-            if mid == 8881:
-                contains(self.node.muster("triage", "-", "--use", link, secret=source), "reached the site: 1")
-                contains(self.report_of(source, "--use", link), "1 user clicked")
-
     def report_of(self, source: str, *options: str) -> str:
         self.node.muster("triage", "-", "--contain", "--block", "none", "--held", "keep", *options, *ACT, secret=source)
         return self.node.muster("case", "report")
 
-    def malware(self) -> None:
-        """The reported mail passed as clean. A copy that shares only its file was convicted, and has no sender."""
-        scan = scan_lines("c" * 64)
-        text = (lines(8870, "ned", scan + DELIVERED, "a@8870.example", subject="Scan")
-                + lines(8871, "oda", scan + "MID {mid} antivirus positive 'Troj/Doc-A'\n" + HELD, "", subject="Fax"))
-        self.feed("MX2", re.sub(r".* URL .*\n", "", text))
-        self.two.state(quarantined=[held(8871, 8871, "oda", sender="", subject="Fax")])
-        source = "Message-ID: <8870@mail.example>\nFrom: a@8870.example\nSubject: Scan\n"
-        _, out, err = self.world.muster(self.node, "triage", "-", secret=source)
-        check("Threats found: Troj/Doc-A\n" in out and "may be unrelated" in err, out + err)
-        contains(self.report_of(source).replace("`", ""), "- Threats found: Troj/Doc-A\n",
-                 "clicks may be missing", "1 of them was not deleted")
-        self.node.muster("quarantine", "delete", "Policy", "mx2", "8871", "--since", "9d", *ACT)
-        report = self.node.muster("case", "report")
-        check("1 held copy was deleted" in report and "not deleted" not in report, report)
-
-    def familiar_malware(self) -> None:
-        """A partner sent the file ten days ago, and again today. Then it is convicted."""
-        digest, partner = "d" * 64, "pal@partner8860.example"
-        end = scan_lines(digest) + DELIVERED
-        self.feed("MX2", lines(8860, "old", DELIVERED, partner, "https://8860.example/"), START_S - 20 * 86400)
-        self.feed("MX2", lines(8861, "old", end, partner, "https://8860.example/", "Old"), START_S - 10 * 86400)
-        self.feed("MX2", lines(8862, "ned", end, "a@8862.example", "https://8862.example/", "Fax")
-                  + lines(8863, "oda", end, partner, "https://8860.example/", "Parcel"))
-        source = "Message-ID: <8862@mail.example>\nFrom: a@8862.example\nSubject: Fax\n"
-        contains(self.report_of(source), "1 person received")
-        logo = scan_lines("e" * 64).replace("a.doc", "new.png")
-        self.feed("MX2", lines(8864, "pia", "MID {mid} antivirus positive 'Troj/Z'\n" + logo + end, "a@8864.example",
-                               "https://8864.example/", "Note"))
-        contains(self.report_of(source.replace("8862", "8864")), "1 person received", "may be malware")
-        self.feed("MX2", verdict_line(digest, START_S + 3600), START_S + 3600)
-        search = {"key": "query", "value": f"sha256:{digest} verdict:malware result:delivered"}
-        wait_for("the verdict reaches the mail", lambda: self.node.call("report.count", search)["count"] == 4)
-        contains(self.report_of(source), "1 person received", "W32.Late", "may be malware")
-        report = self.report_of(source, "--use", digest)
-        check("3 people received" in report and "may be malware" not in report, report)
-        (row,) = self.node.call("report.indicators", {"text": digest})["rows"]
-        check_equal("the verdict is no sighting", (row["messages"], row["last_seen_ms"]), (4, START_S * 1000))
-
-    def older_bait(self) -> None:
-        """One copy came ten days ago, so the bait is familiar. The crook also writes from his Reply-To."""
-        bait, other = "https://bait8850.example/a", "boss@other8850.example"
-        end = f"MID {{mid}} Message-ID '<{{mid}}@mail.example>'\n{DELIVERED}"
-        self.feed("MX2", lines(8850, "old", end, "a@8850.example", bait, "Mailbox"), START_S - 10 * 86400)
-        self.feed("MX2", lines(8851, "ned", end, "a@8851.example", bait, "Mailbox"))
-        reply = lines(8853, "boss", end, "ned@corp.example", bait, "Re: Mailbox").replace("boss@corp.example", other)
-        self.feed("MX2", reply.replace("MID 8853 Subject", "MID 8853 matched all recipients for per-recipient policy "
-                                       "DEFAULT in the outbound table\nMID 8853 Subject"), START_S + 600)
-        self.feed("MX2", lines(8852, "oda", end, other, bait, "Bank details"), START_S + 1200)
-        source = f"Message-ID: <8851@mail.example>\nFrom: a@8851.example\nReply-To: {other}\nSubject: Mailbox\n"
-        contains(self.report_of(source), "1 person received", "may have begun earlier", "or unlogged link",
-                 "Reply-To may belong")
-        contains(self.report_of(source, "--use", "sender"), "2 people received", "1 person replied")
-
-    def no_subject(self) -> None:
-        """Warnings that quote the bait outnumber its copies."""
-        partner = "pat@quiet.example"
-        self.feed("MX2", lines(8799, "old", DELIVERED, partner, "https://quiet.example/", "Hi"), START_S - 2 * 86400)
-        for first, crook in ((8800, partner), (8810, "")):
-            wave = dict(enumerate([(crook, "")] * 2 + [(partner, "Warning")] * 3, first))
-            link = f"https://bait{first}.example/"
-            end = f"MID {{mid}} Message-ID '<{{mid}}@mail.example>'\n{HELD}"
-            self.feed("MX2", "".join(lines(mid, "ned", end, sender, link, subject)
-                                     for mid, (sender, subject) in wave.items()))
-            source = f"Message-ID: <{first}@mail.example>\nFrom: boss@unlogged.example\n\n{link}\n"
-            contains(self.node.muster("triage", "-", secret=source), f"MID {first}")
-            self.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
-                                        for mid, (sender, subject) in wave.items()])
-            plan = self.node.call("case.plan", {"search": {"key": "url", "value": link}, "message": {"sender": crook},
-                                                "observables": [{"type": "url", "value": link}]}, 60)
-            check_equal(f"unlike the mail of <{crook}>", {one["mid"] for one in plan["copies"] if one.get("unlike")},
-                        set(range(first + 2, first + 5)))
-
-    def click_before_the_mail(self) -> None:
-        """The proxy's clock is behind, and it has logged nothing since."""
-        self.feed("MX1", lines(80, "pam", DELIVERED, "a@soon.example", "https://soon.example/"), START_S + 320)
-        self.read("WEB", request("https://soon.example/", "pam"))
-        case = self.contain("sender:a@soon.example", "--block", "none", *ACT)["case"]
-        contains(self.node.muster("case", "report", case), "1 user clicked")
-
-    def guesses_and_faults(self) -> None:
-        done = self.contain(f"sender:{SENDER} to:dan@corp.example", "--held", "release", "--guessed", *ACT)
-        check_equal("a release blocks nothing", [one["what"] for one in done["items"] if one["state"] == "done"],
-                    ["release"])
-        check_equal("released", self.one.state()["released"], [103])
-        for fault, code in (("403", EXIT_FAILED), ("lost", EXIT_UNKNOWN)):
-            self.two.state(quarantined=[held(107, 12, "hal")], requests=[], rest_fault=fault, rest_fault_on="DELETE")
-            done = self.contain(SEARCH, "--block", "none", *ACT, expect=code)
-            check_equal(f"sent with {fault}", self.two.state()["requests"].count("DELETE quarantine/messages"), 1)
-            contains(self.node.muster("case", "report", done["case"]), "failed or")
-        check_equal("after a lost answer the quarantine tells",
-                    [(one["state"], "no longer has it" in one["detail"]) for one in done["items"]
-                     if " of mx2 " in one["target"]], [("unknown", True)])
-        self.two.state(rest_fault="html", rest_fault_on="GET")
-        copies = self.contain(SEARCH, "--check")["plan"]["copies"]
-        check_equal("a gateway that fails", [one["state"] for one in copies if one["appliance"] == "mx2"], ["unread"])
-        done = self.contain(SEARCH, "--held", "keep", "--block", "domain", *ACT, expect=EXIT_FAILED)
-        contains(next(one["detail"] for one in done["items"] if one["state"] == "failed"), "mx1: completed; mx2: ")
-        contains(self.node.muster("case", "report", done["case"]), "| failed; mx1: completed; mx2: ")
-        self.two.state(rest_fault="")
-        self.feed("MX3", lines(30, "ivy", HELD, "boss@corp.example"))
-        done = self.contain("sender:boss@corp.example", "--block", "sender,domain", *ACT, expect=EXIT_LEFT)
-        check_equal("an own sender at an unknown gateway",
-                    [(one["state"], "own domain" in one["detail"]) for one in done["items"]],
-                    [("left", True), ("left", True), ("left", False)])
-
-    def names_in_capitals(self) -> None:
-        """As CEF logs write them. And a domain includes those below it."""
-        names = {60: ("MY REVIEW", "My Review"), 61: ("DLP", "DLP"), 62: ("VIRUS", "Virus"), 63: ("ODDONE", "OddOne")}
-        sender = "a@mail.caps.example"
-        self.feed("MX2", "".join(lines(mid, "max", HELD.replace("Policy", logged), sender, "https://www.caps.example/")
-                                 for mid, (logged, _) in names.items()))
-        self.two.state(deleted=[], quarantined=[held(mid + 100, mid, "max", sender=sender, quarantine=name)
-                                                for mid, (_, name) in names.items()])
-        done = self.contain("domain:caps.example", "--block", "none", *ACT, expect=EXIT_LEFT)
-        check_equal("deleted", sorted(self.two.state()["deleted"]), [160, 161, 162])
-        check_equal("suggested", [one["value"] for one in done["plan"]["blocks"] if one["suggested"]],
-                    ["mail.caps.example", "https://www.caps.example/"])
-
-    def identity(self) -> None:
-        """Each row of the table has its own MID: at its gateway, and then centrally, from an unknown one."""
-        table = json.loads(pathlib.Path(__file__).parents[1].joinpath("web/held_cases.json").read_text())
-        long = {"logged": {"subject": "長" * 200}, "shown": {"subject": "[SPAM] " + "長" * 200}, "state": "found"}
-        cases, link, text = dict(enumerate([*table["cases"], long], 200)), "https://twin.example/", ""
-        for mid, case in cases.items():
-            mail = {**table["mail"], **case["logged"]}
-            more = "".join(f"MID {mid} ICID {mid} RID 1 To: <{one}>\n" for one in mail["recipients"][1:])
-            text += lines(mid, "ann", more + HELD, mail["sender"], link, mail["subject"])
-        self.feed("MX2", text)
-        rows = [held(mid, mid, "ann", **{**table["mail"], **case["shown"]}) for mid, case in cases.items()]
-        manager = Appliance(self.world, "sma", "SMA")
-        manager.state(product="sma")
-        manager.add_rest(self.node, "--rest-url", manager.endpoint("rest") + "/sma")
-        for holder, best in ((self.two, "found"), (manager, "guessed")):
-            holder.state(deleted=[], quarantined=[{**row, "esa_host": "elsewhere.example"} for row in rows])
-            done = self.contain(f"url:{link}", "--guessed", "--block", "none", *ACT, expect=EXIT_LEFT)
-            check_equal("the copies", {one["mid"]: one["state"] for one in done["plan"]["copies"]},
-                        {mid: case["state"].replace("found", best) for mid, case in cases.items()})
-            check_equal("deleted", sorted(holder.state(quarantined=[])["deleted"]),
-                        [mid for mid, case in cases.items() if case["state"] in ("found", "guessed")])
-            contains(str(done["items"]), "has another subject", "has other recipients", "the log has none")
-        self.similar_spam(manager)
-        self.central_copies()
-
     def states(self, search: str) -> list[tuple[int, str]]:
         return sorted((one["mid"], one["state"]) for one in self.contain(search, "--check")["plan"]["copies"])
 
-    def similar_spam(self, manager: Appliance) -> None:
-        """240 has a twin at another appliance, and 241 a rewritten subject. The search for 242 shows the twin of 243,
-        but not 243. 244 is in a policy quarantine called Spam, and its twin in the spam quarantine."""
-        link, spam = "https://similar.example/", "ISQ: Quarantined MID {mid}"
 
-        def logged(mid: int, name: str, end: str = spam) -> str:
-            return lines(mid, name, end, "a@similar.example", link)
-
-        def row(number: int, name: str, **more: object) -> dict:
-            return {**held(number, 0, name, sender="a@similar.example", quarantine=""), **more}
-
-        self.feed("MX2", logged(243, "cat"), START_S - 900)
-        self.feed("MX2", logged(240, "ann") + logged(241, "ben") + logged(244, "dan", HELD.replace("Policy", "Spam"))
-                  + lines(242, "cat", spam, "a@similar.example", link, "B"))
-        manager.state(quarantined=[row(1, "ann")])
-        self.two.state(quarantined=[
-            row(1, "ann"), row(2, "ben", subject="Withheld"), row(3, "cat", subject="B [SPAM]"),
-            row(4, "cat", received=START_S - 480), row(5, "cat", received=START_S - 900),
-            row(6, "dan"), row(7, "dan", quarantine="Spam", esa_mid=244)])
-        check_equal("similar spam", self.states(f"url:{link}"),
-                    [(240, "unsure"), (241, "unsure"), (242, "guessed"), (243, "unsure"), (244, "found")])
-
-    def spam_in_another_zone(self) -> None:
-        """The log was read nine hours off. Only the copy of 248 is gone."""
-        sender = "a@zone.example"
-        self.feed("MX2", "".join(lines(mid, name, "ISQ: Quarantined MID {mid}", sender, "https://zone.example/")
-                                 for mid, name in ((247, "ann"), (248, "ben"))))
-        for hours in (-9, 9):
-            self.two.state(quarantined=[
-                held(1, 0, "ann", sender=sender, quarantine="", received=START_S + hours * 3600),
-                held(2, 0, "ben", subject="Other", quarantine="", received=START_S + hours * 3600)])
-            check_equal(f"{hours} hours off", self.states(f"sender:{sender}"), [(247, "unsure"), (248, "gone")])
-
-    def outgoing_sender(self) -> None:
-        """An own domain that is neither set nor learnt."""
-        sender, link = "sam@branch.example", "https://quoted.example/pay"
-        outgoing = "MID {mid} matched all recipients for per-recipient policy DEFAULT in the outbound table\n"
-        self.feed("MX1", lines(7013, "out", outgoing + DELIVERED, sender, link))
-        shown = self.contain(f"sender:{sender} or url:{link}", "--check")
-        check_equal("suggested", {one["value"]: one["suggested"] for one in shown["plan"]["blocks"]},
-                    {sender: False, "branch.example": False, link: True})
-        check_equal("warnings", sum("may be your own" in one["detail"] for one in shown["items"]), 2)
-
-    def one_name(self) -> None:
-        mail = f"From: {SENDER}\nTo: gus@corp.example\nSubject: {SUBJECT}\n"
-        wait_for("the appliances are listed", lambda: "MX2" in self.node.muster("appliance", "list"), 30)
-        contains(self.node.muster("triage", "-", secret=mail), "MID 11 on mx2 (MX2)")
-        check_equal("the released name, and the entry's", [
-            (one["name"], one.get("entry")) for one in self.node.call("appliance.list")["appliances"]
-            if one["serial"] == "MX2"], [("MX2", "mx2")])
-
-    def central_copies(self) -> None:
-        """Without the management appliance, nothing shows that they are gone."""
-        accepted = "\nMID {mid} RID [0] Response 'ok:  Message 7 accepted'"
-        ends = {245: HELD.replace("quarantined to", "enqueued for transfer to centralized quarantine")
-                + f"\n{DELIVERED} (centralized policy quarantine){accepted}",
-                246: f"ISQ: Tagging MID 246 for quarantine\n{DELIVERED} (external quarantine){accepted}"}
-        self.feed("MX2", "".join(lines(mid, "eve", end, "a@far.example", "https://far.example/")
-                                 for mid, end in ends.items()))
-        check_equal("with it", self.states("sender:a@far.example"), [(mid, "gone") for mid in ends])
-        self.node.muster("appliance", "remove", "sma", "--yes")
-        check_equal("without it", self.states("sender:a@far.example"), [(mid, "no_access") for mid in ends])
-
-    def twins(self) -> None:
-        """Two messages look the same in the spam quarantine. Only if both are in the wave may they go."""
-        sender = "a@pair.example"
-        self.feed("MX2", "".join(lines(mid, "ann", "ISQ: Quarantined MID {mid}", sender, f"https://pair.example/{mid}")
-                                 for mid in (250, 251)))
-        self.two.state(deleted=[], quarantined=[held(n, 0, "ann", sender=sender, quarantine="") for n in (1, 2)])
-        options = ("--guessed", "--block", "none", *ACT)
-        contains(str(self.contain("url:https://pair.example/250", *options, expect=EXIT_LEFT)), "fit this one equally")
-        check_equal("deleted", self.two.state()["deleted"], [])
-        self.contain(f"sender:{sender}", *options)
-        check_equal("deleted", sorted(self.two.state()["deleted"]), [1, 2])
-
-    def copy_that_is_not_stored(self) -> None:
-        """A stranger's mail has got its MID since."""
-        self.node.call("records.submit", {"feed": "test", "records": [{
-            **record("MX2", 255), "sender": "a@lost.example", "start_ms": START_S * 1000, "last_ms": START_S * 1000,
-            "relations": [{"relation": "split_into", "mid": 256}]}]})
-        self.feed("MX2", lines(256, "zoe", HELD, "friend@good.example", "https://good.example/"), START_S + 86400)
-        plan = self.contain("sender:a@lost.example", "--check")["plan"]
-        check_equal("copies, and people for whom they are held",
-                    (plan["copies"], [one for one in plan["wave"]["lists"] if one["list"] == "held"]), ([], []))
-
-    def several_quarantines(self) -> None:
-        sender = "a@both.example"
-        self.feed("MX2", lines(260, "ann", f"{HELD}\n{HELD.replace('Policy', 'Virus')}", sender, "https://b.example/"))
-        rows = [held(7, 260, "ann", sender=sender, quarantine=name) for name in ("Policy", "Virus", "Unlogged")]
-        for act, count, code, left in (("release", 2, 0, 0), ("delete", 2, 0, 1), ("release", 3, EXIT_LEFT, 1)):
-            self.two.state(quarantined=rows[:count])
-            done = self.contain(f"sender:{sender}", "--held", act, "--block", "none", *ACT, expect=code)
-            check_equal(f"{act} from {count}", len(self.two.state()["quarantined"]), left)
-        contains(str(done["items"]), "the quarantine Unlogged has it too")
-        self.two.state(quarantined=rows[:2])
-        case = self.contain("url:https://b.example/", "--held", "keep", "--block", "none", *ACT)["case"]
-        contains(self.world.muster(self.node, "quarantine", "release", "Policy", "mx2", "7", *ACT)[2],
-                 "until the quarantine Virus releases it")
-        contains(self.node.muster("case", "report", case), "Release message 7", "1 of them was not deleted")
-        self.node.muster("quarantine", "release", "Virus", "mx2", "7", *ACT)
-        check("of them" not in self.node.muster("case", "report", case), "both have released it")
-
-    def many_blocks(self) -> None:
-        """Own addresses are refused, so that no time goes into listing them."""
-        self.feed("MX2", "".join(lines(mid, "ann", DELIVERED, f"s{mid}@corp.example", f"https://lots.example/{mid}")
-                                 for mid in range(300, 326)))
-        plan = self.contain("domain:lots.example", "--block", "sender", *ACT, expect=EXIT_LEFT)["plan"]
-        check_equal("what is offered", (sum(one["suggested"] for one in plan["blocks"]), plan["more_blocks"],
-                                        plan["more_telling"]), (25, ["email", "url"], True))
-        contains(self.node.muster("case", "contain", "domain:lots.example", "--reason", "why", expect=EXIT_USAGE),
-                 "more envelope senders than", "more links than")
-        self.contain("domain:lots.example", "--block", "domain", *ACT)
-
-    def many_copies(self) -> None:
-        """A gateway shows only its newest 100."""
-        mids = range(1000, 1120)
-        self.feed("MX2", "".join(lines(mid, f"user{mid}", HELD, "bulk@many.example") for mid in mids))
-        self.two.state(deleted=[], quarantined=[held(mid + 5000, mid, f"user{mid}", sender="bulk@many.example")
-                                                for mid in mids])
-        done = self.contain("sender:bulk@many.example", "--block", "none", *ACT)
-        check_equal("deleted", sorted(self.two.state()["deleted"]), [mid + 5000 for mid in mids])
-        contains(self.node.muster("case", "report", done["case"]), "120 held copies were deleted", "user1119@")
-
-    def large_wave(self) -> None:
-        """It is counted whole, and says how much of it is kept."""
-        for first in (1, 401):
-            records = [{**record("BIG", mid), "sender": "all@big.example", "subject": "長" * 300, "recipient_count": 2,
-                        "recipients": [f"{side}{mid}@corp.example" for side in "ab"]}
-                       for mid in range(first, first + 400)]
-            self.node.call("records.submit", {"feed": "test", "records": records})
-        case = self.contain("sender:all@big.example", "--block", "none", *ACT)["case"]
-        contains(self.node.muster("case", "report", case), "800 messages arrived", "1600 people received",
-                 "The case keeps only the first")
-
-    def nothing_leaves(self) -> None:
-        """Nor from the cases that were made before something was withheld."""
-        self.node.muster("export", "omit", "subjects,recipients")
-        self.cluster.add_credentials()
-        done = self.contain(SEARCH, "--held", "keep", "--block", "none", *ACT)
-        check_equal("the title", done["plan"]["title"],
-                    time.strftime("Wave of mail, %Y-%m-%d %H:%M UTC", time.gmtime(START_S)))
-        wait_for("it is saved", lambda: self.node.call("case.show", {"case": done["case"]})["cloud"] == "saved", 60)
-        sent = [json.dumps(one) for one in self.cluster.cloud.json("/casebooks")]
-        check(bool(sent) and not re.search(r"(?<!boss)@corp.example|Confirm|CORP", "".join(sent)), f"sent: {sent}")
-
-    def after_retention(self) -> None:
-        for kind in ("mail", "web"):
-            self.node.muster("retention", "set", kind, "3", "--yes")
-        search = {"key": "query", "value": f"url:{LINK}", "until_ms": (START_S + 3600) * 1000}
-        wait_for("the records are deleted", lambda: self.node.call("report.count", search)["count"] == 0, 90)
-        who = self.report[self.report.index("## What happened"):self.report.index("## What was done")]
-        contains(self.node.muster("case", "report", "1"), who, self.report[self.report.index("## Messages"):])
-        self.feed("MX2", lines(41, "joe", DELIVERED), int(time.time()) - 600)
-        for period, has_gap in (((), True), (("--since", "1d"), False)):
-            done = self.contain(SEARCH, *period, "--block", "none", *ACT)
-            deleted = done["plan"]["wave"]["gaps"].get("deleted") or {}
-            check_equal(f"a gap in the report and the plan of {period}",
-                        ("has deleted mail from before" in self.node.muster("case", "report", done["case"]),
-                         bool(deleted.get("mail_before"))), (has_gap, has_gap))
-
-    def after_a_restore(self) -> None:
-        path, key = (os.path.join(self.world.directory, name) for name in ("snapshot", "key"))
-        self.feed("MX2", lines(40, "joe", HELD, "new@other.example"), int(time.time()) - 600)
-        self.node.muster("cluster", "recovery-key", key)
-        self.node.muster("snapshot", "save", path)
-        self.node.stop()
-        self.node = Node(self.world, "restored", self.cluster.cloud)
-        self.node.start()
-        self.cluster.wait_standalone(self.node)
-        self.node.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")
-        wait_for("it leads", lambda: self.node.status()["quorum"], 60, PASSING)
-        contains(self.node.muster("case", "report", "1"), "7 messages arrived", "held copies were deleted")
-        self.two.state(requests=[])
-        done = self.contain("sender:new@other.example", *ACT, expect=EXIT_REFUSED)
-        check("paused" in done["plan"]["no_actions"] and done["case"], f"while paused: {done}")
-        contains(self.node.muster("case", "contain", "sender:new@other.example", *ACT, expect=EXIT_REFUSED),
-                 "since a restore\n  how to fix: An administrator")
-        check_equal("calls while paused", self.two.state()["requests"], [])
+@pytest.fixture(scope="module")
+def gateways(module_world: World) -> dict[Appliance, dict]:
+    """Simulators are slow to start, so the tests share two. Each comes with the state in which it began."""
+    made = [Appliance(module_world, "mx1", "MX1"), Appliance(module_world, "mx2", "MX2")]
+    return {one: {field: value for field, value in one.state().items() if field not in ("fingerprint", "host_key")}
+            for one in made}
 
 
-def change_of_leader(world: World) -> None:
+@pytest.fixture
+def site(world: World, gateways: dict[Appliance, dict]) -> Site:
+    for gateway, first_state in gateways.items():
+        gateway.state(**first_state)
+    made = Site(world, list(gateways))
+    made.write_logs()
+    return made
+
+
+def test_nothing_happens_without_confirmation(site: Site) -> None:
+    question = site.node.muster("case", "contain", SEARCH, "--reason", "why", expect=EXIT_USAGE)
+    contains(question, "Messages: 7,", "Received it: 2", "Held for: 5", "Clicked, and reached the site: 1",
+             "Add 2 entries to the block list of 2 gateways. Delete 3 held copies")
+    plan = site.contain(SEARCH, "--check")["plan"]
+    check_equal("the copies", sorted((one["appliance"], one["mid"], one["state"]) for one in plan["copies"]),
+                [("mx1", 12, "found"), ("mx1", 14, "found"), ("mx1", 15, "guessed"), ("mx1", 16, "gone"),
+                 ("mx2", 12, "found")])
+    check_equal("the block list", [(one["value"], one["earlier"], one["suggested"]) for one in plan["blocks"]],
+                [(SENDER, 0, True), ("evil.example", 1, False), (LINK, 0, True)])
+    for arguments, code in [(("--", "-sender:a@b.example"), EXIT_USAGE), (("sender:no@no.example",), EXIT_REFUSED),
+                            ((SEARCH, "--held", "burn"), EXIT_USAGE), ((SEARCH, "--block", "link,"), EXIT_USAGE)]:
+        site.node.muster("case", "contain", *ACT, *arguments, expect=code)
+    site.node.muster("case", "contain", SEARCH, "--yes", expect=EXIT_USAGE)
+    check_equal("changes and cases", (site.changes(), site.node.call("case.list").get("cases", [])), ([], []))
+
+
+def one_step(site: Site) -> str:
+    """Makes case 1 of the messages of write_logs(), and returns its report."""
+    done = site.contain(SEARCH, *ACT, expect=EXIT_LEFT)
+    check_equal("deleted", [sorted(one.state()["deleted"]) for one in (site.one, site.two)], [[101, 102], [101]])
+    for gateway in (site.one, site.two):
+        terms = gateway.state()["dictionaries"]["machine"]
+        check(len(terms["muster_senders"]) == 1 and re.search(terms["muster_senders"][0], SENDER), str(terms))
+        check(len(terms["muster_urls"]) == 1 and re.search(terms["muster_urls"][0], LINK), str(terms))
+    check_equal("the outcomes", sorted(one["state"] for one in done["items"]), ["done"] * 5 + ["left"] * 3)
+    audit = site.node.call("audit.list", {"method": "remedy_ask"})["lines"]
+    check_equal("the audit log", [one["comment"] for one in audit], ["payroll phishing"] * 5)
+    site.node.muster("case", "note", "# Called *Ann*\n1. [see](http://evil.example)\n\n===\n<script>")
+    report = site.node.muster("case", "report")
+    contains(report, "7 messages arrived", "2 people received the mail", "quarantine for 5", "1 user clicked",
+             "3 held copies were deleted", "2 entries were added", r"`CORP\ann@AD`", "`gus@corp.example`",
+             "At least 2 of them were not deleted or released", "| mx2 | 12 |", "mail that may be unrelated",
+             r"`` Confirm \| <b>your</b> `pay` ``", "> &nbsp;===")
+    check_equal("uid 0 is called root", ("uid 0" in report, "by root" in report),
+                (False, os.geteuid() == 0))
+    outside_code = re.sub(r"(`+)(?!`).*?(?<!`)\1(?!`)", "", report)
+    check(not re.search(r"<|evil\.|\*Ann|^> [#1=]", outside_code, re.M), f"text became markup: {outside_code}")
+    return report
+
+
+def test_one_step_contains_and_reports(site: Site) -> None:
+    one_step(site)
+
+
+def test_later_deletions_join_the_case(site: Site) -> None:
+    """Other mail of the wave's sender does not count as a copy."""
+    sender = "late@later.example"
+    site.feed("MX2", lines(8990, "ned", HELD, sender, "https://later.example/"))
+    site.two.state(quarantined=[held(mid, mid, "ned", sender=sender) for mid in (8990, 8991, 8992)])
+    for _ in range(2):
+        case = site.contain(f"sender:{sender}", "--held", "keep", "--block", "sender", *ACT)["case"]
+    site.node.muster("quarantine", "delete", "Policy", "mx2", "8990", "--case", "", *ACT, expect=EXIT_USAGE)
+    site.one.state(quarantined=[held(8990, 8990, "oda", sender=sender)])
+    site.node.muster("quarantine", "delete", "Policy", "mx1", "8990", "--since", "9d", *ACT)
+    for mid, options, is_shown in ((8991, (), False), (8992, ("--case", case), True), (8990, (), True)):
+        site.node.muster("quarantine", "delete", "Policy", "mx2", str(mid), "--since", "9d", *options, *ACT)
+        report = site.node.muster("case", "report", case)
+        check_equal(report, (f"Delete message {mid}" in report, "1 of them was not deleted" in report),
+                    (is_shown, mid != 8990))
+    contains(report, "1 entry was added", "2 held copies were deleted")
+
+
+def test_a_case_has_only_what_was_confirmed(site: Site) -> None:
+    """A message that comes after the plan stays out of the case, and a repeated request makes no second one."""
+    query = {"search": {"key": "query", "value": SEARCH}}
+    until_ms = site.node.call("case.plan", query, 60)["until_ms"]
+    site.feed("MX2", lines(20, "late", DELIVERED), until_ms // 1000 + 60)
+    query = {"search": {**query["search"], "until_ms": until_ms}, "request_id": os.urandom(16)}
+    first, second = (site.node.call("case.contain", query, 60)["case"]["id"] for _ in range(2))
+    check_equal("the case", (second, site.node.call("case.wave", {"case": first})["wave"]["message_count"]),
+                (first, 7))
+    site.node.muster("case", "remove", first, "--yes")
+    site.node.muster("case", "report", first, expect=EXIT_REFUSED)
+
+
+def test_only_the_responding_role_may_act(site: Site) -> None:
+    """Here only administrators may act."""
+    one_step(site)
+    before = site.changes()
+    for role, code in (("viewer", EXIT_NOT_AUTHORISED), ("operator", EXIT_REFUSED)):
+        certificate, key = operator_files(site.cluster, role, role)
+        far = ("--address", site.node.settings["rpc_listen"], "--certificate", certificate, "--key", key)
+        said = site.node.muster(*far, "case", "contain", SEARCH, *ACT, expect=code)
+        check_equal(f"a case of the {role}: {said}", "created: case" in said, role == "operator")
+        contains(site.node.muster(*far, "case", "report", "1"), "7 messages arrived")
+    check_equal("changes", site.changes(), before)
+
+
+def test_an_unlogged_link_counts(site: Site) -> None:
+    """A triage knows it from the file, and passes it on."""
+    site.feed("MX1", lines(50, "kim", DELIVERED, "quiet@quiet.example", "https://good.example/"))
+    site.read("WEB", request("https://hidden.example/a", "kim") + request("https://hidden.example/b", "lee"))
+    query = {"search": {"key": "query", "value": "sender:quiet@quiet.example class:mail"},
+             "observables": [{"type": "domain", "value": "hidden.example"}]}
+    site.feed("MX1", lines(2, "old", DELIVERED, "a@good.example", "https://good.example/"), START_S - 2 * 86400)
+    links = [{"type": "url", "value": f"https://{host}.example/new"} for host in ("good", "hidden")]
+    blocks = site.node.call("case.plan", {**query, "observables": links}, 60)["blocks"]
+    check_equal("a new link on a familiar host", [one["value"] for one in blocks if one.get("suggested")],
+                ["https://hidden.example/new"])
+    case = site.node.call("case.contain", query, 60)["case"]["id"]
+    lists = {one["list"]: one["rows"] for one in site.node.call("case.wave", {"case": case})["wave"]["lists"]}
+    check_equal("who clicked", [(one["person"], one.get("recipient", False)) for one in lists["clicked"]],
+                [("CORP\\kim@AD", True), ("CORP\\lee@AD", False)])
+
+
+def test_mail_of_strangers_is_left(site: Site) -> None:
+    """A bank's own mail is in the wave because the phishing mail links to the bank, too."""
+    bank, bait = "https://www.bank.example/terms", "https://bait.example/a"
+    both = f"MID {{mid}} URL {bank} has reputation 0.0 matched Condition: URL Reputation Rule\n{HELD}"
+    mails = {70: ("a@bait.example", "Pay now"), 71: ("b@bait.example", "Pay now"),
+             72: ("a@bait.example", "Pay today"), 73: ("news@bank.example", "Your statement")}
+    own = "https://portal.example/77"
+    site.feed("MX2", "".join(lines(mid, "ned", both.replace(bank, own) if mid == 72 else both, sender,
+                                   bank if mid == 73 else bait, subject)
+                             for mid, (sender, subject) in mails.items()))
+    site.two.state(deleted=[], quarantined=[held(mid + 100, mid, "ned", sender=sender, subject=subject)
+                                            for mid, (sender, subject) in mails.items()])
+    search = "domain:bait.example or domain:bank.example"
+
+    def guessed(text: str, observables: list[dict] | None = None, **message: str) -> list[int]:
+        query = {"search": {"key": "query", "value": text}, "message": message, "observables": observables or []}
+        copies = site.node.call("case.plan", query, 60)["copies"]
+        return sorted(one["mid"] for one in copies if one["state"] == "guessed")
+
+    check_equal("beside the main part", guessed(search), [73])
+    check_equal("beside a reported mail", guessed(search, sender=mails[73][0], subject="Your statement"),
+                [70, 71, 72])
+    check_equal("without a main part", guessed(f"{search} -sender:a@bait.example"), [71, 73])
+    check_equal("senders that are named", guessed("sender:b@bait.example or sender:news@bank.example"), [])
+    by_words, crook = "sender:a@bait.example subject:pay", mails[70][0]
+    for named, expected in (({}, [72]), ({"url": own}, [72]), ({"email": "a@bait.example"}, [72]),
+                            ({"url": bait}, [72])):
+        observables = [{"type": kind, "value": value} for kind, value in named.items()]
+        check_equal(f"the sender's mail with the subject's words, in a case with {named}",
+                    guessed(by_words, sender=crook, subject="Pay now", observables=observables), expected)
+        check_equal(f"the same, if no message has the reported subject ({named})",
+                    guessed(by_words, sender=crook, subject="Pay", observables=observables), [70, 72])
+    check_equal("the same, with the link in the search",
+                guessed(f"{by_words} url:{bait}", sender=crook, subject="Pay now"), [72])
+    contains(site.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE),
+             'from <news@bank.example> with the subject "Your statement":\n  leave   MID 73 ',
+             'from <a@bait.example> with the subject "Pay now":\n  delete  MID 70 ')
+    done = site.contain(search, *ACT, expect=EXIT_LEFT)
+    check_equal("deleted", sorted(site.two.state()["deleted"]), [170, 171, 172])
+    check_equal("suggested", [one["value"] for one in done["plan"]["blocks"] if one["suggested"]],
+                ["bait.example", bait])
+    check_equal("actions in `case show`", site.node.muster("case", "show").count(" completed\n"), 5)
+    site.contain(search, "--guessed", "--block", "none", *ACT)
+    check_equal("deleted by choice", sorted(site.two.state()["deleted"]), [170, 171, 172, 173])
+
+    site.read("WEB", request(bait, "ned") + request(bank, "oda"))
+    for told in ({"type": "domain", "value": "bait.example"}, {"type": "url", "value": bait}):
+        wave = site.node.call("case.plan", {"search": {"key": "query", "value": search + " class:mail"},
+                                            "observables": [told]}, 60)["wave"]
+        check_equal(f"clicks on {told}", [one["people"] for one in wave["lists"] if one["list"] == "clicked"], [1])
+
+
+def test_copies_of_the_reported_mail(site: Site) -> None:
+    """A subject does not tell whose mail was reported: there may be none, or strangers may have it, too."""
+    logo, icon, bait, scan, known = map("https://{}.example/".format, ("logo", "icon", "lure", "scan", "good"))
+    sign, foot, own = map("https://{}.example/".format, ("sign", "foot", "own"))
+    abused, customer = "bob@partner.example", "customer@provider.example"
+    banner = "https://aka.ms/LearnAboutSenderIdentification"
+    many = " ".join(f"https://brand{n}.example/" for n in range(18))
+
+    def signature(first: int, count: int) -> str:
+        return " ".join(f"https://sign{first}-{n}.example/" for n in range(count))
+
+    # The reported file's links, where they are not those of the copy.
+    in_file = {8300: f"{signature(8300, 1)} https://bait8300.example/", 8500: "", 8600: signature(8600, 2),
+               8150: f"[See {banner}] https://net.example/"}
+    # Each has the reported mail, a copy of it, and then honest mail.
+    waves = {
+        7100: [(abused, logo, "")] * 2 + [("news@shop.example", logo, "Offers")] * 3,
+        # The link may be the sender's signature, so the copy with another subject is a guess.
+        7200: [(abused, icon, "Reminder"), (abused, icon, "Last call"), ("desk@inn.example", icon, "Reminder"),
+               *[("desk@inn.example", icon, "Receipt")] * 2],
+        7300: [("crook@provider.example", bait, "Question"), ("mate@provider.example", bait, "Question"),
+               *[(customer, known, "Question")] * 2],
+        # Here all are copies, but the first and last lack the link, so the last looks like 7503.
+        7400: [(abused, known, "Scan"), ("x@far.example", scan, "Scan"), (abused, scan, "Scan"),
+               (abused, known, "Scan")],
+        # The bait, a link or a file, comes in a real thread.
+        7500: [(abused, "https://thread.example/", "RE: Order")] * 2 + [(abused, known, "RE: Order")] * 2,
+        7600: [(abused, known, "RE: Quote")] * 4,
+        # Tags and capitals make no other sender, so 7703 is not even in the wave.
+        7700: [(f"prvs=0123abcdef={abused}", known, "Debt"), (f"prvs=0124fedcba={abused}", known, "Debt"),
+               *[(f"prvs=0123abcdef={abused}", known, "Contract")] * 2],
+        7750: [(f"SRS0={tag}=far.example=bob@provider.example", known, subject) for tag, subject in
+               (("aB3x=Q7", "Dues"), ("k9Lm=Q8", "Dues"), ("aB3x=Q7", "Lunch"), ("aB3x=Q7", "Lunch"))],
+        **{first: [(f"{local}@provider.example", known, subject) for subject in [f"Fee {first}"] * 2 + ["Tea"] * 2]
+           for first, local in ((7760, "al+SRS=bb=Q2=far.example=bob"),
+                                (7770, "SRS1=b=one.example==bb=Q2=far.example=bob"))},
+        # A new sender's tag is not worth blocking.
+        7780: [("prvs=0123abcdef=x@tag.example", known, "Toll")] * 2,
+        # The last two may be copies, but share only the subject. That of 7795 is familiar.
+        **{first: [(f"x@{first}-{n // 2}.example", f"{known}{first}/{n}", subject) for n in range(4)]
+           for first, subject in ((7790, "Wages"), (7795, "Hello"))},
+        7800: [(abused.title(), known, "Loan"), (abused, known, "Loan")],
+        # Honest mail has the new signature or footer without the bait, or a clicked link of its own.
+        7900: [(abused, f"http://192.0.2.79/a {sign}", "Fax")] * 2 + [(abused, sign, "Terms")] * 2,
+        7950: [(abused, f"{many} https://last.example/", "Memo")] * 2 + [(abused, many, "Minutes")] * 2,
+        8000: [("x@fake.example", f"https://fake.example/ {foot}", "Bill")] * 2
+        + [("news@foot.example", foot, "Bill")] * 2,
+        # The bait is cut from the record (8200, 8500), not logged (8300), left out of the search (8400),
+        # or logged only for another copy (8600).
+        **{first: [(abused, f"{links} {last}", f"Pay {first}")] * 2 + [(abused, links, "Notes")] * 2
+           for first, links, last in (
+               (8200, signature(8200, 32), "https://bait8200.example/"), (8300, signature(8300, 1), known),
+               (8500, " ".join(f"{signature(8500, 1)}{n}" for n in range(64)), "https://z8500.example/"))},
+        8400: [(abused, signature(8400, 21), "Bonus")] * 2
+        + [("x@far.example", f"{signature(8400, 1)} https://sign8400-20.example/", "Bonus"),
+           (abused, signature(8400, 20), "Notes")],
+        8600: [(abused, signature(8600, count), subject)
+               for count, subject in ((1, "Raise"), (1, "Raise"), (2, "Your raise"), (1, "Notes"))],
+        # A new sender is the same under each tag, and a known one is no stranger to its own wave.
+        8160: [(f"prvs=012{n}abcdef=new@partner.example", "https://tax.example/", f"Tax{n}") for n in range(4)],
+        # A new sender alone is not enough, nor is the beginning of a subject.
+        8130: [("tom@partner.example", "https://voice.example/", "Voicemail")] * 2
+        + [("tom@partner.example", known, "Contract")] * 2,
+        8140: [("sue@partner.example", known, "長" * 110 + end) for end in "AABB"],
+        8165: [("real@partner.example", known, "Bank")] * 2
+        + [("prvs=0123abcdef=real@partner.example", known, "Agenda")] * 2,
+        8170: [(f"prvs=0123abcdef={abused}", "https://trap.example/", "Fine")] * 2
+        + [(abused, "https://trap.example/", "Penalty")] * 2,
+        # Replies quote banners: Microsoft's, which somebody has opened, and the site's own.
+        8180: [(f"x@8180-{n}.example", f"https://web.example/ {banner}", "RE: Key") for n in range(2)],
+        8190: [(sender, "https://help.corp.example/", "RE: Sum")
+               for sender in ["x@8190.example"] * 2 + [customer] * 2],
+        8195: [(sender, "https://wiki.annex.example/", "RE: Total")
+               for sender in ["x@8195.example"] * 2 + [customer] * 2],
+        # All are copies. The mailbox has added a banner, whose link no log has.
+        8150: [(f"x@8150-{n}.example", "https://net.example/", "Parcel") for n in range(4)],
+        8100: [(abused, "https://hook.example/", "RE: Plan")] * 2 + [(abused, own, "RE: Plan")] * 2}
+    site.read("WEB", request(own, "ned") + request(banner, "oda"))
+    site.feed("MX2", lines(7001, "old", DELIVERED, abused, known, "Hello")
+              + lines(7002, "old", DELIVERED, customer, known, "Hello"), START_S - 2 * 86400)
+    states, warned, suggested = [], [], {}
+    for first, wave in waves.items():
+        ends = [f"MID {first} Message-ID '<{first}@mail.example>'\n{DELIVERED}", HELD, DELIVERED, HELD, HELD]
+        if first == 8165:  # A delivery to another recipient logs the From header.
+            ends[3] = ("MID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
+                       "Message done DCID {mid} MID {mid} to RID [1] [('from', 'real@partner.example')]\n" + HELD)
+        if first == 7600:
+            ends[:2] = [f"MID {{mid}} SHA {'Ab' * 32} filename a.js queued for analysis\n{end}" for end in ends[:2]]
+        site.feed("MX2", "".join(lines(first + n, "ned", ends[n], *mail) for n, mail in enumerate(wave)))
+        site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                    for mid, (sender, _, subject) in enumerate(wave, first)])
+        (sender, _, subject), (_, link, _) = wave[:2]
+        file = pathlib.Path(site.world.directory, "reported.eml")
+        file.write_text(f"Message-ID: <{first}@mail.example>\nFrom: {sender}\nTo: ned@corp.example\n"
+                        f"Subject: {subject}\n\n{in_file.get(first, link)}\n")
+        _, out, err = site.world.muster(site.node, "-o", "json", "triage", str(file), "--contain", "--check")
+        states += [(one["mid"], one["state"]) for one in json.loads(out)["plan"]["copies"]]
+        suggested[first] = [one["value"] for one in json.loads(out)["plan"]["blocks"] if one["suggested"]]
+        if "other mail with this subject" in err:
+            warned.append(first)
+        if first == 7780:
+            contains(site.world.muster(site.node, "triage", str(file), "--contain", "--check")[2], "its tag")
+        if first == 8300:
+            code, _, rest = site.world.muster(site.node, "triage", str(file), "--ignore", in_file[first].split()[1])
+            check(code == 0 and "the log lacks" not in rest, f"without the unlogged link: {rest}")
+        if first >= 8200:
+            contains(err, "the log lacks" if first in (8200, 8300, 8600) else "than were examined")
+            check(signature(first, 1) not in suggested[first], f"a signature is in {suggested[first]}")
+    for name, expected in (("real", {8166: "found", 8168: "guessed"}), ("new", {8161: "found", 8163: "found"})):
+        first = min(expected) - 1
+        site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                    for mid, (sender, _, subject) in enumerate(waves[first], first)])
+        copies = site.contain(f"sender:{name}@partner.example", "--check")["plan"]["copies"]
+        check_equal(f"by a search for {name}@", {one["mid"]: one["state"] for one in copies}, expected)
+    check_equal("waves whose subject other mail has", warned, [7790, 8190, 8195])
+    check_equal("blocks with and without a tag", (suggested[7780], suggested[7790]), ([], ["x@7790-0.example"]))
+    check("tom@partner.example" in suggested[8130], f"the reported sender is not in {suggested[8130]}")
+    check_equal("blocked links", [one for one in suggested[8180] if "/" in one], ["https://web.example/"])
+    check("https://net.example/" in suggested[8150], f"the bait is not in {suggested[8150]}")
+    check_equal("the copies", dict(states),
+                dict.fromkeys((7101, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
+                | dict.fromkeys((7761, 7771, 7781, 7791, 7796, 7951, 8201, 8301, 8401, 8501, 8601), "found")
+                | dict.fromkeys((8131, 8141, 8151, 8153, 8161, 8163, 8166, 8171, 8181, 8191, 8196), "found")
+                | dict.fromkeys((7201, 8133, 8143, 8168, 8173, 8203, 8303, 8403, 8503, 8603), "guessed")
+                | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 7953, 8003, 8103),
+                                "guessed"))
+
+
+def test_a_forged_from_spares_its_owner(site: Site) -> None:
+    """The real owner of a new From address has held mail, too. A delivery to somebody else logs its header."""
+    for first, crook, tag in ((8700, "bounce-1-ned=corp.example@bulk.example", "prvs=0123abcdef="),
+                              (8710, "x@8710.example", ""), (8720, "x@8720.example", "bounce-"), (8730, "", ""),
+                              (8740, "", "bounce-")):
+        real = f"ann@real{first}.example"
+        wave = dict(enumerate([(crook, "Fee"), (crook, "Last call" if crook else "Fee"), (tag + real, "Minutes"),
+                               (tag + real, "Fee")], first))
+        end = ("MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
+               f"Message done DCID {{mid}} MID {{mid}} to RID [1] [('from', '{real}')]\n{HELD}")
+        site.feed("MX2", "".join(lines(mid, "ned", end, sender,
+                                       f"https://{first if sender == crook else mid}.example/", subject)
+                                 for mid, (sender, subject) in wave.items()))
+        site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                    for mid, (sender, subject) in wave.items()])
+        source = f"Message-ID: <{first}@mail.example>\nFrom: {real}\nSubject: Fee\n\nPay.\n"
+        out = site.world.muster(site.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
+        check_equal(crook, {one["mid"] - first: one["state"] for one in json.loads(out)["plan"]["copies"]},
+                    {0: "found", 1: "found", 2: "guessed", 3: "guessed"})
+
+
+def test_other_customers_of_a_bulk_mailer_are_guesses(site: Site) -> None:
+    """Its customers share the envelope sender, and here the subject. A delivery to somebody else logs From."""
+    known, home = "bounce@mailer.example", "https://mailer.example/"
+    site.feed("MX2", lines(8899, "old", DELIVERED, known, home, "Hi"), START_S - 2 * 86400)
+    sdr = "header-from: mailer.example, reply-to: desk.example"
+    copies = [("Desk <no@mailer.example>", sdr), ('"desk" <NO@mailer.example>', sdr), ("no@mailer.example", sdr),
+              ("no@mailer.example (Desk)", ""), ("Desk <no@mailer.example (Desk)>", ""), ("", sdr), ("", "")]
+    others = [("Desk <shop@mailer.example>", sdr), ("Shop <no@mailer.example>", sdr),
+              ("Shop: no@mailer.example;", sdr), ("no@mailer.example (Shop)", sdr),
+              ("", sdr.replace("mailer", "shop")), ("", sdr.replace("desk", "shop")),
+              ("", sdr.replace("desk.example", "Not Present"))]
+    for first, sender, link, likes in ((8900, known, home, copies), (8920, "bounce@mailer2.example", home, copies),
+                                       (8940, known, "https://bait8940.example/", copies + others),
+                                       (8960, known, home, [("", ""), ("", sdr), ("no@mailer.example", sdr)])):
+        subject, text = f"Bill {first}", ""
+        wave = {mid: [one.replace("mailer", f"m{first}").replace("desk.", f"d{first}.") for one in author]
+                for mid, author in enumerate(dict.fromkeys(likes + others), first)}
+        for mid, (header, domains) in wave.items():
+            end = f"MID {mid} Message-ID '<{mid}@mail.example>'\n"
+            if domains:
+                end += f"MID {mid} SDR: Domains for which SDR is requested: {domains}\n"
+            if header:
+                end += (f"MID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
+                        f"Message done DCID {mid} MID {mid} to RID [1] [('from', '{header}')]\n")
+            text += lines(mid, "ned", end + HELD, sender, link, subject)
+        site.feed("MX2", text)
+        site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject) for mid in wave])
+        source = (f"Message-ID: <{first}@mail.example>\nFrom: Desk <no@m{first}.example>\n"
+                  f"Reply-To: pay@d{first}.example\nSubject: {subject}\n\n{link}\n")
+        out = site.world.muster(site.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
+        check_equal(subject, {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
+                    {mid: "found" if mid < first + len(likes) else "guessed" for mid in wave})
+        contains(site.node.muster("triage", "-", "--contain", "--reason", "why", secret=source, expect=EXIT_USAGE),
+                 "another From: shop.example:", "another Reply-To: shop.example:", "another Reply-To: <>:")
+
+
+def test_a_shared_tracker_is_not_blocked(site: Site) -> None:
+    """A mailer that is new to the site leads the links of all its customers through one host."""
+    sender = "bounce@mailer3.example"
+    wave = {8980: ("crook", "Fine"), 8981: ("crook", "Urgent"), 8982: ("crook2", "Fine"), 8983: ("shop", "Order"),
+            8984: ("crook", "Fine"), 8985: ("crook3", "Fine")}
+    links = {mid: f"https://hop.example/{8980 if mid == 8985 else mid}" for mid in wave}
+    end = ("MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} SDR: Domains for which SDR is requested: "
+           "header-from: %s.example, reply-to: Not Present\n" + HELD)
+    site.feed("MX2", "".join(lines(mid, "ned", end % author, sender, links[mid], subject)
+                             for mid, (author, subject) in wave.items()))
+    site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                for mid, (_, subject) in wave.items()])
+    source = "Message-ID: <8980@mail.example>\nFrom: a@crook.example\nSubject: Fine\n\nhttps://hop.example/8980\n"
+    out = site.world.muster(site.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
+    plan = json.loads(out)["plan"]
+    check_equal("the copies", {one["mid"]: one["state"] for one in plan["copies"]},
+                {8980: "found", 8981: "found", 8982: "guessed", 8983: "guessed", 8984: "found", 8985: "found"})
+    check_equal("preselected blocks", [one["value"] for one in plan["blocks"] if one["suggested"]], [])
+
+
+def test_dmarc_tells_authors_apart(site: Site) -> None:
+    """The gateway has no SDR, so only DMARC names the From domain, and nothing tells of a Reply-To."""
+    sender = "bounce@mailer4.example"
+    wave = {6130: ("thief", "Toll"), 6131: ("thief", "Reminder"), 6132: ("store", "Offers")}
+    end = ("MID {mid} Message-ID '<{mid}@mail.example>'\n"
+           "MID {mid} DMARC: Message from domain %s.example, DMARC pass\n" + HELD)
+    site.feed("MX2", "".join(lines(mid, "ned", end % author, sender, f"https://via.example/{mid}", subject)
+                             for mid, (author, subject) in wave.items()))
+    site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                for mid, (_, subject) in wave.items()])
+    source = ("Message-ID: <6130@mail.example>\nFrom: a@thief.example\nReply-To: b@thief.example\n"
+              "Subject: Toll\n\nhttps://via.example/6130\n")
+    out = site.world.muster(site.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
+    check_equal("the copies", {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
+                {6130: "found", 6131: "found", 6132: "guessed"})
+
+
+def test_a_commented_reply_to_tells_authors_apart(site: Site) -> None:
+    """Two customers of a mailer differ only in Reply-To, and one writes its name before the address."""
+    sender, at = "bounce@mailer5.example", stamp(START_S)
+    wave = {6140: "pay@rogue.example", 6141: "pay@rogue.example", 6142: "(Shop) help@kiosk.example"}
+    site.read("MX2", "".join(
+        f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID={mid} "
+        f"start={at} end={at} suser={sender} duser=ned@corp.example act=QUARANTINED msg='Dues' "
+        f"cs4Label=ExternalMsgID cs4='<{mid}@mail.example>' ESAFriendlyFrom=no@mailer5.example "
+        f"ESAFinalActionDetails=To POLICY ESAReplyTo={header}\n" for mid, header in wave.items()))
+    site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject="Dues") for mid in wave])
+    source = f"Message-ID: <6140@mail.example>\nFrom: no@mailer5.example\nReply-To: {wave[6140]}\nSubject: Dues\n"
+    out = site.world.muster(site.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
+    check_equal("the copies", {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
+                {6140: "found", 6141: "found", 6142: "guessed"})
+
+
+def test_harmless_visits_are_no_clicks(site: Site) -> None:
+    """The SOC follows the advice of a CERT that quotes the bait, and Zoe opens an app's front page as ever.
+    But Ned clicks a page that had a victim two days ago, and Ben a copy's link at another domain."""
+    app, advice, bait = "https://app.example/", "https://isac.example/advice", "https://bait8880.example/"
+    kit, rotated = "https://kit.example/", "https://r2.example/"
+    end = f"MID {{mid}} Message-ID '<{{mid}}@mail.example>'\n{DELIVERED}"
+    waves = {8880: (bait, 0), 8881: (f"{app}#/doc/evil", 0), 8882: (f"{app}login#ned", 1),
+             8883: (f"https://r1.example/ {kit}", 1)}
+    copies = "".join(lines(mid, "ned", end, f"a@{mid}.example", link, "Sign") for mid, (link, _) in waves.items())
+    site.feed("MX2", copies + lines(8884, "soc", end, "cert@isac.example", f"{bait} {advice}", "Warning")
+              + lines(8885, "ben", end, "a@r2.example", f"{rotated} {kit}", "Sign now"))
+    site.read("WEB", request(app, "zoe", START_S - 9 * 86400) + request(f"{app}login", "oda", START_S - 2 * 86400)
+              + request(app, "zoe") + request(advice, "soc") + request(f"{app}login", "ned")
+              + request(rotated, "ben"))
+    for mid, (link, clicks) in waves.items():
+        source = f"Message-ID: <{mid}@mail.example>\nFrom: a@{mid}.example\nSubject: Sign\n\n{link}\n"
+        _, out, err = site.world.muster(site.node, "triage", "-", "--contain", "--check", secret=source)
+        check_equal(f"in the triage and the plan: {out}{err}", (out + err).count("reached the site: 1"), 2 * clicks)
+        check_equal(err, "clicks may be missing" in err, mid == 8881)
+        report = site.report_of(source)
+        check_equal(report, "clicks may be missing" in report, mid == 8881)
+        if mid == 8881:
+            contains(site.node.muster("triage", "-", "--use", link, secret=source), "reached the site: 1")
+            contains(site.report_of(source, "--use", link), "1 user clicked")
+
+
+def test_a_copy_with_malware_is_named(site: Site) -> None:
+    """The reported mail passed as clean. A copy that shares only its file was convicted, and has no sender."""
+    scan = scan_lines("c" * 64)
+    text = (lines(8870, "ned", scan + DELIVERED, "a@8870.example", subject="Scan")
+            + lines(8871, "oda", scan + "MID {mid} antivirus positive 'Troj/Doc-A'\n" + HELD, "", subject="Fax"))
+    site.feed("MX2", re.sub(r".* URL .*\n", "", text))
+    site.two.state(quarantined=[held(8871, 8871, "oda", sender="", subject="Fax")])
+    source = "Message-ID: <8870@mail.example>\nFrom: a@8870.example\nSubject: Scan\n"
+    _, out, err = site.world.muster(site.node, "triage", "-", secret=source)
+    check("Threats found: Troj/Doc-A\n" in out and "may be unrelated" in err, out + err)
+    contains(site.report_of(source).replace("`", ""), "- Threats found: Troj/Doc-A\n",
+             "clicks may be missing", "1 of them was not deleted")
+    site.node.muster("quarantine", "delete", "Policy", "mx2", "8871", "--since", "9d", *ACT)
+    report = site.node.muster("case", "report")
+    check("1 held copy was deleted" in report and "not deleted" not in report, report)
+
+
+def test_familiar_malware_is_named(site: Site) -> None:
+    """A partner sent the file ten days ago, and again today. Then it is convicted."""
+    digest, partner = "d" * 64, "pal@partner8860.example"
+    end = scan_lines(digest) + DELIVERED
+    site.feed("MX2", lines(8860, "old", DELIVERED, partner, "https://8860.example/"), START_S - 20 * 86400)
+    site.feed("MX2", lines(8861, "old", end, partner, "https://8860.example/", "Old"), START_S - 10 * 86400)
+    site.feed("MX2", lines(8862, "ned", end, "a@8862.example", "https://8862.example/", "Fax")
+              + lines(8863, "oda", end, partner, "https://8860.example/", "Parcel"))
+    source = "Message-ID: <8862@mail.example>\nFrom: a@8862.example\nSubject: Fax\n"
+    contains(site.report_of(source), "1 person received")
+    logo = scan_lines("e" * 64).replace("a.doc", "new.png")
+    site.feed("MX2", lines(8864, "pia", "MID {mid} antivirus positive 'Troj/Z'\n" + logo + end, "a@8864.example",
+                           "https://8864.example/", "Note"))
+    contains(site.report_of(source.replace("8862", "8864")), "1 person received", "may be malware")
+    site.feed("MX2", verdict_line(digest, START_S + 3600), START_S + 3600)
+    search = {"key": "query", "value": f"sha256:{digest} verdict:malware result:delivered"}
+    wait_for("the verdict reaches the mail", lambda: site.node.call("report.count", search)["count"] == 4)
+    contains(site.report_of(source), "1 person received", "W32.Late", "may be malware")
+    report = site.report_of(source, "--use", digest)
+    check("3 people received" in report and "may be malware" not in report, report)
+    (row,) = site.node.call("report.indicators", {"text": digest})["rows"]
+    check_equal("the verdict is no sighting", (row["messages"], row["last_seen_ms"]), (4, START_S * 1000))
+
+
+def test_an_older_bait_is_named(site: Site) -> None:
+    """One copy came ten days ago, so the bait is familiar. The crook also writes from his Reply-To."""
+    bait, other = "https://bait8850.example/a", "boss@other8850.example"
+    end = f"MID {{mid}} Message-ID '<{{mid}}@mail.example>'\n{DELIVERED}"
+    site.feed("MX2", lines(8849, "old", DELIVERED, "a@good.example", "https://good.example/"), START_S - 20 * 86400)
+    site.feed("MX2", lines(8850, "old", end, "a@8850.example", bait, "Mailbox"), START_S - 10 * 86400)
+    site.feed("MX2", lines(8851, "ned", end, "a@8851.example", bait, "Mailbox"))
+    reply = lines(8853, "boss", end, "ned@corp.example", bait, "Re: Mailbox").replace("boss@corp.example", other)
+    site.feed("MX2", reply.replace("MID 8853 Subject", "MID 8853 matched all recipients for per-recipient policy "
+                                   "DEFAULT in the outbound table\nMID 8853 Subject"), START_S + 600)
+    site.feed("MX2", lines(8852, "oda", end, other, bait, "Bank details"), START_S + 1200)
+    source = f"Message-ID: <8851@mail.example>\nFrom: a@8851.example\nReply-To: {other}\nSubject: Mailbox\n"
+    contains(site.report_of(source), "1 person received", "may have begun earlier", "or unlogged link",
+             "Reply-To may belong")
+    contains(site.report_of(source, "--use", "sender"), "2 people received", "1 person replied")
+
+
+def test_mail_without_a_subject(site: Site) -> None:
+    """Warnings that quote the bait outnumber its copies."""
+    partner = "pat@quiet.example"
+    site.feed("MX2", lines(8799, "old", DELIVERED, partner, "https://quiet.example/", "Hi"), START_S - 2 * 86400)
+    for first, crook in ((8800, partner), (8810, "")):
+        wave = dict(enumerate([(crook, "")] * 2 + [(partner, "Warning")] * 3, first))
+        link = f"https://bait{first}.example/"
+        end = f"MID {{mid}} Message-ID '<{{mid}}@mail.example>'\n{HELD}"
+        site.feed("MX2", "".join(lines(mid, "ned", end, sender, link, subject)
+                                 for mid, (sender, subject) in wave.items()))
+        source = f"Message-ID: <{first}@mail.example>\nFrom: boss@unlogged.example\n\n{link}\n"
+        contains(site.node.muster("triage", "-", secret=source), f"MID {first}")
+        site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                    for mid, (sender, subject) in wave.items()])
+        plan = site.node.call("case.plan", {"search": {"key": "url", "value": link}, "message": {"sender": crook},
+                                            "observables": [{"type": "url", "value": link}]}, 60)
+        check_equal(f"unlike the mail of <{crook}>", {one["mid"] for one in plan["copies"] if one.get("unlike")},
+                    set(range(first + 2, first + 5)))
+
+
+def test_a_click_before_the_mail_counts(site: Site) -> None:
+    """The proxy's clock is behind, and it has logged nothing since."""
+    site.feed("MX1", lines(80, "pam", DELIVERED, "a@soon.example", "https://soon.example/"), START_S + 320)
+    site.read("WEB", request("https://soon.example/", "pam"))
+    case = site.contain("sender:a@soon.example", "--block", "none", *ACT)["case"]
+    contains(site.node.muster("case", "report", case), "1 user clicked")
+
+
+def test_guesses_and_faults_are_told(site: Site) -> None:
+    one_step(site)
+    done = site.contain(f"sender:{SENDER} to:dan@corp.example", "--held", "release", "--guessed", *ACT)
+    check_equal("a release blocks nothing", [one["what"] for one in done["items"] if one["state"] == "done"],
+                ["release"])
+    check_equal("released", site.one.state()["released"], [103])
+    for fault, code in (("403", EXIT_FAILED), ("lost", EXIT_UNKNOWN)):
+        site.two.state(quarantined=[held(107, 12, "hal")], requests=[], rest_fault=fault, rest_fault_on="DELETE")
+        done = site.contain(SEARCH, "--block", "none", *ACT, expect=code)
+        check_equal(f"sent with {fault}", site.two.state()["requests"].count("DELETE quarantine/messages"), 1)
+        contains(site.node.muster("case", "report", done["case"]), "failed or")
+    check_equal("after a lost answer the quarantine tells",
+                [(one["state"], "no longer has it" in one["detail"]) for one in done["items"]
+                 if " of mx2 " in one["target"]], [("unknown", True)])
+    site.two.state(rest_fault="html", rest_fault_on="GET")
+    copies = site.contain(SEARCH, "--check")["plan"]["copies"]
+    check_equal("a gateway that fails", [one["state"] for one in copies if one["appliance"] == "mx2"], ["unread"])
+    done = site.contain(SEARCH, "--held", "keep", "--block", "domain", *ACT, expect=EXIT_FAILED)
+    contains(next(one["detail"] for one in done["items"] if one["state"] == "failed"), "mx1: completed; mx2: ")
+    contains(site.node.muster("case", "report", done["case"]), "| failed; mx1: completed; mx2: ")
+    site.two.state(rest_fault="")
+    site.feed("MX3", lines(30, "ivy", HELD, "boss@corp.example"))
+    done = site.contain("sender:boss@corp.example", "--block", "sender,domain", *ACT, expect=EXIT_LEFT)
+    check_equal("an own sender at an unknown gateway",
+                [(one["state"], "own domain" in one["detail"]) for one in done["items"]],
+                [("left", True), ("left", True), ("left", False)])
+
+
+def test_names_of_quarantines_in_capitals(site: Site) -> None:
+    """As CEF logs write them. And a domain includes those below it."""
+    names = {60: ("MY REVIEW", "My Review"), 61: ("DLP", "DLP"), 62: ("VIRUS", "Virus"), 63: ("ODDONE", "OddOne")}
+    sender = "a@mail.caps.example"
+    site.feed("MX2", "".join(lines(mid, "max", HELD.replace("Policy", logged), sender, "https://www.caps.example/")
+                             for mid, (logged, _) in names.items()))
+    site.two.state(deleted=[], quarantined=[held(mid + 100, mid, "max", sender=sender, quarantine=name)
+                                            for mid, (_, name) in names.items()])
+    done = site.contain("domain:caps.example", "--block", "none", *ACT, expect=EXIT_LEFT)
+    check_equal("deleted", sorted(site.two.state()["deleted"]), [160, 161, 162])
+    check_equal("suggested", [one["value"] for one in done["plan"]["blocks"] if one["suggested"]],
+                ["mail.caps.example", "https://www.caps.example/"])
+
+
+def test_held_copies_are_identified(site: Site) -> None:
+    """Each row of the table has its own MID: at its gateway, and then centrally, from an unknown one."""
+    table = json.loads(pathlib.Path(__file__).parents[1].joinpath("web/held_cases.json").read_text())
+    long = {"logged": {"subject": "長" * 200}, "shown": {"subject": "[SPAM] " + "長" * 200}, "state": "found"}
+    cases, link, text = dict(enumerate([*table["cases"], long], 200)), "https://twin.example/", ""
+    for mid, case in cases.items():
+        mail = {**table["mail"], **case["logged"]}
+        more = "".join(f"MID {mid} ICID {mid} RID 1 To: <{one}>\n" for one in mail["recipients"][1:])
+        text += lines(mid, "ann", more + HELD, mail["sender"], link, mail["subject"])
+    site.feed("MX2", text)
+    rows = [held(mid, mid, "ann", **{**table["mail"], **case["shown"]}) for mid, case in cases.items()]
+    manager = Appliance(site.world, "sma", "SMA")
+    manager.state(product="sma")
+    manager.add_rest(site.node, "--rest-url", manager.endpoint("rest") + "/sma")
+    for holder, best in ((site.two, "found"), (manager, "guessed")):
+        holder.state(deleted=[], quarantined=[{**row, "esa_host": "elsewhere.example"} for row in rows])
+        done = site.contain(f"url:{link}", "--guessed", "--block", "none", *ACT, expect=EXIT_LEFT)
+        check_equal("the copies", {one["mid"]: one["state"] for one in done["plan"]["copies"]},
+                    {mid: case["state"].replace("found", best) for mid, case in cases.items()})
+        check_equal("deleted", sorted(holder.state(quarantined=[])["deleted"]),
+                    [mid for mid, case in cases.items() if case["state"] in ("found", "guessed")])
+        contains(str(done["items"]), "has another subject", "has other recipients", "the log has none")
+    similar_spam(site, manager)
+    central_copies(site)
+
+
+def similar_spam(site: Site, manager: Appliance) -> None:
+    """240 has a twin at another appliance, and 241 a rewritten subject. The search for 242 shows the twin of 243,
+    but not 243. 244 is in a policy quarantine called Spam, and its twin in the spam quarantine."""
+    link, spam = "https://similar.example/", "ISQ: Quarantined MID {mid}"
+
+    def logged(mid: int, name: str, end: str = spam) -> str:
+        return lines(mid, name, end, "a@similar.example", link)
+
+    def row(number: int, name: str, **more: object) -> dict:
+        return {**held(number, 0, name, sender="a@similar.example", quarantine=""), **more}
+
+    site.feed("MX2", logged(243, "cat"), START_S - 900)
+    site.feed("MX2", logged(240, "ann") + logged(241, "ben") + logged(244, "dan", HELD.replace("Policy", "Spam"))
+              + lines(242, "cat", spam, "a@similar.example", link, "B"))
+    manager.state(quarantined=[row(1, "ann")])
+    site.two.state(quarantined=[
+        row(1, "ann"), row(2, "ben", subject="Withheld"), row(3, "cat", subject="B [SPAM]"),
+        row(4, "cat", received=START_S - 480), row(5, "cat", received=START_S - 900),
+        row(6, "dan"), row(7, "dan", quarantine="Spam", esa_mid=244)])
+    check_equal("similar spam", site.states(f"url:{link}"),
+                [(240, "unsure"), (241, "unsure"), (242, "guessed"), (243, "unsure"), (244, "found")])
+
+
+def test_spam_in_another_zone_is_unsure(site: Site) -> None:
+    """The log was read nine hours off. Only the copy of 248 is gone."""
+    sender = "a@zone.example"
+    site.feed("MX2", "".join(lines(mid, name, "ISQ: Quarantined MID {mid}", sender, "https://zone.example/")
+                             for mid, name in ((247, "ann"), (248, "ben"))))
+    for hours in (-9, 9):
+        site.two.state(quarantined=[
+            held(1, 0, "ann", sender=sender, quarantine="", received=START_S + hours * 3600),
+            held(2, 0, "ben", subject="Other", quarantine="", received=START_S + hours * 3600)])
+        check_equal(f"{hours} hours off", site.states(f"sender:{sender}"), [(247, "unsure"), (248, "gone")])
+
+
+def test_an_outgoing_sender_is_not_blocked(site: Site) -> None:
+    """An own domain that is neither set nor learnt."""
+    sender, link = "sam@branch.example", "https://quoted.example/pay"
+    outgoing = "MID {mid} matched all recipients for per-recipient policy DEFAULT in the outbound table\n"
+    site.feed("MX1", lines(7013, "out", outgoing + DELIVERED, sender, link))
+    shown = site.contain(f"sender:{sender} or url:{link}", "--check")
+    check_equal("suggested", {one["value"]: one["suggested"] for one in shown["plan"]["blocks"]},
+                {sender: False, "branch.example": False, link: True})
+    check_equal("warnings", sum("may be your own" in one["detail"] for one in shown["items"]), 2)
+
+
+def test_an_appliance_has_one_name(site: Site) -> None:
+    mail = f"From: {SENDER}\nTo: gus@corp.example\nSubject: {SUBJECT}\n"
+    wait_for("the appliances are listed", lambda: "MX2" in site.node.muster("appliance", "list"), 30)
+    contains(site.node.muster("triage", "-", secret=mail), "MID 11 on mx2 (MX2)")
+    check_equal("the released name, and the entry's", [
+        (one["name"], one.get("entry")) for one in site.node.call("appliance.list")["appliances"]
+        if one["serial"] == "MX2"], [("MX2", "mx2")])
+
+
+def central_copies(site: Site) -> None:
+    """Without the management appliance, nothing shows that they are gone."""
+    accepted = "\nMID {mid} RID [0] Response 'ok:  Message 7 accepted'"
+    ends = {245: HELD.replace("quarantined to", "enqueued for transfer to centralized quarantine")
+            + f"\n{DELIVERED} (centralized policy quarantine){accepted}",
+            246: f"ISQ: Tagging MID 246 for quarantine\n{DELIVERED} (external quarantine){accepted}"}
+    site.feed("MX2", "".join(lines(mid, "eve", end, "a@far.example", "https://far.example/")
+                             for mid, end in ends.items()))
+    check_equal("with it", site.states("sender:a@far.example"), [(mid, "gone") for mid in ends])
+    site.node.muster("appliance", "remove", "sma", "--yes")
+    check_equal("without it", site.states("sender:a@far.example"), [(mid, "no_access") for mid in ends])
+
+
+def test_twins_go_only_together(site: Site) -> None:
+    """Two messages look the same in the spam quarantine. Only if both are in the wave may they go."""
+    sender = "a@pair.example"
+    site.feed("MX2", "".join(lines(mid, "ann", "ISQ: Quarantined MID {mid}", sender, f"https://pair.example/{mid}")
+                             for mid in (250, 251)))
+    site.two.state(deleted=[], quarantined=[held(n, 0, "ann", sender=sender, quarantine="") for n in (1, 2)])
+    options = ("--guessed", "--block", "none", *ACT)
+    contains(str(site.contain("url:https://pair.example/250", *options, expect=EXIT_LEFT)), "fit this one equally")
+    check_equal("deleted", site.two.state()["deleted"], [])
+    site.contain(f"sender:{sender}", *options)
+    check_equal("deleted", sorted(site.two.state()["deleted"]), [1, 2])
+
+
+def test_a_copy_that_is_not_stored_is_not_held(site: Site) -> None:
+    """A stranger's mail has got its MID since."""
+    site.node.call("records.submit", {"feed": "test", "records": [{
+        **record("MX2", 255), "sender": "a@lost.example", "start_ms": START_S * 1000, "last_ms": START_S * 1000,
+        "relations": [{"relation": "split_into", "mid": 256}]}]})
+    site.feed("MX2", lines(256, "zoe", HELD, "friend@good.example", "https://good.example/"), START_S + 86400)
+    plan = site.contain("sender:a@lost.example", "--check")["plan"]
+    check_equal("copies, and people for whom they are held",
+                (plan["copies"], [one for one in plan["wave"]["lists"] if one["list"] == "held"]), ([], []))
+
+
+def test_a_copy_in_several_quarantines(site: Site) -> None:
+    sender = "a@both.example"
+    site.feed("MX2", lines(260, "ann", f"{HELD}\n{HELD.replace('Policy', 'Virus')}", sender, "https://b.example/"))
+    rows = [held(7, 260, "ann", sender=sender, quarantine=name) for name in ("Policy", "Virus", "Unlogged")]
+    for act, count, code, left in (("release", 2, 0, 0), ("delete", 2, 0, 1), ("release", 3, EXIT_LEFT, 1)):
+        site.two.state(quarantined=rows[:count])
+        done = site.contain(f"sender:{sender}", "--held", act, "--block", "none", *ACT, expect=code)
+        check_equal(f"{act} from {count}", len(site.two.state()["quarantined"]), left)
+    contains(str(done["items"]), "the quarantine Unlogged has it too")
+    site.two.state(quarantined=rows[:2])
+    case = site.contain("url:https://b.example/", "--held", "keep", "--block", "none", *ACT)["case"]
+    contains(site.world.muster(site.node, "quarantine", "release", "Policy", "mx2", "7", *ACT)[2],
+             "until the quarantine Virus releases it")
+    contains(site.node.muster("case", "report", case), "Release message 7", "1 of them was not deleted")
+    site.node.muster("quarantine", "release", "Virus", "mx2", "7", *ACT)
+    check("of them" not in site.node.muster("case", "report", case), "both have released it")
+
+
+def test_more_blocks_than_are_offered(site: Site) -> None:
+    """Own addresses are refused, so that no time goes into listing them."""
+    site.feed("MX2", "".join(lines(mid, "ann", DELIVERED, f"s{mid}@corp.example", f"https://lots.example/{mid}")
+                             for mid in range(300, 326)))
+    plan = site.contain("domain:lots.example", "--block", "sender", *ACT, expect=EXIT_LEFT)["plan"]
+    check_equal("what is offered", (sum(one["suggested"] for one in plan["blocks"]), plan["more_blocks"],
+                                    plan["more_telling"]), (25, ["email", "url"], True))
+    contains(site.node.muster("case", "contain", "domain:lots.example", "--reason", "why", expect=EXIT_USAGE),
+             "more envelope senders than", "more links than")
+    site.contain("domain:lots.example", "--block", "domain", *ACT)
+
+
+def test_more_copies_than_a_gateway_shows(site: Site) -> None:
+    """A gateway shows only its newest 100."""
+    mids = range(1000, 1120)
+    site.feed("MX2", "".join(lines(mid, f"user{mid}", HELD, "bulk@many.example") for mid in mids))
+    site.two.state(deleted=[], quarantined=[held(mid + 5000, mid, f"user{mid}", sender="bulk@many.example")
+                                            for mid in mids])
+    done = site.contain("sender:bulk@many.example", "--block", "none", *ACT)
+    check_equal("deleted", sorted(site.two.state()["deleted"]), [mid + 5000 for mid in mids])
+    contains(site.node.muster("case", "report", done["case"]), "120 held copies were deleted", "user1119@")
+
+
+def test_a_large_wave_is_counted_whole(site: Site) -> None:
+    """It is counted whole, and says how much of it is kept."""
+    for first in (1, 401):
+        records = [{**record("BIG", mid), "sender": "all@big.example", "subject": "長" * 300, "recipient_count": 2,
+                    "recipients": [f"{side}{mid}@corp.example" for side in "ab"]}
+                   for mid in range(first, first + 400)]
+        site.node.call("records.submit", {"feed": "test", "records": records})
+    case = site.contain("sender:all@big.example", "--block", "none", *ACT)["case"]
+    contains(site.node.muster("case", "report", case), "800 messages arrived", "1600 people received",
+             "The case keeps only the first")
+
+
+def test_nothing_withheld_leaves(site: Site) -> None:
+    """Nor from the cases that were made before something was withheld."""
+    one_step(site)
+    site.report_of(f"From: {SENDER}\nTo: gus@corp.example\nSubject: {SUBJECT}\n")
+    site.node.muster("export", "omit", "subjects,recipients")
+    site.cluster.add_credentials()
+    done = site.contain(SEARCH, "--held", "keep", "--block", "none", *ACT)
+    check_equal("the title", done["plan"]["title"],
+                time.strftime("Wave of mail, %Y-%m-%d %H:%M UTC", time.gmtime(START_S)))
+    wait_for("it is saved", lambda: site.node.call("case.show", {"case": done["case"]})["cloud"] == "saved", 60)
+    sent = [json.dumps(one) for one in site.cluster.cloud.json("/casebooks")]
+    check(bool(sent) and not re.search(r"@corp.example|Confirm|CORP", "".join(sent)), f"sent: {sent}")
+
+
+def test_a_case_outlasts_retention(site: Site) -> None:
+    report = one_step(site)
+    for kind in ("mail", "web"):
+        site.node.muster("retention", "set", kind, "3", "--yes")
+    search = {"key": "query", "value": f"url:{LINK}", "until_ms": (START_S + 3600) * 1000}
+    wait_for("the records are deleted", lambda: site.node.call("report.count", search)["count"] == 0, 90)
+    who = report[report.index("## What happened"):report.index("## What was done")]
+    contains(site.node.muster("case", "report", "1"), who, report[report.index("## Messages"):])
+    site.feed("MX2", lines(41, "joe", DELIVERED), int(time.time()) - 600)
+    for period, has_gap in (((), True), (("--since", "1d"), False)):
+        done = site.contain(SEARCH, *period, "--block", "none", *ACT)
+        deleted = done["plan"]["wave"]["gaps"].get("deleted") or {}
+        check_equal(f"a gap in the report and the plan of {period}",
+                    ("has deleted mail from before" in site.node.muster("case", "report", done["case"]),
+                     bool(deleted.get("mail_before"))), (has_gap, has_gap))
+
+
+def test_a_case_outlasts_a_restore(site: Site) -> None:
+    one_step(site)
+    path, key = (os.path.join(site.world.directory, name) for name in ("snapshot", "key"))
+    site.feed("MX2", lines(40, "joe", HELD, "new@other.example"), int(time.time()) - 600)
+    site.node.muster("cluster", "recovery-key", key)
+    site.node.muster("snapshot", "save", path)
+    site.node.stop()
+    site.node = Node(site.world, "restored", site.cluster.cloud)
+    site.node.start()
+    site.cluster.wait_standalone(site.node)
+    site.node.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")
+    wait_for("it leads", lambda: site.node.status()["quorum"], 60, PASSING)
+    contains(site.node.muster("case", "report", "1"), "7 messages arrived", "held copies were deleted")
+    site.two.state(requests=[])
+    done = site.contain("sender:new@other.example", *ACT, expect=EXIT_REFUSED)
+    check("paused" in done["plan"]["no_actions"] and done["case"], f"while paused: {done}")
+    contains(site.node.muster("case", "contain", "sender:new@other.example", *ACT, expect=EXIT_REFUSED),
+             "since a restore\n  how to fix: An administrator")
+    check_equal("calls while paused", site.two.state()["requests"], [])
+
+
+def test_a_step_outlasts_its_leader(world: World) -> None:
     """The step goes on, and no copy is deleted twice, and each outcome is what the gateway has done."""
     gateway, cluster = Appliance(world, "mx9", "MX9"), Cluster(world, 3)
     cluster.form()
@@ -839,25 +908,3 @@ def change_of_leader(world: World) -> None:
             right = [("done", False), ("unknown", True)] if mid in state["deleted"] else [("failed", False)]
             check(told[mid] in right, f"the outcome of MID {mid}: {items}")
         check(29 <= len(state["deleted"]) == state["requests"].count("DELETE quarantine/messages"), str(state))
-
-
-def main() -> None:
-    with World("contain") as world:
-        test = Test(world)
-        for step in (test.write_logs, test.nothing_without_confirmation, test.one_step, test.only_what_was_confirmed,
-                     test.roles, test.unlogged_link, test.guesses_and_faults, test.strangers, test.reported_sender,
-                     test.forged_from, test.bulk_mailer, test.shared_tracker, test.authors_by_dmarc,
-                     test.commented_reply_to, test.no_subject, test.later_deletions,
-                     test.click_before_the_mail, test.names_in_capitals, test.identity, test.twins, test.malware,
-                     test.familiar_malware, test.older_bait,
-                     test.harmless_visits, test.spam_in_another_zone, test.outgoing_sender, test.one_name,
-                     test.copy_that_is_not_stored, test.several_quarantines, test.many_blocks, test.many_copies,
-                     test.large_wave, test.nothing_leaves, test.after_retention, test.after_a_restore):
-            print(step.__name__, flush=True)
-            step()
-    with World("contain-leader") as world:
-        change_of_leader(world)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Signing in against slapd: TLS, groups, names, passwords, a lost group, and a directory that hangs.
 
 SPDX-License-Identifier: Apache-2.0
@@ -12,6 +11,9 @@ import signal
 import socket
 import ssl
 import warnings
+from collections.abc import Iterator
+
+import pytest
 
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.page import begin, make_people, password_of
@@ -78,7 +80,40 @@ def role_of(node: Node, session: dict) -> str | None:
     return answer(node, "session.show", {"session": session["session"]}).get("role")
 
 
-def old_tls(node: Node, slapd: Slapd) -> None:
+def no_secrets(world: World, node: Node) -> None:
+    secrets = [READER_PASSWORD, *map(secret_of, USERS.values())]
+    paths = [os.path.join(folder, name) for folder, _, names in os.walk(node.data) for name in names]
+    for path in (*paths, *world.logs()):
+        with open(path, "rb") as file:
+            content = file.read()
+        check(not any(secret.encode() in content for secret in secrets), f"a password in {path}")
+
+
+@pytest.fixture
+def slapd(world: World) -> Iterator[Slapd]:
+    made = Slapd(world)
+    populate(made)
+    made.start()
+    yield made
+    made.stop()
+
+
+@pytest.fixture
+def cluster(world: World, slapd: Slapd) -> Iterator[Cluster]:
+    """One node, whose environment would switch off the checks of TLS. No test may leave a password in its files."""
+    made = Cluster(world, 1, web_user="nobody")
+    made.nodes[0].environment = {"LDAPTLS_REQCERT": "never", "LDAPTLS_REQSAN": "never", "LDAPTLS_CACERT": slapd.ca}
+    made.form()
+    yield made
+    no_secrets(world, made.nodes[0])
+
+
+@pytest.fixture
+def node(cluster: Cluster) -> Node:
+    return cluster.nodes[0]
+
+
+def test_old_tls_gets_no_password(node: Node, slapd: Slapd) -> None:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.set_ciphers("DEFAULT:@SECLEVEL=0")
     context.load_cert_chain(f"{slapd.folder}/server.crt", f"{slapd.folder}/server.key")
@@ -99,7 +134,7 @@ def old_tls(node: Node, slapd: Slapd) -> None:
         check(READER_PASSWORD.encode() not in received.result(), "the password was sent with TLS 1.1")
 
 
-def enabling(node: Node, slapd: Slapd) -> None:
+def test_enabling_tries_the_settings_first(node: Node, slapd: Slapd) -> None:
     for changes, words in (({"directory-ca": slapd.other_ca}, "TLS failed"), ({"directory-ca": ""}, "TLS failed"),
                            ({"url": slapd.misnamed_url}, "TLS failed"),
                            ({"url": slapd.starttls_url, "directory-ca": slapd.other_ca}, "TLS failed"),
@@ -120,7 +155,9 @@ def enabling(node: Node, slapd: Slapd) -> None:
     check("none of the groups" in node.muster("directory", "check", "nobody", expect=3), "and why there is none")
 
 
-def signing_in(node: Node) -> None:
+def test_names_passwords_and_roles(node: Node, slapd: Slapd) -> None:
+    make_people(node)
+    enable(node, slapd)
     for name, password, wanted in (("ada", None, ("ada", "admin")), ("vic", None, ("vic", "viewer")),
                                    ("OTTO ", secret_of("otto"), ("otto", "operator")), (ODD, None, (ODD, "admin")),
                                    ("hana", None, ("hana", "helpdesk")),
@@ -147,8 +184,9 @@ def signing_in(node: Node) -> None:
     check_equal("the access log", (entries[-1]["action"], entries[-1]["target"]), ("refused", "account:directory"))
 
 
-def one_delay(node: Node) -> None:
+def test_all_spellings_share_one_delay(node: Node, slapd: Slapd) -> None:
     """The server takes all these for ada, the full-width letters too. Each wrong password doubles the wait."""
+    enable(node, slapd)
     for spellings in (("Ada", "aDa", " ada", "ADA"),
                       ("\uff41da", "a\uff44a", "ad\uff41", "\uff41\uff44a", "\uff21da")):
         origin = next(origins)
@@ -156,7 +194,9 @@ def one_delay(node: Node) -> None:
         check(any("too many wrong passwords" in error for error in errors), f"{spellings}: {errors}")
 
 
-def own_account(node: Node, slapd: Slapd) -> None:
+def test_a_refused_own_account_is_reported(node: Node, slapd: Slapd) -> None:
+    enable(node, slapd)
+
     def is_reported() -> bool:
         return any(one.get("topic") == "directory" and "Invalid credentials" in one["what"]
                    for one in node.status().get("problems", []))
@@ -182,8 +222,9 @@ def restart(slapd: Slapd, config: str) -> None:
     slapd.start()
 
 
-def reasons(node: Node, slapd: Slapd) -> None:
+def test_reasons_are_logged_and_not_told(node: Node, slapd: Slapd) -> None:
     """The codes are those of [MS-ERREF]. no_secrets() looks for the password that the server repeats."""
+    enable(node, slapd)
     config = pathlib.Path(slapd.config).read_text()
     restart(slapd, config.partition("access to *")[0] + RETCODE)
     wait_for("hana signs in", lambda: sign_in(node, "hana").get("role"))
@@ -238,7 +279,7 @@ def outage(node: Node, slapd: Slapd) -> None:
     check("disabled the directory" in node.muster("audit", "list"), "the audit log has it")
 
 
-def on_follower(cluster: Cluster, slapd: Slapd) -> None:
+def test_changes_through_a_follower(cluster: Cluster, slapd: Slapd) -> None:
     """A follower applies a change only after the leader has acknowledged it."""
     follower = Node(cluster.world, "b", cluster.cloud)
     follower.start()
@@ -251,40 +292,9 @@ def on_follower(cluster: Cluster, slapd: Slapd) -> None:
         check("No directory" in follower.muster("directory", "status"), "the status after disabling")
 
 
-def no_secrets(world: World, node: Node) -> None:
-    secrets = [READER_PASSWORD, *map(secret_of, USERS.values())]
-    paths = [os.path.join(folder, name) for folder, _, names in os.walk(node.data) for name in names]
-    for path in (*paths, *world.logs()):
-        with open(path, "rb") as file:
-            content = file.read()
-        check(not any(secret.encode() in content for secret in secrets), f"a password in {path}")
-
-
-def main() -> None:
-    with World("directory") as world:
-        slapd = Slapd(world)
-        populate(slapd)
-        slapd.start()
-        try:
-            cluster = Cluster(world, 1, web_user="nobody")
-            node = cluster.nodes[0]
-            node.environment = {"LDAPTLS_REQCERT": "never", "LDAPTLS_REQSAN": "never", "LDAPTLS_CACERT": slapd.ca}
-            cluster.form()
-            make_people(node)
-            old_tls(node, slapd)
-            enabling(node, slapd)
-            own_account(node, slapd)
-            signing_in(node)
-            reasons(node, slapd)
-            one_delay(node)
-            losing_groups(world, node, slapd)
-            key_rotation(node)
-            outage(node, slapd)
-            on_follower(cluster, slapd)
-            no_secrets(world, node)
-        finally:
-            slapd.stop()
-
-
-if __name__ == "__main__":
-    main()
+def test_sessions_through_lost_groups_a_new_key_and_an_outage(world: World, node: Node, slapd: Slapd) -> None:
+    make_people(node)
+    enable(node, slapd)
+    losing_groups(world, node, slapd)
+    key_rotation(node)
+    outage(node, slapd)

@@ -6,6 +6,8 @@ SPDX-License-Identifier: Apache-2.0
 import pathlib
 
 from testenv.cluster import Cluster, World
+from testenv.feed import Feed, write
+from testenv.log_lines import bare_lines, stamped
 from testenv.rpc import RpcError
 from testenv.wait import Failure, check, check_equal, wait_for
 
@@ -28,14 +30,10 @@ def balance(cluster: Cluster) -> list[int]:
 
 def stall_feed(cluster: Cluster) -> None:
     """A feed that has to wait says why."""
-    world = cluster.world
-    mail, told = pathlib.Path(world.directory, "mail"), pathlib.Path(world.directory, "feed.log")
-    mail.write_text("Mon Mar 10 09:46:40 2025 Info: Start MID 5 ICID 7\n"
-                    "Mon Mar 10 09:46:41 2025 Info: Message finished MID 5 done\n")
-    feed = world.spawn([world.program("muster-feed"), "--socket", cluster.nodes[0].socket, "--serial", "F",
-                        "--give-up-after", "0", mail], told)
-    wait_for("the feed names the remedy", lambda: "discard-pending" in told.read_text())
-    feed.terminate()  # It ends after the answer to a request under way.
+    mail = write(pathlib.Path(cluster.world.directory, "mail"), stamped(AT_MS / 1000, bare_lines(5)))
+    feed = Feed(cluster.nodes[0]).start("stalled", "--serial", "F", "--give-up-after", "0", mail)
+    feed.says("discard-pending")
+    feed.process.terminate()  # It ends after the answer to a request under way.
     feed.wait()
 
 
@@ -76,8 +74,17 @@ def failing_export(cluster: Cluster) -> None:
     check(2 <= len(cluster.cloud.external_ids()) <= 5, "the cloud has none of the first records")
 
 
-def never_enabled(cluster: Cluster) -> None:
+def test_a_full_queue_is_discarded(world: World) -> None:
+    cluster = Cluster(world, 1, outbox_max=OUTBOX_MAX)
+    cluster.form()
+    full_queue(cluster)
+    failing_export(cluster)
+
+
+def test_without_an_export_the_queue_is_never_full(world: World) -> None:
     """Nothing is refused and the oldest records go. Those that are left can be exported later."""
+    cluster = Cluster(world, 1, outbox_max=1000, records_max=1000)
+    cluster.form()
     wait_for("the leader has set the limit", lambda: cluster.call("export.status")["outbox_max"] > OUTBOX_MAX)
     for first in range(1, 3000, BATCH):
         cluster.call("records.submit", records(first, BATCH))
@@ -88,19 +95,3 @@ def never_enabled(cluster: Cluster) -> None:
     cluster.call("export.enable")
     wait_for("the rest is exported", lambda: balance(cluster) == [1000, 0, 2000], 120)
     check_equal("sightings in the cloud", len(cluster.cloud.external_ids()), 1000)
-
-
-def main() -> None:
-    with World("discard") as world:
-        cluster = Cluster(world, 1, outbox_max=OUTBOX_MAX)
-        cluster.form()
-        full_queue(cluster)
-        failing_export(cluster)
-    with World("unexported") as world:
-        cluster = Cluster(world, 1, outbox_max=1000, records_max=1000)
-        cluster.form()
-        never_enabled(cluster)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The admin RPC read by others: clients in two languages that know MessagePack and nothing of muster.
 
 Ruby's msgpack and Python's are two further readings of the format, each by its own authors. Both are
@@ -11,10 +10,10 @@ import json
 import os
 import subprocess
 
-from testenv.cluster import PASSING, Cluster, World
+from testenv.cluster import Node
 from testenv.ledger import record
 from testenv.rpc import INVALID, REFUSED, UNKNOWN_METHOD
-from testenv.wait import check, check_equal, wait_for
+from testenv.wait import check, check_equal
 
 FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "foreign")
 CLIENTS = {"ruby": ["ruby", os.path.join(FOLDER, "client.rb")],
@@ -67,32 +66,21 @@ def code_of(answer):
     return answer[0][0] if answer[0] is not None else 0
 
 
-def main():
-    with World("foreign") as world:
-        cluster = Cluster(world, 1)
-        node = cluster.nodes[0]
-        node.start()
-        wait_for("it leads itself", lambda: node.status()["leader"] == node.name, 30, PASSING)
-        node.muster("cluster", "init", "office")
-        for name in CLIENTS:
-            taken, known = (answer[1] for answer in ask(name, node, [submit(f"FEED-{name}", 40)] * 2))
-            check(taken != known, f"records that are known already are not told from new ones: {taken}")
-        answers = {name: ask(name, node, READS + WRONG) for name in CLIENTS}
-        for call, ruby, python in zip(READS + WRONG, answers["ruby"], answers["python"]):
-            check_equal(f"{call[0]} as both read it", steady(ruby), steady(python))
-        reads, wrong = answers["ruby"][:len(READS)], [code_of(answer) for answer in answers["ruby"][len(READS):]]
-        check_equal("reads", [code_of(answer) for answer in reads], [0] * len(READS))
-        check_equal("methods described", {row["method"] for row in reads[1][1]["methods"]},
-                    {row["method"] for row in node.call("rpc.describe")["methods"]})
-        found = {(row["record"]["serial"], row["record"]["mid"]): row["record"] for row in reads[4][1]["records"]}
-        sent = {(f"FEED-{name}", mid): record(f"FEED-{name}", mid) for name in CLIENTS for mid in range(1, 41)}
-        check_equal("records, as they were submitted", found, sent)
-        check_equal("an unknown method", wrong[0], UNKNOWN_METHOD)
-        check(wrong[1] >= REFUSED and "machine" in answers["ruby"][len(READS) + 1][0][1], "cluster mode is not refused")
-        check(wrong[2] != 0, "a member that is none was removed")
-        check_equal("wrong types", wrong[3:], [INVALID] * 4)
-    print(f"foreign_test passed: {len(READS + WRONG)} calls, read alike in {' and '.join(CLIENTS)}", flush=True)
-
-
-if __name__ == "__main__":
-    main()
+def test_ruby_and_python_read_alike(node: Node) -> None:
+    for name in CLIENTS:
+        taken, known = (answer[1] for answer in ask(name, node, [submit(f"FEED-{name}", 40)] * 2))
+        check(taken != known, f"records that are known already are not told from new ones: {taken}")
+    answers = {name: ask(name, node, READS + WRONG) for name in CLIENTS}
+    for call, ruby, python in zip(READS + WRONG, answers["ruby"], answers["python"]):
+        check_equal(f"{call[0]} as both read it", steady(ruby), steady(python))
+    reads, wrong = answers["ruby"][:len(READS)], [code_of(answer) for answer in answers["ruby"][len(READS):]]
+    check_equal("reads", [code_of(answer) for answer in reads], [0] * len(READS))
+    check_equal("methods described", {row["method"] for row in reads[1][1]["methods"]},
+                {row["method"] for row in node.call("rpc.describe")["methods"]})
+    found = {(row["record"]["serial"], row["record"]["mid"]): row["record"] for row in reads[4][1]["records"]}
+    sent = {(f"FEED-{name}", mid): record(f"FEED-{name}", mid) for name in CLIENTS for mid in range(1, 41)}
+    check_equal("records, as they were submitted", found, sent)
+    check_equal("an unknown method", wrong[0], UNKNOWN_METHOD)
+    check(wrong[1] >= REFUSED and "machine" in answers["ruby"][len(READS) + 1][0][1], "cluster mode is not refused")
+    check(wrong[2] != 0, "a member that is none was removed")
+    check_equal("wrong types", wrong[3:], [INVALID] * 4)

@@ -6,13 +6,16 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import pathlib
 
-from testenv.cluster import Cluster, Node, World
-from testenv.page import Browser, Script, begin, download, new_script, password_of
+import pytest
+
+from testenv.cloud import Cloud
+from testenv.cluster import Cluster, Node
+from testenv.log_lines import START, stamped
+from testenv.marked_mail import AT_MS, MARK, mail, records
+from testenv.page import Browser, begin, download, new_script, password_of
 from testenv.rpc import RpcError
 from testenv.wait import Failure, check, check_equal, wait_for
 
-MARK = "zebra"
-AT_MS = 1767323045000
 SHOWN = {"at", "sender", "from", "recipients", "message_id", "serial", "mid", "results", "findings"}
 KEYS = ("subject", "word", "file", "url", "domain", "sha256", "threat", "policy", "user", "category", "class",
         "verdict", "ip", "mid", "filter", "address", "query")
@@ -23,54 +26,38 @@ TO_CARLA = ("from:ann@example.org, to:carla", "from:example.org, to:carla", "fro
             "To: Ruiz [mailto:carla@example.com]", "Ruiz <carla@example.com<mailto:carla@example.com>>",
             "Ruiz (carla@example.com)", 'To: "boss@example.com" <carla@example.com>', "宛先：ｃａｒｌａ＠example.com",
             "To: Ruiz and Sons - Back to School (Sales) <carla@example.com>", "carla[@]example[.]com")
+REQUEST = {"serial": "WSA1", "mid": 0, "icid": 1, "revision": 1, "start_ms": AT_MS, "last_ms": AT_MS,
+           "direction": "web", "disposition": "delivered", "sender_ip": "10.0.0.7",
+           "request": {"user": "ann@example.org", "url": f"https://{MARK}.example/", "method": "GET"}}
+Site = tuple[Node, Browser]
 
 
-def mail(mid: int, word: str, digit: str, outcomes: list[tuple[str, str, str]]) -> dict:
-    return {"serial": "ESA1", "mid": mid, "revision": 1, "start_ms": AT_MS + mid, "last_ms": AT_MS + mid,
-            "disposition": outcomes[0][1], "response": outcomes[0][2], "direction": "incoming",
-            "sender": "ann@example.org", "from": "Ann Lee <lee@example.org>", "message_id": f"<{mid}@example.org>",
-            "recipients": [one[0] for one in outcomes], "recipient_count": len(outcomes),
-            "outcomes": [{"rid": rid, "recipient": to, "disposition": what, "response": why, "at_ms": AT_MS + mid,
-                          "host": f"192.0.2.{digit}"} for rid, (to, what, why) in enumerate(outcomes)],
-            "reply_to": f"{word}@example.org",
-            "subject": f"{word} salaries", "subject_raw": word, "names_raw": [word], "size": len(word),
-            "sender_ip": f"198.51.100.{digit}", "sender_host": f"{word}.example", "relay_ip": f"192.0.2.{digit}",
-            "sbrs": digit, "sender_group": word, "policy": word, "tls": word, "request": {"user": word},
-            "verdicts": [f"antivirus positive '{word}'"],
-            "attachments": [{"name": f"{word}.pdf", "sha256": digit * 64}],
-            "deliveries": [{"address": f"192.0.2.{digit}", "response": word}],
-            "relations": [{"relation": "generated_from", "mid": 900, "reason": word}],
-            "observables": [{"type": "url", "value": f"https://{word}.example/"},
-                            {"type": "domain", "value": f"{word}.example"}]}
-
-
-def records(word: str, digit: str) -> list[dict]:
-    def bounce(text: str) -> str:
-        return ("Bounced by destination server with response: 5.1.0 - Unknown address error "
-                f"('550', ['5.1.1 Refused by content filter {text}']) []")
-    return [mail(1, word, digit, [("bob@example.com", "delivered", f"250 ok {word}")]),
-            mail(2, word, digit, [("carla@example.com", "bounced", bounce(word)),
-                                  ("dora@example.com", "bounced", bounce("plain"))]),
-            mail(3, word, digit, [("bob@example.com", "dropped", "Dropped by antivirus")]),
-            mail(4, word, digit, [("bob@example.com", "quarantined",
-                                   f'quarantined to "Policy" (a filter:{word}.pdf)')])]
-
-
-def open_site(world: World, cluster: Cluster, name: str, stored: list[dict]) -> tuple[Node, Browser]:
-    node = Node(world, name, cluster.cloud, web_user="nobody")
-    node.start()
-    wait_for("the node leads itself", lambda: node.status()["leader"] == name, 30, (OSError, RpcError))
-    node.muster("cluster", "init", name)
+def open_site(cloud: Cloud, name: str, stored: list[dict]) -> Site:
+    """A cluster of one node, and the browser of its help desk."""
+    cluster = Cluster(cloud.world, 0, cloud)
+    node = Node(cloud.world, name, cloud, web_user="nobody")
+    cluster.nodes.append(node)
+    cluster.form()
     wait_for("the role is known", lambda: node.muster("operator", "add", "hana", "helpdesk", "--directory",
                                                       node.directory), 30, (Failure,))
     node.muster("operator", "password", "hana", "--password-file", "-", secret=password_of("hana"))
     node.call("records.submit", {"feed": "test", "records": stored})
-    browser = begin(world, node)
+    browser = begin(node.world, node)
     check_equal("hana signs in", browser.sign_in("hana")[1]["role"], "helpdesk")
     return node, browser
 
 
-def finding(node: Node, hana: Browser) -> None:
+@pytest.fixture
+def site(cloud: Cloud) -> Site:
+    """The one with the marks."""
+    node, hana = open_site(cloud, "marked", [*records(MARK, "7"), REQUEST])
+    node.call("case.new", {"title": MARK})
+    check(json.dumps(node.call("records.search")["records"], default=repr).count(MARK) > 50, "the marks are stored")
+    return node, hana
+
+
+def test_mail_is_found_as_people_type_it(site: Site) -> None:
+    node, hana = site
     for text, mids in (("ann@example.org", [4, 3, 2, 1]), ("to:carla", [2]), ("from:example.org TO:bob", [4, 3, 1]),
                        ("<3@example.org>", [3]), ("message_id:3@example.org", [3]), ("lee@example.org dora", [2]),
                        ("To: Carla Ruiz <carla@example.com>", [2]), ("from:bob", []), ("nobody@example.com", []),
@@ -104,7 +91,9 @@ def finding(node: Node, hana: Browser) -> None:
     check_equal("the access log", [one["actor"] for one in entries], ["operator hana"])
 
 
-def guessing(marked: Browser, plain: Browser) -> None:
+def test_no_guess_tells_the_sites_apart(cloud: Cloud, site: Site) -> None:
+    _, marked = site
+    _, plain = open_site(cloud, "plain", [{**one, "subject": "Lunch"} for one in records("plain", "3")])
     values = (MARK, f"{MARK}.pdf", f"{MARK}.example", f"https://{MARK}.example/", "7" * 64, "198.51.100.7", "salaries")
     texts = ["ann", "bob", *(f"{key}:{MARK}" for key in KEYS)]
     for value in values:
@@ -118,8 +107,9 @@ def guessing(marked: Browser, plain: Browser) -> None:
         check(answer[0] == 400 or MARK not in json.dumps(answer), f"{text!r}: {answer}")
 
 
-def paging(node: Node, hana: Browser) -> None:
+def test_pages_have_each_message_once(site: Site) -> None:
     """More than two pages of messages that have one time."""
+    node, hana = site
     mids = list(range(100, 220))
     bulk = {**records("plain", "3")[0], "sender": "bulk@example.net"}
     node.call("records.submit", {"feed": "test", "records": [
@@ -135,11 +125,11 @@ def paging(node: Node, hana: Browser) -> None:
     check_equal("a sequence alone", hana.call("delivery.search", {"text": "bulk", "before_sequence": 5})[0], 400)
 
 
-def busy_domain(node: Node, hana: Browser, request: dict) -> None:
+def busy_domain(node: Node, hana: Browser) -> None:
     """More requests and links to a site than one search looks at. A search for addresses there meets none of them."""
     for first in range(1000, 4000, 1000):
         node.call("records.submit", {"feed": "test", "records": [
-            {**request, "icid": icid, "start_ms": AT_MS + icid, "last_ms": AT_MS + icid,
+            {**REQUEST, "icid": icid, "start_ms": AT_MS + icid, "last_ms": AT_MS + icid,
              "observables": [{"type": "domain", "value": "jobs.example"}]} for icid in range(first, first + 1000)]})
     node.call("records.submit", {"feed": "test", "records": [
         mail(mid, "jobs", "3", [("bob@example.com", "delivered", "")]) for mid in range(5000, 5300)]})
@@ -172,7 +162,17 @@ def subdomains(hana: Browser) -> None:
         check_equal(text, [one["mid"] for one in hana.call("delivery.search", {"text": text})[1]["messages"]], mids)
 
 
-def warnings(node: Node, hana: Browser) -> None:
+def test_domains_are_found_beside_a_busy_one(site: Site) -> None:
+    node, hana = site
+    submit_subdomains(node)
+    subdomains(hana)
+    busy_domain(node, hana)
+    subdomains(hana)  # They are in the runs of the index by now.
+
+
+def test_gaps_and_errors_are_named(site: Site) -> None:
+    node, hana = site
+
     def flags(**options: bool) -> tuple[bool, bool]:
         answer = hana.call("delivery.search", {"text": "to:nobody", **options})[1]
         return answer["incomplete"], answer.get("recipients_cut", False)
@@ -186,20 +186,23 @@ def warnings(node: Node, hana: Browser) -> None:
                     name)
 
 
-def mailing(node: Node, hana: Browser) -> None:
+def test_a_long_list_of_recipients_is_counted(site: Site) -> None:
+    node, hana = site
     everyone = [f"reader{number}@example.com" for number in range(300)]
     lines = ["Start MID 500 ICID 5", "MID 500 ICID 5 From: <news@example.net>",
              *(f"MID 500 ICID 5 RID {rid} To: <{to}>" for rid, to in enumerate(everyone)),
              "MID 500 queued for delivery",
              *(f"Message done DCID 6 MID 500 to RID [{rid}]" for rid in range(300)), "Message finished MID 500 done"]
     log = pathlib.Path(node.directory, "mail.log")
-    log.write_text("".join(f"Fri Jan  2 03:04:05 2026 Info: {line}\n" for line in lines))
+    log.write_text(stamped(START, lines))
     node.muster("records", "import", "--serial", "ESA1", "--timezone", "UTC", str(log))
     [result] = hana.call("delivery.search", {"text": "from:news@example.net"})[1]["messages"][0]["results"]
     check_equal("those that are not listed are counted", len(result["recipients"]) + result["unlisted"], 300)
 
 
-def everything_else(node: Node, hana: Browser, token: Script) -> None:
+def test_everything_else_is_refused(site: Site) -> None:
+    node, hana = site
+    token = new_script(node, hana.address, "tickets", "helpdesk")
     allowed = {"delivery.search", "session.show", "session.confirm", "session.close", "cluster.admit",
                "cluster.standing"}  # The last two are open to strangers.
     session = node.call("session.open", {"name": "hana", "password": password_of("hana"), "origin": "192.0.2.1"})
@@ -223,29 +226,3 @@ def everything_else(node: Node, hana: Browser, token: Script) -> None:
     check_equal("the page's methods", set(hana.ask("GET", "/api/v1/session")[2]["methods"]),
                 {"delivery.search", "session.confirm"})
     check_equal("her password", hana.call("operator.password", {"name": "hana", "password": "a new long one"})[0], 200)
-
-
-def main() -> None:
-    with World("helpdesk") as world:
-        cluster = Cluster(world, 0)
-        request = {"serial": "WSA1", "mid": 0, "icid": 1, "revision": 1, "start_ms": AT_MS, "last_ms": AT_MS,
-                   "direction": "web", "disposition": "delivered", "sender_ip": "10.0.0.7",
-                   "request": {"user": "ann@example.org", "url": f"https://{MARK}.example/", "method": "GET"}}
-        node, hana = open_site(world, cluster, "marked", [*records(MARK, "7"), request])
-        node.call("case.new", {"title": MARK})
-        check(json.dumps(node.call("records.search")["records"], default=repr).count(MARK) > 50, "the marks are stored")
-        _, plain = open_site(world, cluster, "plain", [{**one, "subject": "Lunch"} for one in records("plain", "3")])
-        finding(node, hana)
-        guessing(hana, plain)
-        paging(node, hana)
-        mailing(node, hana)
-        warnings(node, hana)
-        submit_subdomains(node)
-        subdomains(hana)
-        busy_domain(node, hana, request)
-        subdomains(hana)  # They are in the runs of the index by now.
-        everything_else(node, hana, new_script(node, hana.address, "tickets", "helpdesk"))
-
-
-if __name__ == "__main__":
-    main()

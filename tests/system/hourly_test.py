@@ -7,6 +7,7 @@ import pathlib
 import time
 
 from testenv.cluster import Cluster, World
+from testenv.stored import reports
 from testenv.wait import check, check_equal, wait_for
 
 HOUR_MS = 3_600_000
@@ -25,12 +26,6 @@ def record(mid: int, hours_ago: int, **fields: object) -> dict:
 RECORDS = [record(1, 3), record(2, 3, verdicts=["antivirus positive"]), record(3, 3, direction=""),
            record(4, 3, direction="outgoing", verdicts=["CASE spam positive"]), record(5, 2),
            record(0, 3, icid=1, direction="web"), record(0, 5, icid=2, direction="web"), record(6, -5), record(7, 200)]
-
-
-def reports(cluster: Cluster) -> dict[int, dict]:
-    """Those that the cloud was sent, by their number of messages."""
-    sightings = cluster.cloud.json("/sightings/last?count=100")
-    return {one["count"]: one for one in sightings if "data" in one}
 
 
 def times_logged(cluster: Cluster, words: str) -> int:
@@ -71,8 +66,17 @@ def after_failures(cluster: Cluster) -> None:
     check(2 in reports(cluster), "the late hour is reported")
 
 
-def after_retention(cluster: Cluster) -> None:
+def test_each_hour_is_reported_once(world: World) -> None:
+    cluster = Cluster(world, 3, export_reports_s=1)
+    cluster.form()
+    first_reports(cluster)
+    after_failures(cluster)
+
+
+def test_a_part_of_an_hour_is_not_reported(world: World) -> None:
     """The limit deletes a part of an hour."""
+    cluster = Cluster(world, 1, export_reports_s=0, records_max=RECORDS_MAX)
+    cluster.form()
     cluster.add_credentials()
     node = cluster.nodes[0]
     records = [record(mid, 3) for mid in range(1, RECORDS_MAX + 51)]
@@ -86,19 +90,3 @@ def after_retention(cluster: Cluster) -> None:
     node.start()
     wait_for("the hour is decided", lambda: times_logged(cluster, "hourly report skipped") or reports(cluster), 60)
     check_equal("reports of a part of an hour", list(reports(cluster)), [])
-
-
-def main() -> None:
-    with World("hourly") as world:
-        cluster = Cluster(world, 3, export_reports_s=1)
-        cluster.form()
-        first_reports(cluster)
-        after_failures(cluster)
-    with World("hourly-retention") as world:
-        cluster = Cluster(world, 1, export_reports_s=0, records_max=RECORDS_MAX)
-        cluster.form()
-        after_retention(cluster)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,10 +1,11 @@
-#!/usr/bin/env python3
 """Lists of indicators, in the forms in which people save them, against records whose contents the test has chosen.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import json
 import pathlib
+
+import pytest
 
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import START_MS, record
@@ -52,15 +53,33 @@ def look_up(node: Node, content: bytes, *options: str) -> dict:
     return json.loads(node.muster("-o", "json", "report", "indicators", str(path), *options))
 
 
-def forms(node: Node) -> None:
-    for text, names, unread in FORMS:
-        for encoding in ("utf-8", "utf-16"):
-            found = look_up(node, text.encode(encoding))
-            check_equal(f"{text!r} in {encoding}",
-                        ([one["value"] for one in found["indicators"]], found["unread_count"]),
-                        ([f"{name}.example" for name in names.split()], unread))
-    for text, values in VALUES:
-        check_equal(text, sorted(one["value"] for one in look_up(node, text.encode())["indicators"]), sorted(values))
+def node_with_all_keys(world: World) -> Node:
+    cluster = Cluster(world, 1)
+    cluster.form()
+    wait_for("it has all keys", lambda: cluster.leader().status()["level"] >= 4, 30, PASSING)
+    return cluster.leader()
+
+
+@pytest.fixture(scope="module")
+def node(module_world: World) -> Node:
+    """It has no records."""
+    return node_with_all_keys(module_world)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
+@pytest.mark.parametrize("text, names, unread", FORMS, ids=[text.splitlines()[0] for text, _, _ in FORMS])
+def test_a_form_of_list_is_read(node: Node, text: str, names: str, unread: int, encoding: str) -> None:
+    found = look_up(node, text.encode(encoding))
+    check_equal(f"{text!r} in {encoding}", ([one["value"] for one in found["indicators"]], found["unread_count"]),
+                ([f"{name}.example" for name in names.split()], unread))
+
+
+@pytest.mark.parametrize("text, values", VALUES, ids=[text.split()[0] for text, _ in VALUES])
+def test_a_spelling_gives_its_values(node: Node, text: str, values: list[str]) -> None:
+    check_equal(text, sorted(one["value"] for one in look_up(node, text.encode())["indicators"]), sorted(values))
+
+
+def test_what_cannot_be_read_is_named(node: Node) -> None:
     found = look_up(node, "bücher.example\na.example".encode("latin-1"))
     check_equal("another encoding", ([one["value"] for one in found["indicators"]], found["unread_count"]),
                 (["a.example"], 1))
@@ -69,8 +88,10 @@ def forms(node: Node) -> None:
         check(words in said, said)
 
 
-def long_lists(node: Node) -> None:
+def test_long_lists_are_answered_whole(world: World) -> None:
     """They take many calls, which end in the middle of a row or of a line."""
+    node = node_with_all_keys(world)
+
     def mail(mid: int, day: int, **more: object) -> dict:
         at_ms = START_MS + day * DAY_MS
         return {**record("S", mid), "start_ms": at_ms, "last_ms": at_ms, **more}
@@ -96,16 +117,3 @@ def long_lists(node: Node) -> None:
                              ({"since_ms": START_MS + 3 * DAY_MS}, (0, 0))):
         (row,) = node.call("report.indicators", {"text": "evil[.]example", **period})["rows"]
         check_equal(f"a domain in {period}", (row["messages"], row.get("last_seen_ms", 0)), expected)
-
-
-def main() -> None:
-    with World("indicators") as world:
-        cluster = Cluster(world, 1)
-        cluster.form()
-        wait_for("it has all keys", lambda: cluster.leader().status()["level"] >= 4, 30, PASSING)
-        forms(cluster.leader())
-        long_lists(cluster.leader())
-
-
-if __name__ == "__main__":
-    main()

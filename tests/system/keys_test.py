@@ -5,6 +5,9 @@ SPDX-License-Identifier: Apache-2.0
 import json
 from typing import Any
 
+import pytest
+
+from testenv.cloud import Cloud
 from testenv.cluster import Cluster, Node, World
 from testenv.wait import check_equal, wait_for
 
@@ -23,7 +26,16 @@ QUESTIONS = [("url", "https://BÜCHER.example:443/sso", 2), ("url", LINK, 2), ("
              ("user", "CORP\\user1@AD", 1), ("user", "corp", 0)]
 
 
-def check_questions(node: Node) -> None:
+@pytest.fixture
+def node(world: World, cloud: Cloud) -> Node:
+    """A standalone node with the mail and the click."""
+    cluster = Cluster(world, 1, cloud)
+    cluster.start()
+    cluster.leader().call("records.submit", {"records": [MAIL, CLICK]})
+    return cluster.nodes[0]
+
+
+def test_searches_and_counts_find_each_spelling(node: Node) -> None:
     for key, value, count in QUESTIONS:
         found = json.loads(node.muster("records", "search", key, value, "-o", "json"))
         check_equal(f"found by {key} {value}", len(found.get("records", [])), count)
@@ -31,7 +43,7 @@ def check_questions(node: Node) -> None:
         check_equal(f"counted by {key} {value}", counted, count)
 
 
-def check_case(node: Node) -> None:
+def test_a_case_holds_one_spelling(node: Node) -> None:
     def change(method: str, kind: str, value: str) -> dict[str, Any]:
         return node.call(method, {"case": "1", "observables": [{"type": kind, "value": value}]})
 
@@ -46,18 +58,3 @@ def check_case(node: Node) -> None:
     wait_for("the case holds one form, and counts both", counted)
     for text in ("https://bücher.example:443/sso", "<1@bulk.example>"):
         check_equal(f"cases with {text}", len(node.call("case.list", {"text": text}).get("cases", [])), 1)
-
-
-def main() -> None:
-    with World("keys") as world:
-        cluster = Cluster(world, 1)
-        cluster.start()
-        node = cluster.nodes[0]
-        wait_for("the node leads itself", lambda: cluster.leader_now() is node)
-        node.call("records.submit", {"records": [MAIL, CLICK]})
-        check_questions(node)
-        check_case(node)
-
-
-if __name__ == "__main__":
-    main()

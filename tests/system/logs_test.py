@@ -12,59 +12,44 @@ import gzip
 import json
 import os
 import pathlib
-import socket
-import subprocess
-import sys
 import time
 
-import make_mail_log
+import pytest
 
 from testenv.cluster import PASSING, Cluster, Node, World
-from testenv.log_lines import START, access_line, amp_line, cef_line, digest, stamp
+from testenv.feed import Feed, Service, connect, make_mail_log, write
+from testenv.log_lines import START, access_line, amp_line, cef_line, digest, stamp, stamped
 from testenv.wait import check, check_equal, wait_for
 
 MESSAGES = int(os.environ.get("MUSTER_LOGS_MESSAGES", "20"))
 APPLIANCES = 20
 DEADLINE_S = 30 + MESSAGES // 50
-STRANGE = "Fri Jan  2 03:04:05 2026 Info: A line of a later release\n"
+STRANGE = stamped(START, "A line of a later release")
 
 
-class Feed:
-    """A muster-feed that follows its source until it is stopped."""
+@pytest.fixture
+def cluster(world: World) -> Cluster:
+    """One node."""
+    made = Cluster(world, 1)
+    made.form()
+    return made
 
-    def __init__(self, node: Node, name: str, *options: str) -> None:
-        self.name = name
-        self.log = pathlib.Path(node.world.directory, f"feed-{name}.log")
-        self.process = node.world.spawn([node.world.program("muster-feed"), "--socket", node.socket, "--follow",
-                                         "--timezone", "UTC", "-o", "json", *options], str(self.log))
 
-    def stop(self) -> dict:
-        self.process.terminate()
-        wait_for(f"the feed of {self.name} ends", lambda: self.process.poll() is not None)
-        text = self.log.read_text()
-        return json.JSONDecoder().raw_decode(text, text.index("{\n"))[0]
+def follow(node: Node, name: str, *options: str) -> Service:
+    return Feed(node).start(name, "--follow", "--timezone", "UTC", *options)
 
 
 def mail_log(folder: pathlib.Path) -> tuple[list[str], int]:
     """Lines, of which the last ends a message, and how many records they make."""
-    lines = subprocess.run([sys.executable, make_mail_log.__file__, "--messages", str(MESSAGES), "--utc-offset", "0",
-                            "--expect", str(folder / "expect")], capture_output=True, text=True,
-                           check=True).stdout.splitlines(keepends=True)
+    expect = make_mail_log(folder / "whole", "--messages", str(MESSAGES), "--utc-offset", "0")
+    lines = (folder / "whole").read_text().splitlines(keepends=True)
     while "Message finished" not in lines[-1]:
         lines.pop()
-    return lines[:3] + [STRANGE] + lines[3:], json.loads((folder / "expect").read_text())["records"]
+    return lines[:3] + [STRANGE] + lines[3:], expect["records"]
 
 
 def half(lines: list[str], which: int) -> list[str]:
     return lines[len(lines) // 2:] if which else lines[:len(lines) // 2]
-
-
-def push(path: pathlib.Path, lines: list[str]) -> None:
-    """A whole file, old enough to be read at once."""
-    part = path.with_suffix(".part")
-    part.write_bytes(gzip.compress("".join(lines).encode()))
-    os.utime(part, (1, 1))
-    part.rename(path)
 
 
 def all_at_once(cluster: Cluster, folder: pathlib.Path) -> None:
@@ -74,18 +59,17 @@ def all_at_once(cluster: Cluster, folder: pathlib.Path) -> None:
     pushed.mkdir()
     events.touch()
     a, b, c = cluster.nodes  # Whichever leads: one feed loses its own node, the others their leader.
-    feeds = [Feed(a, "folder", str(pushed)), Feed(b, "cef", "--format", "cef", str(events)),
-             Feed(c, "syslog", "--listen", f"tcp:127.0.0.1:{port}", str(folder / "spool"),
-                  *(f"--serial=esa{i}=S{i}" for i in range(APPLIANCES)))]
+    feeds = [follow(a, "folder", str(pushed)), follow(b, "cef", "--format", "cef", str(events)),
+             follow(c, "syslog", "--listen", f"tcp:127.0.0.1:{port}", str(folder / "spool"),
+                    *(f"--serial=esa{i}=S{i}" for i in range(APPLIANCES)))]
     expected = [(len(mail), mail_records, 1), (MESSAGES, MESSAGES, 0),
                 (APPLIANCES * len(mail), APPLIANCES * mail_records, APPLIANCES)]
     total = sum(records for _, records, _ in expected)
     with contextlib.ExitStack() as stack:
-        links = [stack.enter_context(wait_for("syslog is heard", lambda: socket.create_connection(("127.0.0.1", port)),
-                                              ignore=(ConnectionError,))) for _ in range(APPLIANCES)]
+        links = [stack.enter_context(connect(port)) for _ in range(APPLIANCES)]
 
         def send(which: int) -> None:
-            push(pushed / f"mail.@20260102T03040{which}.s.gz", half(mail, which))
+            write(pushed / f"mail.@20260102T03040{which}.s.gz", gzip.compress("".join(half(mail, which)).encode()))
             with events.open("a") as file:
                 file.writelines(half(cef, which))
             lines = half(mail, which)
@@ -111,9 +95,7 @@ def all_at_once(cluster: Cluster, folder: pathlib.Path) -> None:
 
 
 def submit(node: Node, serial: str, form: str, text: str) -> None:
-    subprocess.run([node.world.program("muster-feed"), "--socket", node.socket, "-q", "--give-up-after", "0",
-                    "--timezone", "UTC", "--serial", serial, "--format", form, "-"], input=text, text=True, check=True,
-                   env=node.world.environment())
+    Feed(node).read(serial, text, "--give-up-after", "0", "--format", form)
 
 
 def search(node: Node, serial: str, *question: str) -> list[dict]:
@@ -135,7 +117,7 @@ def applied_everywhere(cluster: Cluster) -> None:
 
 def joined(cluster: Cluster, node: Node) -> None:
     """Whichever log is read first, there is one message, found by what either says, and counted once."""
-    mail = "".join(f"{stamp(START)} Info: {line}\n" for line in (
+    mail = stamped(START, (
         "New SMTP ICID 7 interface Data (192.0.2.1) address 203.0.113.9 reverse dns host unknown verified no",
         "Start MID 5 ICID 7", "MID 5 ICID 7 From: <eve@bad.test>", "MID 5 ICID 7 RID 0 To: <bob@corp.test>",
         "MID 5 Subject 'Your invoice'", "MID 5 AMP file reputation verdict : MALWARE",
@@ -170,8 +152,9 @@ def requests(cluster: Cluster, node: Node) -> None:
     wait_for("the cloud has every record", lambda: len(set(cluster.cloud.external_ids())) == position + 2)
 
 
-def unnamed(cluster: Cluster, node: Node) -> None:
+def test_lines_without_a_serial_number_are_kept(cluster: Cluster) -> None:
     """Lines of a host without a serial number are kept, once each, until it is given one."""
+    node = cluster.nodes[0]
     spool, port = pathlib.Path(node.world.directory, "unnamed"), node.world.free_port()
     kept = spool / ".no-serial"
     lines = [("new", "Start MID 5 ICID 7"), ("old", "Start MID 1 ICID 1"),  # A restart reads again from here.
@@ -182,17 +165,16 @@ def unnamed(cluster: Cluster, node: Node) -> None:
         return any("has no serial number" in one["what"] for one in cluster.call("cluster.status").get("problems", []))
 
     for run in range(2):
-        feed = Feed(node, f"unnamed{run}", *options)
-        with wait_for("syslog is heard", lambda: socket.create_connection(("127.0.0.1", port)),
-                      ignore=(ConnectionError,)) as link:
+        feed = follow(node, f"unnamed{run}", *options)
+        with connect(port) as link:
             for host, text in ([] if run else lines) + [(f"last{run}", "Start MID 9 ICID 9")]:
                 link.sendall(f"<13>{stamp(START)} {host} mail_logs: Info: {text}\n".encode())
-        wait_for("the last host is named", lambda: f"--serial last{run}=" in feed.log.read_text())
+        feed.says(f"--serial last{run}=")
         wait_for("the cluster lists the problem", is_problem)
         feed.stop()
         check_equal("warnings", feed.log.read_text().count("--serial new="), 1)
         check_equal("kept lines", kept.read_text().count(" new "), 3)
-    feed = Feed(node, "named", "--serial=new=NEW", *options)
+    feed = follow(node, "named", "--serial=new=NEW", *options)
     wait_for("its lines are taken", lambda: " new " not in kept.read_text())
     feed.stop()
     check_equal("lines of other hosts", len(kept.read_text().splitlines()), 2)
@@ -213,12 +195,9 @@ Bounced: DCID {0} MID {0} to RID 1 - 5.1.0 - Unknown address error ('550', ['no 
 Message finished MID {0} done""".splitlines()
 
 
-def stamped(at: int, lines: list[str]) -> str:
-    return "".join(f"{stamp(at)} Info: {line}\n" for line in lines)
-
-
-def cut(cluster: Cluster, node: Node) -> None:
+def test_a_cut_message_becomes_whole(cluster: Cluster) -> None:
     """Message N is cut after N lines, all of one second. Separate runs read the parts, in any order."""
+    node = cluster.nodes[0]
     mids = range(2, len(ONE_SECOND))
     orders = [("head", "tail"), ("tail", "head"), ("head", "whole"), ("tail", "whole"), ("whole", "head", "tail")]
 
@@ -240,8 +219,10 @@ def cut(cluster: Cluster, node: Node) -> None:
                     [(mid, True, "Offer", "198.51.100.7", outcomes) for mid in mids])
 
 
-def together(cluster: Cluster, node: Node) -> None:
+def test_parts_in_one_batch_are_joined(cluster: Cluster) -> None:
     """Parts of one revision in one batch, which is too large to be compared in one step."""
+    node = cluster.nodes[0]
+
     def part(mid: int, revision: int = START * 1000, **fields: object) -> dict:
         return {"serial": "PARTS", "mid": mid, "revision": revision, "start_ms": START * 1000, "last_ms": START * 1000,
                 "disposition": "pending", **fields}
@@ -261,8 +242,10 @@ def together(cluster: Cluster, node: Node) -> None:
     check_equal("threats", len(search(node, "PARTS", "subject", "offer", "class", "threat")), 61)
 
 
-def crowded(cluster: Cluster, node: Node) -> None:
+def test_large_messages_get_their_last_parts(cluster: Cluster) -> None:
     """Short last parts of messages that, when whole, do not fit into one command."""
+    node = cluster.nodes[0]
+
     def part(mid: int, **fields: object) -> dict:
         at_ms = START * 1000 + (9000 if mid % 2 and "finished" in fields else 0)
         return {"serial": "LARGE", "mid": mid, "revision": at_ms, "start_ms": at_ms, "last_ms": at_ms, **fields}
@@ -278,8 +261,10 @@ def crowded(cluster: Cluster, node: Node) -> None:
     check_equal("delivered threats", len(search(node, "LARGE", "class", "threat", "result", "delivered")), 96)
 
 
-def released(cluster: Cluster, node: Node) -> None:
+def test_released_spam_counts_once(cluster: Cluster) -> None:
     """Spam that a later run sees released counts once, and the last record has it all, in whichever order."""
+    node = cluster.nodes[0]
+
     def read(serial: str, later: int, *lines: str) -> None:
         submit(node, serial, "mail_logs", stamped(START + later, [line.format(5) for line in lines]))
 
@@ -335,22 +320,12 @@ def late_verdict(cluster: Cluster, node: Node) -> None:
         check_equal("threats", [record["mid"] for record in search(node, serial, "class", "threat")], [5])
 
 
-def main() -> None:
-    with World("logs") as world:
-        cluster = Cluster(world)
-        cluster.form()
-        cluster.add_credentials()
-        cluster.leader().muster("export", "enable", "--yes")
-        all_at_once(cluster, pathlib.Path(world.directory))
-        joined(cluster, cluster.nodes[0])
-        requests(cluster, cluster.nodes[0])
-        unnamed(cluster, cluster.nodes[0])
-        cut(cluster, cluster.nodes[0])
-        together(cluster, cluster.nodes[0])
-        crowded(cluster, cluster.nodes[0])
-        released(cluster, cluster.nodes[0])
-        late_verdict(cluster, cluster.nodes[0])
-
-
-if __name__ == "__main__":
-    main()
+def test_all_kinds_of_logs_while_leaders_change(world: World) -> None:
+    cluster = Cluster(world)
+    cluster.form()
+    cluster.add_credentials()
+    cluster.leader().muster("export", "enable", "--yes")
+    all_at_once(cluster, pathlib.Path(world.directory))
+    joined(cluster, cluster.nodes[0])
+    requests(cluster, cluster.nodes[0])
+    late_verdict(cluster, cluster.nodes[0])

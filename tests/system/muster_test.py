@@ -1,54 +1,63 @@
-#!/usr/bin/env python3
 """The `muster` tool against a node that answers by a script: what it prints, where, and its exit
-codes. Usage: muster_test.py MUSTER
-
-The node here is an independent reader and writer of the wire: it knows MessagePack-RPC from the
-msgpack module and docs/rpc.md, and none of our tables.
+codes.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import base64
 import csv
-import fcntl
 import io
 import json
 import os
 import pty
 import select
 import signal
-import struct
 import subprocess
-import sys
-import tempfile
-import termios
 import time
 from datetime import datetime
 
-from testenv.fake_node import EXPORT, FRESH, REGISTRATION, STATUS, Checker, Node, member
+import pytest
 
-DONE = {"message": "It is done."}
+from testenv.cluster import World
+from testenv.fake_node import DONE, EXPORT, FRESH, REGISTRATION, STATUS, Checker, FakeNode, member, shown
+from testenv.wait import Failure, check_equal
+
 CREDENTIAL = {"name": "main", "client_id": "client-1", "region": "AMERICAS", "selected": True,
               "verified": True, "verified_at_ms": 1700000000000, "scopes": "casebook", "error": "",
               "put_at_ms": 1700000000000,
               "features": [{"feature": "pivot_menu", "available": False, "missing": "enrich"}]}
 
 
-def check_usage(c):
-    for arguments in ([], ["frob"], ["cluster"], ["cluster", "frob"], ["cluster", "init"],
-                      ["cluster", "init", "a", "b"], ["status", "-o", "xml"],
-                      ["status", "--timeout", "0"], ["status", "--timeout", "x"],
-                      ["status", "--certificate", "c", "--key", "k"], ["--ca", "ca", "status"],
-                      ["status", "--nonsense"], ["records", "search", "ip"],
-                      ["records", "search", "colour", "red"],
-                      ["records", "search", "--since", "yesterday"],
-                      ["records", "search", "--since", "2026-02-31"], ["records", "search", "--limit", "0"],
-                      ["records", "show"], ["records", "show", "x"], ["records", "show", "1", "2"],
-                      ["audit", "list", "--limit", "many"], ["credentials", "add", "x"],
-                      ["cluster", "token", "create", "--ttl", "1 week"], ["cluster", "token", "create", "--ttl", "0"],
-                      ["export", "dead-letters", "retry", "0"],
-                      ["export", "dead-letters", "retry", "-1"],
-                      ["operator", "add", "../x", "viewer"], ["completion", "tcsh"]):
-        c.run("usage: " + " ".join(arguments), arguments, code=2, err=["muster"])
-        c.equal("nothing was sent: " + " ".join(arguments), c.node.seen, [])
+@pytest.fixture
+def c(world: World) -> Checker:
+    return Checker(world)
+
+
+@pytest.fixture
+def folder(world: World) -> str:
+    return world.directory
+
+
+@pytest.mark.parametrize("arguments", [
+    [], ["frob"], ["cluster"], ["cluster", "frob"], ["cluster", "init"],
+    ["cluster", "init", "a", "b"], ["status", "-o", "xml"],
+    ["status", "--timeout", "0"], ["status", "--timeout", "x"],
+    ["status", "--certificate", "c", "--key", "k"], ["--ca", "ca", "status"],
+    ["status", "--nonsense"], ["records", "search", "ip"],
+    ["records", "search", "colour", "red"],
+    ["records", "search", "--since", "yesterday"],
+    ["records", "search", "--since", "2026-02-31"], ["records", "search", "--limit", "0"],
+    ["records", "show"], ["records", "show", "x"], ["records", "show", "1", "2"],
+    ["audit", "list", "--limit", "many"], ["credentials", "add", "x"],
+    ["cluster", "token", "create", "--ttl", "1 week"], ["cluster", "token", "create", "--ttl", "0"],
+    ["export", "dead-letters", "retry", "0"],
+    ["export", "dead-letters", "retry", "-1"],
+    ["operator", "add", "../x", "viewer"], ["completion", "tcsh"]], ids=" ".join)
+def test_wrong_usage_sends_nothing(c: Checker, arguments: list[str]) -> None:
+    c.run("usage", arguments, code=2, err=["muster"])
+    check_equal("nothing was sent", c.node.seen, [])
+
+
+def test_help(c: Checker) -> None:
     for arguments in (["--help"], ["cluster", "--help"], ["cluster", "join", "--help"],
                       ["--version"]):
         c.run("help: " + " ".join(arguments), arguments, out=["muster"])
@@ -56,7 +65,7 @@ def check_usage(c):
     c.run("--force for an API client", ["credentials", "add", "--help"], out=["--force"], not_out=["lost"])
 
 
-def check_completion(c: Checker) -> None:
+def test_completion(c: Checker) -> None:
     """Through bash, as a person gets it."""
     script = c.run("the script", ["completion", "bash"]).stdout
     script += 'COMP_LINE="muster $0"; COMP_POINT=${#COMP_LINE}; _muster; echo "${COMPREPLY[*]}"'
@@ -71,11 +80,11 @@ def check_completion(c: Checker) -> None:
                            ("records search ip ::1 su", "subject"), ("snapshot save ", ""), ("cluster remove ", ""),
                            (f"{node} cluster remove ", "esa1 esa2"), (f"{node} credentials select m", "main")):
         ran = subprocess.run(["bash", "-c", script, line], env=environment, text=True, capture_output=True, check=True)
-        c.equal(f"completion of {line!r}", ran.stdout + ran.stderr, expected + "\n")
+        check_equal(f"completion of {line!r}", ran.stdout + ran.stderr, expected + "\n")
     c.run("a verb without its noun", ["join"], code=2, err=["did you mean: muster cluster join"])
 
 
-def check_secrets(c):
+def test_secrets_stay_out_of_arguments_and_output(c: Checker) -> None:
     token = "muster1.c2VjcmV0"
     for arguments in (["cluster", "join", token], [token], ["cluster", "join", "--token", token],
                       ["cluster", "join", "--token=" + token],
@@ -86,7 +95,7 @@ def check_secrets(c):
         c.run("secret in argv: " + " ".join(arguments), arguments, code=2,
               err=["not taken from the command line", "list of processes"],
               not_out=["hunter2", "c2VjcmV0", "0123456789abcdef"])
-        c.equal("nothing was sent", c.node.seen, [])
+        check_equal("nothing was sent", c.node.seen, [])
     c.run("no terminal, no file", ["registration", "register"], code=2, err=["--token-file"])
     c.run("empty secret", ["registration", "register", "--token-file", "-"], stdin=" \n", code=2,
           err=["it is empty"])
@@ -96,15 +105,15 @@ def check_secrets(c):
                                   "--password-file", "-"], stdin="  hunter2\n",
           answers={"credentials.add": CREDENTIAL}, out=["client-1", "missing scopes: enrich"],
           not_out=["hunter2"])
-    c.equal("it was sent", c.node.seen[0][1]["password"], "hunter2")
+    check_equal("it was sent", c.node.seen[0][1]["password"], "hunter2")
     c.run("as an editor saved it", ["credentials", "add", "main", "--client-id", "client-1", "--password-file", "-"],
           stdin="\ufeffhunter2 \r\n", answers={"credentials.add": CREDENTIAL})
-    c.equal("without the mark", c.node.seen[0][1]["password"], "hunter2")
+    check_equal("without the mark", c.node.seen[0][1]["password"], "hunter2")
     c.run("in UTF-16", ["credentials", "add", "main", "--client-id", "client-1", "--password-file", "-"], code=2,
           stdin="h\0u\0n\0", err=["UTF-16"])
 
 
-def check_certificate_files(c, folder):
+def test_a_certificate_in_utf16_is_named(c: Checker, folder: str) -> None:
     """An encoding that OpenSSL cannot read is named."""
     path = os.path.join(folder, "anna.crt")
     with open(path, "w", encoding="utf-16") as file:
@@ -113,7 +122,7 @@ def check_certificate_files(c, folder):
           code=2, err=["UTF-16", "anna.crt"])
 
 
-def check_errors(c):
+def test_errors_and_their_exit_codes(c: Checker) -> None:
     rows = [([1, "bad"], 2, "invalid: bad"), ([3, "no x"], 3, "not found: no x"),
             ([4, "no"], 5, "not authorised"), ([5, "1 of 3"], 4, "no quorum: 1 of 3"),
             ([6, "away"], 4, "not reachable"), ([7, "lost"], 6, "outcome unknown"),
@@ -127,21 +136,21 @@ def check_errors(c):
     ran = c.run("error as JSON", ["registration", "status", "-o", "json"], code=3,
                 answers={"registration.status": rows[-1][0]})
     error = json.loads(ran.stderr)
-    c.equal("its fields", (error["code"], error["name"], error["message"], error["remedy"]),
-            (1005, "registered", "node b is registered", "Deregister it first"))
+    check_equal("its fields", (error["code"], error["name"], error["message"], error["remedy"]),
+                (1005, "registered", "node b is registered", "Deregister it first"))
     c.node.answers = {"registration.status": REGISTRATION}
     with open("/dev/full", "w") as full:
         ran = subprocess.run([c.muster, "--socket", c.node.path, "registration", "status", "-o", "json"], stdout=full,
                              stderr=subprocess.PIPE, text=True, check=False)
-    c.equal("a full disk under the output", (ran.returncode, "the output is incomplete" in ran.stderr), (1, True))
+    check_equal("a full disk under the output", (ran.returncode, "the output is incomplete" in ran.stderr), (1, True))
     c.run("no node", ["status", "--socket", "/nonexistent/s"], code=4, err=["systemctl"])
-    c.run("answer lost", ["export", "resume"], code=6, answers={"export.resume": Node.CLOSE},
+    c.run("answer lost", ["export", "resume"], code=6, answers={"export.resume": FakeNode.CLOSE},
           err=["before you repeat"])
     c.run("control characters in an error", ["status"], code=1,
           answers={"cluster.status": [11, "a\x1b[2Jb\u009bc"]}, not_out=["\x1b", "\u009b"])
 
 
-def check_views(c):
+def test_views_of_the_status(c: Checker) -> None:
     answers = {"cluster.status": STATUS, "registration.status": REGISTRATION,
                "export.status": EXPORT, "credentials.list": {"credentials": [CREDENTIAL],
                                                              "freshness": FRESH}}
@@ -151,14 +160,14 @@ def check_views(c):
                "discarded", "Problems", "Check its power", "UNREACHABLE", "none since election"])
     ran = c.run("status as JSON", ["-o", "json", "cluster", "status"], answers=answers)
     status = json.loads(ran.stdout)
-    c.equal("node id", status["members"][0]["node_id"], str(2**62 + 4))
-    c.equal("time", status["registration"]["since"], "2023-11-14T22:13:20.000Z")
-    c.equal("unknown", status["export"]["quota_remaining"], None)
-    c.equal("unknown fields are left out", "a_field_of_tomorrow" in status, False)
+    check_equal("node id", status["members"][0]["node_id"], str(2**62 + 4))
+    check_equal("time", status["registration"]["since"], "2023-11-14T22:13:20.000Z")
+    check_equal("unknown", status["export"]["quota_remaining"], None)
+    check_equal("unknown fields are left out", "a_field_of_tomorrow" in status, False)
     c.run("stale", ["cluster", "status", "--stale", "--comment", "looking", "--timeout", "3"],
           answers=answers)
-    c.equal("options", {k: c.node.seen[0][1].get(k) for k in ("stale", "comment", "deadline_ms")},
-            {"stale": True, "comment": "looking", "deadline_ms": 3000})
+    check_equal("options", {k: c.node.seen[0][1].get(k) for k in ("stale", "comment", "deadline_ms")},
+                {"stale": True, "comment": "looking", "deadline_ms": 3000})
     for command in ("registration status", "cloudserviceconfig status"):
         c.run(command, command.split(), answers=answers, out=["2023-11-14 22:13:20", "AMERICAS"])
     c.run("export", ["export", "status"], answers=answers, out=["calls left", "hourly call limit           unknown"])
@@ -176,7 +185,7 @@ def stored(sequence, mid=1, **record):
                        "disposition": "delivered", **record}}
 
 
-def check_records(c):
+def test_records_are_searched_and_shown(c: Checker) -> None:
     """What is asked for, page after page; tables, files for spreadsheets, and one message whole."""
     def found(*rows, next=0):
         return {"records": list(rows), "more": next != 0, "next": next, "freshness": FRESH}
@@ -184,24 +193,25 @@ def check_records(c):
     c.run("several keys", ["records", "search", "sender", "ann", "subject", "invoice July", "--serial", "S"],
           answers={"records.search": found(stored(7, subject="caf\u00e9"))}, out=["caf\u00e9"])
     asked = c.node.seen[0][1]
-    c.equal("what was asked", (asked["key"], asked["value"], asked["also"], asked["serial"]),
-            ("sender", "ann", [{"key": "subject", "value": "invoice July"}], "S"))
+    check_equal("what was asked", (asked["key"], asked["value"], asked["also"], asked["serial"]),
+                ("sender", "ann", [{"key": "subject", "value": "invoice July"}], "S"))
     for zone, since, until in (("Asia/Tokyo", 1767193200000, 1767279599999), ("UTC", 1767225600000, 1767311999999)):
         c.run(f"a day in {zone}", ["records", "search", "--since", "2026-01-01", "--until", "2026-01-01"],
               answers={"records.search": found()}, out=["No matching records"], environment={"TZ": zone})
-        c.equal(f"its ends in {zone}", (c.node.seen[0][1]["since_ms"], c.node.seen[0][1]["until_ms"]), (since, until))
+        check_equal(f"its ends in {zone}", (c.node.seen[0][1]["since_ms"], c.node.seen[0][1]["until_ms"]),
+                    (since, until))
     c.run("a time of day", ["records", "search", "--since", "2026-01-01 08:00"], answers={"records.search": found()})
-    c.equal("of that day", c.node.seen[0][1]["since_ms"], 1767254400000)
+    check_equal("of that day", c.node.seen[0][1]["since_ms"], 1767254400000)
     pages = (found(stored(9), stored(8), next=8), found(next=5), found(stored(3), next=3))
     c.run("pages", ["records", "search", "--limit", "3"], answers={"records.search": pages}, err=["--before 3"])
-    c.equal("where each begins", [p.get("before_sequence") for _, p in c.node.seen], [None, 8, 5])
+    check_equal("where each begins", [p.get("before_sequence") for _, p in c.node.seen], [None, 8, 5])
 
     row = stored(7, subject='=1+1 "x", y', recipients=["bob@x.test", "eve@x.test"], recipient_count=2)
     text = c.run("csv", ["records", "search", "-o", "csv"], answers={"records.search": found(row)}).stdout
     lines = list(csv.reader(io.StringIO(text.lstrip("\ufeff"))))
-    c.equal("a mark for Excel", text[0], "\ufeff")
-    c.equal("a row", dict(zip(*lines))["SUBJECT"], "'=1+1 \"x\", y")
-    c.equal("its recipients", dict(zip(*lines))["TO"], "bob@x.test, eve@x.test")
+    check_equal("a mark for Excel", text[0], "\ufeff")
+    check_equal("a row", dict(zip(*lines))["SUBJECT"], "'=1+1 \"x\", y")
+    check_equal("its recipients", dict(zip(*lines))["TO"], "bob@x.test, eve@x.test")
     mail = {**stored(7, disposition="dropped"), "fate": "delivered"}
     allowed, blocked = (stored(8, mid=0, icid=5, direction="web", disposition=one) for one in ("delivered", "dropped"))
     for name, rows, screen, not_screen in (("exported mail", [mail], ["dropped", "exported"], ["delivered"]),
@@ -219,7 +229,7 @@ def check_records(c):
                               ("url", "http://x[.]test/", "http://x.test/"),
                               ("url", "http://x.test/(at)", "http://x.test/(at)")):
         c.run(typed, ["records", "search", key, typed], answers={"records.search": found()})
-        c.equal(f"what {typed} means", c.node.seen[0][1]["value"], meant)
+        check_equal(f"what {typed} means", c.node.seen[0][1]["value"], meant)
     c.run("a range as ip", ["records", "search", "ip", "192.0.2.0/24"], code=2, err=["network 192.0.2.0/24"])
 
     outcomes = [{"recipient": "bob@x.test", "disposition": "delivered", "response": "250 ok", "at_ms": 1700000060000},
@@ -230,19 +240,19 @@ def check_records(c):
     text = c.run("a message", ["records", "show", "1"], answers={"records.show": story},
                  out=["generated from 1"]).stdout
     steps = ["began", "bounced 5.1.1 unknown", "delivered 250 ok"]
-    c.equal("in order of time", sorted(steps, key=" ".join(text.split()).index), steps)
+    check_equal("in order of time", sorted(steps, key=" ".join(text.split()).index), steps)
     delayed = {"recipient": "bob@x.test", "disposition": "finished", "response": "pending till noon"}
     rewritten = {"disposition": "split", "relations": [{"relation": "rewritten_as", "mid": 2}]}
     for fields, words in (({"outcomes": [delayed]}, ["pending pending till noon", "finished the log names no outcome"]),
                           (rewritten, ["S: rewritten", "export exported"])):
         answer = found({**stored(7, **{"serial": "S", **fields}), "fate": "delivered"})
         text = " ".join(c.run("terms", ["records", "show", "1"], answers={"records.show": answer}).stdout.split())
-        c.equal("what is missing", [part for part in words if part not in text], [])
+        check_equal("what is missing", [part for part in words if part not in text], [])
     c.run("a connection", ["records", "show", "icid", "7", "--serial", "S"], answers={"records.show": story})
-    c.equal("by its ICID", (c.node.seen[0][1].get("icid"), c.node.seen[0][1]["serial"]), (7, "S"))
+    check_equal("by its ICID", (c.node.seen[0][1].get("icid"), c.node.seen[0][1]["serial"]), (7, "S"))
 
 
-def check_old_message(c: Checker) -> None:
+def test_a_message_of_an_old_release(c: Checker) -> None:
     """Version 0.1.0 recorded recipients, but only one outcome for the whole message."""
     bounce = {"recipient": "Eve@x.test", "disposition": "bounced"}
     for outcomes, count, unknown in (([], 2, ["bob@x.test", "eve@x.test"]), ([bounce], 2, ["bob@x.test"]),
@@ -250,8 +260,9 @@ def check_old_message(c: Checker) -> None:
         row = stored(7, recipients=["bob@x.test", "eve@x.test"], recipient_count=count, outcomes=outcomes)
         text = c.run("an old message", ["records", "show", "1", "-o", "csv"],
                      answers={"records.show": {"records": [row], "more": False, "next": 0, "freshness": FRESH}}).stdout
-        c.equal("recipients without an outcome",
-                [step["WHO"] for step in csv.DictReader(io.StringIO(text)) if "not recorded" in step["WHY"]], unknown)
+        check_equal("recipients without an outcome",
+                    [step["WHO"] for step in csv.DictReader(io.StringIO(text)) if "not recorded" in step["WHY"]],
+                    unknown)
 
 
 def a_message_a_minute(asked: dict) -> dict:
@@ -263,7 +274,7 @@ def a_message_a_minute(asked: dict) -> dict:
             "begins_ms": 1, "freshness": FRESH}
 
 
-def check_reports(c: Checker) -> None:
+def test_reports_follow_the_local_clock(c: Checker) -> None:
     """Hours and days are those of the local clock."""
     berlin, india, chile = "CET-1CEST,M3.5.0,M10.5.0/3", "IST-5:30", "CLT4CLST,M9.1.6/24,M4.1.6/24"
     answers = {"report.flow": a_message_a_minute}
@@ -276,14 +287,14 @@ def check_reports(c: Checker) -> None:
         name, arguments = f"{since} to {until} in {zone}", ["report", "flow", "--since", since, "--until", until, "-o"]
         text = c.run(name, [*arguments, "json"], answers=answers, environment={"TZ": zone}).stdout
         flow = json.loads(text)
-        c.equal(name, [{count for key, count in step.items() if key != "at"} for step in flow["steps"]],
-                [{60 * length} for length in hours])
-        c.equal(f"the appliance's share, {name}", flow["appliances"][0]["messages"], 60 * sum(hours))
+        check_equal(name, [{count for key, count in step.items() if key != "at"} for step in flow["steps"]],
+                    [{60 * length} for length in hours])
+        check_equal(f"the appliance's share, {name}", flow["appliances"][0]["messages"], 60 * sum(hours))
         c.run(name, [*arguments, "wide"], answers=answers, environment={"TZ": zone}, out=[since, until[:10] + " 00:00"])
     c.run("a top list", ["report", "top", "ip", "--since", "2026-10-23"], environment={"TZ": india},
           answers={"report.top": {"values": [], "freshness": FRESH}})
-    c.equal("its start", c.node.seen[0][1]["from_ms"] / 1000,
-            datetime.fromisoformat("2026-10-23T00:00+05:30").timestamp())
+    check_equal("its start", c.node.seen[0][1]["from_ms"] / 1000,
+                datetime.fromisoformat("2026-10-23T00:00+05:30").timestamp())
     rows = [{"value": f"192.0.2.{host}", "label": "", "messages": 1, "threats": 0, "delivered": 0, "blocked": 0,
              "last_seen_ms": 1} for host in range(10)]
     c.run("a full list in a pipe", ["report", "top", "ip"], err=["There may be more: --limit 100"],
@@ -296,11 +307,12 @@ def check_reports(c: Checker) -> None:
           err=["This covers the 24 hours from 2026-10-23"])
     c.run("a span", ["report", "flow", "--since", "2h"], answers=answers, environment={"TZ": india},
           err=["relative times are widened to whole hours"])
-    c.equal("whole local hours", [c.node.seen[0][1][end] % 3600000 for end in ("from_ms", "until_ms")], [1800000] * 2)
+    check_equal("whole local hours", [c.node.seen[0][1][end] % 3600000 for end in ("from_ms", "until_ms")],
+                [1800000] * 2)
     c.run("too many days", ["report", "flow", "--since", "402d"], code=2, answers=answers, err=["400 days"])
 
 
-def check_doctor(c):
+def test_the_doctor_judges_the_status(c: Checker) -> None:
     """What the tool itself makes of the cluster: quota, feed, versions, problems; and the exit code by the worst."""
     now_ms = int(time.time() * 1000)
     hour_ms = 3600000
@@ -319,8 +331,8 @@ def check_doctor(c):
         for subject, verdict, kind, text in words:
             seen = [f for f in found
                     if (f["subject"], f["verdict"], f["code"]) == (subject, verdict, kind) and text in f["what"]]
-            c.equal(f"{name}: {subject} in {found}", len(seen), 1)
-        c.equal(f"{name}: remedies", [f for f in found if (f["verdict"] == "ok") != (f["remedy"] == "")], [])
+            check_equal(f"{name}: {subject} in {found}", len(seen), 1)
+        check_equal(f"{name}: remedies", [f for f in found if (f["verdict"] == "ok") != (f["remedy"] == "")], [])
         return found
 
     run("all is well", 0, [("quorum", "ok", "ok", "leader esa2"), ("members", "ok", "ok", "the same version"),
@@ -337,7 +349,7 @@ def check_doctor(c):
     run("a pause that is over", 0, [("quota", "ok", "ok", "")], {"cloud_pause_until_ms": now_ms - hour_ms})
     run("no record", 7, [("feed", "warning", "no-records", "")], lag_ms=None)
     late = run("late records", 7, [("feed", "warning", "feed-lag", "11 min after its message")], lag_ms=660000)
-    c.equal("a wrong zone is a cause", [f["subject"] for f in late if "--timezone" in f["remedy"]], ["feed"])
+    check_equal("a wrong zone is a cause", [f["subject"] for f in late if "--timezone" in f["remedy"]], ["feed"])
     run("no records any more", 7, [("feed", "warning", "feed-silent", "")], stored_ago_ms=25 * hour_ms)
     run("another version", 7, [("tool", "warning", "version", "the node that answers is 0.0.9")], version="0.0.9")
     problem = {"what": "esa3 is not reached", "remedy": "Check it", "about": "members"}
@@ -348,7 +360,7 @@ def check_doctor(c):
         {"quota_remaining": 0}, own="failure")
 
 
-def check_changes(c):
+def test_changes_need_a_yes(c: Checker) -> None:
     answers = {m: DONE for m in ("cluster.leave", "cluster.remove", "registration.disable",
                                  "credentials.remove", "operator.remove", "export.discard",
                                  "cluster.token.revoke", "registration.enable")}
@@ -356,22 +368,22 @@ def check_changes(c):
                     "registration deregister", "credentials remove main", "operator remove eve",
                     "export dead-letters discard all", "cluster token revoke 0011"):
         c.run("needs a yes: " + command, command.split(), code=2, answers=answers, err=["--yes"])
-        c.equal("nothing was changed: " + command,
-                [call for call in c.node.seen if call[0] != "registration.status"], [])
+        check_equal("nothing was changed: " + command,
+                    [call for call in c.node.seen if call[0] != "registration.status"], [])
         if command == "cluster leave":
             alone = {**STATUS, "standing": "standalone"}
             c.run("leaves", command.split() + ["--yes"], out=["It is done."], err=["Waiting for the node to restart"],
-                  answers={**answers, "cluster.status": (STATUS, Node.CLOSE, alone)})
+                  answers={**answers, "cluster.status": (STATUS, FakeNode.CLOSE, alone)})
         elif command != "registration deregister":
             c.run("with --yes: " + command, command.split() + ["--yes"], answers=answers,
                   out=["It is done."])
     c.run("settrs", ["cloudserviceconfig", "settrs", "EUROPE"], answers=answers)
-    c.equal("is enable", c.node.seen, [("registration.enable", {"region": "EUROPE"})])
+    check_equal("is enable", c.node.seen, [("registration.enable", {"region": "EUROPE"})])
     c.run("discard all", ["export", "dead-letters", "discard", "all", "--yes"], answers=answers)
-    c.equal("is 0", c.node.seen[0][1].get("sequence", 0), 0)
+    check_equal("is 0", c.node.seen[0][1].get("sequence", 0), 0)
 
 
-def check_waiting(c, folder):
+def test_waiting_for_registrations_and_joins(c: Checker, folder: str) -> None:
     moving = {**REGISTRATION, "state": "registering", "attempt": 2, "error": "try again",
               "next_try_ms": 1700000005000}
     failed = {**REGISTRATION, "state": "failed", "error": "the token expired"}
@@ -406,8 +418,8 @@ def check_waiting(c, folder):
                    "cluster.status": ({**STATUS, "standing": "joining"}, STATUS)})
     c.run("join over a restart", arguments, out=["is a member of mail-eu"],
           err=["Waiting for the node", "is joining"],
-          answers={"cluster.join": Node.CLOSE,
-                   "cluster.status": (Node.CLOSE, {**STATUS, "standing": "joining"}, STATUS)})
+          answers={"cluster.join": FakeNode.CLOSE,
+                   "cluster.status": (FakeNode.CLOSE, {**STATUS, "standing": "joining"}, STATUS)})
     life = {"lineage": "lineage-1", "folder": "/var/lib/muster/lineage-1", "state": "looking", "saved_at_ms": 1,
             "undelivered": 30, "given": 0}
     c.run("own records kept aside", arguments, out=["is a member of mail-eu"],
@@ -425,41 +437,23 @@ def check_waiting(c, folder):
     c.run("reset asks", ["cluster", "reset"], code=2, err=["its copy of 5 records", "--yes"],
           answers={"cluster.reset": discarded})
     c.run("join undone", arguments, code=3, err=["was undone"],
-          answers={"cluster.join": Node.CLOSE,
+          answers={"cluster.join": FakeNode.CLOSE,
                    "cluster.status": ({**STATUS, "standing": "joining"},
                                       {**STATUS, "standing": "standalone"})})
 
 
-def shown(c, columns, *arguments):
-    """What stands on a terminal of so many columns, in the locale of a bare shell."""
-    pid, terminal = pty.fork()
-    if pid == 0:
-        fcntl.ioctl(0, termios.TIOCSWINSZ, struct.pack("HHHH", 24, columns, 0, 0))
-        os.environ.update({"MUSTER_SOCKET": c.node.path, "TERM": "dumb", "LC_ALL": "C"})
-        os.execv(c.muster, [c.muster, *arguments])
-    out = b""
-    while select.select([terminal], [], [], 20)[0]:
-        try:
-            out += os.read(terminal, 65536)
-        except OSError:
-            break
-    os.close(terminal)
-    os.waitpid(pid, 0)
-    return out.decode().replace("\r", "")
-
-
-def check_people(c):
+def test_help_slips_and_widths(c: Checker) -> None:
     """For who types: groups first, the nearest word, the error last, and tables that fit."""
     for arguments in (["help"], ["-h"], ["help", "cluster"], ["--help"]):
         ran = c.run("help: " + " ".join(arguments), arguments, out=["muster cluster"])
-        c.equal("lines that are too long", [line for line in ran.stdout.splitlines() if len(line) > 80], [])
+        check_equal("lines that are too long", [line for line in ran.stdout.splitlines() if len(line) > 80], [])
     c.run("help for one command", ["help", "cluster", "join"], out=["--token-file"])
     c.run("-h after a command", ["cluster", "join", "-h"], out=["--token-file"])
     for typed, meant in (("recrods search", "records"), ("cluster jion", "cluster join"),
                          ("cluster token crate", "cluster token create")):
         c.run("a slip: " + typed, typed.split(), code=2, err=[f"did you mean: muster {meant}\n"])
     ran = c.run("no such command", ["cluster", "nonsense"], code=2)
-    c.equal("the error is last", "there is no command" in ran.stderr.splitlines()[-2], True)
+    check_equal("the error is last", "there is no command" in ran.stderr.splitlines()[-2], True)
 
     line = {"sequence": 7, "at_ms": 1700000000000, "actor": "operator anna", "origin": "192.0.2.1:50000",
             "command": "member_admit",
@@ -467,14 +461,14 @@ def check_people(c):
     c.node.answers = {"audit.list": {"lines": [line], "next": 0, "freshness": FRESH}}
     c.node.seen = []
     text = shown(c, 80, "audit", "list")
-    c.equal(f"fits, in UTF-8: {text}", (max(map(len, text.splitlines())) <= 80, "caf\u00e9" in text), (True, True))
-    c.equal(f"what is cut says so: {text}", "x\u2026" in text, True)
-    c.equal("newest first", c.node.seen[0][1].get("newest_first"), True)
+    check_equal(f"fits, in UTF-8: {text}", (max(map(len, text.splitlines())) <= 80, "caf\u00e9" in text), (True, True))
+    check_equal(f"what is cut says so: {text}", "x\u2026" in text, True)
+    check_equal("newest first", c.node.seen[0][1].get("newest_first"), True)
     text = shown(c, 80, "-o", "wide", "audit", "list")
-    c.equal(f"all of it: {text}", ("x" * 60 in text, "y" * 50 in text, "192.0.2.1" in text), (True, True, True))
+    check_equal(f"all of it: {text}", ("x" * 60 in text, "y" * 50 in text, "192.0.2.1" in text), (True, True, True))
     ran = c.run("piped, all of it", ["audit", "list"], answers=c.node.answers, out=["x" * 60, "192.0.2.1", "caf\u00e9"])
     c.run("a program reads on", ["-o", "json", "audit", "list", "--after", "5"], answers=c.node.answers)
-    c.equal("oldest first", c.node.seen[0][1].get("newest_first", False), False)
+    check_equal("oldest first", c.node.seen[0][1].get("newest_first", False), False)
 
     gone = {**member("esa9", "none"), "standing": "removed"}
     answers = {"cluster.status": {**STATUS, "members": STATUS["members"] + [gone]},
@@ -485,7 +479,6 @@ def check_people(c):
 
 
 def make_join_token():
-    import base64
     body = b"\1" * 8 + b"\2" * 32 + b"\3" * 32 + b"\4" * 16 + bytes([11]) + b"10.0.0.1:99"
     crc = 0xFFFFFFFF
     for byte in body:  # CRC-32C, bit by bit.
@@ -496,18 +489,19 @@ def make_join_token():
     return "muster1." + base64.urlsafe_b64encode(body).decode().rstrip("=") + "\n"
 
 
-def check_operator(c, folder):
+def test_a_new_user_gets_files(c: Checker, folder: str) -> None:
     added = {"certificate": "CERT\n", "key": "KEY\n", "not_after_ms": 1800000000000}
     arguments = ["operator", "add", "eve", "viewer", "--directory", folder]
     c.run("operator add", arguments, answers={"operator.add": added}, out=["eve.crt"],
           not_out=["KEY\n"])
-    c.equal("key file", oct(os.stat(os.path.join(folder, "eve.key")).st_mode & 0o777), "0o600")
+    check_equal("key file", oct(os.stat(os.path.join(folder, "eve.key")).st_mode & 0o777), "0o600")
     c.run("never over a file", arguments, code=2, answers={"operator.add": added})
-    c.equal("nothing was sent", c.node.seen, [])
+    check_equal("nothing was sent", c.node.seen, [])
 
 
-def check_operator_files(c: Checker, folder: str) -> None:
+def test_a_certificate_is_not_lost(c: Checker, world: World) -> None:
     """A certificate is not replaced unless the new one can be saved."""
+    folder = os.path.join(world.directory, "files")
     added = {"certificate": "CERT\n", "key": "KEY\n", "not_after_ms": 1800000000000, "replaced": True}
 
     def add(name: str, answer: object, **expected: object) -> None:
@@ -519,18 +513,18 @@ def check_operator_files(c: Checker, folder: str) -> None:
         return added
 
     add("no-folder", added, code=2, err=["No such file", "--directory"])
-    c.equal("nothing was sent without a folder", c.node.seen, [])
+    check_equal("nothing was sent without a folder", c.node.seen, [])
     os.mkdir(folder)
     os.symlink("nowhere", os.path.join(folder, "link.crt"))
     add("link", added, code=2, err=["link.crt", "--directory"])
-    c.equal("nothing was sent for a dangling link", c.node.seen, [])
+    check_equal("nothing was sent for a dangling link", c.node.seen, [])
     add("late", take_the_name, code=1, err=["previous certificate is now refused", "on a member"])
-    c.equal("no file is left", sorted(os.listdir(folder)), ["late.crt", "link.crt"])
+    check_equal("no file is left", sorted(os.listdir(folder)), ["late.crt", "link.crt"])
     add("unlisted", added, err=["unlisted.crt lists no nodes"])
     add("listed", {**added, "certificate": f"CERT\nmuster-node 192.0.2.1:7670 {'0' * 64}\n"}, not_out=["no nodes"])
 
 
-def check_terminal(c):
+def test_colours_and_prompts_on_a_terminal(c: Checker) -> None:
     """On a terminal: colours, and a secret that is asked for without echo."""
     c.node.answers = {"cluster.status": STATUS, "registration.register": REGISTRATION}
 
@@ -556,44 +550,19 @@ def check_terminal(c):
         return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), out
 
     code, out = run(["status"], [], {"NO_COLOR": ""})
-    c.equal("colours", (code, b"\x1b[" in out, b"esa3\x1b" in out), (0, True, False))
+    check_equal("colours", (code, b"\x1b[" in out, b"esa3\x1b" in out), (0, True, False))
     code, out = run(["status"], [], {"NO_COLOR": "1"})
-    c.equal("NO_COLOR", (code, b"\x1b[" in out), (0, False))
+    check_equal("NO_COLOR", (code, b"\x1b[" in out), (0, False))
     token = b"fedcba9876543210fedcba9876543210"
     code, out = run(["registration", "register"], [(b"token: ", token + b"\n")], {})
-    c.equal("prompt", (code, token in out, b"AMERICAS" in out), (0, False, True))
-    c.equal("token", c.node.seen[-1][1]["token"], token.decode())
+    check_equal("prompt", (code, token in out, b"AMERICAS" in out), (0, False, True))
+    check_equal("token", c.node.seen[-1][1]["token"], token.decode())
     code, out = run(["cluster", "leave"], [(b"[yes/no] ", b"no\n")], {})
-    c.equal("no", (code, b"nothing was changed" in out), (1, True))
+    check_equal("no", (code, b"nothing was changed" in out), (1, True))
 
 
-def main():
-    with tempfile.TemporaryDirectory(prefix="muster-test-") as folder:
-        checker = Checker(sys.argv[1], Node(folder))
-        check_usage(checker)
-        check_completion(checker)
-        check_secrets(checker)
-        check_errors(checker)
-        check_certificate_files(checker, folder)
-        check_views(checker)
-        check_records(checker)
-        check_old_message(checker)
-        check_reports(checker)
-        check_doctor(checker)
-        check_changes(checker)
-        check_waiting(checker, folder)
-        check_operator(checker, folder)
-        check_operator_files(checker, os.path.join(folder, "files"))
-        check_people(checker)
-        check_terminal(checker)
-        # A checker nobody has seen fail is decoration: these must fail.
-        bad = Checker(checker.muster, checker.node, quiet=True)
-        bad.run("must fail", ["--version"], code=1, out=["nonsense"], not_out=["muster"])
-        bad.equal("must fail", 1, 2)
-        checker.equal("the checker can fail", bad.failures, 4)
-        print(f"{checker.checks} checks, {checker.failures} failed")
-        return checker.failures > 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.mark.parametrize("wrong", [{"code": 1}, {"out": ["nonsense"]}, {"err": ["muster"]}, {"not_out": ["muster"]}],
+                         ids=str)
+def test_the_checker_can_fail(c: Checker, wrong: dict) -> None:
+    with pytest.raises(Failure):
+        c.run("must fail", ["--version"], **wrong)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """A failure reaches the page with its name and values, also from the leader; a plain RPC caller's response has neither.
 
 SPDX-License-Identifier: Apache-2.0
@@ -9,6 +8,8 @@ import os
 import socket
 import socketserver
 import threading
+
+import pytest
 
 from testenv.cluster import Cluster, Node, World
 from testenv.page import Browser, begin, make_people, password_of
@@ -57,7 +58,7 @@ def through_page(admin: Browser) -> None:
     check_equal("a wrong password", named(admin.sign_in("adam", "x" * 20)), ("sign_in_wrong", []))
 
 
-def beside_older_node(world: World, node: Node) -> None:
+def test_a_wrong_password_beside_an_older_node(world: World, node: Node) -> None:
     """A node of 0.3.0 sends the same errors, but no names."""
     class Nameless(socketserver.StreamRequestHandler):
         def handle(self) -> None:
@@ -84,36 +85,29 @@ def beside_older_node(world: World, node: Node) -> None:
     check_equal("a wrong password beside 0.3.0", status, 401)
 
 
-def wrong_web_user(node: Node, browser: Browser) -> None:
+@pytest.mark.skipif(os.geteuid() != 0, reason="only under root is muster-web a user of its own")
+def test_a_wrong_web_user_is_named(node: Node, page: Browser) -> None:
     """Not 401, which the page takes for a wrong password."""
+    make_people(node)
     node.stop()
     node.settings["web_user"] = "daemon"
     node.start()
-    wait_for("muster-web has the node again", lambda: browser.sign_in("adam")[0] != 503, 30)
-    status, answer = browser.sign_in("adam")
+    wait_for("muster-web has the node again", lambda: page.sign_in("adam")[0] != 503, 30)
+    status, answer = page.sign_in("adam")
     check_equal("a wrong web_user", (status, "web_user" in answer["message"]), (403, True))
 
 
-def main() -> None:
-    with World("named-errors") as world:
-        cluster = Cluster(world, 2, web_user="nobody")
-        cluster.form()
-        make_people(cluster.leader())
-        follower = cluster.followers()[0]
-        for name in ("adam", "vera"):
-            wait_for(f"the follower has {name}", lambda name=name: follower.call("session.invite", {"name": name}), 30,
-                     (RpcError,))
-        browser = begin(world, follower)
-        through_page(browser)
-        for node in cluster.nodes:
-            check_equal("as released", result_beside_error(node, APJC), None)
-            check_equal("when asked", result_beside_error(node, {**APJC, "named_errors": True}),
-                        ["region_unsupported", "APJC"])
-        if os.geteuid() == 0:
-            wrong_web_user(follower, browser)
-        beside_older_node(world, follower)
-    print("named_errors_test: passed")
-
-
-if __name__ == "__main__":
-    main()
+def test_names_reach_those_who_ask_for_them(world: World) -> None:
+    cluster = Cluster(world, 2, web_user="nobody")
+    cluster.form()
+    make_people(cluster.leader())
+    follower = cluster.followers()[0]
+    for name in ("adam", "vera"):
+        wait_for(f"the follower has {name}", lambda name=name: follower.call("session.invite", {"name": name}), 30,
+                 (RpcError,))
+    browser = begin(world, follower)
+    through_page(browser)
+    for node in cluster.nodes:
+        check_equal("as released", result_beside_error(node, APJC), None)
+        check_equal("when asked", result_beside_error(node, {**APJC, "named_errors": True}),
+                    ["region_unsupported", "APJC"])

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""`muster notify` against a node that answers by a script: who reports what, and when. Usage: notify_test.py MUSTER
+"""`muster notify` against a node that answers by a script: who reports what, and when.
 
 Time passes by moving the times in the state files back. The delay is an hour, so the test's own time does not count.
 
@@ -15,12 +14,15 @@ import pathlib
 import re
 import ssl
 import subprocess
-import sys
 import tempfile
 import threading
 from typing import Any
 
-from testenv.fake_node import STATUS, Checker, Node, member
+import pytest
+
+from testenv.cluster import World
+from testenv.fake_node import STATUS, Checker, FakeNode, member
+from testenv.wait import check_equal
 
 Problem = dict[str, Any]
 GONE = {"what": "d does not answer", "remedy": "Look at d.", "severe": True, "topic": "member:d"}
@@ -48,14 +50,24 @@ class Notifier:
         self.pass_time(hours)
         status = {**STATUS, "node_name": self.name, "leader": leader, "problems": problems,
                   "members": [member(name, role, itself=name == self.name) for name, role in ROLES.items()]}
-        answer = Node.CLOSE if problems is None else (status, status if leader else [5, "no quorum"])
+        answer = FakeNode.CLOSE if problems is None else (status, status if leader else [5, "no quorum"])
         ran = self.checker.run(what, ["notify", "once", "--delay=1h", f"--state-file={self.state}", *self.options],
                                answers={"cluster.status": answer}, **run)
         lines = [re.sub(r"musterd on \S+ ([^:]*).*", r"\1", line) for line in re.findall(r"^\S.*", ran.stdout, re.M)]
-        self.checker.equal(what, lines, expected)
+        check_equal(what, lines, expected)
 
 
-def check_life(c: Checker) -> None:
+@pytest.fixture
+def c(world: World) -> Checker:
+    return Checker(world)
+
+
+@pytest.fixture
+def folder(world: World) -> pathlib.Path:
+    return pathlib.Path(world.directory)
+
+
+def test_a_problem_is_reported_from_beginning_to_end(c: Checker) -> None:
     a = Notifier(c, "a")
     a.look("too young", 0, [GONE, LOW], [])
     a.look("only what lasts", 1, [LOW], [f"WARNING: {LOW['what']}"], out=["Free space."])
@@ -72,7 +84,7 @@ def check_life(c: Checker) -> None:
     a.look("after it", -1000, [GONE], FAILURE)
 
 
-def check_events(c: Checker) -> None:
+def test_events_are_paced_and_have_no_end(c: Checker) -> None:
     a = Notifier(c, "a")
     one = {"what": "malware was delivered to ann", "remedy": "Remove it.", "about": "mail", "topic": "malware:00"}
     two = {**one, "what": "malware was delivered to ann, bob"}
@@ -86,7 +98,7 @@ def check_events(c: Checker) -> None:
         a.look("no end", hours, [], [])
 
 
-def check_who_reports(c: Checker) -> None:
+def test_one_node_reports(c: Checker) -> None:
     b = Notifier(c, "b")
     for hours in (0, 1, 1):
         b.look("a follower", hours, [GONE], [])
@@ -106,7 +118,7 @@ def check_who_reports(c: Checker) -> None:
     a.look("it is back, and follows", 0, [GONE], ["RESOLVED: reports no status"], leader="b")
 
 
-def check_flood(c: Checker) -> None:
+def test_a_flood_is_gathered(c: Checker) -> None:
     a = Notifier(c, "a")
     problems = [{"what": str(number), "remedy": ""} for number in range(8)]
     for count in range(9):
@@ -114,7 +126,7 @@ def check_flood(c: Checker) -> None:
     a.look("the rest together", 3, problems, ["WARNING: 6", "WARNING: 7"])
 
 
-def check_channels(c: Checker, folder: pathlib.Path) -> None:
+def test_mail_and_commands(c: Checker, folder: pathlib.Path) -> None:
     sendmail, mail = folder / "sendmail", folder / "mail"
     sendmail.write_text("#!/bin/sh\nexit 75\n")
     sendmail.chmod(0o700)
@@ -130,9 +142,9 @@ def check_channels(c: Checker, folder: pathlib.Path) -> None:
     a.look("only the mail is tried again, whoever leads", 1, [LOW, odd], [], leader="b", environment=path)
     head, body = mail.read_text(encoding="utf-8").split("\n\n", 1)
     parsed = email.message_from_string(head, policy=email.policy.default)
-    c.equal("its head", (parsed["To"], parsed["Subject"], parsed["Bcc"]), ("anna@example.com", subject, None))
-    c.equal("fits a header", (head.isascii(), max(map(len, head.splitlines())) <= 76), (True, True))
-    c.equal("its body", body.count("FAILURE: é $(echo x)?Bcc: eve\n"), 1)
+    check_equal("its head", (parsed["To"], parsed["Subject"], parsed["Bcc"]), ("anna@example.com", subject, None))
+    check_equal("fits a header", (head.isascii(), max(map(len, head.splitlines())) <= 76), (True, True))
+    check_equal("its body", body.count("FAILURE: é $(echo x)?Bcc: eve\n"), 1)
     c.run("a command that hangs", ["notify", "send", "x", "--run=tail -f /dev/null | cat", "--timeout=1"], code=1,
           err=["did not finish within 1 s"])
     c.run("two lines of addresses", ["notify", "send", "x", "--mail=a\nb"], code=2, environment=path)
@@ -140,10 +152,10 @@ def check_channels(c: Checker, folder: pathlib.Path) -> None:
     for text in ("name = 1", "{}"):
         a.state.write_text(text)
         a.look("somebody else's file", 0, [], [], code=2, err=["holds something else"], environment=path)
-        c.equal("is left alone", a.state.read_text(), text)
+        check_equal("is left alone", a.state.read_text(), text)
 
 
-def check_alerts(c: Checker) -> None:
+def test_alerts_replace_the_problem_of_malware(c: Checker) -> None:
     """The problem of delivered malware is reported until the cluster has alerts, and from then on the alert."""
     old = {"what": "malware, as a problem", "remedy": "", "about": "mail", "topic": "malware:00", "code": "malware"}
     now_ms = int(datetime.datetime.now().timestamp() * 1000)
@@ -156,7 +168,7 @@ def check_alerts(c: Checker) -> None:
         ran = c.run(f"level {level}", ["notify", "once", "--delay=0", "--alone",
                                        f"--state-file={Notifier(c, 'a').state}"],
                     answers={"cluster.status": status, "alert.list": listed})
-        c.equal(f"at level {level}", re.findall(r"^\S.*", ran.stdout, re.M), [f"WARNING: {expected}"])
+        check_equal(f"at level {level}", re.findall(r"^\S.*", ran.stdout, re.M), [f"WARNING: {expected}"])
 
 
 class Webhook(http.server.BaseHTTPRequestHandler):
@@ -174,7 +186,8 @@ class Webhook(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def check_webhook(c: Checker, folder: pathlib.Path) -> None:
+def test_a_webhook(c: Checker, folder: pathlib.Path) -> None:
+    Webhook.posts.clear()
     server = http.server.HTTPServer(("127.0.0.1", 0), Webhook)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     file, url = folder / "webhook", f"http://127.0.0.1:{server.server_port}/hunter2"
@@ -188,17 +201,17 @@ def check_webhook(c: Checker, folder: pathlib.Path) -> None:
     file.write_text(f"{url}/204\n")
     a.look("and is tried again", 1, [odd], [])
     a.look("once", 1, [odd], [])
-    c.equal("the posts", [kind for kind, _ in Webhook.posts], ["application/json"] * 2)
+    check_equal("the posts", [kind for kind, _ in Webhook.posts], ["application/json"] * 2)
     body = Webhook.posts[-1][1]
-    c.equal("the text", body["text"].splitlines()[0], 'FAILURE: 給与 &lt;!channel&gt; &amp; "x"')
-    c.equal("the rest", (body["subject"], body["level"], [(one["topic"], one["what"]) for one in body["notices"]]),
-            (f"[muster a] FAILURE: {odd['what']}", "FAILURE", [("member:d", odd["what"])]))
+    check_equal("the text", body["text"].splitlines()[0], 'FAILURE: 給与 &lt;!channel&gt; &amp; "x"')
+    check_equal("the rest", (body["subject"], body["level"], [(one["topic"], one["what"]) for one in body["notices"]]),
+                (f"[muster a] FAILURE: {odd['what']}", "FAILURE", [("member:d", odd["what"])]))
     for text, code in ((f"{url}/307", 1), (url.replace("http", "ftp"), 2), (f"{url}/200\n{url}/200", 2)):
         file.write_text(text)
         ran = c.run("no success", ["notify", "send", "x", f"--webhook-file={file}"], code=code)
-        c.equal("the URL is in no error", "hunter2" in ran.stderr + ran.stdout + a.state.read_text(), False)
+        check_equal("the URL is in no error", "hunter2" in ran.stderr + ran.stdout + a.state.read_text(), False)
     c.run("the URL as an argument", ["notify", "send", "x", f"--webhook-file={url}/200"], code=2, err=["a secret"])
-    c.equal("no redirection is followed", len(Webhook.posts), 3)
+    check_equal("no redirection is followed", len(Webhook.posts), 3)
     file.write_text(f"{url}/204\n")
     now_ms = int(datetime.datetime.now().timestamp() * 1000)
     alert = {"number": 1, "kind": "mail", "what": 'mail "See https://evil.example/a or 悪.example." came', "count": 1,
@@ -207,8 +220,8 @@ def check_webhook(c: Checker, folder: pathlib.Path) -> None:
           answers={"cluster.status": {**STATUS, "level": 4, "problems": [], "open_alerts": 1, "alert_changes": 1},
                    "alert.list": {"alerts": [alert], "open": 1, "freshness": STATUS["freshness"]}})
     body = Webhook.posts[-1][1]
-    c.equal("is defanged in the text only", (body["text"].splitlines()[0], body["notices"][0]["what"]),
-            ('WARNING: mail "See https[:]//evil[.]example/a or 悪[.]example." came', alert["what"]))
+    check_equal("is defanged in the text only", (body["text"].splitlines()[0], body["notices"][0]["what"]),
+                ('WARNING: mail "See https[:]//evil[.]example/a or 悪[.]example." came', alert["what"]))
     server.shutdown()
 
 
@@ -229,7 +242,7 @@ def serve_tls(folder: pathlib.Path, name: str) -> http.server.HTTPServer:
     return server
 
 
-def check_webhook_over_tls(c: Checker, folder: pathlib.Path) -> None:
+def test_a_webhook_over_tls(c: Checker, folder: pathlib.Path) -> None:
     file = folder / "webhook"
     right, wrong = serve_tls(folder, "IP:127.0.0.1"), serve_tls(folder, "DNS:other.example")
     trusting = {"no_proxy": "*", "SSL_CERT_FILE": str(folder / "ca.pem")}
@@ -239,10 +252,10 @@ def check_webhook_over_tls(c: Checker, folder: pathlib.Path) -> None:
         file.write_text(f"https://127.0.0.1:{server.server_port}/hunter2/200")
         c.run(name, ["notify", "send", "x", f"--webhook-file={file}"], code=1, err=["certificate"],
               not_out=["hunter2"], environment=environment)
-    c.equal("nothing is sent to them", Webhook.posts, [])
+    check_equal("nothing is sent to them", Webhook.posts, [])
     file.write_text(f"https://127.0.0.1:{right.server_port}/hunter2/200")
     c.run("an own CA", ["notify", "send", "給与", f"--webhook-file={file}"], environment=trusting)
-    c.equal("Slack gets no card", sorted(Webhook.posts[-1][1]), ["level", "node", "notices", "subject", "text"])
+    check_equal("Slack gets no card", sorted(Webhook.posts[-1][1]), ["level", "node", "notices", "subject", "text"])
 
     file.write_text(f"https://127.0.0.1:{right.server_port}/workflows/1/triggers/manual/paths/invoke?sig=202")
     for count, last in ((1, "  Look at d."), (50, "... and more: see `muster status` and `muster alert list`.")):
@@ -253,28 +266,9 @@ def check_webhook_over_tls(c: Checker, folder: pathlib.Path) -> None:
         body = Webhook.posts[-1][1]
         card = body["attachments"][0]["content"]
         lines = [block["inlines"][0]["text"] for block in card["body"]]
-        c.equal("a card", (body["type"], body["attachments"][0]["contentType"], card["type"]),
-                ("message", "application/vnd.microsoft.card.adaptive", "AdaptiveCard"))
-        c.equal("its lines", (lines[0], lines[-1]), (f"FAILURE: {problems[0]['what']}", last))
-        c.equal("it fits", len(json.dumps(card, ensure_ascii=False).encode("utf-16")) < 28_000, True)
+        check_equal("a card", (body["type"], body["attachments"][0]["contentType"], card["type"]),
+                    ("message", "application/vnd.microsoft.card.adaptive", "AdaptiveCard"))
+        check_equal("its lines", (lines[0], lines[-1]), (f"FAILURE: {problems[0]['what']}", last))
+        check_equal("it fits", len(json.dumps(card, ensure_ascii=False).encode("utf-16")) < 28_000, True)
     right.shutdown()
     wrong.shutdown()
-
-
-def main() -> bool:
-    with tempfile.TemporaryDirectory(prefix="muster-notify-") as folder:
-        checker = Checker(sys.argv[1], Node(folder))
-        check_life(checker)
-        check_events(checker)
-        check_who_reports(checker)
-        check_flood(checker)
-        check_channels(checker, pathlib.Path(folder))
-        check_alerts(checker)
-        check_webhook(checker, pathlib.Path(folder))
-        check_webhook_over_tls(checker, pathlib.Path(folder))
-        print(f"{checker.checks} checks, {checker.failures} failed")
-        return checker.failures > 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

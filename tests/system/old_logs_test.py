@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Importing logs that are too old for a limit or for the retention, and logs of appliances in different time zones.
 
 SPDX-License-Identifier: Apache-2.0
@@ -7,13 +6,16 @@ import datetime
 import json
 import os
 import pathlib
-import socket
 import time
 import zoneinfo
 
-from testenv.cluster import Cluster, World
+import pytest
+
+from testenv import log_lines
+from testenv.cluster import Cluster, Node, World
+from testenv.feed import Feed, connect, run, write, zipped
+from testenv.log_lines import bare_lines, stamped
 from testenv.wait import check, check_equal, wait_for
-from wrapped_test import run, write, zipped
 
 DAY_S = 86400
 NOON_S = int(time.time()) // DAY_S * DAY_S - DAY_S // 2
@@ -27,43 +29,48 @@ def iso(at_s: int) -> str:
 
 def messages(first: int, count: int, days_ago: int, ends: bool = True) -> bytes:
     """One a second, from noon on."""
-    return "".join(f"{time.asctime(time.gmtime(NOON_S - days_ago * DAY_S + i))} Info: {text}\n" for i in range(count)
-                   for text in (f"Start MID {first + i} ICID 0", f"Message finished MID {first + i} done")[:1 + ends]
-                   ).encode()
+    return "".join(stamped(NOON_S - days_ago * DAY_S + i, bare_lines(first + i)[:1 + ends])
+                   for i in range(count)).encode()
 
 
 def request(days_ago: int, result: str = "TCP_MISS/200", decision: str = "DEFAULT_CASE_12") -> str:
-    return (f"{NOON_S - days_ago * DAY_S}.000 97 10.0.0.7 {result} 8 GET http://a.example/ - DIRECT/a.example "
-            f'text/plain {decision}-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,"-",-,-,-,-> -\n')
+    return log_lines.request("http://a.example/", at_s=NOON_S - days_ago * DAY_S, result=result, decision=decision)
 
 
-def feed(cluster: Cluster, *arguments: object) -> tuple[int, dict, str]:
-    done = run(cluster.world, "muster-feed", "--socket", cluster.nodes[0].socket, "--serial=S", "--timezone=UTC",
-               "-o", "json", *arguments)
+@pytest.fixture
+def cluster(world: World) -> Cluster:
+    """One node that keeps 1000 records."""
+    made = Cluster(world, 1, records_max=1000)
+    made.form()
+    return made
+
+
+def read(node: Node, *arguments: object) -> tuple[int, dict, str]:
+    done = Feed(node).run("--serial=S", "--timezone=UTC", "-o", "json", *arguments)
     return done.returncode, json.loads(done.stdout), done.stderr
 
 
 def test_limit(world: World, cluster: Cluster) -> None:
     folder = pathlib.Path(world.directory, "old")
-    check_equal("recent mail", feed(cluster, write(folder.with_name("new"), messages(5000, 1100, 0)))[0], 0)
+    check_equal("recent mail", read(cluster.nodes[0], write(folder.with_name("new"), messages(5000, 1100, 0)))[0], 0)
     wait_for("the limit holds", lambda: cluster.call("retention.status")["kinds"][0]["records"] == 1000)
     files = {"1": messages(1, 20, 30), "2.zip": zipped({"mail": messages(21, 5, 20)}), "3": messages(26, 1, 10, False),
              "4": messages(7000, 3, -1), "5": messages(7003, 3, -2)}
     for age, (name, data) in enumerate(files.items(), 1):
         write(folder / name, data, age)
-    code, summary, said = feed(cluster, "--remove", "--state", f"{folder}.state", folder)
+    code, summary, said = read(cluster.nodes[0], "--remove", "--state", f"{folder}.state", folder)
     check_equal(f"the counts ({said})", (code, summary["too_old"], summary["rejected"], summary["accepted"]),
                 (3, 26, 0, 6))
     for part in (f"26 records from {iso(NOON_S - 30 * DAY_S)} to {iso(NOON_S - 10 * DAY_S)}", "records_max",
                  "muster records import", "/1 is not removed: records that may come from it are too old"):
         check(part in said, f"no '{part}' in:\n{said}")
     check("invalid" not in said, said)
-    said = feed(cluster, "--remove", "--state", f"{folder}.state", folder)[2]
+    said = read(cluster.nodes[0], "--remove", "--state", f"{folder}.state", folder)[2]
     check({"1", "2.zip", "3"} <= set(os.listdir(folder)) and "--dry-run" not in said, f"a second run:\n{said}")
 
 
 def stored_and_refused(cluster: Cluster, lines: str | bytes) -> tuple[int, int]:
-    summary = feed(cluster, write(pathlib.Path(cluster.world.directory, "log"), lines))[1]
+    summary = read(cluster.nodes[0], write(pathlib.Path(cluster.world.directory, "log"), lines))[1]
     return summary["accepted"], summary["too_old"]
 
 
@@ -73,32 +80,32 @@ def fill(cluster: Cluster, *logs: str | bytes) -> None:
     check_equal("the records", sum(stored_and_refused(cluster, lines)[0] for lines in logs), 1000)
 
 
-def test_old_mail_stored_last(_world: World, cluster: Cluster) -> None:
+def test_old_mail_stored_last(cluster: Cluster) -> None:
     fill(cluster, messages(1, 999, 0), messages(2000, 1, 30))
     check_equal("mail older than all", stored_and_refused(cluster, messages(2001, 1, 40)), (0, 1))
     check_equal("mail newer than the last record", stored_and_refused(cluster, messages(2002, 1, 20)), (1, 0))
 
 
-def test_old_mail_stored_after_requests(_world: World, cluster: Cluster) -> None:
+def test_old_mail_stored_after_requests(cluster: Cluster) -> None:
     fill(cluster, request(0), messages(1, 998, 0), messages(2000, 1, 30))
     check_equal("mail that would push out the request", stored_and_refused(cluster, messages(2001, 9, 4)), (0, 9))
 
 
-def test_old_request_stored_last(_world: World, cluster: Cluster) -> None:
+def test_old_request_stored_last(cluster: Cluster) -> None:
     fill(cluster, request(0), messages(1, 998, 0), request(25))
     check_equal("mail that would push out both requests", stored_and_refused(cluster, messages(2000, 9, 20)), (0, 9))
     blocked = "".join(request(days, "TCP_DENIED/403", "BLOCK_WEBCAT_12") for days in (20, 19))
     check_equal("blocked requests that would do so", stored_and_refused(cluster, blocked), (0, 2))
 
 
-def test_old_blocked_request_stored_last(_world: World, cluster: Cluster) -> None:
+def test_old_blocked_request_stored_last(cluster: Cluster) -> None:
     blocked = "TCP_DENIED/403", "BLOCK_WEBCAT_12"
     fill(cluster, request(0), request(1, *blocked), messages(1, 997, 0), request(5, *blocked))
     check_equal("one that would push out the allowed request", stored_and_refused(cluster, request(4, *blocked)),
                 (0, 1))
 
 
-def test_only_request_stored_last(_world: World, cluster: Cluster) -> None:
+def test_only_request_stored_last(cluster: Cluster) -> None:
     fill(cluster, messages(1, 999, 30), request(0))
     check_equal("the request of a proxy that lags", stored_and_refused(cluster, request(1)), (1, 0))
 
@@ -110,21 +117,20 @@ def test_outgrowing(world: World, cluster: Cluster) -> None:
     state = f"{folder}.state"
     for day in range(3):
         write(folder / f"fits-{day}", messages(1 + 10 * day, 10, 60 - day), 1 + day)
-    check_equal("an import that fits", (feed(cluster, "--remove", "--state", state, folder)[0], os.listdir(folder)),
-                (0, ["fits-2"]))
+    check_equal("an import that fits",
+                (read(cluster.nodes[0], "--remove", "--state", state, folder)[0], os.listdir(folder)), (0, ["fits-2"]))
     names = {f"large-{day}" for day in range(10)}
     for day, name in enumerate(sorted(names)):
         write(folder / name, messages(1000 * (day + 1), 200, 12 - day), 10 + day)
     for run_name, code in ("the import", 3), ("the next run", 0):
-        ended, _, said = feed(cluster, "--remove", "--state", state, folder)
+        ended, _, said = read(cluster.nodes[0], "--remove", "--state", state, folder)
         check_equal(f"exit code and removed files of {run_name} ({said})", (ended, names - set(os.listdir(folder))),
                     (code, set()))
 
 
-def test_retention(world: World, cluster: Cluster) -> None:
-    node = cluster.nodes[0]
+def test_retention(world: World, node: Node) -> None:
     log = write(pathlib.Path(world.directory, "mail"), messages(1, 700, 40) + messages(701, 9, 10))
-    check_equal("without a retention", feed(cluster, log)[2], "")
+    check_equal("without a retention", read(node, log)[2], "")
     node.muster("retention", "set", "mail", "30", "--yes")
     node.muster("retention", "set", "web", "3", "--yes")
     done = run(world, "muster", "--socket", node.socket, "records", "import", "--serial=T", log)
@@ -132,7 +138,7 @@ def test_retention(world: World, cluster: Cluster) -> None:
           "700 records arrived older than the retention of 30 days. Such records may be deleted 7 days" in done.stderr,
           f"{done}")
     requests = write(log.with_name("access"), request(10) + request(10, "TCP_DENIED/403", "BLOCK_WEBCAT_12"))
-    _, summary, said = feed(cluster, requests)
+    _, summary, said = read(node, requests)
     check_equal("a blocked request is kept like mail", (summary["accepted"], summary["expired"]), (2, 1))
     check("1 record arrived older than the retention of 3 days. Such records may be deleted 3 days" in said, said)
 
@@ -144,7 +150,7 @@ def relayed(host: str, text: str, at_s: int = NOON_S) -> str:
 
 def mail_lines(mid: int) -> str:
     return "".join(relayed(host, f"mail_logs: Info: {text}")
-                   for text in (f"Start MID {mid} ICID 0", f"Message finished MID {mid} done") for host in ZONES)
+                   for text in bare_lines(mid) for host in ZONES)
 
 
 def printed(world: World, text: str, *options: str) -> tuple[list[str], str]:
@@ -176,11 +182,11 @@ def test_zones_of_files(world: World) -> None:
         check(done.returncode == 2 and word in done.stderr, f"{done}")
 
 
-def test_zones_of_a_cluster(world: World, cluster: Cluster) -> None:
+def test_zones_of_a_cluster(world: World, node: Node) -> None:
     def starts(mid: int) -> list[int]:
-        rows = cluster.call("records.search", {"key": "mid", "value": str(mid)}).get("records", [])
+        rows = node.call("records.search", {"key": "mid", "value": str(mid)}).get("records", [])
         return [row["record"]["start_ms"] // 1000 for row in rows]
-    node, port = cluster.nodes[0], world.free_port()
+    port = world.free_port()
     zones = "--force-timezone=" + ",".join(f"{host}={zone}" for host, zone in ZONES.items())
     serials = [f"{host}={host.upper()}" for host in ZONES]
     done = run(world, "muster", "--socket", node.socket, "records", "import", "--serial", ",".join(serials), zones,
@@ -188,39 +194,16 @@ def test_zones_of_a_cluster(world: World, cluster: Cluster) -> None:
     check_equal(f"an import ({done.stderr})", starts(9001), [NOON_S] * 3)
     for mid, option in (9003, "--timezone"), (9004, "--force-timezone"):
         shown = datetime.datetime.fromtimestamp(NOON_S, zoneinfo.ZoneInfo(ZONES["esa2"]))
-        lines = "".join(f"{shown:%a %b %d %H:%M:%S %Y} Info: {text}\n"
-                        for text in (f"Start MID {mid} ICID 0", f"Message finished MID {mid} done"))
+        lines = "".join(f"{shown:%a %b %d %H:%M:%S %Y} Info: {text}\n" for text in bare_lines(mid))
         done = run(world, "muster", "--socket", node.socket, "records", "import", "--serial=B",
                    f"{option}=b={ZONES['esa2']}", f"{option}=UTC", write(pathlib.Path(world.directory, "own"), lines))
         check_equal(f"a repeated {option} ({done.stderr})", starts(mid), [NOON_S])
     done = run(world, "muster", "--socket", node.socket, "records", "import", *(f"--serial={one}" for one in serials),
                zones, write(pathlib.Path(world.directory, "relay"), mail_lines(9005)))
     check_equal(f"a repeated --serial ({done.stderr})", starts(9005), [NOON_S] * 3)
-    world.spawn([world.program("muster-feed"), "--socket", node.socket, f"--listen=tcp:127.0.0.1:{port}", zones,
-                 *(f"--serial={serial}" for serial in serials), f"{world.directory}/spool"],
-                f"{world.directory}/receiver.log")
-    with wait_for("the port is open", lambda: socket.create_connection(("127.0.0.1", port)),
-                  ignore=(ConnectionError,)) as link:
+    Feed(node).start("receiver", f"--listen=tcp:127.0.0.1:{port}", zones, *(f"--serial={one}" for one in serials),
+                     f"{world.directory}/spool")
+    with connect(port) as link:
         link.sendall("".join(f"<22>{line}\n" for line in mail_lines(9002).splitlines()).encode())
     wait_for("three messages", lambda: len(starts(9002)) == 3)
     check_equal("one receiver", starts(9002), [NOON_S] * 3)
-
-
-def main() -> None:
-    with World("old-logs") as world:
-        test_zones_of_files(world)
-        cluster = Cluster(world, 1)
-        cluster.form()
-        test_retention(world, cluster)
-        test_zones_of_a_cluster(world, cluster)
-    for test in (test_limit, test_old_mail_stored_last, test_old_mail_stored_after_requests,
-                 test_old_request_stored_last, test_old_blocked_request_stored_last, test_only_request_stored_last,
-                 test_outgrowing):
-        with World("old-logs-limit") as world:
-            cluster = Cluster(world, 1, records_max=1000)
-            cluster.form()
-            test(world, cluster)
-
-
-if __name__ == "__main__":
-    main()

@@ -12,7 +12,6 @@ import time
 from testenv.appliance import Appliance
 from testenv.cluster import Cluster, Node, World
 from testenv.page import begin
-from testenv.rpc import RpcError
 from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
 
 RUN = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "web", "run")
@@ -33,8 +32,6 @@ def compile_test():
 def prepare(cluster, now_ms):
     """What the test in the browser has to know."""
     node = cluster.nodes[0]
-    wait_for("the node leads itself", lambda: node.status()["leader"] == node.name, 30, (OSError, RpcError))
-    node.muster("cluster", "init", "office")
     node.muster("operator", "add", "anna", "admin", "--directory", node.directory)
 
     def has_password():
@@ -69,32 +66,27 @@ def store_old_mail(node: Node, now_ms: int) -> None:
              "last_ms": at_ms} for mid in range(first, first + 20)]})
 
 
-def main():
+def test_the_page_in_a_browser(world: World) -> None:
     program = compile_test()
-    with World("page") as world:
-        cluster = Cluster(world, 1, web_user="nobody")
-        gateway = Appliance(world, "esa1", "ESA1")
-        cluster.start()
-        now_ms = round(1000 * time.time())
-        known = prepare(cluster, now_ms)
-        hold_mail(cluster.nodes[0], gateway, now_ms)
-        store_old_mail(cluster.nodes[0], now_ms)
-        browser = begin(world, cluster.nodes[0])
-        text = browser.ask("GET", "/")[2]
-        check("<title>" in text, f"muster-web has its page: {text}")
-        environment = {**os.environ, "MUSTER_PATIENCE": str(30 * PATIENCE),
-                       "MUSTER_CLUSTER": json.dumps({**known, "at": f"https://{browser.address}"})}
-        done = subprocess.run(["node", "--test", program], env=environment, capture_output=True, text=True, check=False)
-        check(done.returncode == 0, done.stdout + done.stderr)
-        check_equal("the numbers that were released", gateway.state()["released"], [8])
-        opened = wait_for("the access log has the opened message",
-                          lambda: cluster.call("access.list", {"action": "open"}).get("entries"))
-        check("from:eve@example.com to:ann@example.org" in opened[0]["target"], f"{opened}")
-        wait_for("only today's three messages are left",
-                 lambda: cluster.call("retention.status")["kinds"][0]["records"] == 3)
-        export = cluster.call("export.status")
-        check(export["enabled"] == "no", f"nobody has allowed the export: {export}")
-
-
-if __name__ == "__main__":
-    main()
+    cluster = Cluster(world, 1, web_user="nobody")
+    gateway = Appliance(world, "esa1", "ESA1")
+    cluster.form()
+    now_ms = round(1000 * time.time())
+    known = prepare(cluster, now_ms)
+    hold_mail(cluster.nodes[0], gateway, now_ms)
+    store_old_mail(cluster.nodes[0], now_ms)
+    browser = begin(world, cluster.nodes[0])
+    text = browser.ask("GET", "/")[2]
+    check("<title>" in text, f"muster-web has its page: {text}")
+    environment = {**os.environ, "MUSTER_PATIENCE": str(30 * PATIENCE),
+                   "MUSTER_CLUSTER": json.dumps({**known, "at": f"https://{browser.address}"})}
+    done = subprocess.run(["node", "--test", program], env=environment, capture_output=True, text=True, check=False)
+    check(done.returncode == 0, done.stdout + done.stderr)
+    check_equal("the numbers that were released", gateway.state()["released"], [8])
+    opened = wait_for("the access log has the opened message",
+                      lambda: cluster.call("access.list", {"action": "open"}).get("entries"))
+    check("from:eve@example.com to:ann@example.org" in opened[0]["target"], f"{opened}")
+    wait_for("only today's three messages are left",
+             lambda: cluster.call("retention.status")["kinds"][0]["records"] == 3)
+    export = cluster.call("export.status")
+    check(export["enabled"] == "no", f"nobody has allowed the export: {export}")

@@ -3,7 +3,6 @@ with one call for verdicts, one for links.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import os
 import subprocess
 from pathlib import Path
 
@@ -14,32 +13,27 @@ from testenv.wait import check, check_equal, wait_for
 DEMO = Path(__file__).resolve().parents[2] / "deploy" / "demo-phishing"
 
 
-def main() -> None:
-    with World("phishing") as world:
-        gateway = Appliance(world, "mx1", "564D0A1B2C3D-MX1")
-        cluster = Cluster(world, 1)
-        cluster.form()
-        cluster.add_credentials()
-        wait_for("it knows the commands", lambda: cluster.leader().status()["level"] >= 4, 30, PASSING)
-        demo = Path(world.directory, "demo")  # Laid out as deploy/demo does it.
-        (demo / "a").mkdir(parents=True)
-        (demo / "a" / "rpc.sock").symlink_to(cluster.nodes[0].socket)
-        (demo / "cloud").symlink_to(cluster.cloud.directory)
-        (demo / "gateway-mx1").symlink_to(Path(gateway.path).parent)
-        gateway.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}})
-        gateway.add_rest(cluster.nodes[0])
-        environment = {**world.environment(), "MUSTER_DEMO_DIR": str(demo), "MUSTER_BUILD": os.environ["MUSTER_BUILD"]}
-        done = subprocess.run([DEMO], env=environment, capture_output=True, text=True, check=False)
-        check(done.returncode == 0, done.stdout + done.stderr)
-        for route in ("enrich/deliberate", "enrich/refer"):
-            check(f" 1 POST /iroh/iroh-{route}/observables" in done.stdout, done.stdout)
-        check_equal("the deleted copies", sorted(gateway.state()["deleted"]), [900109, 900110, 900111, 900112])
-        report = (demo / "wave-1" / "report.md").read_text()
-        for words in ("12 messages arrived", "8 people received", "quarantine for 4", "2 users clicked",
-                      "4 held copies were deleted", "3 entries were added", "1 action was carried out by Cisco XDR",
-                      "passwords are reset"):
-            check(words in report, f"{words} is not in: {report}")
-
-
-if __name__ == "__main__":
-    main()
+def test_the_demo_contains_its_campaign(world: World) -> None:
+    gateway = Appliance(world, "mx1", "564D0A1B2C3D-MX1")
+    cluster = Cluster(world, 1)
+    cluster.form()
+    cluster.add_credentials()
+    wait_for("it knows the commands", lambda: cluster.leader().status()["level"] >= 4, 30, PASSING)
+    demo = Path(world.directory, "demo")  # Laid out as deploy/demo does it.
+    (demo / "a").mkdir(parents=True)
+    (demo / "a" / "rpc.sock").symlink_to(cluster.nodes[0].socket)
+    (demo / "cloud").symlink_to(cluster.cloud.directory)
+    (demo / "gateway-mx1").symlink_to(Path(gateway.path).parent)
+    gateway.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}})
+    gateway.add_rest(cluster.nodes[0])
+    environment = {**world.environment(), "MUSTER_DEMO_DIR": str(demo), "MUSTER_BUILD": world.build}
+    done = subprocess.run([DEMO], env=environment, capture_output=True, text=True, check=False)
+    check(done.returncode == 0, done.stdout + done.stderr)
+    for route in ("enrich/deliberate", "enrich/refer"):
+        check(f" 1 POST /iroh/iroh-{route}/observables" in done.stdout, done.stdout)
+    check_equal("the deleted copies", sorted(gateway.state()["deleted"]), [900109, 900110, 900111, 900112])
+    report = (demo / "wave-1" / "report.md").read_text()
+    for words in ("12 messages arrived", "8 people received", "quarantine for 4", "2 users clicked",
+                  "4 held copies were deleted", "3 entries were added", "1 action was carried out by Cisco XDR",
+                  "passwords are reset"):
+        check(words in report, f"{words} is not in: {report}")

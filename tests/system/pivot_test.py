@@ -6,7 +6,7 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import threading
 
-from testenv.cluster import PASSING, Cluster, World
+from testenv.cluster import PASSING, Cluster
 from testenv.rpc import RpcError
 from testenv.wait import Failure, check, wait_for
 
@@ -105,17 +105,10 @@ def leader_dies(cluster, action):
     check(newest(cluster)["reason"] == "late" and executions(cluster) == before, f"{newest(cluster)}")
 
 
-def main():
-    with World("pivot") as world:
-        cluster = Cluster(world, 3)
-        cluster.form()
-        cluster.add_credentials()
-        wait_for("all know the new commands", lambda: cluster.leader().status()["level"] >= 2, 30, PASSING)
-        node = cluster.followers()[0]
-        action = questions(cluster, node)
-        actions(cluster, node, action)
-        leader_dies(cluster, action)
-
-
-if __name__ == "__main__":
-    main()
+def test_questions_and_actions_through_a_follower(cluster: Cluster) -> None:
+    cluster.add_credentials()
+    wait_for("all know the new commands", lambda: cluster.leader().status()["level"] >= 2, 30, PASSING)
+    node = cluster.followers()[0]
+    action = questions(cluster, node)
+    actions(cluster, node, action)
+    leader_dies(cluster, action)

@@ -8,27 +8,28 @@ import contextlib
 import http.client
 import ssl
 
-from testenv.cluster import Cluster, Node, World
-from testenv.page import Browser, begin, make_people, new_script, password_of
+import pytest
+
+from testenv.cluster import Node
+from testenv.page import Browser, Proxied, make_people, new_script, password_of
 from testenv.wait import Failure, check, check_equal, wait_for
 
 
-class Proxied(Browser):
-    def __init__(self, address: str, secret: str | None, name: str | None = None, groups: str | None = None,
-                 client: str = "203.0.113.9") -> None:
-        super().__init__(address)
-        self.added = {"X-Muster-Proxy-Secret": secret, "X-Forwarded-User": name, "X-Forwarded-Groups": groups,
-                      "X-Forwarded-For": f"192.0.2.66, {client}"}
-
-    def ask(self, verb, path, body=None, headers=None):
-        return super().ask(verb, path, body, {**self.added, **(headers or {})})
-
-    def role(self) -> str | int:
-        status, _, answer = self.ask("GET", "/api/v1/session")
-        return answer["role"] if status == 200 else status
+@pytest.fixture
+def address(page: Browser) -> str:
+    return page.address
 
 
-def roles(node: Node, address: str, secret: str) -> None:
+@pytest.fixture
+def secret(node: Node, address: str) -> str:
+    """Enables single sign-on."""
+    make_people(node)
+    check_equal("before it is enabled", Proxied(address, "", "ann", "soc").role(), 403)
+    return wait_for("it is enabled", lambda: node.muster("proxy", "enable", "--operators", "soc", "--viewers",
+                                                         "readers", "--helpdesk", "desk"), 30, (Failure,)).strip()
+
+
+def test_groups_give_roles(node: Node, address: str, secret: str) -> None:
     for name, groups, wanted in (("ann", "staff,soc,readers", "operator"), ("ann", "staff, readers", "viewer"),
                                  ("ann", "desk", "helpdesk"), ("ann", "socks,Soc,,admin", 401), ("ann", "", 401),
                                  ("", "soc", 401), ("adam", "soc", 401), ("a\tb", "soc", 401), ("a" * 65, "soc", 400)):
@@ -51,7 +52,7 @@ def roles(node: Node, address: str, secret: str) -> None:
                 "operator otto (proxy)")
 
 
-def encodings(address: str, secret: str) -> None:
+def test_encodings_of_names_and_groups(address: str, secret: str) -> None:
     """http.client sends a header's text in Latin-1, as mod_auth_openidc does by default."""
     for groups, wanted in (("soc,Domänen-Benutzer", "operator"), ("Domänen-Benutzer,???", 401), ("fun\\,soc", 401),
                            ("fun\\, soc", 401), ("fun\\\\,soc", 401), ("soc\\,fun", 401),
@@ -66,7 +67,7 @@ def encodings(address: str, secret: str) -> None:
         check_equal("with a wrong secret", Proxied(address, "x", name, "soc").role(), 403)
 
 
-def without_origin(address: str, secret: str) -> None:
+def test_requests_without_an_origin(address: str, secret: str) -> None:
     status, headers, _ = Browser(address).ask("POST", "/api/v1/call/alert.list", {}, {"Origin": None})
     check_equal("no credentials", (status, headers["WWW-Authenticate"]), (401, "Bearer"))
     check_equal("a proxy without sign-on", Proxied(address, secret).call("alert.list", Origin=None)[0], 401)
@@ -76,7 +77,7 @@ def without_origin(address: str, secret: str) -> None:
     check_equal("a sign-in", (status, headers["Set-Cookie"]), (401, None))
 
 
-def addresses(node: Node, address: str, secret: str) -> None:
+def test_the_address_of_the_client_counts(node: Node, address: str, secret: str) -> None:
     guesser, neighbour = Proxied(address, secret, client="2001:db8::1"), Proxied(address, secret)
     names = (f"nobody{number}" for number in range(1000))
     wait_for("a guesser waits", lambda: guesser.sign_in(next(names), "wrong")[0] == 429, 60)
@@ -95,7 +96,7 @@ def addresses(node: Node, address: str, secret: str) -> None:
                                                  Proxied(address, secret, "ann", "soc").added)[2]["role"], "viewer")
 
 
-def connections(address: str, secret: str) -> None:
+def test_many_connections_of_one_proxy(address: str, secret: str) -> None:
     """More than one address may have. And a proxy that adds to the client's header instead of replacing it."""
     with contextlib.ExitStack() as stack:
         for groups, wanted in [(["readers"], 200)] * 40 + [(["soc", "readers"], 400)]:
@@ -109,31 +110,14 @@ def connections(address: str, secret: str) -> None:
             check_equal(f"the groups {groups}", link.getresponse().status, wanted)
 
 
-def main() -> None:
-    with World("proxy") as world:
-        cluster = Cluster(world, 1, web_user="nobody")
-        cluster.form()
-        node = cluster.nodes[0]
-        make_people(node)
-        address = begin(world, node).address
-        check_equal("before it is enabled", Proxied(address, "", "ann", "soc").role(), 403)
-        secret = wait_for("it is enabled", lambda: node.muster("proxy", "enable", "--operators", "soc", "--viewers",
-                                                               "readers", "--helpdesk", "desk"), 30, (Failure,)).strip()
-        node.muster("proxy", "enable", "--admins", "soc", expect=2)
-        roles(node, address, secret)
-        encodings(address, secret)
-        without_origin(address, secret)
-        addresses(node, address, secret)
-        connections(address, secret)
-        ann = Proxied(address, secret, "ann", "soc")
-        check_equal("no second secret", node.muster("proxy", "enable", "--viewers", "soc"), "")
-        check_equal("other groups count at once", ann.role(), "viewer")
-        check(secret not in node.muster("proxy", "status", "-o", "json") + node.muster("audit", "list"), "the secret")
-        node.muster("proxy", "disable", "--yes")
-        check_equal("after it is disabled", ann.role(), 403)
-        check(node.muster("proxy", "enable", "--viewers", "soc").strip() != secret, "a new secret")
-        check_equal("the old one", ann.role(), 403)
-
-
-if __name__ == "__main__":
-    main()
+def test_changed_settings_count_at_once(node: Node, address: str, secret: str) -> None:
+    node.muster("proxy", "enable", "--admins", "soc", expect=2)
+    ann = Proxied(address, secret, "ann", "soc")
+    check_equal("before the change", ann.role(), "operator")
+    check_equal("no second secret", node.muster("proxy", "enable", "--viewers", "soc"), "")
+    check_equal("other groups count at once", ann.role(), "viewer")
+    check(secret not in node.muster("proxy", "status", "-o", "json") + node.muster("audit", "list"), "the secret")
+    node.muster("proxy", "disable", "--yes")
+    check_equal("after it is disabled", ann.role(), 403)
+    check(node.muster("proxy", "enable", "--viewers", "soc").strip() != secret, "a new secret")
+    check_equal("the old one", ann.role(), 403)

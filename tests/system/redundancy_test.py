@@ -7,12 +7,11 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import os
 import pathlib
-import socket
-import subprocess
 
 from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.feed import Service, connect, run
 from testenv.ledger import record
-from testenv.log_lines import START, access_line, cef_line, stamp
+from testenv.log_lines import START, access_line, cef_line, stamp, stamped
 from testenv.wait import check, check_equal, wait_for
 
 COUNT = 12  # Messages or requests in each log.
@@ -21,7 +20,7 @@ NOT_AUTHORISED = 5
 
 def mail_lines(mid: int) -> list[str]:
     """A message that takes three seconds, from a connection of its own."""
-    return [f"{stamp(START + mid * 4 + second)} Info: {text}\n" for second, text in (
+    return [stamped(START + mid * 4 + second, text) for second, text in (
         (0, f"New SMTP ICID {mid} interface Data (192.0.2.1) address 198.51.100.7 reverse dns host a.test verified no"),
         (0, f"Start MID {mid} ICID {mid}"), (0, f"MID {mid} ICID {mid} From: <ann@a.test>"),
         (0, f"MID {mid} ICID {mid} RID 0 To: <bob@corp.test>"), (1, f"MID {mid} Subject 'Offer'"),
@@ -44,10 +43,12 @@ class Site:
         cluster.leader().muster("operator", "add", "feeder", "feed", "--directory", str(self.folder))
         self.files = ["--certificate", str(self.folder / "feeder.crt"), "--key", str(self.folder / "feeder.key")]
 
-    def start_feed(self, name: str, *options: str) -> tuple[subprocess.Popen, pathlib.Path]:
-        log = self.folder / f"feed-{name}.log"
-        return self.world.spawn([self.world.program("muster-feed"), "--timezone=UTC", "-o", "json", *options],
-                                str(log)), log
+    def start_feed(self, name: str, *options: str) -> Service:
+        return Service(self.world, name, "--timezone=UTC", *options)
+
+    def read(self, *options: str) -> None:
+        done = run(self.world, "muster-feed", "--timezone=UTC", *options)
+        check_equal(done.stdout + done.stderr, done.returncode, 0)
 
     def found(self, serial: str) -> list[dict]:
         answer = self.cluster.leader().muster("records", "search", "--serial", serial, "-o", "json")
@@ -78,18 +79,14 @@ def receive(site: Site, node: Node, form: str, serial: str, parts: list[bytes]) 
     port, spool = site.world.free_port(), site.folder / f"spool-{serial}-{node.name}"
     options = (f"--format={form}", "--socket", node.socket, f"--serial=esa={serial}", f"--serial=127.0.0.1={serial}")
     for part in parts:
-        process, _ = site.start_feed(f"{serial}-{node.name}", *options, f"--listen=tcp:127.0.0.1:{port}", str(spool))
-        with wait_for("the port is open", lambda: socket.create_connection(("127.0.0.1", port)),
-                      ignore=(ConnectionError,)) as link:
+        receiver = site.start_feed(f"{serial}-{node.name}", *options, f"--listen=tcp:127.0.0.1:{port}", str(spool))
+        with connect(port) as link:
             link.sendall(part)
-        process.terminate()
-        wait_for("the receiver ends", lambda process=process: process.poll() is not None)
+        receiver.stop()
     # A single run reads the rest of the spool, and submits what a service would after --flush-after.
     for path in spool.glob("syslog.*"):
         os.utime(path, (1, 1))
-    process, log = site.start_feed(f"{serial}-{node.name}", *options, f"--state={spool}/state", str(spool))
-    wait_for("the spool is read", lambda: process.poll() is not None)
-    check_equal(log.read_text(), process.returncode, 0)
+    site.read(*options, f"--state={spool}/state", str(spool))
 
 
 def two_receivers(site: Site, form: str) -> None:
@@ -120,16 +117,14 @@ def other_times(site: Site) -> None:
     """The lines have no time but that of their syslog headers, which differ between the receivers."""
     def send(node: Node, late_s: int, lines: list[str]) -> None:
         port, name = site.world.free_port(), f"times-{late_s}"
-        process, log = site.start_feed(name, "--socket", node.socket, "--serial=esa=TIMES",
-                                       f"--listen=tcp:127.0.0.1:{port}", str(site.folder / name))
-        with wait_for("the port is open", lambda: socket.create_connection(("127.0.0.1", port)),
-                      ignore=(ConnectionError,)) as link:
+        receiver = site.start_feed(name, "--socket", node.socket, "--serial=esa=TIMES",
+                                   f"--listen=tcp:127.0.0.1:{port}", str(site.folder / name))
+        with connect(port) as link:
             link.sendall("".join(f"<14>{stamp(START + number // 3 + late_s)} esa log: Info: {line.split(' Info: ')[1]}"
                                  for number, line in enumerate(lines)).encode())
             link.sendall(b"<14>Jan  2 03:04:05 last log: Info: Start MID 1 ICID 1\n")
-        wait_for("every line is read", lambda: "--serial last=" in log.read_text())
-        process.terminate()
-        wait_for("the receiver ends", lambda: process.poll() is not None)
+        receiver.says("--serial last=")
+        receiver.stop()
 
     held = [line.replace("Message done DCID 50 MID 50 to RID [0]", 'MID 50 quarantined to "Policy" (filter)')
             for line in mail_lines(50)]
@@ -146,16 +141,14 @@ def other_times(site: Site) -> None:
 
 def whole_after_parts(site: Site) -> None:
     """One receiver was restarted while a message was in quarantine. The other one's whole record adds nothing."""
-    head = [*mail_lines(70)[:6], f'{stamp(START + 281)} Info: MID 70 quarantined to "Policy" (filter)\n']
-    tail = [f"{stamp(START + 9000)} Info: {text}\n" for text in (
+    head = [*mail_lines(70)[:6], stamped(START + 281, 'MID 70 quarantined to "Policy" (filter)')]
+    tail = [stamped(START + 9000, text) for text in (
         'MID 70 released from quarantine "Policy" (manual) t=1',
         "Message done DCID 70 MID 70 to RID [0] [('from', 'Ann <ann@b.test>')]", "Message finished MID 70 done")]
     before, path = site.totals()[0], site.folder / "parts"
     for lines in (head, tail, head + tail):
         path.write_text("".join(lines))
-        process, log = site.start_feed("parts", "--serial=PARTS", "--socket", site.cluster.leader().socket, str(path))
-        wait_for("the log is read", lambda process=process: process.poll() is not None)
-        check_equal(log.read_text(), process.returncode, 0)
+        site.read("--serial=PARTS", "--socket", site.cluster.leader().socket, str(path))
     check_equal("records", site.totals()[0], before + 2)
 
 
@@ -170,10 +163,7 @@ def appliances(site: Site) -> None:
     for node, serial in zip(site.cluster.nodes, ("TWICE", "TWICE", "IDLE")):
         path = site.folder / f"{serial}.log"
         path.write_text("".join(f"2026-01-02T03:04:05Z gw-{serial.lower()} log: Info: {text}" for text in logs[serial]))
-        process, log = site.start_feed(f"{serial}-{node.name}", f"--serial={serial}",
-                                       f"--address={node.settings['rpc_listen']}", *site.files, str(path))
-        wait_for("the log is read", lambda process=process: process.poll() is not None)
-        check_equal(log.read_text(), process.returncode, 0)
+        site.read(f"--serial={serial}", f"--address={node.settings['rpc_listen']}", *site.files, str(path))
     wait_for("the last one is listed", lambda: "IDLE" in listed())
     before = listed()
     fields = ("name", "logs", "state", "records_last_hour", "lines", "lines_not_understood")
@@ -201,20 +191,16 @@ def appliances(site: Site) -> None:
     check(code != 0 and "no appliance has this serial number" in said, said)
 
 
-def main() -> None:
-    with World("redundancy") as world:
-        cluster = Cluster(world, export_interval_ms=100)
-        cluster.form()
-        cluster.add_credentials()
-        cluster.leader().muster("export", "enable", "--yes")
-        site = Site(cluster)
-        role(site)
-        for form in ("mail_logs", "cef", "access"):
-            two_receivers(site, form)
-        other_times(site)
-        whole_after_parts(site)
-        appliances(site)
-
-
-if __name__ == "__main__":
-    main()
+def test_redundant_feeds_and_the_list_of_appliances(world: World) -> None:
+    """The list, at the end, shows the appliances of the earlier steps."""
+    cluster = Cluster(world, export_interval_ms=100)
+    cluster.form()
+    cluster.add_credentials()
+    cluster.leader().muster("export", "enable", "--yes")
+    site = Site(cluster)
+    role(site)
+    for form in ("mail_logs", "cef", "access"):
+        two_receivers(site, form)
+    other_times(site)
+    whole_after_parts(site)
+    appliances(site)

@@ -5,11 +5,14 @@ SPDX-License-Identifier: Apache-2.0
 import collections
 import csv
 import json
-import pathlib
 import random
 import subprocess
 
+import pytest
+
 from testenv.cluster import Cluster, Node, World
+from testenv.feed import Feed
+from testenv.log_lines import request, stamped
 from testenv.rpc import INVALID, RpcError
 from testenv.wait import check, check_equal, wait_for
 
@@ -24,6 +27,8 @@ KINDS = {  # Class: verdicts, disposition
     "refused": ([], "rejected"),
     "threat": (["CASE spam positive", "antivirus positive 'EICAR'"], "quarantined"),
 }
+OTHER_SERIAL = "0A1B2C3D4E5F0A1B2C3D-FFFFFFFFFFFF"
+Filled = tuple[Node, list]
 
 
 def make_records(serials):
@@ -56,12 +61,36 @@ def submit(node, serials):
     return [(kind, record) for kind, record in told if kind != "told again"]
 
 
+def web_requests(node: Node) -> None:
+    """They have the domains and times of the mail, whose numbers they must not change."""
+    rows = [("ann", "IW_news", "DEFAULT_CASE_12")] * 3
+    rows += [(user, "IW_game", "BLOCK_WEBCAT_12") for user in ("Ann", "bob", "bob")]
+    Feed(node).read("0A1B2C3D4E5F-FFFF", "".join(
+        request("http://d0.example/", user, FROM_MS // 1000 + i, decision=decision, category=category)
+        .replace(f"CORP\\{user}@AD", user) for i, (user, category, decision) in enumerate(rows)), "--format", "access")
+
+
+@pytest.fixture(scope="module")
+def filled(module_world: World) -> Filled:
+    """A standalone node with MESSAGES messages and some requests, and what submit() says of that mail."""
+    cluster = Cluster(module_world, 1)
+    cluster.start()
+    node = cluster.leader()
+    mail = submit(node, [node.serial, OTHER_SERIAL])
+    web_requests(node)
+    wait_for("new keys are in use", lambda: node.call(
+        "report.top", {"kind": "ip", "from_ms": FROM_MS, "until_ms": FROM_MS + 1}).get("exact"))
+    return node, mail
+
+
 def within(mail, first, last, **fields):
     return [(kind, record) for kind, record in mail
             if first <= record["start_ms"] < last and all(record[name] == value for name, value in fields.items())]
 
 
-def flow(node, mail, serials):
+def test_the_flow_counts_each_class(filled: Filled) -> None:
+    node, mail = filled
+    serials = [node.serial, OTHER_SERIAL]
     for scope in ({}, {"direction": "incoming"}, {"serial": serials[1], "direction": "outgoing"}):
         for step, span in (("hour", HOUR_MS), ("day", 24 * HOUR_MS)):
             until = FROM_MS + HOURS * HOUR_MS
@@ -122,8 +151,14 @@ def count(node, domain, messages):
     check(told == found == messages, f"counted {told}, found {found}, there are {messages}")
 
 
-def names(node: Node, mail: list) -> None:
+def test_a_top_list_agrees_with_its_searches(filled: Filled) -> None:
+    node, mail = filled
+    count(node, *top(node, mail))
+
+
+def test_top_lists_of_senders_and_threats(filled: Filled) -> None:
     """A domain that only links name is no sender, and a threat is listed under its name."""
+    node, mail = filled
     window = ("--since", "2026-01-01T00:00:00Z", "--until", "2026-01-03T00:00:00Z", "-o", "csv")
     senders = collections.Counter(record["sender"].split("@")[1] for _, record in mail)
     threats = sum(kind == "threat" for kind, _ in mail)
@@ -134,8 +169,9 @@ def names(node: Node, mail: list) -> None:
                     [(*row, "exact") for row in expected])
 
 
-def newest_first(node: Node, mail: list) -> None:
+def test_searches_list_the_newest_first(filled: Filled) -> None:
     """The mail was stored in no order of time. Released programs page by the last row's sequence."""
+    node, mail = filled
     expected = [record["mid"] for _, record in sorted(mail, key=lambda one: (-one[1]["start_ms"], -one[1]["mid"]))]
     found: list[dict] = []
     page = {"more": True}
@@ -149,20 +185,8 @@ def newest_first(node: Node, mail: list) -> None:
                 [(row["record"]["mid"], " | ".join(row["record"].get("verdicts", []))) for row in found])
 
 
-def web_requests(node: Node) -> None:
-    """They have the domains and times of the mail, whose numbers they must not change."""
-    rows = [("ann", "IW_news", "DEFAULT_CASE_12")] * 3
-    rows += [(user, "IW_game", "BLOCK_WEBCAT_12") for user in ("Ann", "bob", "bob")]
-    log = pathlib.Path(node.directory, "aclog")
-    log.write_text("".join(
-        f'{FROM_MS // 1000 + i}.000 5 10.0.0.7 TCP_MISS/200 512 GET http://d0.example/ "{user}" DIRECT/d0.example '
-        f"text/html {decision}-Policy-Identity-NONE-NONE-NONE-DefaultGroup <{category},1.0> -\n"
-        for i, (user, category, decision) in enumerate(rows)))
-    subprocess.run([node.world.program("muster-feed"), "--socket", node.socket, "--serial", "0A1B2C3D4E5F-FFFF",
-                    "--format", "access", log], check=True, env=node.world.environment())
-
-
-def web_report(node: Node, mail: list) -> None:
+def test_requests_have_their_own_reports(filled: Filled) -> None:
+    node, mail = filled
     window = ("--since", "2026-01-01T00:00:00Z", "--until", "2026-01-03T00:00:00Z", "-o", "json")
     of_domain = sum(record["sender"] == "ann@d0.example" for _, record in mail)
     for words, expected in (("web user", [("ann", 4, 1), ("bob", 2, 2)]),
@@ -175,12 +199,9 @@ def web_report(node: Node, mail: list) -> None:
     check_equal("found by user", len(node.call("records.search", {"key": "user", "value": "Ann"})["records"]), 4)
 
 
-def feed(node: Node, day: int, lines: list[str], *options: str) -> None:
+def read_day(node: Node, day: int, lines: list[str], *options: str) -> None:
     """A day of February, read by a feeder that knows nothing of earlier ones."""
-    log = "".join(f"Mon Feb {day:2} 10:00:00 2026 Info: {line}\n" for line in lines)
-    subprocess.run([node.world.program("muster-feed"), "--socket", node.socket, "--serial", node.serial,
-                    "--timezone", "UTC", *options, "-"], input=log, text=True, check=True,
-                   env=node.world.environment())
+    Feed(node).read(node.serial, stamped(FROM_MS // 1000 + (30 + day) * 86400 + 10 * 3600, lines), *options)
 
 
 def arrival(mid: int, sender: str) -> list[str]:
@@ -193,7 +214,7 @@ def delivery(mid: str) -> list[str]:
             f"Message finished MID {mid} done"]
 
 
-def copies(node: Node) -> None:
+def test_copies_replace_their_message(node: Node) -> None:
     """Copies count instead of the message that they replace, and no verdict is lost with it."""
     split = [["MID {0} was split creating MID " + mid + " due to a policy", *delivery(mid)] for mid in ("{1}", "{2}")]
     rewrite = ["MID {0} rewritten to MID {1} by antivirus", *delivery("{1}")]
@@ -226,8 +247,8 @@ def copies(node: Node) -> None:
         mid, sender = 5000 + 10 * i, f"{name}@copy.example"
         for log, lines in zip(logs, ([*arrival(mid, sender), *first, "Message finished MID {0} done"], second)):
             log += [line.format(mid, mid + 1, mid + 2, sender=sender) for line in lines]
-    feed(node, 2, logs[0])
-    feed(node, 3, logs[1])
+    read_day(node, 2, logs[0])
+    read_day(node, 3, logs[1])
     window = {"from_ms": FROM_MS + 32 * 24 * HOUR_MS, "until_ms": FROM_MS + 34 * 24 * HOUR_MS}
     listed = node.call("report.top", {"kind": "sender", "limit": 20, **window})["values"]
     for i, (name, (_, _, classes)) in enumerate(rows.items()):
@@ -243,13 +264,13 @@ def copies(node: Node) -> None:
     check("u0@example.com +1 " in table and "partly delivered" in table, f"the rejected recipient counts: {table}")
     # The MID that a returning message once had, on another gateway, is that of a stranger here.
     stranger = [*returns, "MID {1} ICID 9 From: <bob@copy.example>", "MID {1} Message-ID '<b>'", *delivery("{1}")]
-    feed(node, 4, [*arrival(5900, "ann@copy.example"), *(line.format(5900) for line in central)])
-    feed(node, 5, [line.format(5900, 5901) for line in stranger])
+    read_day(node, 4, [*arrival(5900, "ann@copy.example"), *(line.format(5900) for line in central)])
+    read_day(node, 5, [line.format(5900, 5901) for line in stranger])
     check_equal("a stranger's verdicts", [row["class"] for row in node.call(
         "records.search", {"key": "sender", "value": "bob@copy.example"})["records"]], ["clean"])
 
 
-def case_addresses(node: Node) -> None:
+def test_a_case_counts_addresses(node: Node) -> None:
     """A case counts an address as `from:` does, each message once, and says that recipients do not count."""
     boss, other, at_ms = "boss@case.example", "bulk@case.example", FROM_MS + 90 * 24 * HOUR_MS
     node.call("records.submit", {"records": [
@@ -267,15 +288,15 @@ def case_addresses(node: Node) -> None:
     check("to:ADDRESS" in shown.stderr, shown.stderr)
 
 
-def quarantines(node: Node) -> None:
+def test_leaving_a_quarantine_is_told_once(node: Node) -> None:
     """`records show` tells once how a message left a quarantine, and when."""
     released, deleted = 'released from quarantine "Policy" (manual) t=9', 'deleted from quarantine "Policy" (expired)'
     spam = "released from the spam quarantine"
-    feed(node, 9, [line for mid in (6001, 6002, 6003)
-                   for line in (*arrival(mid, "ann@held.example"), f'MID {mid} quarantined to "Policy" (x)')])
-    feed(node, 16, [f"MID 6001 {released}", "MID 6001 released from all quarantines", *delivery("6001")[1:],
-                    f"MID 6002 {deleted}", "MID 6002 deleted from all quarantines",
-                    "ISQ: Reinjected MID 6003 as MID 6004"])
+    read_day(node, 9, [line for mid in (6001, 6002, 6003)
+                       for line in (*arrival(mid, "ann@held.example"), f'MID {mid} quarantined to "Policy" (x)')])
+    read_day(node, 16, [f"MID 6001 {released}", "MID 6001 released from all quarantines", *delivery("6001")[1:],
+                        f"MID 6002 {deleted}", "MID 6002 deleted from all quarantines",
+                        "ISQ: Reinjected MID 6003 as MID 6004"])
     for mid, what, why in ((6001, "released", released), (6002, "deleted", deleted), (6003, "released", spam),
                            (6003, "rewritten as 6004", spam)):
         steps = csv.reader(node.muster("records", "show", str(mid), "-o", "csv").splitlines())
@@ -284,36 +305,38 @@ def quarantines(node: Node) -> None:
     check(" in the quarantine Policy, then expired." in shown, shown)
 
 
-def help_texts(node: Node) -> None:
+def test_the_help_names_the_keys(node: Node) -> None:
     words = node.muster("records", "search", "--help").replace(",", " ").split()
     for key in ("from", "to", "mailbox", "exact_domain", "origin", "user", "category", "class", "subject"):
         check(key in words, f"the help names {key}")
 
 
-def reused_mids(node: Node) -> None:
+def test_reused_mids_all_count(node: Node) -> None:
     """After a reset an appliance gives its MIDs to other messages. All count, in either order of feeding."""
     for day, mids in ((20, range(7000, 7050)), (22, range(7000, 7100)), (20, range(7050, 7100))):
-        feed(node, day, [line for mid in mids for line in (*arrival(mid, "ann@reset.example"), *delivery(str(mid)))])
+        read_day(node, day, [line for mid in mids
+                             for line in (*arrival(mid, "ann@reset.example"), *delivery(str(mid)))])
     search = {"key": "sender", "value": "ann@reset.example"}
     check_equal("found", len(node.call("records.search", {**search, "limit": 1000})["records"]), 200)
     check_equal("counted", node.call("report.count", search)["count"], 200)
     # A scanner's log of the earlier messages comes last.
     mids = range(8000, 8300)
     for day, name in ((10, "old"), (12, "new")):
-        feed(node, day, [line for mid in mids for line in (*arrival(mid, f"{name}@x.example"), *delivery(str(mid)))])
-    feed(node, 10, [f"Response received for file reputation query from Cloud. File Name = 'a.pdf', MID = {mid}, "
-                    f"Disposition = FILE UNKNOWN, Malware = None, Analysis Score = 0, sha256 = {7:064x}, "
-                    "upload_action = 2" for mid in mids], "--format", "scanner")
+        read_day(node, day, [line for mid in mids
+                             for line in (*arrival(mid, f"{name}@x.example"), *delivery(str(mid)))])
+    read_day(node, 10, [f"Response received for file reputation query from Cloud. File Name = 'a.pdf', MID = {mid}, "
+                        f"Disposition = FILE UNKNOWN, Malware = None, Analysis Score = 0, sha256 = {7:064x}, "
+                        "upload_action = 2" for mid in mids], "--format", "scanner")
     for name in ("old", "new"):
         check_equal(name, node.call("report.count", {"key": "sender", "value": f"{name}@x.example"})["count"], 300)
 
 
-def blind_copies(node: Node) -> None:
+def test_a_blind_copy_is_found_and_not_counted(node: Node) -> None:
     """A copy for a sandbox is no mail of its own, but whoever got it is found."""
-    feed(node, 6, [*arrival(6000, "ann@bcc.example"), "MID 6001 was generated based on MID 6000 by bcc filter 'f'",
-                   "MID 6001 ICID 0 From: <ann@bcc.example>", "MID 6001 ICID 0 RID 0 To: <sandbox@example.com>",
-                   "Message done DCID 1 MID 6001 to RID [0]", "Message finished MID 6001 done",
-                   "Message done DCID 1 MID 6000 to RID [0, 1]", "Message finished MID 6000 done"])
+    read_day(node, 6, [*arrival(6000, "ann@bcc.example"), "MID 6001 was generated based on MID 6000 by bcc filter 'f'",
+                       "MID 6001 ICID 0 From: <ann@bcc.example>", "MID 6001 ICID 0 RID 0 To: <sandbox@example.com>",
+                       "Message done DCID 1 MID 6001 to RID [0]", "Message finished MID 6001 done",
+                       "Message done DCID 1 MID 6000 to RID [0, 1]", "Message finished MID 6000 done"])
     window = {"from_ms": FROM_MS + 36 * 24 * HOUR_MS, "until_ms": FROM_MS + 37 * 24 * HOUR_MS}
     steps = node.call("report.flow", {"step": "day", **window})["steps"]
     check_equal("counted", [step["clean"] for step in steps], [1])
@@ -322,7 +345,7 @@ def blind_copies(node: Node) -> None:
     check("sandbox@example.com" in node.muster("report", "affected", "from:ann@bcc.example", "-o", "csv"), "affected")
 
 
-def refuses(node):
+def test_wrong_questions_are_refused(node: Node) -> None:
     window = {"from_ms": FROM_MS, "until_ms": FROM_MS + HOUR_MS}
     for method, params in (("report.flow", {"from_ms": 2, "until_ms": 1}), ("report.flow", {**window, "step": "year"}),
                            ("report.flow", {"from_ms": 0, "until_ms": FROM_MS}),
@@ -339,36 +362,11 @@ def refuses(node):
             check(False, f"{method} {params} is refused")
 
 
-def main():
-    with World("report") as world:
-        cluster = Cluster(world, 1)
-        cluster.start()
-        node = cluster.nodes[0]
-        wait_for("the node leads itself", lambda: cluster.leader_now() is node)
-        serials = [node.serial, "0A1B2C3D4E5F0A1B2C3D-FFFFFFFFFFFF"]
-        mail = submit(node, serials)
-        web_requests(node)
-        wait_for("new keys are in use", lambda: node.call(
-            "report.top", {"kind": "ip", "from_ms": FROM_MS, "until_ms": FROM_MS + 1}).get("exact"))
-        web_report(node, mail)
-        names(node, mail)
-        newest_first(node, mail)
-        flow(node, mail, serials)
-        count(node, *top(node, mail))
-        refuses(node)
-        case_addresses(node)
-        copies(node)
-        blind_copies(node)
-        quarantines(node)
-        reused_mids(node)
-        help_texts(node)
-        words = ("--since", "2026-01-01T00:00:00Z", "--until", "2026-01-02T00:00:00Z", "-o", "json")
-        steps = json.loads(node.muster("report", "flow", *words))["steps"]
-        spam = sum(kind == "spam" for kind, _ in within(mail, FROM_MS, FROM_MS + 24 * HOUR_MS))
-        check(sum(row["spam"] for row in steps) == spam, steps)
-        check("example" in node.muster("report", "top", "domain", "--by", "threats", *words[:4]), "a table")
-        check("THREATS DELIVERED" in node.muster("report", "flow", *words[:4]), "the title says what is counted")
-
-
-if __name__ == "__main__":
-    main()
+def test_the_tool_prints_reports(filled: Filled) -> None:
+    node, mail = filled
+    words = ("--since", "2026-01-01T00:00:00Z", "--until", "2026-01-02T00:00:00Z", "-o", "json")
+    steps = json.loads(node.muster("report", "flow", *words))["steps"]
+    spam = sum(kind == "spam" for kind, _ in within(mail, FROM_MS, FROM_MS + 24 * HOUR_MS))
+    check(sum(row["spam"] for row in steps) == spam, steps)
+    check("example" in node.muster("report", "top", "domain", "--by", "threats", *words[:4]), "a table")
+    check("THREATS DELIVERED" in node.muster("report", "flow", *words[:4]), "the title says what is counted")

@@ -7,12 +7,12 @@ SPDX-License-Identifier: Apache-2.0
 import os
 import time
 
-from retention_test import kept, submit_mail
 from testenv.appliance import Appliance
 from testenv.cloud import SCOPES
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import record
 from testenv.rpc import RpcError
+from testenv.stored import kept, submit_mail
 from testenv.wait import check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
@@ -118,8 +118,21 @@ def check_resuming(cluster: Cluster, node: Node) -> None:
     check("resumed the cluster after a restore" in node.muster("audit", "list"), "the audit log tells")
 
 
-def check_limit(cluster: Cluster) -> None:
+def test_nothing_happens_until_it_is_resumed(world: World) -> None:
+    gateway = Appliance(world, "esa1", "ESA-1")
+    cluster = Cluster(world, 1)
+    cluster.form()
+    cluster.register()
+    cluster.add_credentials()
+    node = restore(cluster, *save(cluster, gateway))
+    check_pause(cluster, gateway, node)
+    check_resuming(cluster, node)
+
+
+def test_the_limit_waits_after_resuming(world: World) -> None:
     """What has arrived during the pause does not push the restored mail out at once."""
+    cluster = Cluster(world, 1)
+    cluster.form()
     node = cluster.leader()
     path, key = (os.path.join(cluster.world.directory, name) for name in ("snapshot", "key"))
     node.muster("cluster", "recovery-key", key)
@@ -138,7 +151,7 @@ def check_limit(cluster: Cluster) -> None:
     check_equal("what is kept", kept(node)["mail"], 3900)
 
 
-def check_pending_deregistration(world: World) -> None:
+def test_a_pending_deregistration_waits(world: World) -> None:
     """It was completed after the snapshot, and the relay was registered again."""
     cluster = Cluster(world, 1, sse_url="")
     cluster.form()
@@ -174,25 +187,3 @@ def check_pending_deregistration(world: World) -> None:
     check_equal("modules in the cloud", sum(one["enabled"] for one in cloud.json("/instances")["instances"].values()
                                             if "url" in one.get("settings", {})), 1)
     check("may have missed" in world.muster(heir, "registration", "register")[2], "registering warns first")
-
-
-def main() -> None:
-    with World("restore-relay") as world:
-        check_pending_deregistration(world)
-    with World("paused-limit") as world:
-        cluster = Cluster(world, 1)
-        cluster.form()
-        check_limit(cluster)
-    with World("paused") as world:
-        gateway = Appliance(world, "esa1", "ESA-1")
-        cluster = Cluster(world, 1)
-        cluster.form()
-        cluster.register()
-        cluster.add_credentials()
-        node = restore(cluster, *save(cluster, gateway))
-        check_pause(cluster, gateway, node)
-        check_resuming(cluster, node)
-
-
-if __name__ == "__main__":
-    main()

@@ -5,44 +5,38 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import pathlib
 import re
-import subprocess
 import time
 
-from hourly_test import reports
+import pytest
+
 from testenv.clock import Clock
 from testenv.cluster import Cluster, Node, World
+from testenv.feed import Feed, write
+from testenv.log_lines import bare_lines, request, stamped
 from testenv.rpc import RpcError
+from testenv.stored import DAY_S, kept, reports, submit_mail
 from testenv.wait import check, check_equal, wait_for
 
-DAY_S = 86400
 
 # The proxy's result, its decision, and the kind that the request is kept as.
 REQUESTS = [("TCP_MISS/200", "DEFAULT_CASE_12", "web"), ("TCP_DENIED/407", "OTHER", "web"),
             ("TCP_DENIED/403", "BLOCK_WEBCAT_12", "blocked")]
 
 
-def submit_mail(cluster: Cluster, first: int, count: int, days_ago: float) -> None:
-    at_ms = int((time.time() - days_ago * DAY_S) * 1000)
-    cluster.call("records.submit", {"records": [
-        {"serial": "S", "mid": mid, "revision": at_ms, "complete": True, "start_ms": at_ms, "last_ms": at_ms,
-         "direction": "incoming", "disposition": "delivered", "sender": "ann@a.example"}
-        for mid in range(first, first + count)]})
+@pytest.fixture
+def cluster(world: World) -> Cluster:
+    """One node."""
+    made = Cluster(world, 1)
+    made.form()
+    return made
 
 
 def feed_requests(cluster: Cluster, count: int, days_ago: float) -> None:
     """So many of each row of REQUESTS."""
     start_s = time.time() - days_ago * DAY_S
-    log = pathlib.Path(cluster.world.directory, "access")
-    log.write_text("".join(
-        f"{start_s + i / 1000:.3f} 97 10.0.0.7 {result} 8187 GET http://site.example/{i}/{row} - DIRECT/site.example "
-        f"text/plain {decision}-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,\"-\",-,-,-,-> -\n"
+    Feed(cluster.leader()).read("W", "".join(
+        request(f"http://site.example/{i}/{row}", at_s=start_s + i / 1000, result=result, decision=decision)
         for i in range(count) for row, (result, decision, _) in enumerate(REQUESTS)))
-    subprocess.run([cluster.world.program("muster-feed"), "--socket", cluster.leader().socket, "--serial", "W", log],
-                   check=True, capture_output=True, timeout=120, env=cluster.world.environment())
-
-
-def kept(node: Node) -> dict[str, int]:
-    return {kind["kind"]: kind["records"] for kind in node.call("retention.status", {"stale": True})["kinds"]}
 
 
 def wait_kept(cluster: Cluster, **expected: int) -> None:
@@ -70,7 +64,9 @@ def check_notes(node: Node) -> None:
     check("has deleted mail from before" in node.muster("records", "show", "1", expect=3), "MID 1 may have existed")
 
 
-def by_age(cluster: Cluster) -> None:
+def test_records_go_by_age_across_a_killed_leader(world: World) -> None:
+    cluster = Cluster(world, 3, export_reports_s=0)
+    cluster.form()
     for first, days_ago in [(1, 100), (301, 40), (601, 2)]:
         submit_mail(cluster, first, 300, days_ago)
         feed_requests(cluster, 400, days_ago)
@@ -120,7 +116,7 @@ def by_number(cluster: Cluster) -> None:
     check("the limit of 1000 records is reached" in node.muster("status"), "it undercuts the retention")
 
 
-def lowered_limit(cluster: Cluster) -> None:
+def test_a_lowered_limit_waits_for_its_confirmation(cluster: Cluster) -> None:
     """A confirmation is of the count that was shown."""
     node = cluster.nodes[0]
     submit_mail(cluster, 1, 1000, 30)
@@ -142,7 +138,7 @@ def lowered_limit(cluster: Cluster) -> None:
     check(re.search(r" root\b", node.muster("retention", "log")), "the log names who confirmed")
 
 
-def saved_summaries(cluster: Cluster) -> None:
+def test_summaries_go_with_their_records(cluster: Cluster) -> None:
     """What a node has derived from records goes with them, also from between others that stay."""
     node = cluster.nodes[0]
     submit_mail(cluster, 1, 10, 1)
@@ -163,7 +159,7 @@ def saved_summaries(cluster: Cluster) -> None:
     wait_for("their files are gone", lambda: not files(), 60)
 
 
-def old_logs(cluster: Cluster) -> None:
+def test_old_logs_wait_for_their_confirmation(cluster: Cluster) -> None:
     """Logs that are too old already wait; once confirmed they go, but not the message that has their MID now."""
     node = cluster.nodes[0]
     node.muster("retention", "set", "mail", "14", "--yes")
@@ -216,21 +212,26 @@ def filled_by_future_dates(cluster: Cluster) -> None:
     submit_mail(cluster, 30001, 1000, -900)
     wait_kept(cluster, mail=1000, blocked=0, web=0)
     wait_for("the problem", lambda: "1000 mail records are dated in the future" in node.muster("status"))
-    log = pathlib.Path(cluster.world.directory, "today")
-    log.write_text("".join(f"{time.asctime(time.gmtime(time.time() + 3600))} Info: {text}\n"
-                           for text in ("Start MID 40001 ICID 0", "Message finished MID 40001 done")))
-    journal = log.with_name("today.log")
-    feed = cluster.world.spawn([cluster.world.program("muster-feed"), "--socket", node.socket, "--serial=S",
-                                "--timezone=UTC", str(log)], journal)
-    wait_for("the feed waits", lambda: "dated in the future" in journal.read_text())
+    log = write(pathlib.Path(cluster.world.directory, "today"), stamped(time.time() + 3600, bare_lines(40001)))
+    feed = Feed(node).start("today", "--serial=S", "--timezone=UTC", log)
+    feed.says("dated in the future")
     check(any(one.get("severe") for one in node.status()["problems"]), "that is a failure")
     node.muster("retention", "confirm", "future", "--yes")
-    check_equal("the feed's exit code", feed.wait(60), 0)
+    check_equal("the feed's exit code", feed.wait(), 0)
     wait_kept(cluster, mail=1, blocked=0, web=0)
 
 
-def mistaken_confirmation(cluster: Cluster) -> None:
+def test_records_go_by_number_also_with_future_dates(world: World) -> None:
+    cluster = Cluster(world, 1, records_max=1000)
+    cluster.form()
+    by_number(cluster)
+    future_dates(cluster)
+    filled_by_future_dates(cluster)
+
+
+def test_a_mistaken_confirmation_is_noted(world: World) -> None:
     """The node was 100 days behind, so the mail in its future was right."""
+    cluster = Cluster(world, 1, export_reports_s=1)
     node = cluster.nodes[0]
     clock = Clock(node)
     clock.shift(-100 * DAY_S)
@@ -286,27 +287,3 @@ def mistaken_confirmation(cluster: Cluster) -> None:
     node.kill()
     node = cluster.leader()
     check(has_note("records search mid 1") and not has_note("report flow --since 1d"), "a new leader has the periods")
-
-
-def main() -> None:
-    with World("retention") as world:
-        cluster = Cluster(world, 3, export_reports_s=0)
-        cluster.form()
-        by_age(cluster)
-    with World("retention-number") as world:
-        cluster = Cluster(world, 1, records_max=1000)
-        cluster.form()
-        by_number(cluster)
-        future_dates(cluster)
-        filled_by_future_dates(cluster)
-    for test in lowered_limit, saved_summaries, old_logs:
-        with World("retention-alone") as world:
-            cluster = Cluster(world, 1)
-            cluster.form()
-            test(cluster)
-    with World("retention-clock") as world:
-        mistaken_confirmation(Cluster(world, 1, export_reports_s=1))
-
-
-if __name__ == "__main__":
-    main()

@@ -6,9 +6,9 @@ import dataclasses
 import random
 from typing import Any
 
-from testenv.cluster import Cluster, Node, World
+from testenv.cluster import Node
 from testenv.rpc import RpcClient, Unpacker, pack
-from testenv.wait import check, check_equal, wait_for
+from testenv.wait import check, check_equal
 
 DAY_MS = 86_400_000
 FROM_MS = 1_767_225_600_000
@@ -98,21 +98,12 @@ def compare(node: Node, messages: list[Message], facts: list[Fact], day: int | N
     return [f"{facts}, day {day}: {len(expected)} expected, {len(found)} found, {count} counted"]
 
 
-def main() -> None:
+def test_answers_equal_a_plain_filter(node: Node) -> None:
     chance = random.Random(12)
     messages = [make_message(chance, mid) for mid in range(1, MESSAGES + 1)]
-    with World("search") as world:
-        cluster = Cluster(world, 1)
-        cluster.start()
-        node = cluster.nodes[0]
-        wait_for("the node leads itself", lambda: cluster.leader_now() is node)
-        submit(node, chance, messages)
-        wrong = []
-        for _ in range(80):
-            facts = chance.sample(sorted(chance.choice(messages).facts), chance.randint(1, 3))
-            wrong += compare(node, messages, facts, chance.choice((None, 0, 1, 2, 3)))
-        check(not wrong, f"{len(wrong)} wrong answers:\n" + "\n".join(wrong))
-
-
-if __name__ == "__main__":
-    main()
+    submit(node, chance, messages)
+    wrong = []
+    for _ in range(80):
+        facts = chance.sample(sorted(chance.choice(messages).facts), chance.randint(1, 3))
+        wrong += compare(node, messages, facts, chance.choice((None, 0, 1, 2, 3)))
+    check(not wrong, f"{len(wrong)} wrong answers:\n" + "\n".join(wrong))

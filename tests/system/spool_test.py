@@ -1,11 +1,9 @@
 """The syslog spool of muster-feed on a small disk: full, below the reserve, stopped, restarted.
 
-The node is played as in feed_test.py. Needs root: it mounts, in a mount namespace of its own.
+The node is a FakeStore. Needs root: it mounts, in a mount namespace of its own.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import contextlib
-import json
 import os
 import pathlib
 import shutil
@@ -15,42 +13,49 @@ import subprocess
 import threading
 import types
 
-from feed_test import Node
+import pytest
+
 from testenv.cluster import World
-from testenv.disk import Strace, enter_own_mounts
+from testenv.disk import Strace
+from testenv.fake_node import FakeStore, socket_of
+from testenv.feed import Service, connect
+from testenv.log_lines import START, bare_lines, stamped
 from testenv.wait import check, check_equal, wait_for
 
 MIB = 1 << 20
 DISK_MIB = 20
-PADDING = b"<14>Fri Jan  2 03:04:05 2026 Info: " + b"x" * 1000 + b"\n"
+
+
+def sent(*texts: str) -> bytes:
+    """Lines of mail_logs as syslog messages."""
+    return "".join("<14>" + stamped(START, text) for text in texts).encode()
+
+
+PADDING = sent("x" * 1000)
 
 
 def messages(first: int, count: int, padding: int = 0) -> bytes:
-    return b"".join(b"<14>Fri Jan  2 03:04:05 2026 Info: Start MID %d ICID 0\n%s"
-                    b"<14>Fri Jan  2 03:04:05 2026 Info: Message finished MID %d done\n" % (mid, PADDING * padding, mid)
-                    for mid in range(first, first + count))
+    return b"".join((PADDING * padding).join(map(sent, bare_lines(mid))) for mid in range(first, first + count))
 
 
 class Receiver:
     """muster-feed with its spool on a disk of its own. The node is away until `node()` is called."""
 
-    def __init__(self, world: World, name: str) -> None:
+    def __init__(self, world: World) -> None:
         self.world, self.port, self.runs = world, world.free_port(), 0
-        self.disk = pathlib.Path(world.directory, name)
+        self.disk = pathlib.Path(world.directory, "disk")
         self.disk.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={DISK_MIB}m", "tmpfs", self.disk], check=True)
+        world.cleanups.append(lambda: subprocess.run(["umount", "--lazy", self.disk], check=True))
 
     def start(self, *options: str) -> None:
         self.runs += 1
-        self.log = self.disk.with_suffix(f".{self.runs}.log")
-        self.process = self.world.spawn([
-            self.world.program("muster-feed"), "--socket", f"{self.disk}.socket", "-o", "json", "--serial=127.0.0.1=S",
-            f"--listen=tcp:127.0.0.1:{self.port}", f"--listen=udp:127.0.0.1:{self.port}", *options,
-            str(self.disk / "spool")], str(self.log))
+        self.service = Service(
+            self.world, str(self.runs), "--socket", socket_of(self.world), "--serial=127.0.0.1=S",
+            f"--listen=tcp:127.0.0.1:{self.port}", f"--listen=udp:127.0.0.1:{self.port}", *options, self.disk / "spool")
 
     def connect(self) -> socket.socket:
-        return wait_for("the port is open", lambda: socket.create_connection(("127.0.0.1", self.port)),
-                        ignore=(ConnectionError,))
+        return connect(self.port)
 
     def send(self, data: bytes) -> threading.Thread:
         def run(link: socket.socket) -> None:
@@ -61,16 +66,13 @@ class Receiver:
         return thread
 
     def says(self, words: str) -> None:
-        wait_for(f"the feed says '{words}'", lambda: words in self.log.read_text())
+        self.service.says(words)
 
     def stop(self) -> dict:
-        self.process.terminate()
-        wait_for("the feed ends", lambda: self.process.poll() is not None)
-        text = self.log.read_text()
-        return json.JSONDecoder().raw_decode(text, text.index("{\n"))[0]
+        return self.service.stop()
 
-    def node(self) -> Node:
-        return Node(f"{self.disk}.socket", False)
+    def node(self) -> FakeStore:
+        return FakeStore(self.world)
 
     def fill(self, free_mib: int = 0) -> None:
         """Again if the feed took some of the free space meanwhile."""
@@ -80,19 +82,21 @@ class Receiver:
             return True
         wait_for("the disk is filled", filled, ignore=(OSError,))
 
-    def close(self) -> None:
-        subprocess.run(["umount", "--lazy", self.disk], check=True)
+
+@pytest.fixture
+def feed(own_mounts: None, world: World) -> Receiver:
+    return Receiver(world)
 
 
-def has_all(node: Node, count: int) -> None:
+def has_all(node: FakeStore, count: int) -> None:
     wait_for(f"{count} messages are stored",
              lambda: len({key[1] for key, record in list(node.records.items()) if record.get("finished")}) == count)
 
 
-def reserve(feed: Receiver) -> None:
+def test_the_reserve_stays_free(feed: Receiver) -> None:
     """More is sent than the disk holds while the node is away. Half of a small disk stays free."""
     feed.start()
-    feed.send(b"<14>Fri Jan  2 03:04:05 2026 Info: Start MID 99999 ICID 0\n" + messages(1, 1000, 30))
+    feed.send(sent("Start MID 99999 ICID 0") + messages(1, 1000, 30))
     feed.says("less than 10 MiB free")
     check(shutil.disk_usage(feed.disk).free > 8 * MIB, "the reserve was used up")
     has_all(feed.node(), 1000)
@@ -100,7 +104,7 @@ def reserve(feed: Receiver) -> None:
     check_equal("cut connections", feed.stop()["syslog_broken"], 0)
 
 
-def full(feed: Receiver) -> None:
+def test_a_full_disk_is_freed(feed: Receiver) -> None:
     """Another program takes the last byte, and the feed is restarted. It frees space without needing any."""
     feed.start("--disk-reserve=0")
     feed.send(b"<14>Jan  2 03:04:05 other mail_logs: Info: Start MID 1 ICID 0\n" + messages(1, 1000, 9)).join()
@@ -111,10 +115,10 @@ def full(feed: Receiver) -> None:
     feed.says("No space left")
     has_all(feed.node(), 1100)
     feed.stop()
-    check_equal("exit code", feed.process.returncode, 0)
+    check_equal("exit code", feed.service.wait(), 0)
 
 
-def checkpoint(feed: Receiver) -> None:
+def test_a_checkpoint_needs_no_space(feed: Receiver) -> None:
     """On a full disk a checkpoint is saved, and the next start keeps the lines without a serial number."""
     node, state = feed.node(), feed.disk / "spool" / "state"
     feed.start("--disk-reserve=0")
@@ -132,16 +136,16 @@ def checkpoint(feed: Receiver) -> None:
     has_all(node, 1)
     wait_for("a new checkpoint", lambda: state.read_bytes() != before)
     feed.stop()
-    check("without a checkpoint" not in feed.log.read_text(), "the checkpoint needed space")
+    check("without a checkpoint" not in feed.service.log.read_text(), "the checkpoint needed space")
     feed.fill()
     feed.start("--disk-reserve=0")
     feed.says("other has no serial number")
     feed.stop()
     check_equal("exit code and kept lines",
-                (feed.process.returncode, (feed.disk / "spool/.no-serial").read_text().count(" other ")), (0, 1))
+                (feed.service.wait(), (feed.disk / "spool/.no-serial").read_text().count(" other ")), (0, 1))
 
 
-def drained(feed: Receiver) -> None:
+def test_what_was_acknowledged_is_kept(feed: Receiver) -> None:
     """What the system has acknowledged while the spool was full is there after a restart."""
     feed.fill(3)
     feed.start("--disk-reserve=8")
@@ -158,7 +162,7 @@ def drained(feed: Receiver) -> None:
     feed.stop()
 
 
-def spare(feed: Receiver) -> None:
+def test_the_spare_file_makes_room(feed: Receiver) -> None:
     """Stopped on a disk without a free byte, it writes what its spare file makes room for, and counts the rest."""
     feed.start()
     feed.connect().close()
@@ -180,7 +184,7 @@ def spare(feed: Receiver) -> None:
     feed.stop()
 
 
-def delayed(feed: Receiver) -> None:
+def test_the_end_of_a_message_waits(feed: Receiver) -> None:
     """The end of a message waits for another receiver's whole record, but not for ever."""
     node = feed.node()
     feed.start()
@@ -190,11 +194,11 @@ def delayed(feed: Receiver) -> None:
     feed.stop()
 
 
-def cut(feed: Receiver) -> None:
+def test_cut_connections_are_counted(feed: Receiver) -> None:
     """A connection that breaks, or ends within a message, is counted. Half a message is not read."""
     node = feed.node()
     feed.start()
-    feed.send(messages(1, 1) + b"<14>Fri Jan  2 03:04:05 2026 Info: Start MID 12").join()
+    feed.send(messages(1, 1) + sent("Start MID 12").removesuffix(b"\n")).join()
     feed.says("from 127.0.0.1: it ended within a message")
     with feed.connect() as link:
         link.sendall(messages(2, 1))
@@ -204,7 +208,7 @@ def cut(feed: Receiver) -> None:
     check_equal("received and cut", (told["syslog_messages"], told["syslog_broken"]), (4, 2))
 
 
-def power_cut(feed: Receiver) -> None:
+def test_a_power_cut_loses_half_a_line(feed: Receiver) -> None:
     """The last file ends with half a line and unwritten blocks, and the clock has gone back."""
     old = feed.disk / "spool/syslog.@20990102T030405.678"
     old.parent.mkdir()
@@ -219,12 +223,12 @@ def power_cut(feed: Receiver) -> None:
     check_equal("finished", {key[1] for key, record in node.records.items() if record.get("finished")}, {1, 3})
 
 
-def failed_sync(feed: Receiver) -> None:
+def test_a_failed_sync_is_reported(feed: Receiver) -> None:
     """A sync that fails is counted, and told to the cluster, also by the next run."""
     feed.start()
     feed.connect().close()
     strace = Strace(feed.world, types.SimpleNamespace(name="the feed", directory=feed.world.directory,
-                                                      process=feed.process), "fdatasync", "EIO", "1+")
+                                                      process=feed.service.process), "fdatasync", "EIO", "1+")
     feed.send(messages(1, 1))
     feed.says("spool syncs failed, and messages may be lost")
     strace.end()
@@ -236,7 +240,7 @@ def failed_sync(feed: Receiver) -> None:
     feed.stop()
 
 
-def configured(feed: Receiver) -> None:
+def test_the_reserve_follows_the_configuration(feed: Receiver) -> None:
     """The reserve follows the node's configuration, which only this mount namespace sees."""
     upper, work = feed.disk / "upper", feed.disk / "work"
     (upper / "muster").mkdir(parents=True)
@@ -244,23 +248,9 @@ def configured(feed: Receiver) -> None:
     (upper / "muster/musterd.conf").write_text('# disk_reserve_mib = 1\nserial = "S"\n  disk_reserve_mib = "3"\n')
     if subprocess.run(["mount", "-t", "overlay", "-o", f"lowerdir=/etc,upperdir={upper},workdir={work}", "overlay",
                        "/etc"], check=False).returncode != 0:
-        print("skipped: it needs the overlay file system")
-        return
+        pytest.skip("it needs the overlay file system")
+    feed.world.cleanups.append(lambda: subprocess.run(["umount", "--lazy", "/etc"], check=True))
     feed.fill(5)
     feed.start()
     feed.says("less than 6 MiB free")
     feed.stop()
-    subprocess.run(["umount", "--lazy", "/etc"], check=True)
-
-
-def main() -> None:
-    enter_own_mounts()
-    with World("spool") as world:
-        for scenario in (reserve, full, checkpoint, drained, spare, delayed, cut, power_cut, failed_sync, configured):
-            print(scenario.__name__, flush=True)
-            with contextlib.closing(Receiver(world, scenario.__name__)) as feed:
-                scenario(feed)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The manual's recipes for rsyslog and syslog-ng, with a gateway in Berlin and a relay in UTC.
 
 The two packages exclude each other. The test runs the one that is installed; deploy/packages installs rsyslog
@@ -11,10 +10,12 @@ import os
 import pathlib
 import re
 import shutil
-import socket
 import zoneinfo
 
-from testenv.cluster import Cluster, World
+import pytest
+
+from testenv.cluster import Node, World
+from testenv.feed import Feed, connect
 from testenv.wait import check, check_equal, wait_for
 
 MANUAL = pathlib.Path(__file__).parents[2] / "docs" / "logs.md"
@@ -31,12 +32,18 @@ RELAYS = {"rsyslog": ("rsyslogd -n -f {0}/conf -i {0}/pid", 'global(workDirector
                         "@version: 3.38\n", ("ts-format(rfc3164)", "flags(syslog-protocol)"))}
 
 
-def connect(port: int) -> socket.socket:
-    return wait_for("the port is open", lambda: socket.create_connection(("127.0.0.1", port)),
-                    ignore=(ConnectionError,))
+@pytest.fixture
+def name(monkeypatch: pytest.MonkeyPatch) -> str:
+    """Of the relay that is installed."""
+    monkeypatch.setenv("PATH", os.environ["PATH"] + ":/usr/sbin")
+    names = [name for name, (command, _, _) in RELAYS.items() if shutil.which(command.split()[0])]
+    check(names, "neither rsyslog nor syslog-ng is installed: deploy/packages test")
+    return names[0]
 
 
-def relay(world: World, cluster: Cluster, name: str, form: str, option: str) -> None:
+@pytest.mark.parametrize("option", ["--timezone", "--force-timezone"])
+@pytest.mark.parametrize("form", LOGS)
+def test_the_recipe_keeps_time_and_sender(world: World, node: Node, name: str, form: str, option: str) -> None:
     command, preamble, newer = RELAYS[name]
     serial = f"{name}-{form}{option}"
     folder = pathlib.Path(world.directory, serial)
@@ -47,36 +54,13 @@ def relay(world: World, cluster: Cluster, name: str, form: str, option: str) -> 
         'port="1514"': f'address="127.0.0.1" port="{outer}"', "port(1514)": f'ip("127.0.0.1") port({outer})',
         "514": str(inner)}[found[0]], recipe)
     (folder / "conf").write_text(preamble.format(folder) + (recipe.replace(*newer) if "force" in option else recipe))
-    programs = [world.spawn([world.program("muster-feed"), "--socket", cluster.nodes[0].socket, f"--format={form}",
-                             f"--listen=tcp:127.0.0.1:{inner}", f"--serial=esa1={serial}", option, "esa1=Europe/Berlin",
-                             str(folder / "spool")], str(folder / "feed.log"))]
+    Feed(node).start("relayed", f"--format={form}", f"--listen=tcp:127.0.0.1:{inner}", f"--serial=esa1={serial}",
+                     option, "esa1=Europe/Berlin", folder / "spool")
     connect(inner).close()
-    programs.append(world.spawn(command.format(folder).split(), str(folder / "relay.log"),
-                                {**world.environment(), "TZ": "UTC"}))
+    world.spawn(command.format(folder).split(), str(folder / "relay.log"), {"TZ": "UTC"})
     with connect(outer) as link:
         link.sendall("".join(f"<22>{NOON:%b %e %T} esa1 {line}\n" for line in LOGS[form]).encode())
     record = wait_for(f"the record of {serial}", lambda: next((
-        row["record"] for row in cluster.call("records.search", {"limit": 100}).get("records", [])
+        row["record"] for row in node.call("records.search", {"limit": 100}).get("records", [])
         if row["record"]["serial"] == serial), None))
     check_equal(serial, (record["sender"], record["start_ms"]), ("ann@example.org", int(NOON.timestamp()) * 1000))
-    for program in reversed(programs):
-        program.terminate()
-        program.wait()
-    print(serial)
-
-
-def main() -> None:
-    os.environ["PATH"] += ":/usr/sbin"
-    names = [name for name, (command, _, _) in RELAYS.items() if shutil.which(command.split()[0])]
-    check(names, "neither rsyslog nor syslog-ng is installed: deploy/packages test")
-    with World("syslog_relay") as world:
-        cluster = Cluster(world, 1)
-        cluster.form()
-        for name in names:
-            for form in LOGS:
-                for option in "--timezone", "--force-timezone":
-                    relay(world, cluster, name, form, option)
-
-
-if __name__ == "__main__":
-    main()

@@ -13,6 +13,8 @@ import time
 import urllib.parse
 import zipfile
 
+import pytest
+
 from testenv.cluster import Cluster, Node, World
 from testenv.page import Browser, Script, begin, new_script
 from testenv.wait import Failure, check, check_equal, wait_for
@@ -228,6 +230,20 @@ class Analyst:
         return json.loads(self.run(mail, "-o", "json", *options, expect=expect))
 
 
+@pytest.fixture(scope="module")
+def analyst(module_world: World) -> Analyst:
+    """At the follower of two nodes that have LOGS."""
+    cluster = Cluster(module_world, 2, web_user="nobody")
+    cluster.form()
+    leader, follower = cluster.nodes
+    wait_for("the cluster has its level", lambda: leader.muster("api", "token", "create", "first", "viewer"), 30,
+             (Failure,))
+    leader.call("records.submit", {"feed": "test", "records": LOGS.records})
+    analyst = Analyst(follower)
+    wait_for("the wrappers are indexed", lambda: analyst.ask(REPORTED)["messages"] == 3, 30, (Failure, ValueError))
+    return analyst
+
+
 def people(answer: dict) -> dict[str, set[str]]:
     return {one["list"]: {row["person"].lower().removeprefix("home\\").partition("@")[0] for row in one["rows"]}
             for one in answer["lists"] if one["rows"]}
@@ -237,7 +253,7 @@ def guesses(answer: dict) -> set[str]:
     return {guess["code"] for guess in answer["guesses"]}
 
 
-def wave(analyst: Analyst) -> None:
+def test_a_reported_mail_leads_to_its_wave(analyst: Analyst) -> None:
     answer = analyst.ask(REPORTED)
     check_equal("the links", sorted(answer["mails"][0]["links"]), [BAIT, FOOTER])
     check_equal("the people", people(answer), {**WAVE, "replied": {"ben"}})
@@ -261,7 +277,7 @@ def wave(analyst: Analyst) -> None:
     check(f"mid:{PHISH}" in entry["target"] and "sender:a@bulk.test" in entry["target"], f"the access log: {entry}")
 
 
-def choices(analyst: Analyst) -> None:
+def test_features_can_be_used_and_ignored(analyst: Analyst) -> None:
     check_equal("without the host", people(analyst.ask(REPORTED, "--ignore", "sso.wage-desk.test")),
                 {"received": WAVE["received"], "clicked": {"cem"}, "replied": {"ben"}})
     check_equal("without anything", people(analyst.ask(REPORTED, "--ignore", "host sender"))["received"],
@@ -276,7 +292,7 @@ def choices(analyst: Analyst) -> None:
     check("short_history" in guesses(analyst.ask(slow, "--since", "8d")), "few days of logs are a guess")
 
 
-def harmless_features(analyst: Analyst) -> None:
+def test_harmless_features_are_set_aside(analyst: Analyst) -> None:
     doubts = {"shared": {"set_aside"}, "brand": {"set_aside"}, "footer": {"set_aside"},
               "banner": {"set_aside", "same_sender"}, "ticket": {"left_out"}}
     for name in BAITED:
@@ -296,7 +312,7 @@ def harmless_features(analyst: Analyst) -> None:
     check_equal("the only link, on a sender's site", people(searched), {"received": {"hacked"}, "clicked": {"hacked"}})
 
 
-def hidden_members(analyst: Analyst) -> None:
+def test_hidden_members_are_found(analyst: Analyst) -> None:
     check_equal("a second day", people(analyst.ask(staged("days"))), {"received": {"ida", "days"}, "clicked": {"ida"}})
     answer = analyst.ask(staged("bulk"))
     check_equal("a bulk mailer", (people(answer), guesses(answer)),
@@ -319,7 +335,7 @@ def hidden_members(analyst: Analyst) -> None:
     check("A?]0;title?" in analyst.run(bcc, "-o", "csv"), "CSV has no control characters")
 
 
-def hidden_links(analyst: Analyst) -> None:
+def test_hidden_links_are_found(analyst: Analyst) -> None:
     link = "https://evil.test/x"
     anchor, page = f'<a href="{link}">pay</a>', "text/html"
     spellings = ("https:\\\\evil.test\\x", "https:/evil.test/x", "//evil.test/x", "ht&#9;tps://evil.test/x",
@@ -348,7 +364,7 @@ def hidden_links(analyst: Analyst) -> None:
     check("cut" in guesses(analyst.ask(unreadable, expect=1)), "a link that cannot be read is a guess")
 
 
-def encodings(analyst: Analyst) -> None:
+def test_japanese_encodings_are_read(analyst: Analyst) -> None:
     """Several words with base64 padding, and Shift_JIS as Windows writes it."""
     def words(*texts: str) -> str:
         return "\r\n\t".join(f"=?shift_jis?B?{base64.b64encode(one.encode('cp932')).decode()}?=" for one in texts)
@@ -360,7 +376,7 @@ def encodings(analyst: Analyst) -> None:
                 ("請求書①", "請求書.html", [link]))
 
 
-def forms(analyst: Analyst) -> None:
+def test_each_form_of_report_is_read(analyst: Analyst) -> None:
     month = ("janvier", "février", "mars", "avril", "mai", "juin", "juillet", "août", "septembre", "octobre",
              "novembre", "décembre")[time.gmtime(NOON).tm_mon - 1]
     headers = REPORTED.partition("\r\n\r\n")[0]
@@ -393,12 +409,9 @@ def forms(analyst: Analyst) -> None:
         check_equal(f"{name} is a guess", "by_subject" in guesses(answer), key == "subject")
         check_equal(f"{name} is said to be quoted", "quoted" in guesses(answer), form == "inline")
     check(json.loads(analyst.node.muster("triage", "-", "-o", "json", secret=REPORTED))["found"], "standard input")
-    quoted_blocks(analyst)
-    quoted_replies(analyst)
-    own_replies(analyst)
 
 
-def quoted_replies(analyst: Analyst) -> None:
+def test_a_quoted_mail_is_found(analyst: Analyst) -> None:
     def reply(line: str, subject: str = "Re: [EXT] 給与の確認", **headers: str) -> str:
         text = f"Odd? https://signature.test/\n\n{time.strftime(line, time.gmtime(NOON))}\n> {BAIT}\n"
         return source("ann@home.example", "help@home.example", subject, text.replace("\n", "\r\n"), NOON + HOUR,
@@ -428,7 +441,7 @@ def quoted_replies(analyst: Analyst) -> None:
         check_equal("a stolen thread in a mail that the logs lack", answer["reported"], 0)
 
 
-def own_replies(analyst: Analyst) -> None:
+def test_honest_mail_below_a_bait_is_spared(analyst: Analyst) -> None:
     """The honest mail below a bait must not be taken for the reported one: containing would block its sender."""
     oli, pat, pia = "oli@home.example", "pat@client.example", "pia@home.example"
 
@@ -470,7 +483,7 @@ def own_replies(analyst: Analyst) -> None:
                         {one["kind"] for one in features if one["used"]} & {"from", "reply_to"}, used)
 
 
-def quoted_blocks(analyst: Analyst) -> None:
+def test_quoted_headers_are_found(analyst: Analyst) -> None:
     def report(content: bytes, kind: str = "charset=utf-8") -> str:
         return with_part("ann@home.example", f"text/plain; {kind}", content)
 
@@ -490,7 +503,7 @@ def quoted_blocks(analyst: Analyst) -> None:
     check("own_sender" in guesses(analyst.ask(zipped, expect=1)), "a report whose mail was not read")
 
 
-def look_alikes(analyst: Analyst) -> None:
+def test_look_alikes_are_told_apart(analyst: Analyst) -> None:
     thread = f"{SHARED}.\n\nFrom: desk@carrier.example\nTo: ann@home.example\nSubject: Shipment\n\nAs agreed."
     answer = analyst.ask(source("desk@carrier.example", "eva@home.example", "See the file", thread,
                                 Message_ID=f"<{ABUSED}@mail.test>"))
@@ -522,7 +535,7 @@ def zipped(name: str) -> bytes:
     return file.getvalue()
 
 
-def refusals(analyst: Analyst) -> None:
+def test_what_is_no_mail_is_refused(analyst: Analyst) -> None:
     check(analyst.ask(with_part("x@one.test", "application/zip; name=a.zip", zipped("a.eml.exe"),
                                 Message_ID="<same@mail.test>"))["found"], "another archive is an attachment")
     for name, mail, words in (
@@ -545,7 +558,9 @@ def refusals(analyst: Analyst) -> None:
         check_equal(f"the people despite {name}", people(answer)["received"], WAVE["received"])
 
 
-def affected(node: Node) -> None:
+def test_a_search_lists_who_is_affected(analyst: Analyst) -> None:
+    node = analyst.node
+
     def ask(*words: str) -> dict:
         return json.loads(node.muster("report", "affected", *words, "-o", "json"))
     answer = ask("sender:a@bulk.test")
@@ -559,7 +574,7 @@ def affected(node: Node) -> None:
     check_equal("the lists for a program of 0.3.0", len(released["lists"]), 8)
 
 
-def containment(analyst: Analyst) -> None:
+def test_containing_makes_a_case(analyst: Analyst) -> None:
     check("needs --contain" in analyst.run(REPORTED, "--yes", expect=2), "--yes alone")
     analyst.run(REPORTED, "--contain", "--held", "keep", "--block", "none", "--reason", "Phishing", "--yes")
     casebook = json.loads(analyst.node.muster("case", "show", "-o", "json"))
@@ -603,9 +618,11 @@ def as_file(viewer: Script, helpdesk: Script) -> None:
     check_equal("no file for the help desk", ask(helpdesk, REPORTED)[0], 403)
 
 
-def over_http(world: World, node: Node) -> None:
-    address = begin(world, node).address
-    viewer, helpdesk = (new_script(node, address, role, role) for role in ("viewer", "helpdesk"))
+def test_triage_over_http(analyst: Analyst) -> None:
+    node = analyst.node
+    address = begin(node.world, node).address
+    viewer, helpdesk = (new_script(node, address, f"{role}-{address.partition(':')[2]}", role)
+                        for role in ("viewer", "helpdesk"))
     large = REPORTED + " " * (3 << 20)
 
     def send(client: Browser, mail: str | bytes) -> tuple[int, dict]:
@@ -629,24 +646,3 @@ def over_http(world: World, node: Node) -> None:
     status, answer = send(viewer, OUTLOOK)
     check(status == 400 and "msgconvert" in answer["helps"], f"a .msg: {status} {answer}")
     as_file(viewer, helpdesk)
-
-
-def main() -> None:
-    with World("triage") as world:
-        cluster = Cluster(world, 2, web_user="nobody")
-        cluster.form()
-        leader, follower = cluster.nodes
-        wait_for("the cluster has its level", lambda: leader.muster("api", "token", "create", "first", "viewer"), 30,
-                 (Failure,))
-        leader.call("records.submit", {"feed": "test", "records": LOGS.records})
-        analyst = Analyst(follower)
-        wait_for("the wrappers are indexed", lambda: analyst.ask(REPORTED)["messages"] == 3, 30, (Failure, ValueError))
-        for part in (wave, choices, harmless_features, hidden_members, hidden_links, encodings, forms, look_alikes,
-                     refusals, containment):
-            part(analyst)
-        affected(follower)
-        over_http(world, follower)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """`muster try` refuses a small disk before it starts its node.
 
 A node notices a small disk at some moment after its start. If the trial's user was added before that, every feed waits
@@ -13,13 +12,13 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
+
+import pytest
 
 from testenv.cluster import World
+from testenv.log_lines import START, bare_lines, stamped
 from testenv.wait import check, check_equal
-from try_test import MAIL
 
-SKIPPED = 77
 # Which folder is small, its size in MiB, whether it holds an earlier trial's data, and whether the node starts.
 ROWS = (
     ("TMPDIR", 70, False, False),
@@ -30,30 +29,22 @@ ROWS = (
 )
 
 
-def main() -> None:
-    if os.geteuid() != 0:
-        sys.exit(SKIPPED)
-    with World("try-disk") as world:
-        folder = pathlib.Path(world.directory)
-        small, mark, log = folder / "small", folder / "started", folder / "mail"
-        small.mkdir()
-        log.write_text(MAIL.format(mid=1))
-        muster = shutil.copy(world.program("muster"), folder)
-        for name in ("musterd", "muster-feed", "muster-web"):
-            (folder / name).write_text(f"#!/bin/sh\ntouch '{mark}'\nexit 1\n")
-            (folder / name).chmod(0o755)
-        for row in ROWS:
-            place, size_mib, has_data, starts = row
-            mark.unlink(missing_ok=True)
-            script = f'mount -t tmpfs -o size={size_mib}m tmpfs "$0" && mkdir -p "$0/{"data" * has_data}" && "$@"'
-            keep = ["--keep", small] if place == "--keep" else []
-            done = subprocess.run(["unshare", "--mount", "sh", "-c", script, small, muster, "try", *keep, log],
-                                  env={**world.environment(), "TMPDIR": str(folder if keep else small)},
-                                  stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-            check_equal(f"{row}: whether the node was started ({done.stderr})", mark.exists(), starts)
-            said = "musterd did not start" if starts else "it needs at least 128 MiB"
-            check(done.returncode == 1 and said in done.stderr, f"{row}: exit {done.returncode}: {done.stderr}")
-
-
-if __name__ == "__main__":
-    main()
+@pytest.mark.skipif(os.geteuid() != 0, reason="it needs root, to mount a small file system")
+@pytest.mark.parametrize("place, size_mib, has_data, starts", ROWS)
+def test_the_node_starts_only_with_room(world: World, place: str, size_mib: int, has_data: bool, starts: bool) -> None:
+    folder = pathlib.Path(world.directory)
+    small, mark, log = folder / "small", folder / "started", folder / "mail"
+    small.mkdir()
+    log.write_text(stamped(START, bare_lines(1)))
+    muster = shutil.copy(world.program("muster"), folder)
+    for name in ("musterd", "muster-feed", "muster-web"):
+        (folder / name).write_text(f"#!/bin/sh\ntouch '{mark}'\nexit 1\n")
+        (folder / name).chmod(0o755)
+    script = f'mount -t tmpfs -o size={size_mib}m tmpfs "$0" && mkdir -p "$0/{"data" * has_data}" && "$@"'
+    keep = ["--keep", small] if place == "--keep" else []
+    done = subprocess.run(["unshare", "--mount", "sh", "-c", script, small, muster, "try", *keep, log],
+                          env={**world.environment(), "TMPDIR": str(folder if keep else small)},
+                          stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    check_equal(f"whether the node was started ({done.stderr})", mark.exists(), starts)
+    said = "musterd did not start" if starts else "it needs at least 128 MiB"
+    check(done.returncode == 1 and said in done.stderr, f"exit {done.returncode}: {done.stderr}")

@@ -13,12 +13,14 @@ import ssl
 import subprocess
 import urllib.parse
 import warnings
+from collections.abc import Iterator
+
+import pytest
 
 from testenv.clock import Clock
 from testenv.cluster import Cluster, Node, World
 from testenv.page import PEOPLE, Browser, begin, make_people, password_of
-from testenv.rpc import RpcError
-from testenv.wait import PATIENCE, Failure, check, wait_for
+from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
 
 NEVER = ("cluster.admit", "cluster.recovery_key", "snapshot.begin", "snapshot.read", "peer.forward", "peer.announce",
          "cluster.join", "session.open", "relay.ask", "relay.tile", "cloud.check", "no.such")
@@ -26,25 +28,38 @@ POLICY = ("default-src 'none'; script-src 'self'; style-src 'self'; img-src 'sel
           "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'")
 
 
-def expect(what, actual, wanted):
-    check(actual == wanted, f"{what}: {actual!r}, not {wanted!r}")
+def no_secrets(world, browsers):
+    secrets = [password_of(name) for name in PEOPLE] + [one for browser in browsers for one in browser.cookies_seen]
+    for path in world.logs():
+        with open(path, errors="replace") as file:
+            text = file.read()
+        check(not any(secret in text for secret in secrets), f"a secret in {path}")
+
+
+@pytest.fixture
+def browser(world: World, node: Node, page: Browser) -> Iterator[Browser]:
+    """Of vera, a viewer. No test may leave a password or her cookie in a log."""
+    make_people(node)
+    check_equal("vera signs in", page.sign_in("vera")[0], 200)
+    yield page
+    no_secrets(world, [page])
 
 
 def signing_in(browser):
-    expect("nobody", browser.ask("GET", "/api/v1/session")[0], 401)
-    expect("a call of nobody", browser.call("cluster.status")[0], 401)
+    check_equal("nobody", browser.ask("GET", "/api/v1/session")[0], 401)
+    check_equal("a call of nobody", browser.call("cluster.status")[0], 401)
     status, known = browser.sign_in("vera", "not the password")
-    expect("a wrong password", status, 401)
+    check_equal("a wrong password", status, 401)
     status, unknown = browser.sign_in("nobody-of-this-name", "not the password")
-    expect("a wrong name", (status, unknown), (401, known))
+    check_equal("a wrong name", (status, unknown), (401, known))
     # Each wrong one doubles the wait, so that the next comes too soon on a slow machine, too.
     answer = wait_for("a try comes too soon", lambda: [answer for status, answer in [browser.sign_in("vera", "wrong")]
                                                        if status == 429], 30)[0]
     check("try again in" in answer["message"], answer)
     wait_for("vera signs in", lambda: browser.sign_in("vera")[0] == 200, 90)
     status, _, answer = browser.ask("GET", "/api/v1/session")
-    expect("whose session", (status, answer["name"], answer["role"], "session" in answer),
-           (200, "vera", "viewer", False))
+    check_equal("whose session", (status, answer["name"], answer["role"], "session" in answer),
+                (200, "vera", "viewer", False))
     check("cluster.status" in answer["methods"] and not set(NEVER) & set(answer["methods"]), answer["methods"])
 
 
@@ -52,25 +67,25 @@ def roles(browser, node):
     everything = {}
     for name in PEOPLE:
         one = everything[name] = Browser(browser.address)
-        expect(f"{name} signs in", one.sign_in(name)[0], 200)
+        check_equal(f"{name} signs in", one.sign_in(name)[0], 200)
         status, answer = one.call("cluster.status")
-        expect(f"{name} reads", (status, answer.get("leader")), (200, node.name))
-        expect(f"{name} pauses", one.call("export.pause", {"reason": "a test"})[0], 403 if name == "vera" else 200)
-        expect(f"{name} makes a token", one.call("cluster.token.create", {"ttl_s": 60})[0],
-               200 if name == "adam" else 403)
+        check_equal(f"{name} reads", (status, answer.get("leader")), (200, node.name))
+        check_equal(f"{name} pauses", one.call("export.pause", {"reason": "a test"})[0], 403 if name == "vera" else 200)
+        check_equal(f"{name} makes a token", one.call("cluster.token.create", {"ttl_s": 60})[0],
+                    200 if name == "adam" else 403)
         for method in NEVER:
-            expect(f"{name} calls {method}", one.call(method)[0], 404)
+            check_equal(f"{name} calls {method}", one.call(method)[0], 404)
     lines = everything["adam"].call("audit.list", {"actor": "oscar"})[1]["lines"]
     paused = [line for line in lines if line["command"] == "export_pause"][0]
-    expect("the audit", (paused["actor"], paused["origin"]), ("operator oscar", f"127.0.0.1, web on {node.name}"))
-    expect("a name in the body is no session",
-           Browser(browser.address).call("cluster.status", {"session": everything["adam"].cookie})[0], 401)
+    check_equal("the audit", (paused["actor"], paused["origin"]), ("operator oscar", f"127.0.0.1, web on {node.name}"))
+    check_equal("a name in the body is no session",
+                Browser(browser.address).call("cluster.status", {"session": everything["adam"].cookie})[0], 401)
     sessions = everything["adam"].call("session.list")[1]["sessions"]
     check({one["name"] for one in sessions} == set(PEOPLE) and not any(one["session"] for one in sessions), sessions)
     return everything
 
 
-def from_elsewhere(browser):
+def test_requests_from_elsewhere_are_refused(browser: Browser) -> None:
     """Nothing that changes something comes from another page, and no other site's name leads here."""
     rows = (
         ("another page", {"Origin": "https://evil.example"}, 403),
@@ -83,27 +98,27 @@ def from_elsewhere(browser):
         ("its own page", {}, 200),
     )
     for what, headers, wanted in rows:
-        expect(what, browser.call("cluster.status", **headers)[0], wanted)
-    expect("another name reads", browser.ask("GET", "/", headers={"Host": "evil.example"})[0], 421)
-    expect("a call by GET", browser.ask("GET", "/api/v1/call/export.pause")[0], 405)
+        check_equal(what, browser.call("cluster.status", **headers)[0], wanted)
+    check_equal("another name reads", browser.ask("GET", "/", headers={"Host": "evil.example"})[0], 421)
+    check_equal("a call by GET", browser.ask("GET", "/api/v1/call/export.pause")[0], 405)
     status, headers, _ = browser.ask("GET", "/")
-    expect("the page", status, 200)
-    expect("the policy", headers["Content-Security-Policy"], POLICY)
-    expect("who may embed it", headers["Cross-Origin-Resource-Policy"], "same-origin")
+    check_equal("the page", status, 200)
+    check_equal("the policy", headers["Content-Security-Policy"], POLICY)
+    check_equal("who may embed it", headers["Cross-Origin-Resource-Policy"], "same-origin")
     asked = {"Origin": "https://evil.example", "Access-Control-Request-Method": "POST"}
     status, preflight, _ = browser.ask("OPTIONS", "/api/v1/call/export.pause", headers=asked)
     check(status >= 400 and "access-control" not in str(preflight).lower(), f"a preflight: {status} {preflight}")
-    expect("headers", [headers[name] for name in ("X-Content-Type-Options", "Referrer-Policy",
-                                                  "Cross-Origin-Opener-Policy", "Access-Control-Allow-Origin")],
-           ["nosniff", "no-referrer", "same-origin", None])
-    expect("stored", browser.ask("GET", "/api/v1/session")[1]["Cache-Control"], "no-store")
+    check_equal("headers", [headers[name] for name in ("X-Content-Type-Options", "Referrer-Policy",
+                                                       "Cross-Origin-Opener-Policy", "Access-Control-Allow-Origin")],
+                ["nosniff", "no-referrer", "same-origin", None])
+    check_equal("stored", browser.ask("GET", "/api/v1/session")[1]["Cache-Control"], "no-store")
 
 
-def limits(browser):
-    expect("a body of 1 MiB and more", browser.call("cluster.status", " " * (1 << 20) + "{}")[0], 413)
+def test_large_and_malformed_requests_are_refused(browser: Browser) -> None:
+    check_equal("a body of 1 MiB and more", browser.call("cluster.status", " " * (1 << 20) + "{}")[0], 413)
     check(browser.ask("GET", "/livez", headers={"X-Long": "x" * 40000})[0] >= 400, "headers without end")
     for body in ("{", "[]", '{"deadline_ms":"soon"}', '{"stale":1}'):
-        expect(body, browser.call("cluster.status", body)[0], 400)
+        check_equal(body, browser.call("cluster.status", body)[0], 400)
 
 
 def speaks(browser: Browser, version: ssl.TLSVersion) -> bool:
@@ -120,12 +135,17 @@ def speaks(browser: Browser, version: ssl.TLSVersion) -> bool:
     return True
 
 
-def stream_limit(world: World, node: Node, cookie: str) -> None:
+def test_old_tls_is_refused(page: Browser) -> None:
+    check_equal("TLS 1.1, 1.2", [speaks(page, ssl.TLSVersion[one]) for one in ("TLSv1_1", "TLSv1_2")], [False, True])
+
+
+def test_streams_are_limited(world: World, node: Node, browser: Browser) -> None:
     """On a second gateway, which has no streams yet. The session is the node's, and holds there too."""
+    cookie = browser.cookie
     browser = begin(world, node)
     gateway = world.processes[-1]
     with open(f"/proc/{gateway.pid}/limits") as file:
-        expect("size of a core", [line.split()[4:6] for line in file if "core file" in line], [["0", "0"]])
+        check_equal("size of a core", [line.split()[4:6] for line in file if "core file" in line], [["0", "0"]])
     context = ssl._create_unverified_context()
     answers: list[http.client.HTTPResponse] = []
     with contextlib.ExitStack() as links:
@@ -136,9 +156,9 @@ def stream_limit(world: World, node: Node, cookie: str) -> None:
             link.request("GET", "/api/v1/events", headers={"Cookie": f"__Host-muster={cookie}"})
             answers.append(link.getresponse())
         check(len(answers) > 64 and answers[-1].status == 429, f"stream {len(answers)}: {answers[-1].status}")
-        expect("beside them", browser.ask("GET", "/livez")[0], 200)
+        check_equal("beside them", browser.ask("GET", "/livez")[0], 200)
     gateway.terminate()
-    expect("it stops", gateway.wait(60 * PATIENCE), 0)
+    check_equal("it stops", gateway.wait(60 * PATIENCE), 0)
 
 
 def half_a_request(browser):
@@ -157,12 +177,13 @@ def is_cut(stream):
         return True
 
 
-def events(browser, node):
+def test_events_follow_the_export(browser: Browser, node: Node) -> None:
+    node.muster("export", "pause")
     context = ssl._create_unverified_context()
     link = http.client.HTTPSConnection(browser.address, context=context, timeout=60 * PATIENCE)
     link.request("GET", "/api/v1/events", headers={"Cookie": f"__Host-muster={browser.cookie}"})
     answer = link.getresponse()
-    expect("events", (answer.status, answer.headers["Content-Type"]), (200, "text/event-stream"))
+    check_equal("events", (answer.status, answer.headers["Content-Type"]), (200, "text/event-stream"))
 
     def next_data():
         while True:
@@ -178,7 +199,7 @@ def events(browser, node):
     link.close()
 
 
-def download(browser, node):
+def test_a_download_is_text_to_a_spreadsheet(browser: Browser, node: Node) -> None:
     """What a sender wrote is text to a spreadsheet, too."""
     record = {"serial": node.serial, "mid": 7, "revision": 1, "start_ms": 1767323045000, "last_ms": 1767323045000,
               "disposition": "delivered", "sender": "eve@example.com", "subject": '=1+1,"x"',
@@ -192,16 +213,16 @@ def download(browser, node):
         params = {"key": "sender", "value": sender, "since": "2026-01-01T00:00Z"}
         return f"{path}?{urllib.parse.urlencode({'params': json.dumps(params)})}"
     status, headers, text = browser.ask("GET", by("eve@example.com"))
-    expect("a download", (status, headers["Content-Disposition"]), (200, 'attachment; filename="messages.csv"'))
+    check_equal("a download", (status, headers["Content-Disposition"]), (200, 'attachment; filename="messages.csv"'))
     rows = list(csv.reader(text.removeprefix("\ufeff").splitlines()))
-    expect("its rows", [(row[2], row[3], row[6]) for row in rows],
-           [("mid", "from", "subject"), ("7", "eve@example.com", "'=1+1,\"x\"")])
-    expect("every recipient, once", rows[1][4], "a@x.test, b@x.test, c@x.test")
-    expect("of another sender", len(browser.ask("GET", by("bob@example.com"))[2].splitlines()), 1)
-    expect("by nobody", Browser(browser.address).ask("GET", path)[0], 401)
+    check_equal("its rows", [(row[2], row[3], row[6]) for row in rows],
+                [("mid", "from", "subject"), ("7", "eve@example.com", "'=1+1,\"x\"")])
+    check_equal("every recipient, once", rows[1][4], "a@x.test, b@x.test, c@x.test")
+    check_equal("of another sender", len(browser.ask("GET", by("bob@example.com"))[2].splitlines()), 1)
+    check_equal("by nobody", Browser(browser.address).ask("GET", path)[0], 401)
 
 
-def long_download(browser: Browser, node: Node) -> None:
+def test_a_long_download_is_whole_or_says_so(browser: Browser, node: Node) -> None:
     """Every message of an address comes once, newest first. A download that fails does not look whole."""
     count, me = 10_500, "me@long.test"
     base = {"serial": node.serial, "revision": 1, "disposition": "delivered", "recipient_count": 1,
@@ -216,8 +237,8 @@ def long_download(browser: Browser, node: Node) -> None:
         {"params": json.dumps({"key": "address", "value": me})})
     rows = list(csv.DictReader(browser.ask("GET", path)[2].splitlines()))
     check([int(row["mid"]) for row in rows] == sorted(times, key=lambda mid: -times[mid]), f"{len(rows)} rows in order")
-    expect("a row", (rows[0]["subject"][:9], rows[0]["verdicts"], rows[0]["files"]),
-           ("a;'=3+3;b", "one | two", f"a.pdf ({'a' * 64})"))
+    check_equal("a row", (rows[0]["subject"][:9], rows[0]["verdicts"], rows[0]["files"]),
+                ("a;'=3+3;b", "one | two", f"a.pdf ({'a' * 64})"))
 
     # The file is larger than the buffers of the sockets, so the gateway is still at work when the session ends.
     leaving = Browser(browser.address)
@@ -239,26 +260,26 @@ def long_download(browser: Browser, node: Node) -> None:
 def cases(everything):
     """As the page works with them: the current case follows the person, and an answer that was lost is asked for."""
     vera, oscar = everything["vera"], everything["oscar"]
-    expect("no current case", oscar.call("case.show")[0], 404)
+    check_equal("no current case", oscar.call("case.show")[0], 404)
     new = {"title": "=1+1", "observables": [{"type": "domain", "value": "EVIL.example"}], "current": True,
            "request_id": "AAAAAAAAAAAAAAAAAAAAAA"}
     status, first = oscar.call("case.new", new)
     case = first["case"]
-    expect("a new case", (status, case["title"], case["current"], case["cloud"]), (200, "=1+1", True, ""))
-    expect("the same request", oscar.call("case.new", new)[1]["case"]["id"], case["id"])
-    expect("the current one", oscar.call("case.show")[1]["observables"][0]["value"], "evil.example")
-    expect("whose it is", vera.call("case.list")[1]["cases"][0]["current_of"], ["oscar"])
-    expect("a viewer adds", vera.call("case.add", {"case": case["id"], "observables": new["observables"]})[0], 403)
+    check_equal("a new case", (status, case["title"], case["current"], case["cloud"]), (200, "=1+1", True, ""))
+    check_equal("the same request", oscar.call("case.new", new)[1]["case"]["id"], case["id"])
+    check_equal("the current one", oscar.call("case.show")[1]["observables"][0]["value"], "evil.example")
+    check_equal("whose it is", vera.call("case.list")[1]["cases"][0]["current_of"], ["oscar"])
+    check_equal("a viewer adds", vera.call("case.add", {"case": case["id"], "observables": new["observables"]})[0], 403)
     of_case = urllib.parse.urlencode({"params": json.dumps({"case": case["id"]})})
     status, headers, text = vera.ask("GET", f"/api/v1/file/case/case.csv?{of_case}")
-    expect("a file", (status, headers["Content-Disposition"]), (200, 'attachment; filename="case.csv"'))
+    check_equal("a file", (status, headers["Content-Disposition"]), (200, 'attachment; filename="case.csv"'))
     check('"domain","evil.example"' in text, text)
-    expect("as JSON", vera.ask("GET", f"/api/v1/file/case/case.json?{of_case}")[2]["title"], "=1+1")
-    expect("of nobody", Browser(vera.address).ask("GET", "/api/v1/file/case/case.csv?case=1")[0], 401)
+    check_equal("as JSON", vera.ask("GET", f"/api/v1/file/case/case.json?{of_case}")[2]["title"], "=1+1")
+    check_equal("of nobody", Browser(vera.address).ask("GET", "/api/v1/file/case/case.csv?case=1")[0], 401)
 
 
-def monitoring(browser, node):
-    expect("alive", browser.ask("GET", "/livez")[2], "alive\n")
+def test_metrics_are_well_formed(browser: Browser, node: Node) -> None:
+    check_equal("alive", browser.ask("GET", "/livez")[2], "alive\n")
     text = browser.ask("GET", "/metrics")[2]
     for line in ("muster_up 1", "muster_quorum 1", "muster_is_leader 1",
                  f'muster_member_connected{{node="{node.name}"}} 1'):
@@ -266,37 +287,30 @@ def monitoring(browser, node):
     check(not any(name in text for name in PEOPLE), "no names of people in the metrics")
     promtool = os.path.join(os.path.dirname(os.path.abspath(__file__)), "promtool")
     said = subprocess.run([promtool, "check", "metrics"], input=text, capture_output=True, text=True, check=False)
-    expect("what Prometheus says of them", (said.returncode, said.stdout + said.stderr), (0, ""))
+    check_equal("what Prometheus says of them", (said.returncode, said.stdout + said.stderr), (0, ""))
 
 
 def ends(everything, node, world):
     vera, oscar, adam = (everything[name] for name in ("vera", "oscar", "adam"))
-    expect("somebody else's password", vera.call("operator.password", {"name": "adam", "password": "x" * 20})[0], 403)
-    expect("her own", vera.call("operator.password", {"name": "vera", "password": "another long one"})[0], 200)
+    check_equal("somebody else's password",
+                vera.call("operator.password", {"name": "adam", "password": "x" * 20})[0], 403)
+    check_equal("her own", vera.call("operator.password", {"name": "vera", "password": "another long one"})[0], 200)
     listed = [session["name"] for session in adam.call("session.list")[1]["sessions"]]
     check("adam" in listed and "vera" not in listed, f"the sessions that her new password ended are listed: {listed}")
-    expect("the old session", vera.call("cluster.status")[0], 401)
-    expect("with the new one", vera.sign_in("vera", "another long one")[0], 200)
+    check_equal("the old session", vera.call("cluster.status")[0], 401)
+    check_equal("with the new one", vera.sign_in("vera", "another long one")[0], 200)
     new = {"name": "wendy", "role": "viewer"}
-    expect("a new operator who would get a key", adam.call("operator.add", new)[0], 400)
+    check_equal("a new operator who would get a key", adam.call("operator.add", new)[0], 400)
     status, answer = adam.call("operator.add", {**new, "web": password_of("wendy")})
-    expect("a new operator", (status, answer["key"], answer["certificate"]), (200, "", ""))
-    expect("twice", adam.call("operator.add", {**new, "web": password_of("wendy")})[0], 409)
-    expect("she signs in", Browser(adam.address).sign_in("wendy")[0], 200)
+    check_equal("a new operator", (status, answer["key"], answer["certificate"]), (200, "", ""))
+    check_equal("twice", adam.call("operator.add", {**new, "web": password_of("wendy")})[0], 409)
+    check_equal("she signs in", Browser(adam.address).sign_in("wendy")[0], 200)
     node.muster("operator", "add", "vera", "operator", "--replace", "--directory", world.directory)
-    expect("somebody else of her name", vera.call("cluster.status")[0], 401)
+    check_equal("somebody else of her name", vera.call("cluster.status")[0], 401)
     node.muster("operator", "remove", "oscar", "--yes")
-    expect("a removed operator", oscar.call("cluster.status")[0], 401)
-    expect("signing out", adam.ask("DELETE", "/api/v1/session")[0], 200)
-    expect("after it", adam.call("cluster.status")[0], 401)
-
-
-def no_secrets(world, browsers):
-    secrets = [password_of(name) for name in PEOPLE] + [one for browser in browsers for one in browser.cookies_seen]
-    for path in world.logs():
-        with open(path, errors="replace") as file:
-            text = file.read()
-        check(not any(secret in text for secret in secrets), f"a secret in {path}")
+    check_equal("a removed operator", oscar.call("cluster.status")[0], 401)
+    check_equal("signing out", adam.ask("DELETE", "/api/v1/session")[0], 200)
+    check_equal("after it", adam.call("cluster.status")[0], 401)
 
 
 def renewal(world: World, node: Node, cookie: str) -> None:
@@ -317,7 +331,7 @@ def renewal(world: World, node: Node, cookie: str) -> None:
     world.processes[-1].send_signal(signal.SIGHUP)
     wait_for("the new certificate is served", lambda: ssl.get_server_certificate((host, int(port))) == renewed,
              ignore=(OSError,))
-    expect("the session", browser.call("cluster.status")[0], 200)
+    check_equal("the session", browser.call("cluster.status")[0], 200)
 
 
 def both_families(world: World, node: Node) -> None:
@@ -330,16 +344,20 @@ def both_families(world: World, node: Node) -> None:
     wait_for("it answers over IPv4", lambda: browser.ask("GET", "/livez")[0] == 200, 30, (OSError,))
 
 
-def left_open(world, cloud):
+def test_a_certificate_of_its_own(world: World, node: Node, browser: Browser) -> None:
+    renewal(world, node, browser.cookie)
+    both_families(world, node)
+
+
+def test_a_page_left_open_asks_for_the_password(world: World) -> None:
     """Twelve minutes after signing in, whatever deletes or takes credentials wants the password. A trial does not."""
-    node = Node(world, "left-open", cloud, web_user="nobody")
+    cluster = Cluster(world, 1, web_user="nobody")
+    node = cluster.nodes[0]
     clock = Clock(node)
-    node.start()
-    wait_for("the node leads itself", lambda: node.status()["leader"] == node.name, 30, (OSError, RpcError))
-    node.muster("cluster", "init", "branch")
+    cluster.form()
     make_people(node)
     browser = begin(world, node)
-    expect("adam signs in", browser.sign_in("adam")[0], 200)
+    check_equal("adam signs in", browser.sign_in("adam")[0], 200)
     clock.shift(720, 720)
     setting = {"kind": "mail", "days": 1}
     wait_for("a trial is answered", lambda: browser.call("retention.set", {**setting, "trial": True})[0] == 200)
@@ -353,40 +371,19 @@ def left_open(world, cloud):
     for method, params in calls:
         status, answer = browser.call(method, params)
         check(status == 403 and answer["message"].startswith("[confirm]"), f"{method}: {status} {answer}")
-    expect("the days of mail", node.call("retention.status")["kinds"][0]["days"], 0)
-    expect("the password", browser.call("session.confirm", {"password": password_of("adam")})[0], 200)
-    expect("the setting", browser.call("retention.set", setting)[0], 200)
-    expect("the days of mail", node.call("retention.status")["kinds"][0]["days"], 1)
+    check_equal("the days of mail", node.call("retention.status")["kinds"][0]["days"], 0)
+    check_equal("the password", browser.call("session.confirm", {"password": password_of("adam")})[0], 200)
+    check_equal("the setting", browser.call("retention.set", setting)[0], 200)
+    check_equal("the days of mail", node.call("retention.status")["kinds"][0]["days"], 1)
 
 
-def main():
-    with World("web") as world:
-        cluster = Cluster(world, 1, web_user="nobody")
-        cluster.start()
-        node = cluster.nodes[0]
-        wait_for("the node leads itself", lambda: node.status()["leader"] == node.name, 30, (OSError, RpcError))
-        node.muster("cluster", "init", "office")
-        make_people(node)
-        browser = begin(world, node)
-        late = half_a_request(browser)
-        signing_in(browser)
-        everything = roles(browser, node)
-        from_elsewhere(browser)
-        limits(browser)
-        expect("TLS 1.1, 1.2", [speaks(browser, ssl.TLSVersion[one]) for one in ("TLSv1_1", "TLSv1_2")], [False, True])
-        stream_limit(world, node, browser.cookie)
-        renewal(world, node, browser.cookie)
-        both_families(world, node)
-        events(browser, node)
-        download(browser, node)
-        long_download(browser, node)
-        cases(everything)
-        monitoring(browser, node)
-        ends(everything, node, world)
-        check(is_cut(late), "half a request is not waited for")
-        no_secrets(world, [browser, *everything.values()])
-        left_open(world, cluster.cloud)
-
-
-if __name__ == "__main__":
-    main()
+def test_sessions_from_signing_in_to_their_end(world: World, node: Node, page: Browser) -> None:
+    """Half a request waits for its time-out meanwhile."""
+    make_people(node)
+    late = half_a_request(page)
+    signing_in(page)
+    everything = roles(page, node)
+    cases(everything)
+    ends(everything, node, world)
+    check(is_cut(late), "half a request is not waited for")
+    no_secrets(world, [page, *everything.values()])

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """What leaves the cluster, on a real node with muster-web and the simulated cloud: marked values reach no request
 and no relay answer while they are withheld, the cloud's lookup finds what was sent, and only threats are sent if
 so selected.
@@ -14,9 +13,12 @@ import time
 import urllib.parse
 from typing import Any
 
+import pytest
+
 from testenv.cloud import SCOPES
 from testenv.cluster import PASSING, Cluster, World
 from testenv.ledger import balance_of, record, wait_delivered
+from testenv.page import begin
 from testenv.wait import check, check_equal, wait_for
 
 PAGE = "https://muster.example:8443"
@@ -55,7 +57,9 @@ def marks_in(text: str) -> list[str]:
     return [mark for mark in MARKS if mark in urllib.parse.unquote(text).lower()]
 
 
-class Exits:
+class Site:
+    """One node with an API client, registered through its relay."""
+
     def __init__(self, world: World) -> None:
         self.world = world
         self.cluster = Cluster(world, 1, web_user="nobody", page_url=PAGE, export_reports_s=1)
@@ -67,13 +71,7 @@ class Exits:
         relay = f"127.0.0.1:{world.free_port()}"
         wait_for("the cluster's level allows it", lambda: self.node.call(
             "registration.enable", {"region": "AMERICAS", "through": "relay", "url": f"https://{relay}"}), 30, PASSING)
-        options: dict[str, Any] = {}
-        if os.geteuid() == 0:
-            os.chmod(world.directory, 0o711)
-            os.chmod(self.node.directory, 0o711)
-            options = {"user": "nobody", "group": "nogroup", "extra_groups": [0]}
-        world.spawn([world.program("muster-web"), "--listen", f"127.0.0.1:{world.free_port()}", "--relay-listen", relay,
-                     "--socket", self.node.socket], os.path.join(world.directory, "web.log"), **options)
+        begin(world, self.node, "--relay-listen", relay)
         self.node.muster("registration", "register", "--yes")
         self.instance = self.cluster.wait_registration("registered")["device_id"]
         basic = base64.b64encode(f"all:{Cluster.PASSWORD}".encode()).decode()
@@ -118,161 +116,166 @@ class Exits:
             return shown if shown.get("cloud") == "saved" else None
         return wait_for("the case is saved", saved, 60)
 
-    def nothing_leaves_by_itself(self) -> None:
-        self.cloud.post("/transcript", {})
-        self.node.muster("export", "omit", "subjects,recipients,internal,web-urls")
-        self.node.muster("export", "enable", "--yes")
-        self.submit(marked_mail(1), web_request(1))
-        wait_delivered(self.cluster)
-        wait_for("an hourly report is sent", lambda: "E-mail report for the hour" in self.transcript(), 60)
 
-        seen = observables(("url", REQUEST), ("domain", HOST), *(("url", link) for link in LINKS))
-        verdicts = self.cluster.call("pivot.verdicts", {"observables": [*seen, *observables(("domain", "a.example"))]})
-        check_equal("verdicts that were not asked for", [bool(one.get("why")) for one in verdicts["verdicts"]],
-                    [True] * len(seen) + [False])
-        menu = self.cluster.call("pivot.menu", {"observable": seen[0], "unless_withheld": True})
-        check_equal("why the menu is empty", menu["withheld"], "web-urls")
-
-        kept = [*seen, *observables(("ip", ADDRESS), ("email", RECIPIENT), ("email_subject", SUBJECT))]
-        made = self.cluster.call("case.new", {"title": "Case", "observables": kept[:1]})["case"]
-        self.case = made["id"]
-        self.wait_saved(self.case)
-        added = self.cluster.call("case.add", {"case": self.case,
-                                               "observables": [*kept, *observables(("domain", "b.example"))]})
-        check_equal("marks in the link to the portal", marks_in(added["case"].get("investigate_url", "")), [])
-        self.wait_saved(self.case)
-        shown = self.cluster.call("case.refresh", {"case": self.case})
-        check_equal("what the case keeps here", [one["value"] for one in shown["observables"] if one.get("withheld")],
-                    [one["value"] for one in kept])
-
-        transcript = self.transcript()
-        check_equal("marks in requests", marks_in(transcript), [])
-        for sent in ("bill.pdf", "DLP violation", "app.example", "a.example", "b.example"):
-            check(sent in transcript, f"{sent} is not withheld")
-        answers = self.ask_relay(("cisco_mid", "1"), ("domain", "app.example"))
-        check_equal("marks in the relay's two answers", (len(answers), marks_in(json.dumps(answers))), (2, []))
-        for tile in self.ask_module("tiles", {}):
-            content = self.ask_module("tiles/tile-data", {"tile_id": tile["id"], "period": "last_90_days"})
-            check_equal(f"marks in the tile {tile['id']}", marks_in(json.dumps(content)), [])
-        check_equal("links to what is withheld", self.ask_module("refer/observables", kept), [])
-        check_equal("what the relay confirms", self.ask_relay(
-            *((one["type"], one["value"]) for one in kept), ("email", f"root@{HOST}"),
-            ("file_name", f"{SUBJECT}.eml"), ("email_messageid", f"1@{HOST}")), [])
-
-    def a_person_is_told(self) -> None:
-        for command in (("verdicts", "--again"), ("menu",), ("observe",)):
-            self.cloud.post("/transcript", {})
-            code, _, said = self.world.muster(self.node, "pivot", *command, REQUEST)
-            check(code == 0 and "export omit web-urls" in said, f"pivot {command}: {code} {said}")
-            check_equal("what was asked for", marks_in(self.transcript()), ["marked-token"])
-        check_equal("about other values", self.world.muster(self.node, "pivot", "menu", "a.example")[2], "")
-
-    def the_cloud_finds(self) -> None:
-        """Also the control: without omissions, each mark does leave."""
-        self.cloud.post("/transcript", {})
-        code, _, said = self.world.muster(self.node, "export", "omit", "subjects,internal")
-        check(code == 0 and "no longer withholds recipients,web-urls." in said, f"a shorter list: {said}")
-        said = self.world.muster(self.node, "export", "omit", "subjects,internal,web-urls")[2]
-        check_equal("about a longer list", said, "")
-        self.node.muster("export", "omit", "nothing")
-        self.submit(marked_mail(2), web_request(2))
-        wait_delivered(self.cluster)
-        check_equal("marks in requests", marks_in(self.transcript()), MARKS)
-        for kind, value in (("email", RECIPIENT.upper()), ("email_subject", SUBJECT), ("file_name", f"{SUBJECT}.eml"),
-                            ("email_messageid", f"1@{HOST}")):
-            check_equal(f"found by {value}", [one["title"] for one in self.look_up(kind, value)],
-                        ["Message 2 of ESA-1: delivered"])
-            for answer in self.ask_relay((kind, value)):
-                check_equal("the asked one", answer["observables"].count({"type": kind, "value": value}), 1)
-        check_equal("found by a part", self.look_up("email_subject", "Marked"), [])
-        for one in (self.look_up("cisco_mid", "2")[0], self.ask_relay(("cisco_mid", "2"))[0]):
-            page, _, query = one["source_uri"].partition("/#/messages?")
-            asked = dict(urllib.parse.parse_qsl(query))
-            check_equal("the link back", (page, asked["mid"], asked["serial"]), (PAGE, "2", "ESA-1"))
-        self.cluster.call("case.refresh", {"case": self.case})
-        wait_for("the case is saved whole", lambda: RECIPIENT in self.cloud.get("/casebooks"), 60)
-
-    def only_threats(self) -> None:
-        def fate(mid: int) -> str:
-            return self.cluster.call("records.search", {"key": "mid", "value": str(mid)})["records"][0]["fate"]
-
-        def sent(mid: int) -> list[tuple[str, str]]:
-            return [(one["severity"], one.get("resolution", "")) for one in self.look_up("cisco_mid", str(mid))]
-        self.node.muster("export", "enable", "--only", "spam", "--yes", expect=2)
-        self.node.muster("export", "enable", "--only", "threats", "--yes")
-        before = self.cluster.export()
-        clean = [record("ESA-1", mid) for mid in (10, 11, 12)]
-        self.submit(*clean, {**record("ESA-1", 13), "verdicts": ["CASE spam positive"]}, web_request(3),
-                    {**record("ESA-1", 14), "verdicts": [VIRUS]}, web_request(4, "MALICIOUS Trojan-X"),
-                    {**record("ESA-1", 15), "verdicts": [VIRUS], "disposition": "dropped"})
-        after = wait_delivered(self.cluster)
-        check_equal("exported, not selected", (after["delivered"] - before["delivered"], after["not_selected"]), (3, 5))
-        check_equal("in the cloud", [sent(mid) for mid in (10, 13, 14, 15)],
-                    [[], [], [("High", "allowed")], [("Medium", "blocked")]])
-        check_equal("web requests in the cloud", [one["severity"] for one in self.look_up("url", REQUEST)],
-                    ["Info", "High"])
-        check("+ 5 not selected" in self.node.muster("export", "status"), "the balance shows it")
-
-        later = {"serial": "ESA-1", "revision": 2, "start_ms": clean[1]["last_ms"], "last_ms": clean[1]["last_ms"],
-                 "complete": False, "disposition": "pending", "verdicts": [VIRUS]}
-        self.submit({**later, "mid": 11}, {**later, "mid": 12, "supplement": True,
-                                           "start_ms": clean[2]["start_ms"], "last_ms": clean[2]["start_ms"]})
-        wait_delivered(self.cluster)
-        for message in clean[1:]:
-            (one,) = self.look_up("email_subject", message["subject"])
-            check_equal("a later threat is sent whole", (one["severity"], len(one["targets"])),
-                        ("High", len(message["recipients"])))
-
-        check("ends that limit" in self.node.muster("export", "enable", expect=2), "the question names the limit")
-        check("no longer for threats only" in self.node.muster("export", "enable", "--yes"), "so does the answer")
-        self.submit(record("ESA-1", 16))
-        check_equal("not selected in the end", balance_of(wait_delivered(self.cluster))["not_selected"], 5)
-        check_equal("fates", [fate(mid) for mid in (2, 10, 11, 14, 16)],
-                    ["delivered", "not_selected", "delivered", "delivered", "delivered"])
-
-    def casebooks_are_only_read(self) -> None:
-        untitled = self.cluster.call("case.new", {"title": "Theirs"})["case"]["id"]
-        self.wait_saved(untitled)
-        self.cluster.call("case.remove", {"case": untitled})
-        (name,) = [one["cloud_id"] for one in self.cluster.call("case.find", {"text": "Theirs"})["cases"]]
-        self.cloud.post(f"/casebooks/{name}", {"title": "", "texts": [{"type": "text", "text": ""}]})
-        self.cloud.post("/transcript", {})
-        long_id = f"https://private.intel.amp.cisco.com:443/ctia/casebook/{name}"
-        mirror = self.cluster.call("case.mirror", {"cloud_id": long_id})["case"]["id"]
-        self.cluster.call("case.refresh", {"case": mirror})
-        self.wait_saved(mirror)
-        check_equal("methods", {line.split()[0] for line in self.transcript().splitlines() if "/casebook" in line},
-                    {"GET"})
-        self.cloud.post(f"/casebooks/{name}", {
-            "title": "Huge", "observables": observables(*(("domain", f"{i}.example") for i in range(1200)))})
-        (found,) = self.cluster.call("case.find", {"text": "Huge"})["cases"]
-        check_equal("a casebook that is too large", (found["count"], found["too_large"]), (1200, True))
-
-    def reserve_without_the_header(self) -> None:
-        self.node.stop()  # It forgets what the cloud said was left.
-        self.cloud.post("/quota", {"remaining": False})  # And its first calls must not hear it again.
-        self.node.start()
-        calls = self.cluster.export()["calls_last_hour"]
-        self.cloud.post("/quota", {"limit": (calls + 12) * 4 // 3, "remaining": False})
-
-        def why(name: str, again: bool) -> str:
-            asked = {"observables": observables(("domain", f"{name}.example")), "again": again}
-            return self.cluster.call("pivot.verdicts", asked)["verdicts"][0].get("why", "")
-        whys = [why(f"q{i}", False) for i in range(16)]
-        check_equal("the first and the last automatic lookup", (whys[0], whys[-1]), ("", "quota"))
-        check_equal("an operator's lookup", why("asked", True), "")
+@pytest.fixture
+def site(world: World) -> Site:
+    return Site(world)
 
 
-def main() -> None:
-    with World("withheld") as world:
-        test = Exits(world)
-        test.nothing_leaves_by_itself()
-        test.a_person_is_told()
-        test.the_cloud_finds()
-        test.only_threats()
-        test.casebooks_are_only_read()
-        test.reserve_without_the_header()
+def nothing_leaves_by_itself(site: Site) -> str:
+    """Returns the case that holds marks."""
+    site.cloud.post("/transcript", {})
+    site.node.muster("export", "omit", "subjects,recipients,internal,web-urls")
+    site.node.muster("export", "enable", "--yes")
+    site.submit(marked_mail(1), web_request(1))
+    wait_delivered(site.cluster)
+    wait_for("an hourly report is sent", lambda: "E-mail report for the hour" in site.transcript(), 60)
+
+    seen = observables(("url", REQUEST), ("domain", HOST), *(("url", link) for link in LINKS))
+    verdicts = site.cluster.call("pivot.verdicts", {"observables": [*seen, *observables(("domain", "a.example"))]})
+    check_equal("verdicts that were not asked for", [bool(one.get("why")) for one in verdicts["verdicts"]],
+                [True] * len(seen) + [False])
+    menu = site.cluster.call("pivot.menu", {"observable": seen[0], "unless_withheld": True})
+    check_equal("why the menu is empty", menu["withheld"], "web-urls")
+
+    kept = [*seen, *observables(("ip", ADDRESS), ("email", RECIPIENT), ("email_subject", SUBJECT))]
+    made = site.cluster.call("case.new", {"title": "Case", "observables": kept[:1]})["case"]
+    case = made["id"]
+    site.wait_saved(case)
+    added = site.cluster.call("case.add", {"case": case,
+                                           "observables": [*kept, *observables(("domain", "b.example"))]})
+    check_equal("marks in the link to the portal", marks_in(added["case"].get("investigate_url", "")), [])
+    site.wait_saved(case)
+    shown = site.cluster.call("case.refresh", {"case": case})
+    check_equal("what the case keeps here", [one["value"] for one in shown["observables"] if one.get("withheld")],
+                [one["value"] for one in kept])
+
+    transcript = site.transcript()
+    check_equal("marks in requests", marks_in(transcript), [])
+    for sent in ("bill.pdf", "DLP violation", "app.example", "a.example", "b.example"):
+        check(sent in transcript, f"{sent} is not withheld")
+    answers = site.ask_relay(("cisco_mid", "1"), ("domain", "app.example"))
+    check_equal("marks in the relay's two answers", (len(answers), marks_in(json.dumps(answers))), (2, []))
+    for tile in site.ask_module("tiles", {}):
+        content = site.ask_module("tiles/tile-data", {"tile_id": tile["id"], "period": "last_90_days"})
+        check_equal(f"marks in the tile {tile['id']}", marks_in(json.dumps(content)), [])
+    check_equal("links to what is withheld", site.ask_module("refer/observables", kept), [])
+    check_equal("what the relay confirms", site.ask_relay(
+        *((one["type"], one["value"]) for one in kept), ("email", f"root@{HOST}"),
+        ("file_name", f"{SUBJECT}.eml"), ("email_messageid", f"1@{HOST}")), [])
+    return case
 
 
-if __name__ == "__main__":
-    main()
+def a_person_is_told(site: Site) -> None:
+    for command in (("verdicts", "--again"), ("menu",), ("observe",)):
+        site.cloud.post("/transcript", {})
+        code, _, said = site.world.muster(site.node, "pivot", *command, REQUEST)
+        check(code == 0 and "export omit web-urls" in said, f"pivot {command}: {code} {said}")
+        check_equal("what was asked for", marks_in(site.transcript()), ["marked-token"])
+    check_equal("about other values", site.world.muster(site.node, "pivot", "menu", "a.example")[2], "")
+
+
+def the_cloud_finds(site: Site, case: str) -> None:
+    """Also the control: without omissions, each mark does leave."""
+    site.cloud.post("/transcript", {})
+    code, _, said = site.world.muster(site.node, "export", "omit", "subjects,internal")
+    check(code == 0 and "no longer withholds recipients,web-urls." in said, f"a shorter list: {said}")
+    said = site.world.muster(site.node, "export", "omit", "subjects,internal,web-urls")[2]
+    check_equal("about a longer list", said, "")
+    site.node.muster("export", "omit", "nothing")
+    site.submit(marked_mail(2), web_request(2))
+    wait_delivered(site.cluster)
+    check_equal("marks in requests", marks_in(site.transcript()), MARKS)
+    for kind, value in (("email", RECIPIENT.upper()), ("email_subject", SUBJECT), ("file_name", f"{SUBJECT}.eml"),
+                        ("email_messageid", f"1@{HOST}")):
+        check_equal(f"found by {value}", [one["title"] for one in site.look_up(kind, value)],
+                    ["Message 2 of ESA-1: delivered"])
+        for answer in site.ask_relay((kind, value)):
+            check_equal("the asked one", answer["observables"].count({"type": kind, "value": value}), 1)
+    check_equal("found by a part", site.look_up("email_subject", "Marked"), [])
+    for one in (site.look_up("cisco_mid", "2")[0], site.ask_relay(("cisco_mid", "2"))[0]):
+        page, _, query = one["source_uri"].partition("/#/messages?")
+        asked = dict(urllib.parse.parse_qsl(query))
+        check_equal("the link back", (page, asked["mid"], asked["serial"]), (PAGE, "2", "ESA-1"))
+    site.cluster.call("case.refresh", {"case": case})
+    wait_for("the case is saved whole", lambda: RECIPIENT in site.cloud.get("/casebooks"), 60)
+
+
+def only_threats(site: Site) -> None:
+    def fate(mid: int) -> str:
+        return site.cluster.call("records.search", {"key": "mid", "value": str(mid)})["records"][0]["fate"]
+
+    def sent(mid: int) -> list[tuple[str, str]]:
+        return [(one["severity"], one.get("resolution", "")) for one in site.look_up("cisco_mid", str(mid))]
+    site.node.muster("export", "enable", "--only", "spam", "--yes", expect=2)
+    site.node.muster("export", "enable", "--only", "threats", "--yes")
+    before = site.cluster.export()
+    clean = [record("ESA-1", mid) for mid in (10, 11, 12)]
+    site.submit(*clean, {**record("ESA-1", 13), "verdicts": ["CASE spam positive"]}, web_request(3),
+                {**record("ESA-1", 14), "verdicts": [VIRUS]}, web_request(4, "MALICIOUS Trojan-X"),
+                {**record("ESA-1", 15), "verdicts": [VIRUS], "disposition": "dropped"})
+    after = wait_delivered(site.cluster)
+    check_equal("exported, not selected", (after["delivered"] - before["delivered"], after["not_selected"]), (3, 5))
+    check_equal("in the cloud", [sent(mid) for mid in (10, 13, 14, 15)],
+                [[], [], [("High", "allowed")], [("Medium", "blocked")]])
+    check_equal("web requests in the cloud", [one["severity"] for one in site.look_up("url", REQUEST)],
+                ["Info", "High"])
+    check("+ 5 not selected" in site.node.muster("export", "status"), "the balance shows it")
+
+    later = {"serial": "ESA-1", "revision": 2, "start_ms": clean[1]["last_ms"], "last_ms": clean[1]["last_ms"],
+             "complete": False, "disposition": "pending", "verdicts": [VIRUS]}
+    site.submit({**later, "mid": 11}, {**later, "mid": 12, "supplement": True,
+                                       "start_ms": clean[2]["start_ms"], "last_ms": clean[2]["start_ms"]})
+    wait_delivered(site.cluster)
+    for message in clean[1:]:
+        (one,) = site.look_up("email_subject", message["subject"])
+        check_equal("a later threat is sent whole", (one["severity"], len(one["targets"])),
+                    ("High", len(message["recipients"])))
+
+    check("ends that limit" in site.node.muster("export", "enable", expect=2), "the question names the limit")
+    check("no longer for threats only" in site.node.muster("export", "enable", "--yes"), "so does the answer")
+    site.submit(record("ESA-1", 16))
+    check_equal("not selected in the end", balance_of(wait_delivered(site.cluster))["not_selected"], 5)
+    check_equal("fates", [fate(mid) for mid in (2, 10, 11, 14, 16)],
+                ["delivered", "not_selected", "delivered", "delivered", "delivered"])
+
+
+def test_only_what_is_allowed_leaves(site: Site) -> None:
+    case = nothing_leaves_by_itself(site)
+    a_person_is_told(site)
+    the_cloud_finds(site, case)
+    only_threats(site)
+
+
+def test_casebooks_of_others_are_only_read(site: Site) -> None:
+    untitled = site.cluster.call("case.new", {"title": "Theirs"})["case"]["id"]
+    site.wait_saved(untitled)
+    site.cluster.call("case.remove", {"case": untitled})
+    (name,) = [one["cloud_id"] for one in site.cluster.call("case.find", {"text": "Theirs"})["cases"]]
+    site.cloud.post(f"/casebooks/{name}", {"title": "", "texts": [{"type": "text", "text": ""}]})
+    site.cloud.post("/transcript", {})
+    long_id = f"https://private.intel.amp.cisco.com:443/ctia/casebook/{name}"
+    mirror = site.cluster.call("case.mirror", {"cloud_id": long_id})["case"]["id"]
+    site.cluster.call("case.refresh", {"case": mirror})
+    site.wait_saved(mirror)
+    check_equal("methods", {line.split()[0] for line in site.transcript().splitlines() if "/casebook" in line},
+                {"GET"})
+    site.cloud.post(f"/casebooks/{name}", {
+        "title": "Huge", "observables": observables(*(("domain", f"{i}.example") for i in range(1200)))})
+    (found,) = site.cluster.call("case.find", {"text": "Huge"})["cases"]
+    check_equal("a casebook that is too large", (found["count"], found["too_large"]), (1200, True))
+
+
+def test_the_reserve_holds_without_the_header(site: Site) -> None:
+    site.node.stop()  # It forgets what the cloud said was left.
+    site.cloud.post("/quota", {"remaining": False})  # And its first calls must not hear it again.
+    site.node.start()
+    calls = site.cluster.export()["calls_last_hour"]
+    site.cloud.post("/quota", {"limit": (calls + 12) * 4 // 3, "remaining": False})
+
+    def why(name: str, again: bool) -> str:
+        asked = {"observables": observables(("domain", f"{name}.example")), "again": again}
+        return site.cluster.call("pivot.verdicts", asked)["verdicts"][0].get("why", "")
+    whys = [why(f"q{i}", False) for i in range(16)]
+    check_equal("the first and the last automatic lookup", (whys[0], whys[-1]), ("", "quota"))
+    check_equal("an operator's lookup", why("asked", True), "")

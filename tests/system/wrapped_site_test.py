@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The invented site gives the same records from exports of Splunk and Graylog, and from a zip file, as from its logs.
 
 The period has the hour that comes twice in autumn. The plain logs are checked against the site's truth in tests/site.
@@ -17,6 +16,7 @@ import zipfile
 from collections.abc import Iterator
 
 from testenv.cluster import World
+from testenv.feed import run
 from testenv.wait import check, check_equal
 
 MAKE_SITE = pathlib.Path(__file__).parent.parent / "site" / "make_site.py"
@@ -56,29 +56,22 @@ def write_exports(logs: pathlib.Path, out: pathlib.Path) -> list[pathlib.Path]:
 
 
 def records(world: World, *arguments: object) -> list[str]:
-    done = subprocess.run([world.program("muster-feed"), "--print", "-q", *map(str, arguments)],
-                          capture_output=True, encoding="utf-8", check=False)
+    done = run(world, "muster-feed", "--print", "-q", *arguments)
     check_equal(f"{arguments}", (done.returncode, done.stderr), (0, ""))
     return sorted(done.stdout.split("\n"))
 
 
-def main() -> None:
-    with World("wrapped_site") as world:
-        folder = pathlib.Path(world.directory)
-        site = folder / "site"
-        subprocess.run([sys.executable, "-B", MAKE_SITE, "--until", "2025-11-10", site], check=True)
-        with zipfile.ZipFile(folder / "site.zip", "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
-            for path in sorted(site.glob("*/*"), reverse=True):
-                archive.write(path, path.relative_to(site))
-        for name, *options in map(str.split, (site / "feeds").read_text().splitlines()):
-            plain = records(world, *options, site / name)
-            check(len(plain) > 100, f"{name} has only {len(plain)} records")
-            for source in [("--subfolder", name, folder / "site.zip"), *zip(write_exports(site / name, folder))]:
-                wrapped = records(world, *options, *source)
-                check(wrapped == plain, f"{name} from {source[-1].name}: {len(wrapped)} records for {len(plain)}; "
-                                        f"{sorted(set(wrapped) ^ set(plain))[:2]}")
-            print(f"{name}: {len(plain) - 1} records")
-
-
-if __name__ == "__main__":
-    main()
+def test_exports_give_the_records_of_the_logs(world: World) -> None:
+    folder = pathlib.Path(world.directory)
+    site = folder / "site"
+    subprocess.run([sys.executable, "-B", MAKE_SITE, "--until", "2025-11-10", site], check=True)
+    with zipfile.ZipFile(folder / "site.zip", "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
+        for path in sorted(site.glob("*/*"), reverse=True):
+            archive.write(path, path.relative_to(site))
+    for name, *options in map(str.split, (site / "feeds").read_text().splitlines()):
+        plain = records(world, *options, site / name)
+        check(len(plain) > 100, f"{name} has only {len(plain)} records")
+        for source in [("--subfolder", name, folder / "site.zip"), *zip(write_exports(site / name, folder))]:
+            wrapped = records(world, *options, *source)
+            check(wrapped == plain, f"{name} from {source[-1].name}: {len(wrapped)} records for {len(plain)}; "
+                                    f"{sorted(set(wrapped) ^ set(plain))[:2]}")

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Logs as people have them: exported from a SIEM, compressed, or in archives. What cannot be read is named.
 
 SPDX-License-Identifier: Apache-2.0
@@ -20,7 +19,11 @@ import unittest.mock
 import zipfile
 from collections.abc import Callable, Iterable
 
+import pytest
+
 from testenv.cluster import Cluster, World
+from testenv.feed import Feed, run, write, zipped
+from testenv.log_lines import stamped
 from testenv.wait import check, check_equal, wait_for
 
 SECOND = 1748944800  # 2025-06-03 10:00:00 UTC
@@ -48,7 +51,7 @@ ACCESS = ('1748944800.250 9 192.0.2.7 TCP_MISS/200 5 GET http://a.example/ "CORP
 
 
 def full(at: int, text: str) -> str:
-    return f"Tue Jun  3 10:00:0{at} 2025 Info: {text}"
+    return stamped(SECOND + at, [text]).removesuffix("\n")
 
 
 def iso(at: int) -> str:
@@ -57,8 +60,7 @@ def iso(at: int) -> str:
 
 def plain(mid: int, serial: str = "") -> bytes:
     header = [f"Version: 15.0.0-104 SN: {serial}"] if serial else []
-    return "".join(f"Tue Jun  3 10:{mid:02}:00 2025 Info: {text}\n"
-                   for text in (*header, f"Start MID {mid} ICID 7", f"Message finished MID {mid} done")).encode()
+    return stamped(SECOND + 60 * mid, [*header, f"Start MID {mid} ICID 7", f"Message finished MID {mid} done"]).encode()
 
 
 def table(header: list[str], rows: Iterable[list], **dialect: object) -> str:
@@ -158,14 +160,6 @@ def zstd(data: bytes) -> bytes:
     return b"\x28\xb5\x2f\xfd\xa0" + len(data).to_bytes(4, "little") + (len(data) << 3 | 1).to_bytes(3, "little") + data
 
 
-def zipped(files: dict[str, bytes], method: int = zipfile.ZIP_DEFLATED) -> bytes:
-    data = io.BytesIO()
-    with zipfile.ZipFile(data, "w") as archive:
-        for name, content in files.items():
-            archive.writestr(zipfile.ZipInfo(name), content, method)
-    return data.getvalue()
-
-
 def tarred(files: dict[str, bytes | None]) -> bytes:
     """None stands for a link."""
     data = io.BytesIO()
@@ -177,15 +171,6 @@ def tarred(files: dict[str, bytes | None]) -> bytes:
             member.size = len(content or b"")
             archive.addfile(member, io.BytesIO(content or b""))
     return data.getvalue()
-
-
-def write(path: pathlib.Path, data: bytes | str, age: int = 1) -> pathlib.Path:
-    """Old enough to be read at once."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    part = path.with_name(".part")
-    part.write_bytes(data.encode() if isinstance(data, str) else data)
-    os.utime(part, (age, age))
-    return part.rename(path)
 
 
 class Printed:
@@ -210,10 +195,13 @@ class Printed:
         check(all(cause in self.said for cause in causes), f"{what}: {self.said}")
 
 
-def test_exports(world: World) -> None:
-    for name, export in EXPORTS.items():
-        for order, rows in ORDERS.items():
-            Printed(world, export(rows)).check_message(f"{name}, {order}")
+@pytest.mark.parametrize("name", EXPORTS)
+def test_an_export_in_any_order(world: World, name: str) -> None:
+    for order, rows in ORDERS.items():
+        Printed(world, EXPORTS[name](rows)).check_message(f"{name}, {order}")
+
+
+def test_packed_exports(world: World) -> None:
     Printed(world, EXPORTS["Elastic's integration"]([(0, "Version: 15.0.0-104 SN: A"), *TEXTS])).check(
         "a header without its level", 0, [("A", 51), ("A", 52)])
     data = EXPORTS["Splunk, CSV"](TEXTS[::-1]).encode()
@@ -558,9 +546,12 @@ def test_folder(world: World) -> None:
                                  "/4: it has no serial number", "/old: it is a subfolder", "/.8: it is hidden")
 
 
-def run(world: World, program: str, *arguments: object) -> subprocess.CompletedProcess:
-    return subprocess.run([world.program(program), *map(str, arguments)], env=world.environment(),
-                          capture_output=True, text=True, check=False)
+@pytest.fixture
+def cluster(world: World) -> Cluster:
+    """One node."""
+    made = Cluster(world, 1)
+    made.form()
+    return made
 
 
 def stored(cluster: Cluster, serial: str) -> list[int]:
@@ -608,8 +599,8 @@ def test_yearless(world: World, cluster: Cluster) -> None:
 
 def test_zones(world: World, cluster: Cluster) -> None:
     def read(zone: str, log: str) -> list[tuple]:
-        done = run(world, "muster-feed", "--socket", cluster.nodes[0].socket, "--serial=Z", f"--timezone={zone}",
-                   write(pathlib.Path(world.directory, "zones"), log))
+        done = Feed(cluster.nodes[0]).run("--serial=Z", f"--timezone={zone}",
+                                          write(pathlib.Path(world.directory, "zones"), log))
         check_equal(f"{done}", done.returncode, 0)
         said.append("in another time zone" in done.stderr)
         rows = [row["record"] for row in cluster.call("records.search", {"limit": 100})["records"]]
@@ -631,7 +622,7 @@ def test_zones(world: World, cluster: Cluster) -> None:
 def test_an_hour_later(world: World, cluster: Cluster) -> None:
     """Another event of a MID is not taken for the first one in another zone."""
     def at(hour: int, *texts: str) -> str:
-        return "".join(f"Tue Jun  3 {hour}:00:00 2025 Info: {text}\n" for text in texts)
+        return stamped(SECOND + (hour - 10) * 3600, texts)
     end = ("Message done DCID 9 MID 5 to RID [0]", "Message finished MID 5 done")
     mail = ("Start MID 5 ICID 7", "MID 5 ICID 7 From: <ann@example.org>", "MID 5 ICID 7 RID 0 To: <bob@example.com>",
             "MID 5 Message-ID '<cron@example.org>'", *end)
@@ -648,8 +639,8 @@ def test_an_hour_later(world: World, cluster: Cluster) -> None:
             "remediation": [at(10, *end) + at(11, "Message 5 was processed with 'Delete' remedial action. "
                                                   "Status: Remediated.")]}.items():
         for log in logs:
-            done = run(world, "muster-feed", "--socket", cluster.nodes[0].socket, f"--serial={name}", "--timezone=UTC",
-                       write(pathlib.Path(world.directory, "hour"), log))
+            done = Feed(cluster.nodes[0]).run(f"--serial={name}", "--timezone=UTC",
+                                              write(pathlib.Path(world.directory, "hour"), log))
             if done.returncode != 0 or "another time zone" in done.stderr:
                 wrong.append(name)
     check_equal("taken for a known event", wrong, [])
@@ -682,7 +673,8 @@ def test_service(world: World, cluster: Cluster) -> None:
     write(folder / "lists.json", json.dumps({"results": known, "more": [{"mid": 18}]}), 4)
     write(folder / "parsed.json", lines([*known, {"mid": 18}]), 4)
     write(folder / "whole.json", json.dumps({"fields": [{"name": "message"}], "results": known}), 4)
-    write(folder / "two", full(0, "Version: 15.0.0-104 SN: G\n") + starts([101, 5101, 102, 5102, 103, 5103, 104]), 4)
+    write(folder / "two", stamped(SECOND, "Version: 15.0.0-104 SN: G")
+          + starts([101, 5101, 102, 5102, 103, 5103, 104]), 4)
     write(folder / "backwards", plain(14, "F") + b"".join(
         f"Tue Jun  3 10:13:0{at} 2025 Info: MID 14 antivirus negative\n".encode() for at in range(9, 0, -1)), 4)
     write(folder / "last", plain(15, "F"), 5)
@@ -697,8 +689,8 @@ def test_senders(world: World, cluster: Cluster) -> None:
     log = "".join(full(*row) + "\n" for row in (TEXTS[0], *(
         (at, f"ICID 7 Address: <{name}@x.invalid> sender rejected, no such domain")
         for at, name in ((0, "a"), (0, "b"), (1, "c")))))
-    run(world, "muster-feed", "--socket", cluster.nodes[0].socket, "--serial=R",
-        write(pathlib.Path(world.directory, "refused"), log))
+    Feed(cluster.nodes[0]).run("--serial=R",
+                               write(pathlib.Path(world.directory, "refused"), log))
     rows = [row["record"] for row in cluster.call("records.search", {"limit": 100}).get("records", [])]
     check_equal("the senders", sorted(row["sender"] for row in rows if row["serial"] == "R"),
                 ["a@x.invalid", "b@x.invalid", "c@x.invalid"])
@@ -710,7 +702,7 @@ def test_older_checkpoint(world: World, cluster: Cluster) -> None:
                                              ("<22>1 - Mail.Info - - - - ", "2025-06-03 10:00:00\tMail.Info\tesa1\t")]):
         log = write(pathlib.Path(world.directory, f"collected{number}"), "".join(
             f"{older}{full(0, text)}\n" for text in ("Version: 15.0.0-104 SN: K", "Time offset from UTC: 900 seconds")))
-        run(world, "muster-feed", "--socket", cluster.nodes[0].socket, f"--state={log}.state", log)
+        Feed(cluster.nodes[0]).run(f"--state={log}.state", log)
         with log.open("a") as file:
             file.write(f"{front}{full(0, 'Start MID 1 ICID 0')}\n")
         for serial, options in ("K", []), ("L", ["--serial=L"]), ("M", ["--serial=esa1=M"]):
@@ -772,24 +764,7 @@ def test_headers_without_sender(world: World, cluster: Cluster) -> None:
         "Jun  3 10:00:00 b ", "2025-06-03 10:00:00\tMail.Info\tb\t")
     Printed(world, kiwi, piped=True).check("Kiwi, piped", 0, [("a", 1), ("b", 2)], "relays of one gateway")
     log = write(pathlib.Path(world.directory, "resumed"), header("J", 2, "c") + first)
-    run(world, "muster-feed", "--socket", cluster.nodes[0].socket, f"--state={log}.state", log)
+    Feed(cluster.nodes[0]).run(f"--state={log}.state", log)
     with log.open("a") as file:
         file.write(two)
     check_equal("after a checkpoint", read(f"--state={log}.state", log)[0], "K@09 b@10")
-
-
-def main() -> None:
-    with World("wrapped") as world:
-        for test in (test_exports, test_disorder, test_mixed_export, test_refused, test_unread_parts, test_plain_forms,
-                     test_html, test_partial_hosts, test_mixtures, test_epochs, test_equal_times, test_archives,
-                     test_bad_archives, test_joined_zips, test_folder, test_strangers, test_newest_first):
-            test(world)
-        cluster = Cluster(world, 1)
-        cluster.form()
-        for test in (test_import, test_service, test_senders, test_yearless, test_zones, test_an_hour_later,
-                     test_older_checkpoint, test_headers_without_sender):
-            test(world, cluster)
-
-
-if __name__ == "__main__":
-    main()

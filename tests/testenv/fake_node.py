@@ -1,16 +1,29 @@
-"""A stand-in for a node that gives the tool whatever answers a test chooses.
+"""A stand-in for a node that gives the tool or muster-feed whatever answers a test chooses.
+
+It knows MessagePack-RPC from the msgpack module and docs/rpc.md, and none of our tables.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import contextlib
+import fcntl
 import os
+import pty
+import random
+import select
 import socket
+import struct
 import subprocess
-import sys
+import termios
 import threading
 
 import msgpack
 
-VERSION = subprocess.run([sys.argv[1], "--version"], capture_output=True, text=True, check=True).stdout.split()[-1]
+from testenv.cluster import World, build_directory
+from testenv.wait import check
+
+MUSTER = os.path.join(build_directory(), "client", "muster")
+VERSION = subprocess.run([MUSTER, "--version"], capture_output=True, text=True, check=True).stdout.split()[-1]
+DONE = {"message": "It is done."}
 FRESH = {"index": 7, "stale": False, "age_ms": 0}
 REGISTRATION = {
     "state": "registered", "region": "AMERICAS", "mode": "machine", "machine": "esa1",
@@ -48,84 +61,133 @@ STATUS = {
 }
 
 
-class Node:
+def socket_of(world: World) -> str:
+    """Where the FakeNode of this world listens, once it is made."""
+    return os.path.join(world.directory, "rpc.sock")
+
+
+class FakeNode:
     """Answers requests by method: a result, an error (a list), CLOSE, or a function of the params."""
 
     CLOSE = object()
 
-    def __init__(self, folder):
-        self.path = os.path.join(folder, "rpc.sock")
+    def __init__(self, world: World) -> None:
+        self.path = socket_of(world)
         self.answers = {}
         self.seen = []
         self.listener = socket.socket(socket.AF_UNIX)
         self.listener.bind(self.path)
         self.listener.listen(8)
+        world.cleanups.append(lambda: self.listener.shutdown(socket.SHUT_RDWR))
         threading.Thread(target=self.serve, daemon=True).start()
 
     def serve(self):
-        while True:
-            connection, _ = self.listener.accept()
-            threading.Thread(target=self.talk, args=(connection,), daemon=True).start()
+        with self.listener, contextlib.suppress(OSError):  # The world has ended.
+            while True:
+                connection, _ = self.listener.accept()
+                threading.Thread(target=self.talk, args=(connection,), daemon=True).start()
 
-    def answer_of(self, method):
+    def answer_of(self, method, params):
         answer = self.answers.get(method, REGISTRATION if method == "registration.status" else [2, "no such method"])
         if isinstance(answer, tuple):  # One answer after the other; the last one stays.
             answer, rest = answer[0], answer[1:]
             if rest:
                 self.answers[method] = rest
-        return answer
+        return answer(params) if callable(answer) else answer
 
     def talk(self, connection):
         unpacker = msgpack.Unpacker(raw=False)
-        while True:
-            data = connection.recv(65536)
-            if not data:
-                return
-            unpacker.feed(data)
-            for kind, number, method, params in unpacker:
-                assert kind == 0 and len(params) == 1
-                self.seen.append((method, params[0]))
-                answer = self.answer_of(method)
-                answer = answer(params[0]) if callable(answer) else answer
-                if answer is Node.CLOSE:
-                    connection.close()
-                    return
-                failed = isinstance(answer, list)
-                connection.sendall(msgpack.packb(
-                    [1, number, answer if failed else None, None if failed else answer]))
+        with connection, contextlib.suppress(ConnectionError):  # Tests kill the callers.
+            while data := connection.recv(65536):
+                unpacker.feed(data)
+                for kind, number, method, params in unpacker:
+                    assert kind == 0 and len(params) == 1
+                    self.seen.append((method, params[0]))
+                    answer = self.answer_of(method, params[0])
+                    if answer is FakeNode.CLOSE:
+                        return
+                    failed = isinstance(answer, list)
+                    connection.sendall(msgpack.packb(
+                        [1, number, answer if failed else None, None if failed else answer]))
+
+
+class FakeStore(FakeNode):
+    """For muster-feed: it keeps records by their identity. With `trouble` it refuses or hangs up now and then."""
+
+    INVALID_MID = 666666666  # It refuses a record with it.
+
+    def __init__(self, world: World, trouble: bool = False) -> None:
+        self.records: dict[tuple[str, int, int], dict] = {}
+        self.requests = 0
+        self.health: dict = {}  # Of the last report.
+        self.takes_reports = False
+        self.trouble = trouble
+        self.owes_answer = False  # The last request failed, and will come again.
+        self.rng = random.Random(7)
+        self.lock = threading.Lock()
+        super().__init__(world)
+
+    def answer_of(self, method: str, params: dict) -> object:
+        if method == "appliance.report":
+            self.health = params.get("health", {})
+            # A node of 0.2.0 lacks the method; the feed must go on.
+            return {"message": "counted"} if self.takes_reports else [2, "no such method"]
+        assert method == "records.submit", method
+        with self.lock:
+            self.requests += 1
+            kind = self.rng.random() if self.trouble else 1
+            self.owes_answer = kind < 0.35
+            if kind < 0.15:
+                return [8, "outbox full"]
+            if kind < 0.25:
+                return self.CLOSE
+            if any(record["mid"] == self.INVALID_MID for record in params["records"]):
+                return [1, "not a record"]
+            before = len(self.records)
+            for record in params["records"]:
+                self.records.setdefault((record["serial"], record["mid"], record["revision"]), record)
+            if kind < 0.35:
+                return self.CLOSE  # Stored, but nobody hears of it.
+            accepted = len(self.records) - before
+            return {"accepted": accepted, "duplicates": len(params["records"]) - accepted}
 
 
 class Checker:
-    def __init__(self, muster, node, quiet=False):
-        self.muster, self.node, self.quiet = muster, node, quiet
-        self.failures = self.checks = 0
+    """Runs the tool against a FakeNode, and checks its exit code and what it prints."""
 
-    def fail(self, name, words):
-        self.failures += 1
-        if not self.quiet:
-            print(f"FAILED {name}: {words}")
+    def __init__(self, world: World) -> None:
+        self.muster, self.node = MUSTER, FakeNode(world)
 
     def run(self, name, arguments, code=0, answers=None, stdin="", out=(), err=(), not_out=(),
             environment=None):
-        self.checks += 1
         self.node.answers = answers or {}
         self.node.seen = []
         ran = subprocess.run(
             [self.muster, *arguments], input=stdin, text=True, capture_output=True, timeout=60,
             env={**os.environ, "MUSTER_SOCKET": self.node.path, "TZ": "UTC", **(environment or {})},
             start_new_session=True)  # Without a terminal to ask on.
-        if ran.returncode != code:
-            self.fail(name, f"exit code {ran.returncode}, not {code}: {ran.stderr}{ran.stdout}")
+        check(ran.returncode == code, f"{name}: exit code {ran.returncode}, not {code}: {ran.stderr}{ran.stdout}")
         for words, text, where in [(out, ran.stdout, "stdout"), (err, ran.stderr, "stderr")]:
             for word in words:
-                if word not in text:
-                    self.fail(name, f"{where} has no {word!r}: {text}")
+                check(word in text, f"{name}: {where} has no {word!r}: {text}")
         for word in not_out:
-            if word in ran.stdout + ran.stderr:
-                self.fail(name, f"{word!r} is in the output")
+            check(word not in ran.stdout + ran.stderr, f"{name}: {word!r} is in the output")
         return ran
 
-    def equal(self, name, left, right):
-        self.checks += 1
-        if left != right:
-            self.fail(name, f"{left!r} is not {right!r}")
+
+def shown(c: Checker, columns: int, *arguments: str) -> str:
+    """What stands on a terminal of so many columns, in the locale of a bare shell."""
+    pid, terminal = pty.fork()
+    if pid == 0:
+        fcntl.ioctl(0, termios.TIOCSWINSZ, struct.pack("HHHH", 24, columns, 0, 0))
+        os.environ.update({"MUSTER_SOCKET": c.node.path, "TERM": "dumb", "LC_ALL": "C"})
+        os.execv(c.muster, [c.muster, *arguments])
+    out = b""
+    while select.select([terminal], [], [], 20)[0]:
+        try:
+            out += os.read(terminal, 65536)
+        except OSError:
+            break
+    os.close(terminal)
+    os.waitpid(pid, 0)
+    return out.decode().replace("\r", "")

@@ -6,12 +6,14 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import io
 import json
 import os
 import pathlib
 import socket
 import subprocess
 import sys
+import zipfile
 from collections.abc import Iterable
 
 import pytest
@@ -37,6 +39,15 @@ def write(path: pathlib.Path, data: bytes | str, age: int = 1) -> pathlib.Path:
     part.write_bytes(data.encode() if isinstance(data, str) else data)
     os.utime(part, (age, age))
     return part.rename(path)
+
+
+def zipped(files: dict[str, bytes], method: int = zipfile.ZIP_DEFLATED) -> bytes:
+    """A zip file of these names and contents."""
+    data = io.BytesIO()
+    with zipfile.ZipFile(data, "w") as archive:
+        for name, content in files.items():
+            archive.writestr(zipfile.ZipInfo(name), content, method)
+    return data.getvalue()
 
 
 def run(world: World, program: str, *arguments: object, text: str = "") -> subprocess.CompletedProcess:

@@ -111,3 +111,20 @@ def new_script(node: Node, address: str, name: str, role: str, *options: str) ->
 
 def download(path: str, params: dict) -> str:
     return f"/api/v1/file/{path}?" + urllib.parse.urlencode({"params": json.dumps(params)})
+
+
+class Proxied(Browser):
+    """Requests as a reverse proxy with single sign-on passes them on."""
+
+    def __init__(self, address: str, secret: str | None, name: str | None = None, groups: str | None = None,
+                 client: str = "203.0.113.9") -> None:
+        super().__init__(address)
+        self.added = {"X-Muster-Proxy-Secret": secret, "X-Forwarded-User": name, "X-Forwarded-Groups": groups,
+                      "X-Forwarded-For": f"192.0.2.66, {client}"}
+
+    def ask(self, verb, path, body=None, headers=None):
+        return super().ask(verb, path, body, {**self.added, **(headers or {})})
+
+    def role(self) -> str | int:
+        status, _, answer = self.ask("GET", "/api/v1/session")
+        return answer["role"] if status == 200 else status

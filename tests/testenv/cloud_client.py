@@ -1,0 +1,158 @@
+"""A client of the simulated cloud over real TLS, for the tests of the simulator itself.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+
+import base64
+import http.client
+import json
+import os
+import ssl
+import subprocess
+from urllib.parse import urlsplit
+
+from testenv.cluster import World
+from testenv.wait import check_equal, wait_for
+
+DEADLINE_S = 15
+SECRET = "correct-horse-battery-staple"
+
+
+class Reply:
+    def __init__(self, status, headers, body):
+        self.status, self.headers, self.body = status, headers, body
+
+    @property
+    def json(self):
+        return json.loads(self.body)
+
+    @property
+    def code(self):
+        return self.json["error"]["code"]
+
+
+class CloudClient:
+    """A simulator of its own, with four API clients, and the calls that a product makes there."""
+
+    def __init__(self, world: World) -> None:
+        self.folder = world.directory
+        clients = os.path.join(self.folder, "clients.json")
+        with open(clients, "w", encoding="ascii") as file:
+            json.dump([
+                {"id": "full", "password": SECRET, "region": "nam",
+                 "scopes": "casebook enrich private-intel response inspect"},
+                {"id": "pivot", "password": SECRET, "region": "nam", "scopes": ["enrich", "response"]},
+                {"id": "europe", "password": SECRET, "region": "eu", "scopes": "private-intel"},
+                {"id": "other-org", "password": SECRET, "region": "nam", "org": "org-2",
+                 "scopes": "private-intel"},
+            ], file)
+        self.process = subprocess.Popen(
+            [world.program("muster-cloudsim"), "--directory", self.folder, "--clients", clients],
+            stdout=subprocess.PIPE, text=True)
+        world.processes.append(self.process)
+        line = self.process.stdout.readline()
+        assert line.startswith("ready "), line
+        with open(os.path.join(self.folder, "endpoints.json"), encoding="ascii") as file:
+            self.endpoints = json.load(file)
+        check_equal("pid in endpoints.json", self.endpoints["pid"], self.process.pid)
+
+    def stop(self):
+        self.process.terminate()
+        code = self.process.wait(DEADLINE_S)
+        check_equal("exit code after SIGTERM", code, 0)
+
+    def url(self, family, region):
+        if family == "admin":
+            return self.endpoints["admin"]
+        return self.endpoints["regions"][region][family.replace("-", "_")]
+
+    def context(self, certificate=None):
+        context = ssl.create_default_context(cafile=self.endpoints["ca"])
+        if certificate:
+            context.load_cert_chain(*certificate)
+        return context
+
+    def connect(self, family, region, certificate=None):
+        parts = urlsplit(self.url(family, region))
+        if parts.scheme == "http":
+            return http.client.HTTPConnection(parts.hostname, parts.port, timeout=DEADLINE_S)
+        return http.client.HTTPSConnection(parts.hostname, parts.port, timeout=DEADLINE_S,
+                                           context=self.context(certificate))
+
+    def call(self, family, method, path, body=None, headers=None, region="nam", certificate=None,
+             connection=None):
+        own = connection or self.connect(family, region, certificate)
+        if isinstance(body, (dict, list)):
+            body = json.dumps(body)
+        own.request(method, path, body, headers or {})
+        answer = own.getresponse()
+        reply = Reply(answer.status, answer.headers, answer.read())
+        if connection is None:
+            own.close()
+        return reply
+
+    def admin(self, method, path, body=None):
+        reply = self.call("admin", method, path, body)
+        check_equal(f"admin {method} {path}: {reply.body!r}", reply.status, 200)
+        return reply
+
+    def fault(self, **script):
+        return self.admin("POST", "/faults", script).json["fault_id"]
+
+    def token_reply(self, client="full", password=SECRET, region="nam",
+                    form="grant_type=client_credentials", headers=None):
+        basic = base64.b64encode(f"{client}:{password}".encode()).decode()
+        return self.call("visibility", "POST", "/iroh/oauth2/token", form,
+                         headers or {"Authorization": "Basic " + basic,
+                                     "Content-Type": "application/x-www-form-urlencoded"},
+                         region=region)
+
+    def bearer(self, client="full", region="nam"):
+        reply = self.token_reply(client, region=region)
+        check_equal(f"token for {client}", reply.status, 200)
+        return {"Authorization": "Bearer " + reply.json["access_token"]}
+
+    def bundle(self, sightings, headers, prefixes="m-", region="nam", **more):
+        path = "/ctia/bundle/import?external-key-prefixes=" + prefixes
+        body = {"source": "test", "sightings": sightings} | more
+        return self.call("private-intel", "POST", path, body, headers, region)
+
+    def summary(self):
+        return self.admin("GET", "/sightings/summary").json
+
+    def make_key(self, name):
+        key = os.path.join(self.folder, name + ".key")
+        csr = subprocess.run(
+            ["openssl", "req", "-new", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+             "-nodes", "-keyout", key, "-subj", "/CN=ignored"],
+            check=True, capture_output=True, text=True).stdout
+        return key, csr
+
+    def reg_token(self, region="nam", **more):
+        return self.admin("POST", "/registration-tokens", {"region": region} | more).json["token"]
+
+    def register(self, token, serial, csr, region="nam"):
+        return self.call("sse", "POST", "/sim/v1/devices:register",
+                         {"token": token, "csr": csr,
+                          "device": {"name": serial.lower(), "serial": serial, "model": "C100V",
+                                     "version": "15.0.0", "ip": "192.0.2.1"}}, region=region)
+
+    def registration(self, registration_id):
+        reply = self.call("sse", "GET", "/sim/v1/registrations/" + registration_id)
+        check_equal("registration " + registration_id, reply.status, 200)
+        return reply.json
+
+    def registered(self, registration_id):
+        return wait_for("registration", lambda: (
+            lambda r: r if r["status"] != "in_progress" else None)(self.registration(registration_id)))
+
+    def device(self, serial):
+        """Register a device; its id and certificate pair."""
+        key, csr = self.make_key(serial)
+        reply = self.register(self.reg_token(), serial, csr)
+        check_equal(f"register {serial}: {reply.body!r}", reply.status, 202)
+        done = self.registered(reply.json["registration_id"])
+        path = os.path.join(self.folder, serial + ".pem")
+        with open(path, "w", encoding="ascii") as file:
+            file.write(done["certificate"])
+        return done["device_id"], (path, key)
