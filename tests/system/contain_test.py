@@ -19,15 +19,11 @@ from testenv.ledger import record
 from testenv.log_lines import (DELIVERED, HELD, LINK, SENDER, START_S, SUBJECT, lines, request, scan_lines, stamp,
                                verdict_line)
 from testenv.tls import operator_files
-from testenv.wait import check, check_equal, wait_for
+from testenv.wait import check, check_equal, contains, wait_for
 
 EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_NOT_AUTHORISED, EXIT_UNKNOWN, EXIT_LEFT = 1, 2, 3, 5, 6, 7
 ACT = ("--reason", "payroll phishing", "--yes")
 SEARCH = f"url:{LINK} or sender:{SENDER}"
-
-
-def contains(text: str, *parts: str) -> None:
-    check(all(part in text for part in parts), f"{parts} are not all in: {text}")
 
 
 def held(number: int, mid: int, name: str, **more: object) -> dict:
