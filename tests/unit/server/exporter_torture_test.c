@@ -64,7 +64,7 @@ static bool ours;              /* The test's own use of jansson never fails. */
 
 static void *json_bytes(size_t size)
 {
-    return ours ? malloc(size) : alloc_bytes(size);
+    return ours ? malloc(size) : alloc_try_bytes(size);
 }
 
 static bool fails(struct world *world, enum operation operation)

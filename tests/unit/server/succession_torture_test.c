@@ -133,6 +133,7 @@ static void torture(struct succession *order)
         while (torture_once(order, points[i], after)) {
             after += step;
         }
+        CHECK(points[i] != FAULT_ALLOC || after > 0);
         (void)fprintf(stderr, "%s: %d visits\n", fault_name(points[i]), after);
     }
 }
