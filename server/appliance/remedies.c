@@ -244,11 +244,10 @@ static void add_jobs(struct daemon *daemon, const struct action_view *action,
                      const struct entries_view *entries)
 {
     const struct remedy_outcome *outcomes = action->outcomes.items;
-    struct remedy_job **end = &daemon->remedies->jobs;
-    while (*end != NULL) {
-        end = &(*end)->next;
+    struct remedy_job **link = &daemon->remedies->jobs;
+    while (*link != NULL) {
+        link = &(*link)->next;
     }
-    struct remedy_job **link = end;
     for (size_t i = 0; i < action->outcomes.count; i++) {
         if (outcomes[i].state != ACTION_ASKED) {
             continue;

@@ -303,6 +303,16 @@ static void end_sweep(struct file_verdicts *worker)
     }
 }
 
+static struct status continue_sweep(struct file_verdicts *worker)
+{
+    worker->submitted = worker->table.swept;
+    const struct status status = file_sweep_continue(&worker->sweep, &worker->step);
+    if (!failed(status) && worker->sweep.has_ended) {
+        end_sweep(worker);
+    }
+    return status;
+}
+
 /* Load and sweep until the step's budget is spent, or the parts of one file are to be submitted. */
 static struct status work(struct file_verdicts *worker)
 {
@@ -312,11 +322,7 @@ static struct status work(struct file_verdicts *worker)
         bool may_load =
             (table->needs_loading || table->is_loading) && table->queued_count < QUEUE_COUNT_MAX;
         if (table->swept != NULL) {
-            worker->submitted = table->swept;
-            status = file_sweep_continue(&worker->sweep, &worker->step);
-            if (!failed(status) && worker->sweep.has_ended) {
-                end_sweep(worker);
-            }
+            status = continue_sweep(worker);
         } else if (worker->step.part_count > 0 || (!may_load && table->queued_count == 0)) {
             break;
         } else if (may_load) {

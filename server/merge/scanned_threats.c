@@ -8,6 +8,15 @@
 #include "message_story.h"
 #include "protocol/roster.h"
 
+static struct status encode_folded(struct message_record record, struct arena *arena,
+                                   struct buffer *body)
+{
+    if (record.roster.size > 0) {
+        roster_fold(&record, (struct slice){0}, NULL, arena);
+    }
+    return codec_encode(&message_record_codec, CODEC_SHORT, &record, body);
+}
+
 /* `body` stays empty unless the record is such a threat. */
 static struct status merge_body(struct store *store, struct arena *arena,
                                 const struct record_view *view, struct buffer *body)
@@ -24,11 +33,7 @@ static struct status merge_body(struct store *store, struct arena *arena,
     const struct message_story *stories = list.items;
     for (size_t i = 0; !failed(status) && i < list.count; i++) {
         if (stories[i].newest.revision >= view->revision && record_is_threat(&stories[i].whole)) {
-            record = stories[i].whole;
-            if (record.roster.size != 0) {
-                roster_fold(&record, (struct slice){0}, NULL, arena);
-            }
-            return codec_encode(&message_record_codec, CODEC_SHORT, &record, body);
+            return encode_folded(stories[i].whole, arena, body);
         }
     }
     return status;
