@@ -273,7 +273,7 @@ def test_a_reported_mail_leads_to_its_wave(analyst: Analyst) -> None:
     text = analyst.run(REPORTED)
     for words in ("Found by its Message-ID", "familiar: 2 earlier messages, 2 requests", "Replied: 1"):
         check(words in text, f"{words} in {text}")
-    entry = analyst.node.call("access.list", {"text": "report:triage"})["entries"][0]
+    entry = analyst.node.call("access.list", {"text": "report:triage", "action": "report"})["entries"][0]
     check(f"mid:{PHISH}" in entry["target"] and "sender:a@bulk.test" in entry["target"], f"the access log: {entry}")
 
 
