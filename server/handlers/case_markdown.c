@@ -28,12 +28,11 @@ struct writer {
     struct buffer *out;
     size_t section_start;
     bool is_section_cut;
-    bool has_failed;
 };
 
 static void put(struct writer *writer, const char *words)
 {
-    writer->has_failed |= !buffer_try_append(writer->out, words, strlen(words));
+    buffer_append(writer->out, words, strlen(words));
 }
 
 static void put_text(struct writer *writer, struct slice text)
@@ -49,8 +48,7 @@ static void put_cell(struct writer *writer, const char *before, struct slice tex
 
 static void put_number(struct writer *writer, const char *before, uint64_t number)
 {
-    writer->has_failed |=
-        !buffer_try_print(writer->out, "%s%llu", before, (unsigned long long)number);
+    buffer_print(writer->out, "%s%llu", before, (unsigned long long)number);
 }
 
 static void put_count(struct writer *writer, uint64_t count, const char *one, const char *many)
@@ -64,7 +62,7 @@ static void put_time(struct writer *writer, const char *before, uint64_t at_ms)
 {
     char text[CLOCK_TEXT_SIZE];
     (void)clock_format(at_ms, text);
-    writer->has_failed |= !buffer_try_print(writer->out, "%s%.10s %.5s", before, text, text + 11);
+    buffer_print(writer->out, "%s%.10s %.5s", before, text, text + 11);
 }
 
 static void begin_section(struct writer *writer, const char *title)
@@ -518,8 +516,8 @@ static void put_messages(struct writer *writer, const struct rpc_wave *wave)
     }
 }
 
-struct status case_markdown(const struct rpc_case *casebook, const struct rpc_case_wave *kept,
-                            uint64_t now_ms, struct buffer *out)
+void case_markdown(const struct rpc_case *casebook, const struct rpc_case_wave *kept,
+                   uint64_t now_ms, struct buffer *out)
 {
     struct writer writer = {.out = out};
     put_head(&writer, casebook, now_ms);
@@ -529,5 +527,4 @@ struct status case_markdown(const struct rpc_case *casebook, const struct rpc_ca
     put_notes(&writer, casebook);
     put_observables(&writer, casebook);
     put_messages(&writer, &kept->wave);
-    return writer.has_failed ? fail(STATUS_NO_MEMORY, "write the report of a case") : OK;
 }

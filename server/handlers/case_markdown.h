@@ -9,9 +9,8 @@
 
 #include "protocol/wave.h"
 
-/* At most CASE_REPORT_SIZE_MAX bytes: a section that is too long says so, and ends. STATUS_NO_MEMORY. */
-MUST_USE struct status case_markdown(const struct rpc_case *casebook,
-                                     const struct rpc_case_wave *kept, uint64_t now_ms,
-                                     struct buffer *out);
+/* At most CASE_REPORT_SIZE_MAX bytes: a section that is too long says so, and ends. */
+void case_markdown(const struct rpc_case *casebook, const struct rpc_case_wave *kept,
+                   uint64_t now_ms, struct buffer *out);
 
 #endif

@@ -243,12 +243,11 @@ struct status handle_case_report(struct call *call, const struct rpc_case_id *in
     if (!failed(status)) {
         status = case_view(call, id, &casebook);
     }
-    if (!failed(status)) {
-        status = case_markdown(&casebook, &kept, clock_now_ms(), &text);
+    if (failed(status)) {
+        return status;
     }
-    if (!failed(status)) {
-        status = call_reply(call, &(struct rpc_case_report){buffer_slice(&text), kept.freshness});
-    }
+    case_markdown(&casebook, &kept, clock_now_ms(), &text);
+    status = call_reply(call, &(struct rpc_case_report){buffer_slice(&text), kept.freshness});
     buffer_release(&text);
     return status;
 }

@@ -161,37 +161,35 @@ static struct slice choose_title(struct call *call, const struct rpc_wave *wave)
     return view_text(&call->arena, "Wave of mail, %.10s %.5s UTC", time, time + 11);
 }
 
-static bool print_criterion(struct buffer *out, struct slice key, struct slice value)
+static void print_criterion(struct buffer *out, struct slice key, struct slice value)
 {
     enum record_key_kind kind;
     if (value.size == 0) {
-        return true;
+        return;
     }
     if (out->size > 0) {
         buffer_append(out, " ", 1);
     }
     if (slice_equal(key, slice_of(SEARCH_KEY_QUERY))) {
         buffer_append(out, value.data, value.size);
-        return true;
+        return;
     }
     search_value_print(
         out, record_key_kind_parse(key, &kind) ? slice_of(key_row_get(kind)->text_name) : key,
         value);
-    return true;
 }
 
 static struct slice print_search(struct arena *arena, const struct rpc_search *search)
 {
     const struct rpc_search_key *also = search->also.items;
     struct buffer text = {0};
-    bool done = print_criterion(&text, search->key, search->value);
-    for (size_t i = 0; i < search->also.count && done; i++) {
-        done = print_criterion(&text, also[i].key, also[i].value);
+    print_criterion(&text, search->key, search->value);
+    for (size_t i = 0; i < search->also.count; i++) {
+        print_criterion(&text, also[i].key, also[i].value);
     }
-    done = done && print_criterion(&text, slice_of("serial"), search->serial);
+    print_criterion(&text, slice_of("serial"), search->serial);
     const struct slice copy =
-        done ? arena_copy(arena, slice_cut(buffer_slice(&text), WAVE_SEARCH_SIZE_MAX))
-             : (struct slice){0};
+        arena_copy(arena, slice_cut(buffer_slice(&text), WAVE_SEARCH_SIZE_MAX));
     buffer_release(&text);
     return copy;
 }
@@ -503,9 +501,6 @@ static struct status use_wave(struct read_job *read)
     rpc_freshness_merge(&job->freshness, reads_freshness(&job->read));
     wave->gaps = job->freshness;
     wave->gaps.deleted = job->deleted;
-    if (wave->search.data == NULL) {
-        return fail(STATUS_NO_MEMORY, "read a wave");
-    }
     if (job->read.is_reindexing && is_triaged(containing)) {
         /* A link known only in wrappers looks new, which would draw honest mail into the wave. */
         return call_refuse(call, REFUSAL_REINDEXING);

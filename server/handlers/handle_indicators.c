@@ -131,9 +131,7 @@ static void look_up(struct indicator_job *job, const struct record_observable *i
                                       .until_ms = job->query.until_ms};
     struct arena arena = {0};
     struct search_plan plan;
-    const struct status status = row.query.data != NULL
-                                     ? search_plan_of(&search, &arena, &plan)
-                                     : fail(STATUS_NO_MEMORY, "look up an indicator");
+    const struct status status = search_plan_of(&search, &arena, &plan);
     if (status.code == STATUS_INVALID || job->hits.rows.count == INDICATOR_ROWS_MAX) {
         note_unread(job, indicator->value);
     } else if (failed(status)) {

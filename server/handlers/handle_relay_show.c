@@ -126,10 +126,9 @@ static json_t *make_link(const char *page_url, const char *key,
                          const struct rpc_relay_question *asked)
 {
     struct buffer escaped = {0};
-    json_t *list = NULL;
     url_escape(asked->value, &escaped);
     const struct slice value = buffer_slice(&escaped);
-    list = json_pack(
+    json_t *list = json_pack(
         "[{so ss ss so s[ss]}]", "id",
         json_sprintf("ref-muster-search-%.*s-%.*s", SLICE_ARG(asked->type), SLICE_ARG(value)),
         "title", "Search in muster", "description", "Mail and web requests with this observable",
