@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Catching up under load: a node that was away for longer than the log goes back is sent an image.
 
 The writes go on meanwhile. The node is killed in the middle and goes on where it was, not from the
@@ -7,79 +6,33 @@ stopped (SIGSTOP) under load, and another one's network swallows every packet: t
 bounded, and the follower catches up when it is back. How long the longest write took is reported and
 not judged: the machine is shared.
 
-    catchup_test.py [--size MIB] [--stopped S]
+MUSTER_SIZE_MIB is the size of the store, and MUSTER_STOPPED_S how long the follower is stopped.
 
 Needs root, for network namespaces (partition_test.py).
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
-import base64
 import os
-import random
 import re
 import signal
 import time
 
+import pytest
+
+from testenv.catchup import MIB, Filler, caught_up, images_in_log, wait_image
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
-from testenv.ledger import check_replicas, record
+from testenv.ledger import check_replicas
 from testenv.network import Network
-from testenv.rpc import RpcClient
 from testenv.steady_load import MemoryWatch, SteadyWriter
 from testenv.wait import Failure, check, check_equal, wait_for
 
-MIB = 1 << 20
+SIZE_MIB = int(os.environ.get("MUSTER_SIZE_MIB", "64"))
+STOPPED_S = int(os.environ.get("MUSTER_STOPPED_S", "20"))
 ELECTION_S = 1.0
 LOG_MAX_MIB = 32  # catchup_log_max_mib
-BATCH = 32
-RECORD_SIZE = 9 * 1024
 # The log that is kept, the frames on their way to one peer (32 MiB), and a little for a sanitizer.
 GROWTH_MAX = (LOG_MAX_MIB + 32 + 16) * MIB
-
-
-def large_record(mid):
-    """Some 9 KiB in the log, hardly less when they are compressed, and few search keys."""
-    noise = random.Random(mid)
-    deliveries = [{"dcid": mid * 32 + i, "address": "192.0.2.1",
-                   "response": base64.b64encode(noise.randbytes(186)).decode()}
-                  for i in range(32)]
-    return {**record("LARGE", mid), "deliveries": deliveries}
-
-
-class Filler:
-    def __init__(self):
-        self.mid = 0
-
-    def submit(self, client):
-        records = [large_record(self.mid + i) for i in range(1, BATCH + 1)]
-        self.mid += BATCH
-        client.call("records.submit", {"feed": "fill", "deadline_ms": 20000, "records": records}, 30)
-
-    def until(self, node, done, size_min=0):
-        """Write without a pause, at least so much; gives the bytes that were written, roughly."""
-        first = self.mid
-        with RpcClient(node.socket, 30) as client:
-            while not done() or self.size_since(first) < size_min:
-                self.submit(client)
-        return self.size_since(first)
-
-    def size_since(self, mid):
-        return (self.mid - mid) * RECORD_SIZE
-
-
-def row_of(status, name):
-    return next(row for row in status["members"] if row["name"] == name)
-
-
-def images_in_log(node, words):
-    with open(node.log, errors="replace") as file:
-        return sum(words in line for line in file)
-
-
-def caught_up(leader, late):
-    theirs, own = row_of(leader.status(), late.name), late.status()
-    return theirs["connected"] and not theirs.get("catching_up") and theirs["lag"] < 100 and own["standing"] == "member"
 
 
 def check_shown(leader, late):
@@ -96,16 +49,7 @@ def temporary_files(node):
             if name.startswith("image.") or name.endswith((".gone", ".old"))]
 
 
-def wait_image(leader, late, share):
-    """Until that share of the image has been sent."""
-    def far_enough():
-        late.check_alive()
-        row = row_of(leader.status(), late.name)
-        return row.get("image_size") and row.get("image_done", 0) > share * row["image_size"] and row
-    return wait_for(f"{share:.0%} of the image are sent", far_enough, 90, PASSING)
-
-
-def test_image(cluster, filler, size):
+def send_image(cluster, filler, size):
     leader = cluster.leader()
     late = cluster.followers()[0]
     late.stop()
@@ -136,7 +80,7 @@ def test_image(cluster, filler, size):
     report(f"{image / MIB:.0f} MiB of image, cut once, in {took:.1f} s", writer, memory, leader)
 
 
-def test_away(cluster, filler, what, go, come_back, seconds, size_min=0):
+def stay_away(cluster, filler, what, go, come_back, seconds, size_min=0):
     """A follower is not there for a while and much is written, which must not be kept in memory for it."""
     leader = cluster.leader()
     away = cluster.followers()[-1]
@@ -165,30 +109,21 @@ def report(what, writer, memory, leader):
           flush=True)
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--size", type=int, default=64, help="MiB in the store")
-    parser.add_argument("--stopped", type=int, default=20, help="seconds of SIGSTOP")
-    options = parser.parse_args()
+def test_followers_catch_up_under_load(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     # What a sanitizer keeps of freed memory would hide what the daemon keeps.
     sanitizer = os.environ.get("ASAN_OPTIONS", "detect_leaks=1:abort_on_error=0")
-    os.environ["ASAN_OPTIONS"] = f"{sanitizer}:quarantine_size_mb=16"
-    with World("catchup") as world:
-        names = ["a", "b", "c"]
-        network = Network(world, names)
-        cluster = Cluster(world, 0, Cloud(world, network.address(None)))
-        cluster.nodes = [Node(world, name, cluster.cloud, network.address(name), network.inside(name),
-                              snapshot_after_mib=1, catchup_rate_max_mib=12, catchup_log_max_mib=LOG_MAX_MIB,
-                              election_timeout_ms=int(ELECTION_S * 1000), heartbeat_ms=100) for name in names]
-        cluster.form()
-        filler = Filler()
-        test_image(cluster, filler, options.size * MIB)
-        test_away(cluster, filler, "stopped", lambda node: node.process.send_signal(signal.SIGSTOP),
-                  lambda node: node.process.send_signal(signal.SIGCONT), options.stopped, GROWTH_MAX + 8 * MIB)
-        test_away(cluster, filler, "cut off",
-                  lambda node: network.cut(node.name, [name for name in names if name != node.name]),
-                  lambda _: network.heal(), options.stopped // 2)
-
-
-if __name__ == "__main__":
-    main()
+    monkeypatch.setenv("ASAN_OPTIONS", f"{sanitizer}:quarantine_size_mb=16")
+    names = ["a", "b", "c"]
+    network = Network(world, names)
+    cluster = Cluster(world, 0, Cloud(world, network.address(None)))
+    cluster.nodes = [Node(world, name, cluster.cloud, network.address(name), network.inside(name),
+                          snapshot_after_mib=1, catchup_rate_max_mib=12, catchup_log_max_mib=LOG_MAX_MIB,
+                          election_timeout_ms=int(ELECTION_S * 1000), heartbeat_ms=100) for name in names]
+    cluster.form()
+    filler = Filler()
+    send_image(cluster, filler, SIZE_MIB * MIB)
+    stay_away(cluster, filler, "stopped", lambda node: node.process.send_signal(signal.SIGSTOP),
+              lambda node: node.process.send_signal(signal.SIGCONT), STOPPED_S, GROWTH_MAX + 8 * MIB)
+    stay_away(cluster, filler, "cut off",
+              lambda node: network.cut(node.name, [name for name in names if name != node.name]),
+              lambda _: network.heal(), STOPPED_S // 2)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The cluster registers through the vendor's connector program: each of three real nodes has a simulated one
 beside it, and only that of the chosen machine is ever spoken to. The leader is killed in the middle, the machine
 dies, an appliance with a registration of its own does not join; and the token is looked for everywhere.
@@ -128,17 +127,12 @@ class Through:
             check(not found, f"{arguments} said {found}")
 
 
-def main():
-    with World("connector") as world:
-        test = Through(world)
-        test.refusals()
-        test.registered()
-        test.exactly_one()
-        test.joiner()
-        test.dead_machine()
-        test.forgotten()
-        test.secrets()
-
-
-if __name__ == "__main__":
-    main()
+def test_a_registration_through_a_connector(world: World) -> None:
+    site = Through(world)
+    site.refusals()
+    site.registered()
+    site.exactly_one()
+    site.joiner()
+    site.dead_machine()
+    site.forgotten()
+    site.secrets()

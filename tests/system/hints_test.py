@@ -10,11 +10,12 @@ import os
 import pathlib
 import pty
 import re
-import select
 import shlex
 import time
 
 from testenv.cluster import PASSING, SLOWNESS, Cluster, Node, World
+from testenv.data_folder import lineage
+from testenv.terminal import answer_questions
 from testenv.wait import PATIENCE, check, check_equal, wait_for
 
 DONE, REFUSED, UNREACHABLE = 0, 3, 4  # Exit codes.
@@ -23,25 +24,6 @@ TO_RENEW = ("could read the password", "the saved recovery key")
 JOIN_S = min(20, 60 / SLOWNESS)  # To join; stretched on a busy machine, but not beyond the tool's patience.
 SNAPSHOTS = 10  # Before, one in eight lacked what was acknowledged.
 TYPED_S = 120 * PATIENCE  # For one command, with its questions.
-
-
-def answer_questions(terminal, deadline, answers):
-    """All that the tool writes, until it ends; what it asks is answered as a person would."""
-    text, answered = "", 0
-    while time.monotonic() < deadline:
-        if not select.select([terminal], [], [], 1)[0]:
-            continue
-        try:
-            data = os.read(terminal, 65536)
-        except OSError:  # The tool has ended.
-            break
-        text += data.decode(errors="replace")
-        for question, answer in answers.items():
-            at = text.find(question, answered)
-            if at >= 0:
-                answered = at + len(question)
-                os.write(terminal, answer.encode() + b"\n")
-    return text.replace("\r", "")
 
 
 def typed(node, line, expect=DONE, **secrets):
@@ -233,8 +215,7 @@ def damaged(cluster):
     """A member whose data is gone takes no part until it is rebuilt."""
     node = cluster.followers()[0]
     node.stop()
-    with open(os.path.join(node.data, "CURRENT"), encoding="ascii") as file:
-        os.truncate(os.path.join(node.data, file.read().split()[0], "store", "data.mdb"), 0)
+    os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0)
     node.start()
     follow(node, trouble_of(node, "the data of this node is damaged"))
     wait_healthy(cluster, [node.name for node in cluster.nodes])
@@ -243,8 +224,7 @@ def damaged(cluster):
 def join_undone(world, cluster):
     """The others do not reach a newcomer at the address that it gives. With the right one it joins."""
     node = Node(world, "d", cluster.cloud, peer_address=world.mute_address(), join_timeout_s=JOIN_S)
-    node.start()
-    wait_for("d leads itself", lambda: node.status()["leader"] == "d", 30, PASSING)
+    node.start_alone()
     token = re.search(r"muster\d\.\S+", typed(cluster.leader(), "muster cluster token create")).group()
     text = node.muster("cluster", "join", "--token-file", "-", secret=token, expect=2)
     check("muster cannot see" in text and "you confirm that neither is" in text, text)
@@ -268,8 +248,7 @@ def restore(world, cluster):
     for node in old:
         node.kill()
     fresh = Node(world, "n", cluster.cloud)
-    fresh.start()
-    wait_for("n leads itself", lambda: fresh.status()["leader"] == "n", 30, PASSING)
+    fresh.start_alone()
     wait_for("n can be asked", lambda: fresh.status(stale=False)["quorum"], 30, PASSING)
     snapshots_kept(fresh, path, key)
     typed(fresh, f"muster snapshot restore {path} --recovery-key-file {key} --yes")
@@ -324,25 +303,22 @@ def recovered(cluster):
     wait_healthy(cluster, [node.name for node in cluster.nodes])
 
 
-def main():
-    with World("hints") as world:
-        cluster = Cluster(world, 3, join_timeout_s=JOIN_S)
-        cluster.form()
-        gone = registered_machine_dead(cluster)
-        removed(cluster, gone)
-        cluster.wait_voters(3)
-        removed(cluster, machine_removed_by_force(cluster))
-        typed_elsewhere(cluster)
-        mistyped_password(cluster)
-        damaged(cluster)
-        join_undone(world, cluster)
-        restored(world, cluster)
-        recovered(cluster)
-    with World("hints-quorum") as world:
-        cluster = Cluster(world, 3, join_timeout_s=JOIN_S)
-        cluster.form()
-        restored_beside_quorum(world, cluster)
+def test_the_advice_leads_out_of_each_trouble(world: World) -> None:
+    cluster = Cluster(world, 3, join_timeout_s=JOIN_S)
+    cluster.form()
+    gone = registered_machine_dead(cluster)
+    removed(cluster, gone)
+    cluster.wait_voters(3)
+    removed(cluster, machine_removed_by_force(cluster))
+    typed_elsewhere(cluster)
+    mistyped_password(cluster)
+    damaged(cluster)
+    join_undone(world, cluster)
+    restored(world, cluster)
+    recovered(cluster)
 
 
-if __name__ == "__main__":
-    main()
+def test_the_advice_after_a_restore_beside_a_quorum(world: World) -> None:
+    cluster = Cluster(world, 3, join_timeout_s=JOIN_S)
+    cluster.form()
+    restored_beside_quorum(world, cluster)

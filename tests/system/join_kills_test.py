@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """A joiner is killed at every step of its join, and what comes of it is told for each.
 
 Each step is its death once, of each file every write. What stands in CURRENT at that moment decides:
@@ -12,11 +11,10 @@ Everything ends with a member that leaves and is as at the beginning: nothing wa
 over. Pairs of a cluster of one and its joiner work at once, each with its share of the steps. The steps of a joiner
 that is sent an image are kill_points_test's.
 
-    join_kills_test.py [--point NAME] [--pairs N]
+MUSTER_POINT chooses the steps of one fault point, and MUSTER_PAIRS the number of pairs.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
 import concurrent.futures
 import contextlib
 import itertools
@@ -25,14 +23,16 @@ import queue
 import threading
 import time
 
-from admission_test import token_bytes
-from kill_points_test import check_lineages
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Node, World
+from testenv.data_folder import check_lineages
 from testenv.fault import Mortal
 from testenv.rpc import RpcError
+from testenv.tokens import token_bytes
 from testenv.wait import check, check_equal, wait_for
 
+POINT = os.environ.get("MUSTER_POINT")
+PAIRS = int(os.environ.get("MUSTER_PAIRS", "7"))
 ROLLED_BACK_S = 5  # join_timeout_s, where the joiner does not come. Where it does, the cluster waits for it:
 COMES_S = 120
 UNTOUCHED = ("join.locked", "join.ask")  # Nothing was asked yet.
@@ -206,26 +206,15 @@ def shift(executor, make, pairs, steps):
     return [executor.submit(work, make, left) for _ in range(pairs)]
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--point")
-    parser.add_argument("--pairs", type=int, default=7)
-    options = parser.parse_args()
-    before, after = [[step for step in steps if options.point in (None, step[0])]
+def test_a_joiner_is_killed_at_every_step(world: World, cloud: Cloud) -> None:
+    before, after = [[step for step in steps if POINT in (None, step[0])]
                      for steps in (steps_before(), steps_after())]
-    with World("joinkills") as world:
-        cloud = Cloud(world)
-        numbers = itertools.count()
+    numbers = itertools.count()
 
-        def pair(patience_s):
-            return Pair(world, cloud, next(numbers), patience_s)
-        with concurrent.futures.ThreadPoolExecutor(options.pairs + 1) as executor:
-            shifts = (shift(executor, lambda: pair(ROLLED_BACK_S), options.pairs, before)
-                      + shift(executor, lambda: pair(COMES_S), 1, after))
-            taken = sum(one.result() for one in concurrent.futures.as_completed(shifts))
-        check_equal("steps at which the joiner died", taken, len(before + after))
-        print("join_kills_test: passed", flush=True)
-
-
-if __name__ == "__main__":
-    main()
+    def pair(patience_s):
+        return Pair(world, cloud, next(numbers), patience_s)
+    with concurrent.futures.ThreadPoolExecutor(PAIRS + 1) as executor:
+        shifts = (shift(executor, lambda: pair(ROLLED_BACK_S), PAIRS, before)
+                  + shift(executor, lambda: pair(COMES_S), 1, after))
+        taken = sum(one.result() for one in concurrent.futures.as_completed(shifts))
+    check_equal("steps at which the joiner died", taken, len(before + after))

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """A leader that is cut off from the others, but not from the cloud.
 
 Each node lives in a network namespace of its own on one bridge with the simulated cloud. Packets
@@ -195,27 +194,21 @@ def leader_dies(cluster: Cluster) -> None:
     cluster.restart_dead()
 
 
-def main():
-    with World("partition") as world:
-        names = ["a", "b", "c"]
-        network = Network(world, names)
-        cluster = Cluster(world, 0, Cloud(world, network.address(None)))
-        cluster.nodes = [Node(world, name, cluster.cloud, network.address(name), network.inside(name))
-                         for name in names]
-        cluster.form()
-        cluster.register()
-        cluster.add_credentials()
-        ledger = Ledger(cluster)
-        cluster_id = cluster.call("cluster.status")["cluster_id"]
-        for number, cut in enumerate((cut_leader, cut_follower, cut_all, cut_leader)):
-            told = cut(cluster, network, ledger, number)
-            wait_delivered(cluster)
-            index = check_replicas(cluster)
-            count = ledger.check_cloud(cluster_id)
-            print(f"{cut.__name__}: {told}; healed: {count} records, each once; replicas agree at {index}", flush=True)
-        leader_dies(cluster)
-        print("partition_test: passed")
-
-
-if __name__ == "__main__":
-    main()
+def test_whoever_is_cut_off_says_so_and_all_converge(world: World) -> None:
+    names = ["a", "b", "c"]
+    network = Network(world, names)
+    cluster = Cluster(world, 0, Cloud(world, network.address(None)))
+    cluster.nodes = [Node(world, name, cluster.cloud, network.address(name), network.inside(name))
+                     for name in names]
+    cluster.form()
+    cluster.register()
+    cluster.add_credentials()
+    ledger = Ledger(cluster)
+    cluster_id = cluster.call("cluster.status")["cluster_id"]
+    for number, cut in enumerate((cut_leader, cut_follower, cut_all, cut_leader)):
+        told = cut(cluster, network, ledger, number)
+        wait_delivered(cluster)
+        index = check_replicas(cluster)
+        count = ledger.check_cloud(cluster_id)
+        print(f"{cut.__name__}: {told}; healed: {count} records, each once; replicas agree at {index}", flush=True)
+    leader_dies(cluster)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """What the cluster must refuse, that it says why and what helps, and that nothing is left of it.
 
 Above all: an appliance that is registered on its own, or may be, joins no cluster; and only
@@ -12,7 +11,9 @@ import random
 import shutil
 import time
 
+from testenv.cloud import Cloud
 from testenv.cluster import PASSING, SLOWNESS, Cluster, Node, World
+from testenv.data_folder import lineages
 from testenv.ledger import Ledger, check_replicas
 from testenv.wait import Failure, check, check_equal, wait_for
 
@@ -33,11 +34,6 @@ def join(node, token):
     node.muster("cluster", "join", "--token-file", "-", "--yes", secret=token)
 
 
-def lineages(node):
-    """The folders of a node's data: one for each cluster or standalone life it has."""
-    return sorted(name for name in os.listdir(node.data) if os.path.isdir(os.path.join(node.data, name)))
-
-
 class Refusals:
     def __init__(self, world):
         self.world = world
@@ -50,8 +46,7 @@ class Refusals:
 
     def node(self, name, **settings):
         node = Node(self.world, name, self.cloud, join_timeout_s=5, **settings)
-        node.start()
-        wait_for(f"{name} leads itself", lambda: node.status()["leader"] == node.name, 30, PASSING)
+        node.start_alone()
         return node
 
     def token(self, *arguments):
@@ -101,24 +96,6 @@ class Refusals:
                 return
         check_equal("the state after join --check", after, before)
 
-    def first_answer(self):
-        """A new node never passes for one that joins or is being upgraded, however early it is asked."""
-        for number in range(5):
-            node = Node(self.world, f"new{number}", self.cloud)
-            began = time.monotonic()
-            node.spawn()
-            status = wait_for("it answers", node.status, ignore=PASSING, poll_s=0.0002)
-            check_equal("standing of a new node", status["standing"], "standalone")
-            check(status.get("members") or time.monotonic() > began + FOUNDING_S, f"answered too early: {status}")
-            is_in_time = time.monotonic() < began + FOUNDING_S
-            record = {"serial": "S", "mid": 1, "revision": 1, "start_ms": 1000, "last_ms": 1000,
-                      "disposition": "delivered"}
-            node.call("records.submit", {"records": [record]})
-            found = node.call("records.search", {"key": "mid", "value": "1"})
-            check_equal("records of a new node", len(found["records"]), 1)
-            check(not (is_in_time and found["freshness"].get("reindexing")), "a new node speaks of an upgrade")
-            node.stop()
-
     # ---- A registered appliance does not join ----
 
     def registered_joiner(self):
@@ -158,8 +135,7 @@ class Refusals:
         y.stop()
         shutil.rmtree(y.data)
         os.mkdir(y.data)
-        y.start()
-        wait_for("y leads itself", lambda: y.status()["leader"] == "y", 30, PASSING)
+        y.start_alone()
         check_equal("registration of y", y.call("registration.status")["state"], "disabled")
         token = self.token()
         self.checked(y, token, "still lists the appliance's serial number")
@@ -206,8 +182,7 @@ class Refusals:
     def names(self):
         twin = Node(self.world, "twin", self.cloud, join_timeout_s=5)
         twin.settings["name"] = "b"
-        twin.start()
-        wait_for("the twin leads itself", lambda: twin.status()["leader"] == "b", 30, PASSING)
+        twin.start_alone()
         token = self.token()
         self.checked(twin, token, "is already in use")
         self.refused_without_trace(twin, "is already in use", token)
@@ -224,8 +199,7 @@ class Refusals:
         far.settings["peer_address"] = self.world.mute_address()
         shutil.rmtree(far.data)
         os.mkdir(far.data)
-        far.start()
-        wait_for("far leads itself", lambda: far.status()["leader"] == "far", 30, PASSING)
+        far.start_alone()
         before = (self.members(), lineages(far))
         token = self.token()
         code, out, err = self.world.muster(far, "cluster", "join", "--token-file", "-", "--yes", secret=token,
@@ -238,8 +212,7 @@ class Refusals:
         far.settings.pop("peer_address")
         if address:
             far.settings["peer_address"] = address
-        far.start()
-        wait_for("far leads itself", lambda: far.status()["leader"] == "far", 30, PASSING)
+        far.start_alone()
         self.refused_without_trace(far, "was already used", token)
         far.stop()
 
@@ -362,20 +335,33 @@ class Refusals:
         self.refused_without_trace(late, "has expired", self.short_lived)
         late.stop()
 
-    STEPS = (first_answer, registered_joiner, joiner_that_the_cloud_lists, tokens, names, join_that_does_not_finish,
+    STEPS = (registered_joiner, joiner_that_the_cloud_lists, tokens, names, join_that_does_not_finish,
              machine_mode, expired_token, leaving, dead_node, live_node_removed, last_node)
 
 
-def main():
-    with World("refusal") as world:
-        refusals = Refusals(world)
-        for step in Refusals.STEPS:
-            step(refusals)
-            if len(refusals.cluster.nodes) > 1:
-                check_replicas(refusals.cluster)
-            print(f"{step.__name__}: as it must be", flush=True)
-        print("refusal_test: passed")
+def test_what_a_growing_and_shrinking_cluster_refuses(world: World) -> None:
+    refusals = Refusals(world)
+    for step in Refusals.STEPS:
+        step(refusals)
+        if len(refusals.cluster.nodes) > 1:
+            check_replicas(refusals.cluster)
+        print(f"{step.__name__}: as it must be", flush=True)
 
 
-if __name__ == "__main__":
-    main()
+def test_the_first_answer_of_a_new_node(world: World, cloud: Cloud) -> None:
+    """A new node never passes for one that joins or is being upgraded, however early it is asked."""
+    for number in range(5):
+        node = Node(world, f"new{number}", cloud)
+        began = time.monotonic()
+        node.spawn()
+        status = wait_for("it answers", node.status, ignore=PASSING, poll_s=0.0002)
+        check_equal("standing of a new node", status["standing"], "standalone")
+        check(status.get("members") or time.monotonic() > began + FOUNDING_S, f"answered too early: {status}")
+        is_in_time = time.monotonic() < began + FOUNDING_S
+        record = {"serial": "S", "mid": 1, "revision": 1, "start_ms": 1000, "last_ms": 1000,
+                  "disposition": "delivered"}
+        node.call("records.submit", {"records": [record]})
+        found = node.call("records.search", {"key": "mid", "value": "1"})
+        check_equal("records of a new node", len(found["records"]), 1)
+        check(not (is_in_time and found["freshness"].get("reindexing")), "a new node speaks of an upgrade")
+        node.stop()

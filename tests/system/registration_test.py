@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The rows of docs/test-protocol.md over real nodes: tokens that the cloud refuses, watching, a device that the portal
 suspends or deletes, short-lived certificates, a deregistration that is pending while its leader dies, handing over;
 and which machine may be registered. The cloud's ledger shows one device for one registration all the time.
@@ -210,19 +209,14 @@ class Registration:
         left.muster("--timeout", "2", *REGISTER, secret="0" * 32, expect=EXIT_UNREACHABLE)
 
 
-def main():
-    with World("registration") as world:
-        test = Registration(world)
-        test.machine_mode()
-        test.refused_tokens()
-        test.watched()
-        test.suspended()
-        test.deleted()
-        test.renewed()
-        test.handed_over()
-        test.pending()
-        test.token_stays()
-
-
-if __name__ == "__main__":
-    main()
+def test_the_life_of_a_registration(world: World) -> None:
+    site = Registration(world)
+    site.machine_mode()
+    site.refused_tokens()
+    site.watched()
+    site.suspended()
+    site.deleted()
+    site.renewed()
+    site.handed_over()
+    site.pending()
+    site.token_stays()

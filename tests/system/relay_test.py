@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The cluster registers as a relay: real nodes, muster-web and the simulated cloud. One module instance is made and
 kept through odd and lost answers; the relay answers who has the secret, and shows no more than the export would.
 
@@ -340,26 +339,21 @@ class Relay:
         check(not found, f"secrets: {found}")
 
 
-def main() -> None:
-    with World("relay") as world:
-        test = Relay(world)
-        test.refusals()
-        test.refused_by_the_cloud()
-        test.lost_and_listed_late()
-        test.reached()
-        test.sightings()
-        test.cut_recipients()
-        test.omissions()
-        test.bad_requests()
-        test.guessing()
-        test.changed_in_the_portal()
-        test.members()
-        test.forgotten_and_found()
-        test.deregistered()
-        test.without_tiles()
-        test.secrets()
-        test.left_by_the_first_release()
-
-
-if __name__ == "__main__":
-    main()
+def test_the_life_of_a_relay(world: World) -> None:
+    site = Relay(world)
+    site.refusals()
+    site.refused_by_the_cloud()
+    site.lost_and_listed_late()
+    site.reached()
+    site.sightings()
+    site.cut_recipients()
+    site.omissions()
+    site.bad_requests()
+    site.guessing()
+    site.changed_in_the_portal()
+    site.members()
+    site.forgotten_and_found()
+    site.deregistered()
+    site.without_tiles()
+    site.secrets()
+    site.left_by_the_first_release()

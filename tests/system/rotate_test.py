@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The cluster key is rotated: asked for, with nodes killed at every step; with a member down, another one
 joining and the credentials changed meanwhile; by itself when a member is removed or leaves.
 
@@ -9,7 +8,6 @@ SPDX-License-Identifier: Apache-2.0
 """
 import json
 import os
-import time
 
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.fault import Mortal
@@ -87,8 +85,7 @@ def while_one_is_down(cluster, world):
     refused = leader.muster("cluster", "rotate-key", "--yes", expect=REFUSED)
     check("already being rotated" in refused, f"two rotations at once: {refused}")
     joiner = Mortal(world, "d", cluster.cloud)
-    joiner.start()
-    wait_for("d leads itself", lambda: joiner.status()["leader"] == "d", 30, PASSING)
+    joiner.start_alone()
     cluster.nodes.append(joiner)
     cluster.join(joiner)
     wait_for("it waits for the one that is down alone",
@@ -113,8 +110,7 @@ def recovery_keys(cluster, world, old_snapshot, old_key):
     cluster.leader().muster("snapshot", "save", snapshot)
     cluster.leader().muster("cluster", "recovery-key", key)
     fresh = Node(world, "n", cluster.cloud)
-    fresh.start()
-    wait_for("n leads itself", lambda: fresh.status()["leader"] == "n", 30, PASSING)
+    fresh.start_alone()
 
     def restore(path, recovery_key, expect=0):
         return fresh.muster("snapshot", "restore", path, "--recovery-key-file", recovery_key, expect=expect)
@@ -156,19 +152,12 @@ def when_members_go(cluster):
           f"key epoch 8: {leaver.name} is no longer a member" in targets, f"reasons: {targets}")
 
 
-def main():
-    begun = time.monotonic()
-    with World("rotate") as world:
-        cluster = Cluster(world, 3, kind=Mortal)
-        cluster.form()
-        cluster.register()
-        cluster.add_credentials()
-        killed_at_every_step(cluster)
-        old_snapshot, old_key = while_one_is_down(cluster, world)
-        recovery_keys(cluster, world, old_snapshot, old_key)
-        when_members_go(cluster)
-    print(f"rotate_test passed in {time.monotonic() - begun:.1f} s", flush=True)
-
-
-if __name__ == "__main__":
-    main()
+def test_the_key_is_rotated_whatever_happens_meanwhile(world: World) -> None:
+    cluster = Cluster(world, 3, kind=Mortal)
+    cluster.form()
+    cluster.register()
+    cluster.add_credentials()
+    killed_at_every_step(cluster)
+    old_snapshot, old_key = while_one_is_down(cluster, world)
+    recovery_keys(cluster, world, old_snapshot, old_key)
+    when_members_go(cluster)
