@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Twenty nodes: joining, roles, dying, leaving and removing, while records are fed all the time.
-
-    twenty_test.py [--rounds N] [--seed S]
 
 A cluster of three grows to twenty: one after the other, five at once, and while a voter is dead. The
 number of voters is raised and lowered. Voters and leaders die and come back, leaders and others leave,
@@ -9,22 +6,23 @@ the dead are removed. Two swap their addresses, most move at once, all move at o
 time at which all must be right again: so many voters, all of them up, everybody else standing by. At the end each
 record that was acknowledged is in the cloud exactly once, and twenty replicas agree.
 
-A round is the part after the growing; --rounds 10 is the longer form, with another order and choice of
-nodes in each.
+A round is the part after the growing; MUSTER_TWENTY_ROUNDS=10 is the longer form, with another order and choice
+of nodes in each, by MUSTER_SEED.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import argparse
 import os
 import random
 import threading
 import time
 
 from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.exploration import SEED
 from testenv.ledger import Ledger, check_replicas, wait_delivered
 from testenv.rpc import RpcError
 from testenv.wait import Failure, check, check_equal, wait_for
 
+ROUNDS = int(os.environ.get("MUSTER_TWENTY_ROUNDS", "1"))
 NODES = 20
 VOTERS = 3
 BATCH = 10
@@ -107,6 +105,7 @@ class Twenty:
         self.machine = self.cluster.registration()["machine"]
         self.ledger = Ledger(self.cluster)
         self.feeder = Feeder(self.ledger)
+        world.cleanups.append(self.feeder.over.set)
         self.names = iter("defghijklmnopqrstuvwxyz" + "ABCDEFGHIJKLMNOPQRSTUVWXYZ")
         self.voters = VOTERS
 
@@ -332,30 +331,20 @@ class Twenty:
         return f"{count} records, each once; {NODES} replicas agree at {index}"
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--rounds", type=int, default=1)
-    parser.add_argument("--seed", type=int, default=int(os.environ.get("MUSTER_SEED", "1")))
-    options = parser.parse_args()
+def test_twenty_nodes_join_die_leave_and_move(world: World) -> None:
     begun = time.monotonic()
 
     def tell(what):
         print(f"{what} ({time.monotonic() - begun:.0f} s)", flush=True)
-    with World("twenty") as world:
-        twenty = Twenty(world, options.seed)
-        tell("three nodes are up and fed")
-        twenty.grow()
-        tell(f"{NODES} nodes")
-        for number in range(options.rounds):
-            steps = list(Twenty.STEPS)
-            if number > 0:
-                twenty.rng.shuffle(steps)
-            for step in steps:
-                step(twenty)
-                tell(f"round {number + 1}: {step.__name__}: as it must be")
-        tell(twenty.finish())
-    tell(f"twenty_test: {options.rounds} rounds passed")
-
-
-if __name__ == "__main__":
-    main()
+    twenty = Twenty(world, SEED)
+    tell("three nodes are up and fed")
+    twenty.grow()
+    tell(f"{NODES} nodes")
+    for number in range(ROUNDS):
+        steps = list(Twenty.STEPS)
+        if number > 0:
+            twenty.rng.shuffle(steps)
+        for step in steps:
+            step(twenty)
+            tell(f"round {number + 1}: {step.__name__}: as it must be")
+    tell(twenty.finish())
