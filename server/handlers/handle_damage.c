@@ -62,17 +62,17 @@ struct status handle_peer_quarantine(struct call *call, const struct rpc_quarant
 {
     struct quarantine_state *state = arena_alloc(&call->arena, 1, sizeof *state);
     struct member member;
-    struct status status = OK;
     if (!daemon_leads(call->daemon) || call->daemon->stopping) {
-        status =
-            fail(STATUS_UNREACHABLE, "this node is not the leader; nothing was changed, try again");
-    } else if (!quarantine_parse(in->step, &state->step) || state->step == QUARANTINE_OUT) {
-        status = fail(STATUS_INVALID, "step must be told, asked or none");
-    } else {
-        state->node_id = call->caller.peer_id;
-        state->life = in->life;
-        status = store_member(call->daemon->store, &call->arena, state->node_id, &member);
+        return fail(STATUS_UNREACHABLE,
+                    "this node is not the leader; nothing was changed, try again");
     }
+    if (!quarantine_parse(in->step, &state->step) || state->step == QUARANTINE_OUT) {
+        return fail(STATUS_INVALID, "step must be told, asked or none");
+    }
+    state->node_id = call->caller.peer_id;
+    state->life = in->life;
+    const struct status status =
+        store_member(call->daemon->store, &call->arena, state->node_id, &member);
     if (failed(status)) {
         return status;
     }

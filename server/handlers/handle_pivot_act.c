@@ -192,7 +192,7 @@ static void on_offer(struct cloud_ask *ask, struct status status)
                          "`muster pivot menu VALUE` lists those that it offers.");
     }
     if (call->answered) { /* Its deadline passed: nobody waits, so nothing is done. */
-    } else if (failed(status)) {
+    } else if (offer == NULL) {
         call_fail_unchanged(call, status);
     } else {
         struct command command = {
