@@ -70,13 +70,18 @@ static inline struct slice copy_into(struct arena *arena, struct slice bytes, al
     return (struct slice){.data = copy, .size = bytes.size};
 }
 
-void *arena_alloc(struct arena *arena, size_t count, size_t size)
+void *arena_reserve(struct arena *arena, size_t count, size_t size)
 {
     void *memory = reserve(arena, count, size, alloc_bytes);
     if (memory == NULL) { /* The product does not fit into a size_t. */
         alloc_out_of_memory(SIZE_MAX);
     }
-    return memset(memory, 0, count * size);
+    return memory;
+}
+
+void *arena_alloc(struct arena *arena, size_t count, size_t size)
+{
+    return memset(arena_reserve(arena, count, size), 0, count * size);
 }
 
 struct slice arena_copy(struct arena *arena, struct slice bytes)
@@ -88,14 +93,9 @@ struct slice arena_copy(struct arena *arena, struct slice bytes)
     return copy;
 }
 
-void *arena_try_reserve(struct arena *arena, size_t count, size_t size)
-{
-    return reserve(arena, count, size, alloc_try_bytes);
-}
-
 void *arena_try_alloc(struct arena *arena, size_t count, size_t size)
 {
-    void *memory = arena_try_reserve(arena, count, size);
+    void *memory = reserve(arena, count, size, alloc_try_bytes);
     if (memory != NULL) {
         memset(memory, 0, count * size);
     }

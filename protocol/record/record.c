@@ -582,7 +582,7 @@ void record_keys_at_level(const struct message_record *record, uint64_t level, s
     const size_t count_max = whole.observables.count + single + RECORD_DERIVED_KEYS_MAX +
                              PARENT_KEYS_MAX +
                              2 * (targets.count + whole.recipients.count + whole.outcomes.count);
-    *out = (struct record_key_list){.items = arena_alloc(arena, count_max, sizeof(*out->items))};
+    *out = (struct record_key_list){.items = arena_reserve(arena, count_max, sizeof(*out->items))};
     add_keys(&adder, &whole, has_roster);
     record_derived_keys(&whole, &targets, level, arena, out);
     if (level >= MESSAGE_ROUTE_LEVEL) {

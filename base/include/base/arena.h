@@ -22,15 +22,16 @@ struct arena {
 /* Zeroed memory aligned for any type; never NULL, also for a `count` of zero. Ends the process when memory runs out. */
 __attribute__((returns_nonnull)) void *arena_alloc(struct arena *arena, size_t count, size_t size);
 
+/* The same, but not zeroed: for an array that is filled from the front, and seldom to its end. */
+__attribute__((returns_nonnull)) void *arena_reserve(struct arena *arena, size_t count,
+                                                     size_t size);
+
 /* A copy of the bytes, with a zero byte after them that is not counted. Ends the process when memory runs out. */
 struct slice arena_copy(struct arena *arena, struct slice bytes);
 
-/* The same two, but the memory is NULL when it runs out. base/alloc.h says which to use. */
+/* As arena_alloc() and arena_copy(), but the memory is NULL when it runs out. base/alloc.h says which to use. */
 void *arena_try_alloc(struct arena *arena, size_t count, size_t size);
 struct slice arena_try_copy(struct arena *arena, struct slice bytes);
-
-/* As arena_try_alloc(), but not zeroed: for an array that is filled from the front, and seldom to its end. */
-void *arena_try_reserve(struct arena *arena, size_t count, size_t size);
 
 /* Frees everything given out; the arena is empty and may be used again. */
 void arena_release(struct arena *arena);
