@@ -13,9 +13,6 @@
 /* The key's own name for any of its names, in any letter case. NULL if there is no such key. */
 const char *search_key_find(struct slice name);
 
-/* The text without "hxxp" and "[.]" if that makes it an address, a link or the like; else itself. */
-struct slice search_value_refang(struct slice text, struct arena *arena);
-
 /* Add the choices of a value to a term that has space for SEARCH_VALUE_CHOICES_MAX more. `key` is
  * from search_key_find(). STATUS_INVALID gives an example. */
 MUST_USE struct status search_value_add(struct search_term *term, const char *key,

@@ -64,10 +64,13 @@ struct triage_feature triage_feature_make(struct report *report, enum feature_ki
     if (kind == FEATURE_HOST && affected_host_choice(value).kind == RECORD_KEY_IP) {
         criterion.kind = RECORD_KEY_IP;
     }
-    return (struct triage_feature){.kind = kind,
-                                   .value = value,
-                                   .criterion = criterion,
-                                   .query = triage_criterion_text(report, criterion)};
+    const struct slice query = triage_criterion_text(report, criterion);
+    /* A feature must find what its search finds, and a search reads "r&amp;d@x.test" as "r&d@x.test". */
+    if (criterion.kind != RECORD_KEY_WORD) {
+        criterion.text = search_value_refang(value, &report->arena);
+    }
+    return (struct triage_feature){
+        .kind = kind, .value = value, .criterion = criterion, .query = query};
 }
 
 bool triage_feature_matches(const struct triage_feature *feature,
@@ -88,7 +91,7 @@ const struct triage_feature *triage_features_find(const struct triage_features *
     for (size_t i = 0; i < features->count; i++) {
         const struct triage_feature *feature = &features->items[i];
         if (feature->kind != FEATURE_SENDER_SUBJECT && feature->criterion.kind == kind &&
-            slice_equal(feature->criterion.text, text)) {
+            slice_equal(feature->value, text)) {
             return feature;
         }
     }

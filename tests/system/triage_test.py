@@ -277,6 +277,17 @@ def test_a_reported_mail_leads_to_its_wave(analyst: Analyst) -> None:
     check(f"mid:{PHISH}" in entry["target"] and "sender:a@bulk.test" in entry["target"], f"the access log: {entry}")
 
 
+def test_a_sender_that_looks_defanged_keeps_its_wave(node: Node) -> None:
+    """A search for this address finds another one, so the wave must be found by something else."""
+    logs, sender = Logs(), "r&amp;d@new.example"
+    logs.mail(NOON - 10 * DAY, "desk@carrier.example", at_home("zoe"), "Shipment")
+    first = logs.mail(NOON, sender, at_home("ann"), "Please call")
+    logs.mail(NOON + MINUTE, sender, at_home("ben"), "Please call")
+    node.call("records.submit", {"feed": "test", "records": logs.records})
+    answer = Analyst(node).ask(source(sender, "ann@home.example", "Please call", Message_ID=f"<{first}@mail.test>"))
+    check_equal("the people", people(answer), {"received": {"ann", "ben"}})
+
+
 def test_features_can_be_used_and_ignored(analyst: Analyst) -> None:
     check_equal("without the host", people(analyst.ask(REPORTED, "--ignore", "sso.wage-desk.test")),
                 {"received": WAVE["received"], "clicked": {"cem"}, "replied": {"ben"}})

@@ -102,6 +102,9 @@ bool search_is_slip(struct slice typed, struct slice name);
 /* STATUS_INVALID for a key that is none of `names`, with the one that was probably meant. */
 MUST_USE struct status search_key_refuse(struct slice name, const char *names, const char *advice);
 
+/* The text without "hxxp" and "[.]" if that makes it an address, a link or the like; else itself. */
+struct slice search_value_refang(struct slice text, struct arena *arena);
+
 /* Append `key:value`, in quotes if it needs them. */
 void search_value_print(struct buffer *out, struct slice key, struct slice value);
 
