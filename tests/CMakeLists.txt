@@ -32,17 +32,9 @@ function(add_unit_test room name)
     endif()
 endfunction()
 
-# A file of Python tests as one test of ctest. A file that still has a main() is run as a program.
-function(add_python_test name file)
-    set(file ${CMAKE_CURRENT_SOURCE_DIR}/${file})
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
-    file(STRINGS ${file} tests REGEX "^def test_")
-    file(STRINGS ${file} main REGEX "^if __name__")
-    if(tests AND NOT main)
-        add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B -m pytest --quiet ${file})
-    else()
-        add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${file} ${ARGN})
-    endif()
+# A file of Python tests, or one test of it, as one test of ctest.
+function(add_python_test name tests)
+    add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B -m pytest --quiet ${CMAKE_CURRENT_SOURCE_DIR}/${tests})
 endfunction()
 
 add_subdirectory(unit/base)

@@ -4,8 +4,7 @@ target_compile_definitions(shifted_clock PRIVATE _GNU_SOURCE)
 
 # A name, a file or one test of a file, and about how many seconds it takes: the longest is begun first.
 function(add_site_test name tests cost)
-    add_test(NAME site.${name}
-        COMMAND ${Python3_EXECUTABLE} -B -m pytest --quiet ${CMAKE_CURRENT_SOURCE_DIR}/${tests})
+    add_python_test(site.${name} ${tests})
     set_tests_properties(site.${name} PROPERTIES TIMEOUT 1200 LABELS "long;released" COST ${cost}
         ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")
 endfunction()

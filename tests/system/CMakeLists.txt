@@ -66,10 +66,9 @@ endif()
 #   RELEASED   it runs on what is built as it is released: it feeds much, or needs many processes, which sanitizers slow
 #              down, and asks for right answers; the same code runs sanitized in others
 #   COST       about how long it takes, for the longest is begun first
-#   ARGUMENTS  of the script
 function(add_system_test name timeout_s)
-    cmake_parse_arguments(PARSE_ARGV 2 test "QUICK;RELEASED" "COST" "ARGUMENTS")
-    add_python_test(system.${name} ${name}_test.py ${test_ARGUMENTS})
+    cmake_parse_arguments(PARSE_ARGV 2 test "QUICK;RELEASED" "COST" "")
+    add_python_test(system.${name} ${name}_test.py)
     math(EXPR timeout_s "${timeout_s} * 4")
     math(EXPR own_timeout_s "${timeout_s} - 40") # To end by itself, and say where it stood.
     set(labels)
@@ -81,7 +80,7 @@ function(add_system_test name timeout_s)
     endif()
     set_tests_properties(system.${name} PROPERTIES
         TIMEOUT ${timeout_s} COST "${test_COST}" LABELS "${labels}"
-        ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=${own_timeout_s};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests")
+        ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=${own_timeout_s}")
 endfunction()
 
 add_system_test(feed 300 QUICK COST 20)
