@@ -26,6 +26,7 @@ from installation import Installation, World, check, wait_for
 from make_site import UNTIL, moment
 from questions import KEYS
 from stories import TERMS
+from testenv.log_lines import stamped
 from traffic import Plan
 from true_answers import check_search, where_of
 
@@ -45,7 +46,7 @@ def test_large_mailing(site: Installation) -> None:
              *(f"MID 7 ICID 7 RID {rid} To: <p{rid}@corp.test>" for rid in range(300)),
              f"Message done DCID 1 MID 7 to RID [{', '.join(map(str, range(300)))}]", "Message finished MID 7 done"]
     log = pathlib.Path(site.world.directory, "mailing.log")
-    log.write_text("".join(f"Mon Mar  3 09:00:00 2025 Info: {line}\n" for line in lines))
+    log.write_text(stamped(moment("2025-03-03T09:00:00Z"), lines))
     site.run("muster-feed", "--serial", "MAILING", log)
     told = site.node.call("report.affected", {"search": {"key": "sender", "value": "all@mailing.example"}})
     named = sum(one["people"] for one in told["lists"])

@@ -21,6 +21,7 @@ import pytest
 
 from answers import csv_cells
 from installation import PASSING, Browser, Cloud, Cluster, Installation, World, check, password_of, wait_for
+from testenv.log_lines import stamped
 from testenv.releases import release_build
 
 JUNE = datetime.datetime(2025, 6, 3, 10, tzinfo=datetime.timezone.utc).timestamp()
@@ -30,8 +31,7 @@ Row = dict[str, Any]
 
 
 def at(seconds: float, *lines: str) -> list[str]:
-    stamp = datetime.datetime.fromtimestamp(JUNE + seconds, datetime.timezone.utc).ctime()
-    return [f"{stamp} Info: {line}" for line in lines]
+    return stamped(JUNE + seconds, lines).split("\n")[:-1]
 
 
 def connects(icid: int, address: str = "203.0.113.40", name: str = "unknown") -> str:

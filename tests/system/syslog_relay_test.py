@@ -43,7 +43,8 @@ def name(monkeypatch: pytest.MonkeyPatch) -> str:
 
 @pytest.mark.parametrize("option", ["--timezone", "--force-timezone"])
 @pytest.mark.parametrize("form", LOGS)
-def test_the_recipe_keeps_time_and_sender(world: World, node: Node, name: str, form: str, option: str) -> None:
+def test_the_recipe_keeps_time_and_sender(world: World, node: Node, feed: Feed, name: str, form: str,
+                                          option: str) -> None:
     command, preamble, newer = RELAYS[name]
     serial = f"{name}-{form}{option}"
     folder = pathlib.Path(world.directory, serial)
@@ -54,8 +55,8 @@ def test_the_recipe_keeps_time_and_sender(world: World, node: Node, name: str, f
         'port="1514"': f'address="127.0.0.1" port="{outer}"', "port(1514)": f'ip("127.0.0.1") port({outer})',
         "514": str(inner)}[found[0]], recipe)
     (folder / "conf").write_text(preamble.format(folder) + (recipe.replace(*newer) if "force" in option else recipe))
-    Feed(node).start("relayed", f"--format={form}", f"--listen=tcp:127.0.0.1:{inner}", f"--serial=esa1={serial}",
-                     option, "esa1=Europe/Berlin", folder / "spool")
+    feed.start("relayed", f"--format={form}", f"--listen=tcp:127.0.0.1:{inner}", f"--serial=esa1={serial}",
+               option, "esa1=Europe/Berlin", folder / "spool")
     connect(inner).close()
     world.spawn(command.format(folder).split(), str(folder / "relay.log"), {"TZ": "UTC"})
     with connect(outer) as link:

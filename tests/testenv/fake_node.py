@@ -9,6 +9,7 @@ import fcntl
 import os
 import pty
 import random
+import re
 import select
 import socket
 import struct
@@ -19,10 +20,11 @@ import threading
 import msgpack
 
 from testenv.cluster import World, build_directory
+from testenv.releases import ROOT
 from testenv.wait import check
 
 MUSTER = os.path.join(build_directory(), "client", "muster")
-VERSION = subprocess.run([MUSTER, "--version"], capture_output=True, text=True, check=True).stdout.split()[-1]
+VERSION = re.search(r"project\(muster VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
 DONE = {"message": "It is done."}
 FRESH = {"index": 7, "stale": False, "age_ms": 0}
 REGISTRATION = {
