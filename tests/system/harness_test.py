@@ -123,7 +123,7 @@ def run_planted(world: World) -> Callable[..., str]:
         path = pathlib.Path(world.directory, "planted_test.py")
         path.write_text(PLANTED + textwrap.indent(textwrap.dedent(body), "    "))
         tests = pathlib.Path(__file__).resolve().parent.parent
-        for file in ("pytest.ini", "conftest.py"):
+        for file in ("../pytest.ini", "conftest.py"):
             shutil.copy(tests / file, world.directory)
         done = subprocess.run(
             [sys.executable, "-B", "-m", "pytest", path.name], cwd=world.directory, capture_output=True, text=True,

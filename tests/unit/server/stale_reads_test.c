@@ -7,6 +7,8 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/cases.h"
+#include "protocol/pivot.h"
 #include "protocol/rpc_frame.h"
 #include "scratch.h"
 
@@ -21,29 +23,36 @@ static void on_answer(struct call *call, struct slice bytes)
     error = frame.error;
 }
 
+static struct status handle(struct call *call, enum rpc_method method)
+{
+    if (method == RPC_PIVOT_VERDICTS) {
+        return handle_pivot_verdicts(call, &(struct rpc_pivot_ask){0});
+    }
+    if (method == RPC_PIVOT_MENU) {
+        return handle_pivot_menu(call, &(struct rpc_pivot_one){0});
+    }
+    if (method == RPC_PIVOT_OBSERVE) {
+        return handle_pivot_observe(call, &(struct rpc_pivot_one){0});
+    }
+    return handle_case_refresh(call, &(struct rpc_case_id){0});
+}
+
 static void test_suspended(void **state)
 {
-    static const struct {
-        enum rpc_method method;
-        void (*handle)(struct call *call);
-    } rows[] = {
-        {RPC_PIVOT_VERDICTS, handle_pivot_verdicts},
-        {RPC_PIVOT_MENU, handle_pivot_menu},
-        {RPC_PIVOT_OBSERVE, handle_pivot_observe},
-        {RPC_CASE_REFRESH, handle_case_refresh},
-    };
+    static const enum rpc_method methods[] = {RPC_PIVOT_VERDICTS, RPC_PIVOT_MENU, RPC_PIVOT_OBSERVE,
+                                              RPC_CASE_REFRESH};
     static struct daemon suspended;
     (void)state;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < sizeof methods / sizeof methods[0]; i++) {
         struct call call = {.daemon = &suspended,
                             .connection = &suspended,
                             .answer = on_answer,
-                            .row = &rpc_methods[rows[i].method],
+                            .row = &rpc_methods[methods[i]],
                             .options.stale = true,
                             .pending = 1};
         check_row(call.row->name);
         error = 0;
-        rows[i].handle(&call);
+        call_fail_if(&call, handle(&call, methods[i]));
         CHECK(call.answered);
         CHECK_U64(error, RPC_UNREACHABLE);
         arena_release(&call.arena);
