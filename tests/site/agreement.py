@@ -10,8 +10,8 @@ import urllib.parse
 from typing import Protocol
 
 from answers import csv_cells, flow_rows, iso
-from true_answers import (TEXT_KEYS, UNKNOWN, People, check_people, check_search, people_in_csv, random_search,
-                          true_people, with_familiar)
+from true_answers import (LISTS, TEXT_KEYS, UNKNOWN, People, check_people, check_search, people_in_csv,
+                          random_search, true_people, with_familiar)
 from expected import CLASSES, REACHED, values_of
 from fates import DAY
 from installation import Browser, check, wait_for
@@ -149,6 +149,20 @@ class Round:
             self.same(f"the file by {key}", [(row["value"], int(row.get("messages") or row["requests"]))
                                              for row in csv_cells(text)], expected)
 
+    def people(self, expected: People) -> tuple[People, bool] | None:
+        """The lists of the affected, and whether they are whole. None if they must be asked for again.
+
+        Each link is a request to the archive, so there the time may run out before all clicks are found. The file
+        must then say so, name nobody wrongly, and still have every recipient."""
+        told = with_familiar(people_in_csv(self.muster("report", "affected", "-o", "csv")), expected)
+        if not any("finds too much" in name for name in told):
+            return told, True
+        lists = {name: people for name, people in told.items() if not name.startswith("ERROR")}
+        wrong = {name: people - expected.get(name, set()) for name, people in lists.items()}
+        check(not any(wrong.values()), f"{self.text}: wrongly named: {wrong}")
+        has_recipients = all(lists.get(name) == expected.get(name) for name in LISTS.values())
+        return (lists, False) if has_recipients and self.site.node.call("archive.status")["enabled"] else None
+
     def affected(self, has_remnants: bool = False) -> None:
         """Copies that a term excludes, and the words of requests, have rules of their own."""
         if re.search(r'(^| )-|\bsubject:', self.text):
@@ -169,14 +183,11 @@ class Round:
             answer = self.site.node.call("report.affected", {"search": search})
             if not answer.get("limited"):
                 self.same("the messages of the affected", answer["messages"], total)
-
-        def whole_answer() -> list[People] | None:
-            """Each link is a request to the archive, so the time may run out. The file then says so."""
-            people = people_in_csv(self.muster("report", "affected", "-o", "csv"))
-            return None if any("finds too much" in name for name in people) else [people]
-        (told,) = wait_for(f"the people affected by {self.text} are listed whole", whole_answer)
         expected = true_people(self.truth, self.where, True)
-        told = with_familiar(told, expected)
+        told, is_whole = wait_for(f"the recipients of {self.text} are listed", lambda: self.people(expected))
+        if not is_whole:
+            expected = {name: people for name, people in expected.items() if name in LISTS.values()}
+            told = {name: people for name, people in told.items() if name in LISTS.values()}
         # The file has no period, and a delivery whose message is gone has no address.
         if has_remnants:
             told = {name: people for name, people in told.items() if "so no list has them" not in name}
