@@ -51,8 +51,11 @@ enum record_kind {
  * a sender's address without its BATV tag (sender_tag.h). */
 #define RECORD_LINKS_LEVEL 4
 
+/* Of the cluster, from which on records have the keys of release 0.5.0: see docs/upgrade.md. */
+#define RECORD_ANSWERS_LEVEL 5
+
 /* The highest level at which records got other keys. Raising it has the stored ones indexed again. */
-#define RECORD_KEYS_LEVEL_MAX 4
+#define RECORD_KEYS_LEVEL_MAX 5
 
 /* The class key of all mail. Web requests have neither this nor a class without their direction. */
 #define RECORD_CLASS_MAIL "mail"

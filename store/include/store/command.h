@@ -70,9 +70,9 @@
 /* The highest level of commands that this program knows. Raised, by one, in a release that adds a
  * command or a field of one; what it adds is of the new level (command_table.h). */
 #ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/upgrade_test.py. */
-#define STORE_LEVEL 5
+#define STORE_LEVEL 6
 #else
-#define STORE_LEVEL 4
+#define STORE_LEVEL 5
 #endif
 #define STORE_LEVEL_MAX 65535
 
@@ -587,7 +587,7 @@ struct index_convert {
 #define STORE_LEVEL_REKEY 3
 
 /* The highest level at which records got other keys. */
-#define STORE_KEY_LEVEL_MAX 4
+#define STORE_KEY_LEVEL_MAX 5
 
 struct record_rekey {
     uint64_t sequence;
