@@ -6,6 +6,7 @@ list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
 include(CTest)
 include(GNUInstallDirs)
 include(Rooms)
+include(Catalogue)
 
 # Install everything or nothing.
 install(CODE "

@@ -37,56 +37,20 @@ struct status fail(enum status_code code, const char *format, ...)
     return status;
 }
 
-/* Bytes that the format prints before `end`, which is not within a conversion; at most `size_max`. */
-PRINTF_LIKE(1, 0)
-static uint8_t printed_size(const char *format, const char *end, va_list arguments, size_t size_max)
+bool failed_as(struct status status, const char *name)
 {
-    char beginning[2 * STATUS_MESSAGE_SIZE];
-    va_list copy;
-    (void)snprintf(beginning, sizeof beginning, "%.*s", (int)(end - format), format);
-    va_copy(copy, arguments);
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wformat-nonliteral" /* The whole format was checked. */
-    const int size = vsnprintf(NULL, 0, beginning, copy);
-#pragma GCC diagnostic pop
-    va_end(copy);
-    return (uint8_t)(size >= 0 && (size_t)size < size_max ? (size_t)size : size_max);
-}
-
-struct status fail_as(const char *name, enum status_code code, const char *format, ...)
-{
-    _Static_assert(STATUS_MESSAGE_SIZE <= UINT8_MAX, "a byte tells a place in the message");
-    struct status status = {.code = code, .name = name};
-    va_list arguments;
-    va_start(arguments, format);
-    int wanted = vsnprintf(status.message, sizeof status.message, format, arguments);
-    va_end(arguments);
-    cut_at_character(status.message, wanted);
-
-    const size_t size = strlen(status.message);
-    const char *conversion = strchr(format, '%');
-    va_start(arguments, format);
-    while (conversion != NULL && status.value_count < STATUS_VALUES_MAX) {
-        const char *end = conversion + 2 + strspn(conversion + 1, "-+ #0123456789.*hljzt");
-        if (end[-1] != '%') {
-            const uint8_t at = printed_size(format, conversion, arguments, size);
-            status.values[status.value_count].at = at;
-            status.values[status.value_count++].size =
-                (uint8_t)(printed_size(format, end, arguments, size) - at);
-        }
-        conversion = strchr(end, '%');
-    }
-    va_end(arguments);
-    return status;
+    return failed(status) && status.name != NULL && strcmp(status.name, name) == 0;
 }
 
 struct status wrap(struct status inner, const char *format, ...)
 {
-    struct status status = {.code = inner.code};
+    struct status status = inner;
     va_list arguments;
     va_start(arguments, format);
     int used = vsnprintf(status.message, sizeof status.message, format, arguments);
     va_end(arguments);
+    const size_t wrapped_size = inner.wrapped_size + strlen(status.message) + strlen(": ");
+    status.wrapped_size = (uint8_t)(wrapped_size < UINT8_MAX ? wrapped_size : UINT8_MAX);
     if (used < 0 || (size_t)used >= sizeof status.message) {
         cut_at_character(status.message, used);
         return status;

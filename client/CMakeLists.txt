@@ -215,12 +215,10 @@ if(WEB_PAGE)
     set(page ${CMAKE_CURRENT_SOURCE_DIR}/web/page)
     set(page_files ${CMAKE_CURRENT_BINARY_DIR}/page_files.c)
     file(GLOB_RECURSE page_sources CONFIGURE_DEPENDS ${page}/src/* ${page}/*.json ${page}/*.mjs)
-    # A problem or refusal that the page cannot word fails the build, too.
     add_custom_command(OUTPUT ${page_files}
-        COMMAND node ${page}/check_codes.mjs ${PROJECT_SOURCE_DIR}
         COMMAND ${page}/make_page.sh ${CMAKE_CURRENT_BINARY_DIR}/page ${page_files}
         DEPENDS ${page_sources} ${page}/make_page.sh ${page}/index.html ${page}/icon.svg
-            ${PROJECT_SOURCE_DIR}/server/health/problem_table.h ${PROJECT_SOURCE_DIR}/store/apply/refusal.c
+            ${CATALOGUE_SOURCES}
         VERBATIM)
 endif()
 add_custom_target(page DEPENDS ${page_files})

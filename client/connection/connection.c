@@ -435,7 +435,7 @@ static struct status explain_lost_answer(enum rpc_method method, struct status s
 }
 
 static void fill_error(struct connection_error *error, uint64_t code, struct slice message,
-                       struct rpc_failure failure)
+                       struct coded_failure failure)
 {
     if (error == NULL) {
         return;
@@ -455,7 +455,7 @@ static void fill_error(struct connection_error *error, uint64_t code, struct sli
 void connection_error_of(struct status status, struct connection_error *out)
 {
     fill_error(out, rpc_error_of_status(status.code), slice_of(status.message),
-               rpc_failure_of(&status));
+               coded_failure_of_status(&status));
 }
 
 static struct status ask(struct connection *connection, const struct connection_request *request)

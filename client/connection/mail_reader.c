@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "catalogue/mail.h"
 
 #define PROGRAM "muster-mime"
 #define BLOCK_SIZE 65536
@@ -133,21 +134,14 @@ static struct status run(struct slice file, struct buffer *answer, int *exit_cod
 
 static struct status read_refusal(struct slice answer)
 {
-    static const char *const names[] = {"mail_outlook", "mail_unknown", "mail_zipped"};
     const char *text = answer.data;
     const char *end = answer.size > 0 ? memchr(text, '\n', answer.size) : NULL;
     if (end == NULL) {
         return fail(STATUS_INVALID, PROGRAM " refuses the mail");
     }
     const struct slice name = {text, (size_t)(end - text)};
-    struct status status =
-        fail(STATUS_INVALID, "%.*s", (int)(answer.size - name.size - 1), end + 1);
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        if (slice_equal(name, slice_of(names[i]))) {
-            status.name = names[i];
-        }
-    }
-    return status;
+    const struct coded refusal = {.code = name, .text = {end + 1, answer.size - name.size - 1}};
+    return fail_coded(STATUS_INVALID, &refusal);
 }
 
 static struct status read_answer(struct slice answer, int exit_code, struct arena *arena,
@@ -164,9 +158,7 @@ static struct status read_answer(struct slice answer, int exit_code, struct aren
     answer = arena_try_copy(arena, answer);
     if (exit_code != 0 || answer.data == NULL ||
         failed(codec_decode(&rpc_triage_query_codec, CODEC_NAMES, answer, arena, &read))) {
-        return fail_as(
-            "mail_damaged", STATUS_INVALID,
-            "the mail is too damaged or too complex to be read\nGive its headers alone.");
+        return fail_as(STATUS_INVALID, CODED_MAIL_DAMAGED());
     }
     *out = (struct rpc_triage_query){.mails = read.mails};
     return OK;

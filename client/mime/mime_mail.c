@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "base/typed_text.h"
+#include "catalogue/mail.h"
 #include "mime_html.h"
 #include "mime_text.h"
 #include "parse/encoded_words.h"
@@ -47,9 +48,7 @@ static bool is_compound_file(struct slice bytes)
 
 static struct status refuse_outlook_file(void)
 {
-    return fail_as("mail_outlook", STATUS_INVALID,
-                   "Outlook's .msg cannot be read\nPaste the mail's headers (File, Properties), or "
-                   "convert it with msgconvert, from the package libemail-outlook-message-perl.");
+    return fail_as(STATUS_INVALID, CODED_MAIL_OUTLOOK());
 }
 
 static bool is_zip(struct slice bytes)
@@ -84,10 +83,7 @@ static bool is_zipped_mail(struct slice bytes)
 
 static struct status refuse_zip(void)
 {
-    return fail_as(
-        "mail_zipped", STATUS_INVALID,
-        "a mail in a ZIP archive cannot be read\nUnpack it, and give the .eml file. If the "
-        "archive came with the suspicious mail, paste that mail's headers.");
+    return fail_as(STATUS_INVALID, CODED_MAIL_ZIPPED());
 }
 
 /* NULL if the bytes are no mail. */
@@ -664,8 +660,5 @@ struct status mime_mail_read(struct slice file, struct arena *arena, struct code
     if (walk->has_zipped_mail && reading->count == 1) {
         return refuse_zip();
     }
-    return reading->count > 0 ? OK
-                              : fail_as("mail_unknown", STATUS_INVALID,
-                                        "this is not a mail\nGive an .eml file, a mail's headers, "
-                                        "or a forwarded text with its lines From and Subject.");
+    return reading->count > 0 ? OK : fail_as(STATUS_INVALID, CODED_MAIL_UNKNOWN());
 }

@@ -20,6 +20,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "catalogue/search_text.h"
 #include "protocol/deliveries.h"
 
 /* A '>' closes an address, or begins a quoted line. */
@@ -60,16 +61,12 @@ struct reader {
 
 static struct status refuse_text(void)
 {
-    return fail_as("delivery_text", STATUS_INVALID,
-                   "only senders, recipients and Message-IDs can be searched for\n"
-                   "Write from:ann@example.com, to:bob or message_id:<1@example.com>, "
-                   "or just the value.");
+    return fail_as(STATUS_INVALID, CODED_DELIVERY_TEXT());
 }
 
 static struct status refuse_count(void)
 {
-    return fail_as("delivery_count", STATUS_INVALID, "give at most %d addresses",
-                   RPC_DELIVERY_WORDS_MAX);
+    return fail_as(STATUS_INVALID, CODED_DELIVERY_COUNT(RPC_DELIVERY_WORDS_MAX));
 }
 
 static bool has(struct slice text, char byte)

@@ -5,13 +5,13 @@
  */
 #include "protocol/search_terms.h"
 
+#include "catalogue/search_text.h"
 #include "search_value.h"
 
 static struct status begin_term(struct search_terms *terms, struct arena *arena)
 {
     if (terms->count == SEARCH_TERMS_MAX) {
-        return fail_as("search_too_long", STATUS_INVALID, "a search has at most %d criteria",
-                       SEARCH_TERMS_MAX);
+        return fail_as(STATUS_INVALID, CODED_SEARCH_TOO_LONG(SEARCH_TERMS_MAX));
     }
     struct search_choice *choices = arena_alloc(arena, SEARCH_VALUE_CHOICES_MAX, sizeof *choices);
     terms->items[terms->count++] = (struct search_term){.choices = choices};

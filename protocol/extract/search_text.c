@@ -19,6 +19,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "catalogue/search_text.h"
 #include "search_value.h"
 
 struct token {
@@ -535,8 +536,7 @@ static struct status add_terms(const struct token *tokens, size_t count, struct 
         } else if (failed(status)) {
             return status;
         } else if (terms->count == SEARCH_TERMS_MAX) {
-            return fail_as("search_too_long", STATUS_INVALID, "a search has at most %d criteria",
-                           SEARCH_TERMS_MAX);
+            return fail_as(STATUS_INVALID, CODED_SEARCH_TOO_LONG(SEARCH_TERMS_MAX));
         } else {
             terms->items[terms->count++] = term;
         }
@@ -556,14 +556,10 @@ static struct status take_time(const struct token *token, struct search_terms *t
     struct slice *time = token->key == since_key ? &terms->since : &terms->until;
     struct period unused;
     if (token->excludes || time->size > 0) {
-        return fail_as("search_period", STATUS_INVALID,
-                       "a search has one period\nGive %s: once, and without \"-\".", token->key);
+        return fail_as(STATUS_INVALID, CODED_SEARCH_PERIOD(token->key));
     }
     if (!search_time_parse(token->value, 0, &unused)) {
-        return fail_as("search_time", STATUS_INVALID,
-                       "not a valid %s; for example: 2026-01-31, yesterday, today, 2h, 7d or "
-                       "2026-01-31T08:00:00Z",
-                       token->key);
+        return fail_as(STATUS_INVALID, CODED_SEARCH_TIME(token->key));
     }
     *time = token->value;
     return OK;

@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "base/clock.h"
+#include "catalogue/search_text.h"
 #include "protocol/pivot.h"
 #include "protocol/record_result.h"
 #include "protocol/record_verdict.h"
@@ -88,8 +89,7 @@ struct status search_key_refuse(struct slice name, const char *names, const char
             (void)snprintf(guess, sizeof guess, "Did you mean %.*s? ", SLICE_ARG(key));
         }
     }
-    return fail_as("search_key", STATUS_INVALID, "there is no key \"%.*s\"\n%s%s",
-                   SLICE_ARG(slice_cut(name, 40)), guess, advice);
+    return fail_as(STATUS_INVALID, CODED_SEARCH_KEY(slice_cut(name, 40), guess, advice));
 }
 
 /* ---- The looks of a value ---- */
@@ -280,8 +280,7 @@ bool search_time_parse(struct slice text, uint64_t now_ms, struct period *out)
 
 static struct status refuse(enum record_key_kind kind, struct slice name)
 {
-    return fail_as("search_value", STATUS_INVALID, "not a valid %.*s; for example: %s",
-                   SLICE_ARG(name), key_row_get(kind)->example);
+    return fail_as(STATUS_INVALID, CODED_SEARCH_VALUE(name, key_row_get(kind)->example));
 }
 
 struct status search_choice_check(struct search_choice choice, struct slice name)

@@ -7,6 +7,8 @@
 
 #include <strings.h>
 
+#include "catalogue/access.h"
+
 struct status password_judge(struct slice password, struct slice name)
 {
     const char *bytes = password.data;
@@ -15,13 +17,11 @@ struct status password_judge(struct slice password, struct slice name)
         length += ((unsigned char)bytes[i] & 0xC0U) != 0x80U; /* Not within a character. */
     }
     if (length < PASSWORD_LENGTH_MIN || password.size > PASSWORD_SIZE_MAX) {
-        return fail_as("password_length", STATUS_INVALID,
-                       "a password must have at least %d characters, and at most %d bytes",
-                       PASSWORD_LENGTH_MIN, PASSWORD_SIZE_MAX);
+        return fail_as(STATUS_INVALID,
+                       CODED_PASSWORD_LENGTH(PASSWORD_LENGTH_MIN, PASSWORD_SIZE_MAX));
     }
     if (password.size == name.size && strncasecmp(password.data, name.data, name.size) == 0) {
-        return fail_as("password_is_name", STATUS_INVALID,
-                       "the password must differ from the name");
+        return fail_as(STATUS_INVALID, CODED_PASSWORD_IS_NAME());
     }
     return OK;
 }

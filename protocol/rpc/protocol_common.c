@@ -75,15 +75,6 @@ static const struct codec_field freshness_fields[] = {
 };
 const struct codec rpc_freshness_codec = CODEC(struct rpc_freshness, "freshness", freshness_fields);
 
-static const struct codec_field problem_value_fields[] = {
-    CODEC_FIELD(struct rpc_problem_value, 1, name, CODEC_TEXT, RPC_WORD_SIZE_MAX),
-    CODEC_OPTIONAL(struct rpc_problem_value, 2, text, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct rpc_problem_value, 3, count, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct rpc_problem_value, 4, at_ms, CODEC_U64, UINT64_MAX),
-};
-const struct codec rpc_problem_value_codec =
-    CODEC(struct rpc_problem_value, "problem_value", problem_value_fields);
-
 static const struct codec_field problem_fields[] = {
     CODEC_FIELD(struct rpc_problem, 1, what, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_FIELD(struct rpc_problem, 2, remedy, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
@@ -91,8 +82,8 @@ static const struct codec_field problem_fields[] = {
     CODEC_OPTIONAL(struct rpc_problem, 4, severe, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_problem, 5, topic, CODEC_TEXT, RPC_ID_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_problem, 6, code, CODEC_TEXT, RPC_WORD_SIZE_MAX),
-    CODEC_NESTED_OPTIONAL(struct rpc_problem, 7, values, CODEC_LIST, RPC_PROBLEM_VALUES_MAX,
-                          &rpc_problem_value_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_problem, 7, values, CODEC_LIST, CODED_VALUES_MAX,
+                          &coded_value_codec),
 };
 const struct codec rpc_problem_codec = CODEC(struct rpc_problem, "problem", problem_fields);
 

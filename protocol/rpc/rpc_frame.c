@@ -131,16 +131,16 @@ static void parse_request(struct reader *reader, struct rpc_frame *out)
 }
 
 /* What is not [name, values...] is no name: the message is enough to act on. */
-static struct rpc_failure parse_failure(struct slice result)
+static struct coded_failure parse_failure(struct slice result)
 {
     struct reader reader = {
         .at = result.data, .end = (const uint8_t *)result.data + result.size, .good = true};
     const uint64_t count = enter_array(&reader);
-    struct rpc_failure failure = {.name = next_text(&reader)};
+    struct coded_failure failure = {.name = next_text(&reader)};
     while (failure.value_count + 1 < count && failure.value_count < STATUS_VALUES_MAX) {
         failure.values[failure.value_count++] = next_text(&reader);
     }
-    return reader.good ? failure : (struct rpc_failure){0};
+    return reader.good ? failure : (struct coded_failure){0};
 }
 
 static void parse_response(struct reader *reader, struct rpc_frame *out)
@@ -233,18 +233,7 @@ void rpc_frame_begin_result(struct buffer *out, uint32_t id)
     append_byte(out, 0xC0);
 }
 
-struct rpc_failure rpc_failure_of(const struct status *status)
-{
-    struct rpc_failure failure = {.name = slice_of(status->name == NULL ? "" : status->name),
-                                  .value_count = status->value_count};
-    for (size_t i = 0; i < failure.value_count; i++) {
-        failure.values[i] = (struct slice){.data = status->message + status->values[i].at,
-                                           .size = status->values[i].size};
-    }
-    return failure;
-}
-
-static bool append_failure(struct buffer *out, const struct rpc_failure *failure)
+static bool append_failure(struct buffer *out, const struct coded_failure *failure)
 {
     if (failure->name.size == 0) {
         append_byte(out, 0xC0);
@@ -259,7 +248,7 @@ static bool append_failure(struct buffer *out, const struct rpc_failure *failure
 }
 
 bool rpc_frame_named_error(struct buffer *out, uint32_t id, uint64_t error, struct slice message,
-                           const struct rpc_failure *failure)
+                           const struct coded_failure *failure)
 {
     append_byte(out, 0x94);
     append_byte(out, 1);
@@ -271,5 +260,5 @@ bool rpc_frame_named_error(struct buffer *out, uint32_t id, uint64_t error, stru
 
 bool rpc_frame_error(struct buffer *out, uint32_t id, uint64_t error, struct slice message)
 {
-    return rpc_frame_named_error(out, id, error, message, &(struct rpc_failure){0});
+    return rpc_frame_named_error(out, id, error, message, &(struct coded_failure){0});
 }

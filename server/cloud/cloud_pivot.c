@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "catalogue/cloud.h"
 #include "cloud_state.h"
 #include "https/scopes.h"
 #include "protocol/json_write.h"
@@ -62,21 +63,17 @@ struct status cloud_check_client(struct cloud *cloud, const char *scope, enum re
     struct status status =
         store_credential(cloud->context.store, &arena, (struct slice){0}, &client);
     if (status.code == STATUS_NOT_FOUND) {
-        status = fail_as("credential_missing", STATUS_NOT_FOUND,
-                         "there is no API client to ask Cisco XDR with\n"
-                         "`muster credentials add NAME --client-id ID` stores one.");
+        status = fail_as(STATUS_NOT_FOUND, CODED_CREDENTIAL_MISSING());
     } else if (!failed(status)) {
         status = region_parse(client.region, region);
     }
     if (!failed(status) && client.verified_at_ms != 0 && !client.verified) {
-        status = fail_as("credential_refused", STATUS_REFUSED,
-                         "the cloud refuses the API client: %.*s", SLICE_ARG(client.error));
+        status = fail_as(STATUS_REFUSED, CODED_CREDENTIAL_REFUSED(client.error));
     } else if (!failed(status) && client.verified &&
                !scopes_cover(client.scopes, slice_of(scope))) {
         /* The portal offers whole scopes only. */
-        status = fail_as("credential_scope", STATUS_REFUSED,
-                         "the API client lacks the scope %.*s\n" SCOPE_REMEDY,
-                         (int)strcspn(scope, "/:"), scope);
+        status = fail_as(STATUS_REFUSED,
+                         CODED_CREDENTIAL_SCOPE(((struct slice){scope, strcspn(scope, "/:")})));
     }
     arena_release(&arena);
     return status;

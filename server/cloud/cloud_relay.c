@@ -16,6 +16,7 @@
 #include <string.h>
 
 #include "base/log.h"
+#include "catalogue/cloud.h"
 #include "cloud_state.h"
 #include "https/scopes.h"
 
@@ -59,14 +60,10 @@ static struct status check_organisation(struct cloud *cloud, struct slice tenant
         store_credential(cloud->context.store, &arena, (struct slice){0}, &client);
 
     if (!failed(status) && client.verified_at_ms == 0) {
-        status = fail_as("credential_untested", STATUS_BUSY, "the API client is being tested");
+        status = fail_as(STATUS_BUSY, CODED_CREDENTIAL_UNTESTED());
     } else if (!failed(status) && organisation_is_known(client.organisation) &&
                !slice_equal(client.organisation, tenant)) {
-        status =
-            fail_as("relay_organisation", STATUS_REFUSED,
-                    "the relay's module is in the organisation %.*s, and the selected API client "
-                    "belongs to %.*s",
-                    SLICE_ARG(tenant), SLICE_ARG(client.organisation));
+        status = fail_as(STATUS_REFUSED, CODED_RELAY_ORGANISATION(tenant, client.organisation));
     }
     arena_release(&arena);
     return status;
@@ -81,9 +78,8 @@ struct status cloud_may_relay(struct cloud *cloud, const struct registration_vie
         return status;
     }
     if (!slice_equal(registration->region, slice_of(region_name(of_client)))) {
-        return fail_as("relay_region", STATUS_REFUSED,
-                       "the API client belongs to %s, and the registration to %.*s",
-                       region_name(of_client), SLICE_ARG(registration->region));
+        return fail_as(STATUS_REFUSED,
+                       CODED_RELAY_REGION(region_name(of_client), registration->region));
     }
     return registration->tenant.size > 0 ? check_organisation(cloud, registration->tenant) : OK;
 }

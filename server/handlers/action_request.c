@@ -10,6 +10,7 @@
 #include "appliance/visit.h"
 #include "base/random.h"
 #include "case_view.h"
+#include "catalogue/actions.h"
 #include "node/audit_reason.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -80,9 +81,7 @@ struct status action_check_role(const struct call *call)
 {
     if (strcmp(call->daemon->config.respond_role, "admin") == 0 &&
         call->caller.role < RPC_ROLE_ADMIN) {
-        return fail_as(
-            "respond_role", STATUS_UNAUTHORIZED,
-            "response actions need the role admin here, as set by the option `respond_role`");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_RESPOND_ROLE());
     }
     return OK;
 }
@@ -96,8 +95,7 @@ static struct status check_request(const struct call *call, struct slice reason,
     /* Release 0.2.0 took blanks as the reason for an action in the cloud. */
     if (call->row == &rpc_methods[RPC_PIVOT_ACT] ? reason.size == 0
                                                  : !audit_reason_is_given(reason)) {
-        return fail_as("action_reason", STATUS_INVALID,
-                       "a response action needs a reason, for the audit log");
+        return fail_as(STATUS_INVALID, CODED_ACTION_REASON());
     }
     if (id.size != 0 && id.size != PIVOT_REQUEST_SIZE) {
         return fail(STATUS_INVALID, "request_id must be %d bytes long", PIVOT_REQUEST_SIZE);
@@ -205,7 +203,5 @@ struct status action_gateways(struct call *call, enum action_target target, stru
     }
     return name.size > 0 ? fail(STATUS_NOT_FOUND, "no appliance of this name has REST access\n"
                                                   "`muster appliance login list` lists them.")
-                         : fail_as("no_rest_access", STATUS_NOT_FOUND,
-                                   "no appliance has REST access\nGive it with "
-                                   "`muster appliance login add NAME --rest-url URL`.");
+                         : fail_as(STATUS_NOT_FOUND, CODED_NO_REST_ACCESS());
 }

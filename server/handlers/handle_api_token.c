@@ -9,6 +9,7 @@
 #include "base/hex.h"
 #include "base/random.h"
 #include "base/secret.h"
+#include "catalogue/access.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -57,9 +58,7 @@ static struct status check_name(struct call *call, struct slice name)
         return status;
     }
     if (has_token(tokens, name)) {
-        return fail_as("api_token_exists", STATUS_REFUSED,
-                       "there is already an API token %s\nChoose another name, or revoke it first.",
-                       text);
+        return fail_as(STATUS_REFUSED, CODED_API_TOKEN_EXISTS(text));
     }
     return tokens.count < STORE_API_TOKENS_MAX
                ? OK

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "case_view.h"
+#include "catalogue/actions.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -47,9 +48,7 @@ static struct status check_text(const char *what, struct slice text, size_t unit
     size_t units = utf16_units(text);
     return units <= units_max
                ? OK
-               : fail_as("text_too_long", STATUS_INVALID,
-                         "%s has %zu characters, but only %zu are allowed\nShorten it.", what,
-                         units, units_max);
+               : fail_as(STATUS_INVALID, CODED_TEXT_TOO_LONG(what, units, units_max));
 }
 
 /* The words of the cloud's data model that observables are of; those that mail is found by have one form. */

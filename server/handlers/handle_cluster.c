@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "base/fault.h"
+#include "catalogue/cluster.h"
 #include "cluster/join.h"
 #include "cluster/leave.h"
 #include "cluster/membership_worker.h"
@@ -399,10 +400,7 @@ static struct status may_lead(const struct call *call, const struct member *memb
 {
     const struct neighbour *told = neighbours_find(call->daemon->neighbours, member->node_id);
     if (!is_voter(call, member->node_id)) {
-        return fail_as("no_vote", STATUS_REFUSED,
-                       "%.*s has no vote, and only voters can lead\n"
-                       "`muster cluster members` shows who votes.",
-                       SLICE_ARG(member->name));
+        return fail_as(STATUS_REFUSED, CODED_NO_VOTE(member->name));
     }
     if (member->quarantine != QUARANTINE_NONE) {
         return fail(STATUS_REFUSED,

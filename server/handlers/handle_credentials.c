@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/secret.h"
+#include "catalogue/cloud.h"
 #include "handlers.h"
 #include "health/views.h"
 #include "https/region.h"
@@ -154,9 +155,7 @@ static struct status check_members_know_apjc(struct call *call)
     const struct member *members = list.items;
     for (size_t i = 0; !failed(status) && i < list.count; i++) {
         if (members[i].standing != STANDING_REMOVED && members[i].level < APJC_LEVEL) {
-            status = fail_as("region_needs_upgrade", STATUS_REFUSED,
-                             "region APJC needs release 0.3.0; upgrade %.*s first",
-                             SLICE_ARG(members[i].name));
+            status = fail_as(STATUS_REFUSED, CODED_REGION_NEEDS_UPGRADE(members[i].name));
         }
     }
     return status;
@@ -201,11 +200,7 @@ static struct status find_present(struct call *call, struct addition *addition)
         return OK;
     }
     if (!failed(status) && !params->replace) {
-        return fail_as(
-            "credential_exists", STATUS_REFUSED,
-            "an API client called %.*s already exists\n"
-            "To replace it: `muster credentials add %.*s --replace`. Or give another name.",
-            SLICE_ARG(params->name), SLICE_ARG(params->name));
+        return fail_as(STATUS_REFUSED, CODED_CREDENTIAL_EXISTS(params->name, params->name));
     }
     return status;
 }
@@ -234,8 +229,7 @@ static struct status prepare(struct call *call, const struct rpc_credential_add 
         status = choose_region(call, addition);
     }
     if (!failed(status) && (addition->next.client_id.size == 0 || params->password.size == 0)) {
-        status =
-            fail_as("credential_empty", STATUS_INVALID, "client id and password cannot be empty");
+        status = fail_as(STATUS_INVALID, CODED_CREDENTIAL_EMPTY());
     }
     if (!failed(status)) {
         status = seal_password(call, addition);
@@ -271,18 +265,10 @@ static struct status store_addition(struct call *call, const struct addition *ad
 /* The one in use stays: say why, and what else can be done. */
 static struct status keep_present(struct call *call, struct status status)
 {
-    bool refused = status.code == STATUS_REFUSED;
-    struct slice words =
-        view_text(&call->arena, "%s: %s; the current API client stays in use\n%s",
-                  refused ? "the cloud refuses the new API client" : "the cloud could not be asked",
-                  status.message,
-                  refused ? "Check its id and its password, and repeat the command."
-                          : "Repeat the command later. With --force it is replaced untested.");
-    const struct status named =
-        refused ? fail_as("credential_kept", status.code, "%s", status.message)
-                : fail_as("credential_not_tried", status.code, "%s", status.message);
-    return call_named_error(call, refused ? RPC_REFUSED : RPC_UNREACHABLE, words,
-                            rpc_failure_of(&named));
+    if (status.code == STATUS_REFUSED) {
+        return call_error_as(call, RPC_REFUSED, CODED_CREDENTIAL_KEPT(&status));
+    }
+    return call_error_as(call, RPC_UNREACHABLE, CODED_CREDENTIAL_NOT_TRIED(&status));
 }
 
 static struct status judge_trial(struct call *call, const struct addition *addition,

@@ -9,6 +9,7 @@
 #include "appliance/gateway.h"
 #include "appliance/survey.h"
 #include "appliance/term.h"
+#include "catalogue/actions.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -77,13 +78,10 @@ struct status action_check_listing(const struct term *term, struct slice given,
     const struct record_observable site = term_site(term);
     const struct rpc_own_domain *domain = own_domain_find(own, &site);
     if (domain != NULL) {
-        return fail_as("own_domain", STATUS_REFUSED,
-                       "%.*s is your own domain, and cannot be listed\n"
-                       "`muster domain list` shows your domains.",
-                       SLICE_ARG(slice_cut(domain->domain, 80)));
+        return fail_as(STATUS_REFUSED, CODED_OWN_DOMAIN(slice_cut(domain->domain, 80)));
     }
     if (site.internal) {
-        return fail_as("internal_address", STATUS_REFUSED, "this is an internal address");
+        return fail_as(STATUS_REFUSED, CODED_INTERNAL_ADDRESS());
     }
     if (!term_matches(term, given)) {
         return fail(STATUS_INVALID,

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "catalogue/site.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -167,8 +168,7 @@ static struct status join_domains(const struct codec_list *list, struct buffer *
         char buffer[RECORD_KEY_SIZE_MAX + 1];
         struct slice name;
         if (!record_key_normalise(RECORD_KEY_DOMAIN, names[i], buffer, &name)) {
-            return fail_as("domain_invalid", STATUS_INVALID, "not a valid domain: %.*s",
-                           SLICE_ARG(slice_cut(names[i], 80)));
+            return fail_as(STATUS_INVALID, CODED_DOMAIN_INVALID(slice_cut(names[i], 80)));
         }
         buffer_print(out, "%s%.*s", i > 0 ? "," : "", SLICE_ARG(name));
     }

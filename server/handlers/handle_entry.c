@@ -8,6 +8,7 @@
 #include "appliance/rest.h"
 #include "appliance/shell.h"
 #include "appliance/survey.h"
+#include "catalogue/site.h"
 #include "handlers.h"
 #include "node/audit_reason.h"
 #include "node/call.h"
@@ -394,8 +395,7 @@ struct status handle_entry_accept(struct call *call, const struct rpc_entry_acce
         return status;
     }
     if (!audit_reason_is_given(in->reason)) {
-        return call_fail_unchanged(call,
-                                   fail_as("reason_needed", STATUS_INVALID, "a reason is needed"));
+        return call_fail_unchanged(call, fail_as(STATUS_INVALID, CODED_REASON_NEEDED()));
     }
     if (entry->look.sight == SIGHT_NONE || sight_is_unregistered(entry->look.sight)) {
         return call_fail_unchanged(call, fail(STATUS_REFUSED,

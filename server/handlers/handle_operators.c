@@ -9,6 +9,7 @@
 #include "base/hex.h"
 #include "base/secret.h"
 #include "base/x509.h"
+#include "catalogue/access.h"
 #include "handlers.h"
 #include "health/deep_read.h"
 #include "health/views.h"
@@ -76,10 +77,9 @@ static struct status check_replaced(struct call *call, const struct rpc_operator
         }
         *replaced = true;
         if (all[i].role != role && !params->replace) {
-            status = fail_as("user_exists", STATUS_REFUSED,
-                             "%.*s is already a user, with the role %s\n"
-                             "Choose another name, or use --replace.",
-                             SLICE_ARG(params->name), rpc_role_name((enum rpc_role)all[i].role));
+            status =
+                fail_as(STATUS_REFUSED,
+                        CODED_USER_EXISTS(params->name, rpc_role_name((enum rpc_role)all[i].role)));
         }
     }
     return status;

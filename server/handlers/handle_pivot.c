@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "catalogue/actions.h"
 #include "cloud/cloud_pivot.h"
 #include "handlers.h"
 #include "https/investigate.h"
@@ -276,8 +277,12 @@ static struct status read_one(struct call *call, const struct rpc_pivot_one *in,
         status = pivot_normalise(in->observable.type, in->observable.value, &call->arena, out);
     }
     if (!failed(status) && out->internal) {
-        return fail_as("internal_address", STATUS_INVALID,
-                       "this is an internal address: it is never looked up in the cloud");
+        return fail_coded(
+            STATUS_INVALID,
+            &(struct coded){
+                .code = slice_of(CODE_INTERNAL_ADDRESS),
+                .text =
+                    slice_of("this is an internal address: it is never looked up in the cloud")});
     }
     return status;
 }

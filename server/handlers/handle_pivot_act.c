@@ -10,6 +10,7 @@
 
 #include "action_request.h"
 #include "case_view.h"
+#include "catalogue/actions.h"
 #include "cloud/cloud_pivot.h"
 #include "handlers.h"
 #include "node/call.h"
@@ -187,9 +188,7 @@ static void on_offer(struct cloud_ask *ask, struct status status)
     struct act_state *state = call->state;
     const struct rpc_pivot_action *offer = failed(status) ? NULL : find_offer(state);
     if (!failed(status) && offer == NULL) {
-        status = fail_as("action_not_offered", STATUS_REFUSED,
-                         "Cisco XDR offers no such action for this observable\n"
-                         "`muster pivot menu VALUE` lists those that it offers.");
+        status = fail_as(STATUS_REFUSED, CODED_ACTION_NOT_OFFERED());
     }
     if (call->answered) { /* Its deadline passed: nobody waits, so nothing is done. */
     } else if (offer == NULL) {
@@ -220,7 +219,7 @@ struct status handle_pivot_act(struct call *call, const struct rpc_pivot_act *in
     const struct record_observable *asked = &state->params.observable;
     status = pivot_normalise(asked->type, asked->value, &call->arena, &state->observable);
     if (!failed(status) && state->observable.internal) {
-        status = fail_as("internal_address", STATUS_INVALID, "this is an internal address");
+        status = fail_as(STATUS_INVALID, CODED_INTERNAL_ADDRESS());
     }
     if (failed(status)) {
         return status;

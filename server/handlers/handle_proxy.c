@@ -14,6 +14,7 @@
 #include "base/hex.h"
 #include "base/random.h"
 #include "base/secret.h"
+#include "catalogue/access.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -141,10 +142,7 @@ static bool is_plain_name(struct slice name)
 static struct status check_encoding(struct slice name)
 {
     if (name.size > 0 && (!slice_is_text(name) || memchr(name.data, '?', name.size) != NULL)) {
-        return fail_as(
-            "proxy_encoding", STATUS_INVALID,
-            "the reverse proxy sent a name that is not UTF-8, or has '?' for a character\n"
-            "Have it send UTF-8. With mod_auth_openidc: OIDCPassClaimsAs environment none");
+        return fail_as(STATUS_INVALID, CODED_PROXY_ENCODING());
     }
     return OK;
 }

@@ -9,6 +9,7 @@
 
 #include "appliance/survey.h"
 #include "base/secret.h"
+#include "catalogue/cloud.h"
 #include "cloud/device_secrets.h"
 #include "cluster/registration_advice.h"
 #include "handlers.h"
@@ -240,10 +241,7 @@ static struct status check_register(struct call *call, struct rpc_register *para
     }
     params->token = slice_trim(params->token, is_blank);
     if (!is_registration_token(params->token)) {
-        return fail_as("registration_token_form", STATUS_INVALID,
-                       "a registration token has up to %d printable characters and no "
-                       "spaces; get one from the portal and paste all of it",
-                       REGISTRATION_TOKEN_SIZE_MAX);
+        return fail_as(STATUS_INVALID, CODED_REGISTRATION_TOKEN_FORM(REGISTRATION_TOKEN_SIZE_MAX));
     }
     return OK;
 }
@@ -336,7 +334,7 @@ static struct status begin_relay(struct call *call, const struct rpc_register *p
             : cloud_may_relay(call->daemon->cloud, present);
     if (failed(status)) {
         return call_named_error(call, RPC_REFUSED, slice_of(status.message),
-                                rpc_failure_of(&status));
+                                coded_failure_of_status(&status));
     }
     return propose_begin(call, params, machine, present->epoch + 1, true);
 }
@@ -361,15 +359,10 @@ struct status handle_registration_register(struct call *call, const struct rpc_r
         return record_appliance(call, &params, &machine, present.epoch + 1);
     }
     if (params.token.size == 0) {
-        return fail_as("registration_token_missing", STATUS_INVALID,
-                       "a registration token is needed; fetch one from the "
-                       "portal");
+        return fail_as(STATUS_INVALID, CODED_REGISTRATION_TOKEN_MISSING());
     }
     if (!connector && !speaks_exchange(call)) {
-        return fail_as("method_missing", STATUS_REFUSED,
-                       "muster cannot register a device at the vendor's cloud itself; the "
-                       "token was not sent\nRun `muster registration enable REGION --through "
-                       "appliance` and follow what it says.");
+        return fail_as(STATUS_REFUSED, CODED_METHOD_MISSING());
     }
     return propose_begin(call, &params, &machine, present.epoch + 1, connector);
 }
@@ -385,10 +378,7 @@ static struct status check_registered_machine(struct call *call, const struct sc
     const struct status status = check_scope(call, scope, &machine);
     if (!failed(status) && scope->machine.size > 0 && present->node_id != 0 &&
         present->node_id != machine.node_id) {
-        return fail_as("not_registered_machine", STATUS_REFUSED,
-                       "the cluster is registered in machine mode as a machine other than %.*s\n"
-                       "Leave the machine out: muster registration %s",
-                       SLICE_ARG(machine.name), scope->verb);
+        return fail_as(STATUS_REFUSED, CODED_NOT_REGISTERED_MACHINE(machine.name, scope->verb));
     }
     return status;
 }
@@ -410,8 +400,7 @@ static struct status check_deregistration(struct call *call,
         status = cloud_may_relay(call->daemon->cloud, present);
     } else if (registration_is_through(present, REGISTRATION_THROUGH_CONNECTOR) &&
                !failed(view_registration(call->daemon, &call->arena, &view)) && view.lost) {
-        status = fail_as("registered_machine_lost", STATUS_REFUSED,
-                         "the registered machine %.*s is not a member", SLICE_ARG(view.machine));
+        status = fail_as(STATUS_REFUSED, CODED_REGISTERED_MACHINE_LOST(view.machine));
     }
     if (!failed(status) || status.code == STATUS_BUSY) {
         return OK;
@@ -420,7 +409,7 @@ static struct status check_deregistration(struct call *call,
                             view_text(&call->arena, "%.*s; nothing was deregistered\n%s",
                                       (int)strcspn(status.message, "\n"), status.message,
                                       registration_advice_stuck(present->through)),
-                            rpc_failure_of(&status));
+                            coded_failure_of_status(&status));
 }
 
 struct status handle_registration_deregister(struct call *call, const struct rpc_deregister *in)

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "catalogue/site.h"
 #include "handlers.h"
 #include "health/forecast.h"
 #include "node/call.h"
@@ -249,9 +250,7 @@ static struct status keep_to_trial(struct retention_job *job, struct slice id)
     if (!read_id(id, &shown) || shown.reason != DELETION_AGE ||
         shown.sequence > job->rules.last_sequence ||
         job->rules.classes[shown.retention_class].cutoff_ms > shown.before_ms + RETENTION_DAY_MS) {
-        return call_fail_unchanged(job->call,
-                                   fail_as("figures_outdated", STATUS_NOT_FOUND,
-                                           "the figures that were shown are out of date"));
+        return call_fail_unchanged(job->call, fail_as(STATUS_NOT_FOUND, CODED_FIGURES_OUTDATED()));
     }
     job->rules.last_sequence = shown.sequence;
     return OK;
@@ -320,9 +319,7 @@ static struct status on_planned_to_confirm(struct retention_job *job)
         confirm->reason == DELETION_FUTURE &&
         job->rules.classes[confirm->retention_class].future.complete_from_ms != 0;
     if (confirm->record_count == 0 && !corrects_period) {
-        return call_fail_unchanged(call, fail_as("plan_outdated", STATUS_NOT_FOUND,
-                                                 "this plan is out of date\nSee the present "
-                                                 "ones: muster retention status."));
+        return call_fail_unchanged(call, fail_as(STATUS_NOT_FOUND, CODED_PLAN_OUTDATED()));
     }
     return call_propose(
         call,

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "catalogue/search_text.h"
 #include "handlers.h"
 #include "reports/search_gaps.h"
 #include "search/message_finder.h"
@@ -71,8 +72,7 @@ static struct status fill_page(struct search *search)
             finder->position = finder->last_visited;
             return search->page.view.records.count > 0
                        ? OK
-                       : fail_as("delivery_slow", STATUS_REFUSED,
-                                 "the search takes too long\nAdd a whole address.");
+                       : fail_as(STATUS_REFUSED, CODED_DELIVERY_SLOW());
         }
         (void)find_some(search, &status);
     }

@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "base/secret.h"
+#include "catalogue/access.h"
 #include "directory_sessions.h"
 #include "handlers.h"
 #include "node/call.h"
@@ -48,7 +49,7 @@ static struct status refuse_sign_in(struct call *call, struct slice name, const 
     log_event(LOG_LEVEL_WARNING, "a sign-in to the web page was refused",
               log_text("origin", call->caller.origin));
     access_note_sign_in(call, name, account, false);
-    return fail_as("sign_in_wrong", STATUS_UNAUTHORIZED, "the name or the password is wrong");
+    return fail_as(STATUS_UNAUTHORIZED, CODED_SIGN_IN_WRONG());
 }
 
 /* `directory` is NULL for a local user. */
@@ -129,9 +130,7 @@ static struct status count_try(struct call *call, struct slice name, struct slic
 {
     uint64_t wait_ms = session_try(call->daemon->sessions, name, origin, clock_monotonic_ms());
     if (wait_ms > 0) {
-        return fail_as("password_wait", STATUS_BUSY,
-                       "too many wrong passwords: try again in %llu s",
-                       (unsigned long long)(wait_ms + 999) / 1000);
+        return fail_as(STATUS_BUSY, CODED_PASSWORD_WAIT((wait_ms + 999) / 1000));
     }
     return OK;
 }
@@ -294,7 +293,7 @@ struct status handle_session_close(struct call *call, const struct rpc_empty *in
 static struct status confirm(struct call *call, struct session *session, bool is_right)
 {
     if (!is_right) {
-        return fail_as("password_wrong", STATUS_UNAUTHORIZED, "the password is wrong");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_PASSWORD_WRONG());
     }
     session_forgive(call->daemon->sessions, slice_of(session->name), slice_of(session->origin));
     session->confirmed_at_ms = clock_monotonic_ms();
@@ -463,9 +462,10 @@ struct status add_web_operator(struct call *call, const struct rpc_operator_add 
     struct web_operator *added = arena_alloc(&call->arena, 1, sizeof *added);
     struct status status = password_judge(params->web, params->name);
     if (!failed(status) && exists) {
-        status =
-            fail_as("user_exists", STATUS_REFUSED,
-                    "%.*s is already a user\nSet the password instead.", SLICE_ARG(params->name));
+        /* The released name, with a remedy of its own. */
+        struct coded taken = coded_make(&call->arena, CODED_USER_HAS_LOGIN(params->name));
+        taken.code = slice_of(CODE_USER_EXISTS);
+        status = fail_coded(STATUS_REFUSED, &taken);
     }
     if (failed(status)) {
         return status;

@@ -17,6 +17,7 @@
 #include "base/hex.h"
 #include "base/random.h"
 #include "base/secret.h"
+#include "catalogue/access.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/resume_messages.h"
@@ -344,8 +345,7 @@ static struct status become_operator(struct call *call)
     }
     if (session->generation != 0 && found.role != RPC_ROLE_ADMIN &&
         call->row == &rpc_methods[RPC_OPERATOR_PASSWORD]) {
-        return fail_as("password_in_directory", STATUS_UNAUTHORIZED,
-                       "change your password in the directory");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_PASSWORD_IN_DIRECTORY());
     }
     if (now_ms > session->confirmed_at_ms + SESSION_CONFIRMED_MS && wants_password(call)) {
         return fail(STATUS_UNAUTHORIZED, "[confirm] this action requires your password\n"

@@ -32,26 +32,26 @@ static void list_trouble(const struct feed_trouble *one, struct problem_list *li
     const struct rpc_feed_health *health = &one->health;
     if (health->files_unread > 0) {
         topic_of(list, "feed-files", slice_of(one->source));
-        add(list, PROBLEM_FEED_FILES,
+        add(list, CODE_PROBLEM_FEED_FILES,
             VALUES(.feed = slice_of(one->source), .count = health->files_unread));
     }
     if (health->lacks_serial) {
         topic_of(list, "feed-serial", slice_of(one->source));
-        add(list, PROBLEM_FEED_SERIAL, VALUES(.feed = slice_of(one->source)));
+        add(list, CODE_PROBLEM_FEED_SERIAL, VALUES(.feed = slice_of(one->source)));
     }
     if (health->is_full) {
         topic_of(list, "feed-full", slice_of(one->source));
-        add(list, PROBLEM_FEED_FULL, VALUES(.feed = slice_of(one->source)));
+        add(list, CODE_PROBLEM_FEED_FULL, VALUES(.feed = slice_of(one->source)));
         severe(list);
     }
     if (health->failed_syncs > 0) {
         topic_of(list, "feed-sync", slice_of(one->source));
-        add(list, PROBLEM_FEED_SYNC,
+        add(list, CODE_PROBLEM_FEED_SYNC,
             VALUES(.feed = slice_of(one->source), .count = health->failed_syncs));
     }
     if (health->messages_lost > 0 || health->connections_cut > 0) {
         topic_of(list, "feed-lost", slice_of(one->source));
-        add(list, PROBLEM_FEED_LOST,
+        add(list, CODE_PROBLEM_FEED_LOST,
             VALUES(.feed = slice_of(one->source), .count = health->messages_lost,
                    .total = health->connections_cut));
     }

@@ -1,38 +1,36 @@
 /*
  * The list that the problems of a cluster are added to, by problems.c and problems_*.c. A check gives a
- * code and values; the sentences are in problem_table.h.
+ * code and values; the sentences are in catalogue/problems.txt.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_PROBLEM_LIST_H
 #define SERVER_PROBLEM_LIST_H
 
+#include "catalogue/problems.h"
 #include "node/daemon.h"
 #include "protocol/protocol.h"
 #include "views.h"
 
-enum problem_code {
-#define PROBLEM(code, what, remedy) PROBLEM_##code,
-#include "problem_table.h"
-};
+/* Every hole that a problem or a phrase has. The names are part of the RPC. */
+/* clang-format off */
+#define HOLES(TEXT, COUNT, TIME, PHRASE) \
+    TEXT(node) TEXT(other) TEXT(name) TEXT(id) TEXT(feed) TEXT(note) TEXT(scope) TEXT(version) \
+    TEXT(other_version) TEXT(organisation) TEXT(other_organisation) TEXT(first_month) \
+    TEXT(last_month) TEXT(kind) TEXT(log) TEXT(region) TEXT(other_region) TEXT(through) \
+    TEXT(state) TEXT(error_code) TEXT(reason) TEXT(detail) TEXT(said) COUNT(count) COUNT(total) \
+    COUNT(limit) COUNT(days) COUNT(hours) COUNT(percent) COUNT(mib) COUNT(other_mib) \
+    COUNT(inodes) COUNT(number) COUNT(other_number) TIME(at) TIME(from) TIME(until) TIME(now) \
+    TIME(first_day) TIME(last_day) TIME(today) PHRASE(part) PHRASE(more) PHRASE(advice)
+/* clang-format on */
 
-enum problem_phrase {
-    PHRASE_NONE,
-#define PHRASE(code, words) PHRASE_##code,
-#include "problem_table.h"
-};
-
-#define HOLE_TYPE_TEXT struct slice
-#define HOLE_TYPE_ENGLISH struct slice
-#define HOLE_TYPE_COUNT uint64_t
-#define HOLE_TYPE_NUMBER uint64_t
-#define HOLE_TYPE_TIME uint64_t
-#define HOLE_TYPE_DAY uint64_t
-#define HOLE_TYPE_PHRASE enum problem_phrase
+#define HOLE_SLICE(name) struct slice name;
+#define HOLE_NUMBER(name) uint64_t name;
+#define HOLE_CODE(name) const char *name;
 
 struct problem_values {
-#define HOLE(name, kind) HOLE_TYPE_##kind name;
-#include "problem_table.h"
+    HOLES(HOLE_SLICE, HOLE_NUMBER, HOLE_NUMBER, HOLE_CODE)
+    struct coded cause; /* If it has a text, it fills {reason}. */
 };
 
 #define VALUES(...) (&(const struct problem_values){__VA_ARGS__})
@@ -59,10 +57,10 @@ static inline void topic_of(struct problem_list *list, const char *word, struct 
 }
 
 /* The values are copied; NULL if there are none. Nothing is added to a list that is full. */
-void problem_list_add(struct problem_list *list, enum problem_code code,
+void problem_list_add(struct problem_list *list, const char *code,
                       const struct problem_values *values);
 
-static inline void add(struct problem_list *list, enum problem_code code,
+static inline void add(struct problem_list *list, const char *code,
                        const struct problem_values *values)
 {
     problem_list_add(list, code, values);
@@ -82,7 +80,7 @@ static inline bool is(struct slice text, const char *word)
 }
 
 /* Of a certificate that ends soon, or is over; nothing otherwise. `kind` is part of the topic. */
-void problem_certificate(struct problem_list *list, enum problem_code code, const char *kind,
+void problem_certificate(struct problem_list *list, const char *code, const char *kind,
                          struct slice name, uint64_t not_after_ms);
 
 void problems_archive(struct daemon *daemon, struct problem_list *list);

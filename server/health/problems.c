@@ -32,7 +32,7 @@ static void look_at_suspension(struct daemon *daemon, struct problem_list *list)
     const struct suspension *suspension = daemon->suspension;
     topic_of(list, "suspended", slice_of(daemon->config.name));
     if (daemon_is_suspended(daemon)) {
-        add(list, PROBLEM_SUSPENDED,
+        add(list, CODE_PROBLEM_SUSPENDED,
             VALUES(.at = suspension->since_ms,
                    .kind = slice_of(suspension_kind_name(suspension->kind)),
                    .reason = slice_of(suspension->reason.message),
@@ -47,18 +47,18 @@ static void look_at_data(struct daemon *daemon, struct problem_list *list)
     const char *words = rebuild_words(daemon->rebuild);
     topic(list, "data");
     if (daemon->damage->state != DAMAGE_NONE) {
-        add(list, PROBLEM_DAMAGED,
+        add(list, CODE_PROBLEM_DAMAGED,
             VALUES(.state = slice_of(damage_state_name(daemon->damage->state)),
                    .reason = slice_of(daemon->damage->reason),
-                   .more = words[0] == '\0' ? PHRASE_NONE : PHRASE_WITH_DETAIL,
-                   .advice = daemon->damage->state == DAMAGE_WAITING ? PHRASE_REBUILD_HERE
-                                                                     : PHRASE_BEING_REBUILT,
+                   .more = words[0] == '\0' ? NULL : CODE_PHRASE_WITH_DETAIL,
+                   .advice = daemon->damage->state == DAMAGE_WAITING ? CODE_PHRASE_REBUILD_HERE
+                                                                     : CODE_PHRASE_BEING_REBUILT,
                    .detail = slice_of(words)));
         severe(list);
     }
     topic(list, "replicas");
     if (open_index != 0) {
-        add(list, PROBLEM_REPLICAS_DIFFER, VALUES(.number = open_index));
+        add(list, CODE_PROBLEM_REPLICAS_DIFFER, VALUES(.number = open_index));
         severe(list);
     }
 }
@@ -71,18 +71,18 @@ static void look_at_disk(struct daemon *daemon, const struct consensus_status *r
     enum disk_state state = disk_watch_state(watch);
     topic_of(list, "disk", slice_of(daemon->config.name));
     if (state == DISK_FULL) {
-        add(list, PROBLEM_DISK_FULL,
+        add(list, CODE_PROBLEM_DISK_FULL,
             VALUES(.node = slice_of(daemon->config.name), .mib = free_mib,
                    .inodes = watch->space.free_inodes));
         severe(list);
     } else if (state == DISK_LOW) {
-        add(list, PROBLEM_DISK_LOW,
+        add(list, CODE_PROBLEM_DISK_LOW,
             VALUES(.node = slice_of(daemon->config.name), .mib = free_mib,
                    .inodes = watch->space.free_inodes));
     }
     topic_of(list, "log", slice_of(daemon->config.name));
     if (raft->log_low && state != DISK_FULL) {
-        add(list, PROBLEM_LOG_RESERVE, NULL);
+        add(list, CODE_PROBLEM_LOG_RESERVE, NULL);
     }
 }
 
@@ -91,7 +91,7 @@ static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
 {
     topic(list, "quorum");
     if (daemon->removed) {
-        add(list, PROBLEM_REMOVED,
+        add(list, CODE_PROBLEM_REMOVED,
             VALUES(.said = slice_of(daemon->removed_reason[0] == '\0'
                                         ? "the cluster has removed this node"
                                         : daemon->removed_reason)));
@@ -100,11 +100,13 @@ static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
                !problem_unknown_caller(daemon, list)) {
         struct status status = daemon_no_leader(daemon);
         const size_t reason_size = strcspn(status.message, "\n");
-        const struct slice name = rpc_failure_of(&status).name;
+        const struct slice name = coded_failure_of_status(&status).name;
         const bool is_since_start = is(name, "no_quorum_since_start");
-        add(list, is_since_start || is(name, "no_quorum") ? PROBLEM_NO_QUORUM : PROBLEM_NO_LEADER,
+        add(list,
+            is_since_start || is(name, "no_quorum") ? CODE_PROBLEM_NO_QUORUM
+                                                    : CODE_PROBLEM_NO_LEADER,
             VALUES(.said = {status.message, reason_size},
-                   .more = is_since_start ? PHRASE_MAYBE_REMOVED : PHRASE_NONE));
+                   .more = is_since_start ? CODE_PHRASE_MAYBE_REMOVED : NULL));
         severe(list);
     }
 }
@@ -120,7 +122,7 @@ static void look_at_writers(struct daemon *daemon, const struct consensus_status
         return;
     }
     topic(list, "writers");
-    add(list, PROBLEM_TOO_FEW_WRITERS,
+    add(list, CODE_PROBLEM_TOO_FEW_WRITERS,
         VALUES(.count = voters.writing, .total = voters.all, .limit = voters.needed));
     severe(list);
 }
@@ -138,11 +140,11 @@ static void look_at_recovery(struct daemon *daemon, struct problem_list *list,
     }
     topic(list, "setback");
     if (daemon->setback[0] != '\0') {
-        add(list, PROBLEM_SETBACK, VALUES(.reason = slice_of(daemon->setback)));
+        add(list, CODE_PROBLEM_SETBACK, VALUES(.reason = slice_of(daemon->setback)));
     }
     topic(list, "recovered");
     if (view->lineage > 1 && view->name.size > 0 && count < MEMBERS_WANTED && !daemon->removed) {
-        add(list, PROBLEM_RECOVERED,
+        add(list, CODE_PROBLEM_RECOVERED,
             VALUES(.number = view->lineage, .at = view->recovered_at_ms, .count = count,
                    .limit = MEMBERS_WANTED));
     }
@@ -155,15 +157,15 @@ static void look_at_neighbour(struct problem_list *list, const struct rpc_member
     const uint64_t free_mib = told == NULL ? 0 : told->disk_free >> 20U;
     topic_of(list, told != NULL && told->suspended ? "suspended" : "disk", member->name);
     if (told != NULL && told->suspended) {
-        add(list, PROBLEM_MEMBER_SUSPENDED,
+        add(list, CODE_PROBLEM_MEMBER_SUSPENDED,
             VALUES(.node = member->name, .kind = slice_of(told->kind),
                    .reason = slice_of(told->reason), .said = slice_of(told->remedy)));
         severe(list);
     } else if (told != NULL && is(slice_of(told->disk), disk_state_name(DISK_FULL))) {
-        add(list, PROBLEM_MEMBER_DISK_FULL, VALUES(.node = member->name, .mib = free_mib));
+        add(list, CODE_PROBLEM_MEMBER_DISK_FULL, VALUES(.node = member->name, .mib = free_mib));
         severe(list);
     } else if (told != NULL && is(slice_of(told->disk), disk_state_name(DISK_LOW))) {
-        add(list, PROBLEM_MEMBER_DISK_LOW, VALUES(.node = member->name, .mib = free_mib));
+        add(list, CODE_PROBLEM_MEMBER_DISK_LOW, VALUES(.node = member->name, .mib = free_mib));
     }
 }
 
@@ -176,7 +178,7 @@ static void look_at_saved(struct daemon *daemon, struct problem_list *list,
                                       : 0;
     topic_of(list, "saved", member->name);
     if (records > 0) {
-        add(list, PROBLEM_SET_ASIDE, VALUES(.count = records, .node = member->name));
+        add(list, CODE_PROBLEM_SET_ASIDE, VALUES(.count = records, .node = member->name));
     }
 }
 
@@ -192,20 +194,20 @@ static void look_at_member(struct daemon *daemon, struct problem_list *list,
     look_at_saved(daemon, list, member, told);
     topic_of(list, "member", member->name);
     if (member->damage.size > 0) {
-        add(list, PROBLEM_MEMBER_DAMAGED,
+        add(list, CODE_PROBLEM_MEMBER_DAMAGED,
             VALUES(.node = member->name, .reason = member->damage,
-                   .advice = is(member->quarantine, "told") ? PHRASE_REBUILD_THERE
-                                                            : PHRASE_BEING_REBUILT));
+                   .advice = is(member->quarantine, "told") ? CODE_PHRASE_REBUILD_THERE
+                                                            : CODE_PHRASE_BEING_REBUILT));
     } else if (told != NULL && told->suspended) {
         /* It answers, and has said why it is silent otherwise. */
     } else if (daemon_leads(daemon) && !member->self &&
                member->heard_ms_ago > 3 * daemon->config.election_timeout_ms) {
-        add(list, PROBLEM_UNREACHABLE, VALUES(.node = member->name));
+        add(list, CODE_PROBLEM_UNREACHABLE, VALUES(.node = member->name));
         severe(list);
     } else if (member->lag > LAG_ENTRIES) {
-        add(list, PROBLEM_BEHIND, VALUES(.node = member->name, .count = member->lag));
+        add(list, CODE_PROBLEM_BEHIND, VALUES(.node = member->name, .count = member->lag));
     }
-    problem_certificate(list, PROBLEM_NODE_CERTIFICATE, "node", member->name,
+    problem_certificate(list, CODE_PROBLEM_NODE_CERTIFICATE, "node", member->name,
                         member->certificate_not_after_ms);
 }
 
@@ -230,18 +232,18 @@ static void look_at_clock(struct daemon *daemon, struct problem_list *list,
     const struct neighbour_clock clock = neighbours_clock(daemon->neighbours, member->node_id);
     struct problem_values values = {
         .node = member->name,
-        .part = PHRASE_MAJORITY_CLOCKS,
-        .more = member->leader ? PHRASE_LEADS : PHRASE_DOES_NOT_LEAD,
+        .part = CODE_PHRASE_MAJORITY_CLOCKS,
+        .more = member->leader ? CODE_PHRASE_LEADS : CODE_PHRASE_DOES_NOT_LEAD,
     };
     round_skew(member->clock_skew_s, &values);
     if (clock.verdict == NEIGHBOUR_CLOCK_DISPUTED) {
-        values.part = PHRASE_OTHER_CLOCK;
+        values.part = CODE_PHRASE_OTHER_CLOCK;
         values.other = daemon_name_of(daemon, list->arena, clock.other_id);
     }
     if (member->leader && clock.verdict == NEIGHBOUR_CLOCK_DIFFERS) {
-        values.advice = PHRASE_TRANSFER;
+        values.advice = CODE_PHRASE_TRANSFER;
     }
-    const enum problem_code code = clock.skew_ms > 0 ? PROBLEM_CLOCK_AHEAD : PROBLEM_CLOCK_BEHIND;
+    const char *code = clock.skew_ms > 0 ? CODE_PROBLEM_CLOCK_AHEAD : CODE_PROBLEM_CLOCK_BEHIND;
     topic_of(list, "clock", member->name);
     add(list, code, &values);
 }
@@ -295,7 +297,7 @@ static void look_at_store_sizes(struct daemon *daemon, struct problem_list *list
         }
         count++;
         topic_of(list, "store-size", name);
-        add(list, PROBLEM_STORE_SIZES,
+        add(list, CODE_PROBLEM_STORE_SIZES,
             VALUES(.mib = size_mib, .node = name, .other_mib = largest_mib, .other = largest));
     }
 }
@@ -304,7 +306,7 @@ static void look_at_pause(struct daemon *daemon, struct problem_list *list)
 {
     if (daemon->store != NULL && store_is_paused(daemon->store)) {
         topic(list, "restored");
-        add(list, PROBLEM_RESTORED, NULL);
+        add(list, CODE_PROBLEM_RESTORED, NULL);
         severe(list);
     }
 }
@@ -314,41 +316,42 @@ static void look_at_export(struct daemon *daemon, struct problem_list *list,
 {
     topic(list, "dead-letters");
     if (view->dead_lettered > 0) {
-        add(list, PROBLEM_DEAD_LETTERS, VALUES(.count = view->dead_lettered));
+        add(list, CODE_PROBLEM_DEAD_LETTERS, VALUES(.count = view->dead_lettered));
     }
     topic(list, "paused");
     if (view->paused && (daemon->store == NULL || !store_is_paused(daemon->store))) {
-        add(list, PROBLEM_EXPORT_PAUSED,
-            VALUES(.more = view->pause_reason.size > 0 ? PHRASE_WITH_NOTE : PHRASE_NONE,
+        add(list, CODE_PROBLEM_EXPORT_PAUSED,
+            VALUES(.more = view->pause_reason.size > 0 ? CODE_PHRASE_WITH_NOTE : NULL,
                    .note = view->pause_reason));
     }
     topic(list, "export");
     if (view->last_error.size > 0) {
-        add(list, PROBLEM_EXPORT_FAILS, VALUES(.reason = view->last_error));
+        add(list, CODE_PROBLEM_EXPORT_FAILS, VALUES(.reason = view->last_error));
     }
     topic(list, "outbox");
     /* Records are refused a batch at a time, so the last places may never be taken. */
     if (view->outbox_max > 0 && view->pending > 0 &&
         view->pending + RPC_RECORDS_MAX > view->outbox_max &&
         view->pending >= view->outbox_max / 100 * FILLED_PERCENT) {
-        add(list, PROBLEM_OUTBOX_FULL,
+        add(list, CODE_PROBLEM_OUTBOX_FULL,
             VALUES(.count = view->pending, .limit = view->outbox_max,
                    .advice = store_takes(daemon->store, COMMAND_OUTBOX_LIMIT)
-                                 ? PHRASE_REMOVE_OUTBOX_MAX
-                                 : PHRASE_UPGRADE_FOR_OUTBOX));
+                                 ? CODE_PHRASE_REMOVE_OUTBOX_MAX
+                                 : CODE_PHRASE_UPGRADE_FOR_OUTBOX));
         severe(list);
     } else if (view->outbox_max > 0 && view->pending >= view->outbox_max / 100 * FILLED_PERCENT) {
-        add(list, PROBLEM_OUTBOX_FILLS, VALUES(.count = view->pending, .limit = view->outbox_max));
+        add(list, CODE_PROBLEM_OUTBOX_FILLS,
+            VALUES(.count = view->pending, .limit = view->outbox_max));
     }
 }
 
 static void look_at_store(struct daemon *daemon, struct problem_list *list,
                           const struct rpc_cluster_status *view)
 {
-    static const enum problem_code codes[] = {
-        [RETENTION_DELETES_OLDEST] = PROBLEM_STORE_DELETES,
-        [RETENTION_DELETES_UNEXPORTED] = PROBLEM_STORE_DELETES_UNEXPORTED,
-        [RETENTION_DELETES_NOTHING] = PROBLEM_STORE_FILLS,
+    static const char *const codes[] = {
+        [RETENTION_DELETES_OLDEST] = CODE_PROBLEM_STORE_DELETES,
+        [RETENTION_DELETES_UNEXPORTED] = CODE_PROBLEM_STORE_DELETES_UNEXPORTED,
+        [RETENTION_DELETES_NOTHING] = CODE_PROBLEM_STORE_FILLS,
     };
     _Static_assert(RETENTION_FULL_PERCENT == 90, "their sentences name it");
     struct export_view export;

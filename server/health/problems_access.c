@@ -14,15 +14,15 @@
 
 #define KEY_PATIENCE_MS 60000U /* For a rotation of the cluster key. */
 
-static enum problem_phrase end_of(unsigned days)
+static const char *end_of(unsigned days)
 {
     if (days == 0) {
-        return PHRASE_HAS_ENDED;
+        return CODE_PHRASE_HAS_ENDED;
     }
-    return days == 1 ? PHRASE_ENDS_IN_A_DAY : PHRASE_ENDS_IN_DAYS;
+    return days == 1 ? CODE_PHRASE_ENDS_IN_A_DAY : CODE_PHRASE_ENDS_IN_DAYS;
 }
 
-void problem_certificate(struct problem_list *list, enum problem_code code, const char *kind,
+void problem_certificate(struct problem_list *list, const char *code, const char *kind,
                          struct slice name, uint64_t not_after_ms)
 {
     unsigned days = renewal_warning_days(not_after_ms, clock_now_ms());
@@ -44,12 +44,13 @@ void problems_certificates(struct daemon *daemon, struct problem_list *list)
     }
     if (!failed(store_cluster(daemon->store, list->arena, &cluster)) &&
         !failed(x509_not_after_ms(cluster.ca_certificate, &not_after_ms))) {
-        problem_certificate(list, PROBLEM_CA_CERTIFICATE, "the CA of", cluster.name, not_after_ms);
+        problem_certificate(list, CODE_PROBLEM_CA_CERTIFICATE, "the CA of", cluster.name,
+                            not_after_ms);
     }
     if (!failed(store_operators(daemon->store, list->arena, &operators))) {
         const struct operator_view *row = operators.items;
         for (size_t i = 0; i < operators.count; i++) {
-            problem_certificate(list, PROBLEM_USER_CERTIFICATE, "operator", row[i].name,
+            problem_certificate(list, CODE_PROBLEM_USER_CERTIFICATE, "operator", row[i].name,
                                 row[i].not_after_ms);
         }
     }
@@ -65,8 +66,8 @@ bool problem_unknown_caller(struct daemon *daemon, struct problem_list *list)
     const bool is_known = !failed(store_member(daemon->store, list->arena, node_id, &caller));
     const struct slice who =
         is_known ? caller.name : view_text(list->arena, "%016llx", (unsigned long long)node_id);
-    add(list, PROBLEM_UNKNOWN_CALLER,
-        VALUES(.part = is_known ? PHRASE_CALLER_REMOVED : PHRASE_CALLER_UNKNOWN,
+    add(list, CODE_PROBLEM_UNKNOWN_CALLER,
+        VALUES(.part = is_known ? CODE_PHRASE_CALLER_REMOVED : CODE_PHRASE_CALLER_UNKNOWN,
                .node = slice_of(daemon->config.name), .other = who));
     severe(list);
     return true;
@@ -86,17 +87,17 @@ void problems_credentials(struct daemon *daemon, struct problem_list *list,
         store_credential(daemon->store, list->arena, (struct slice){0}, &credential);
     topic(list, "credentials");
     if (status.code == STATUS_NOT_FOUND && enabled) {
-        add(list, PROBLEM_NO_CLIENT, NULL);
+        add(list, CODE_PROBLEM_NO_CLIENT, NULL);
     }
     if (failed(status) || credential.verified_at_ms == 0) {
         return;
     }
     if (!credential.verified) {
-        add(list, PROBLEM_CLIENT_REFUSED,
+        add(list, CODE_PROBLEM_CLIENT_REFUSED,
             VALUES(.name = credential.name, .reason = credential.error));
         severe(list);
     } else if (enabled && !feature_available(FEATURE_EXPORT, credential.scopes, missing)) {
-        add(list, PROBLEM_CLIENT_LACKS_SCOPE,
+        add(list, CODE_PROBLEM_CLIENT_LACKS_SCOPE,
             VALUES(.name = credential.name, .scope = slice_of(missing)));
     }
 }
@@ -107,9 +108,10 @@ static void add_exposed(struct daemon *daemon, struct problem_list *list,
     struct member back;
     bool is_back = !failed(view_member_named(daemon, list->arena, credential->exposed_to, &back));
     topic_of(list, "exposed", credential->name);
-    add(list, PROBLEM_CLIENT_EXPOSED,
+    add(list, CODE_PROBLEM_CLIENT_EXPOSED,
         VALUES(.node = credential->exposed_to,
-               .part = is_back ? PHRASE_JOINED_AGAIN : PHRASE_NO_MEMBER, .name = credential->name));
+               .part = is_back ? CODE_PHRASE_JOINED_AGAIN : CODE_PHRASE_NO_MEMBER,
+               .name = credential->name));
 }
 
 /* A member that left knows what the members knew: the rotation is the cluster's own, the rest is a person's. */
@@ -123,12 +125,12 @@ void problems_key(struct daemon *daemon, struct problem_list *list)
     }
     topic(list, "key");
     if (daemon->key->problem[0] != '\0') {
-        add(list, PROBLEM_CLUSTER_KEY, VALUES(.reason = slice_of(daemon->key->problem)));
+        add(list, CODE_PROBLEM_CLUSTER_KEY, VALUES(.reason = slice_of(daemon->key->problem)));
     }
     topic(list, "rotation");
     if (!failed(store_key_rotation(store, list->arena, &rotation)) &&
         clock_now_ms() > rotation.began_at_ms + KEY_PATIENCE_MS) {
-        add(list, PROBLEM_ROTATION_WAITS, NULL);
+        add(list, CODE_PROBLEM_ROTATION_WAITS, NULL);
     }
     const struct credential_view *credentials = all.items;
     for (size_t i = 0; i < all.count; i++) {

@@ -44,7 +44,7 @@ static struct problem_values values_of_sum(struct arena *arena, struct archive_s
         .count = sum.count,
         .first_month = month_text(arena, sum.first_month),
         .last_month = month_text(arena, sum.last_month),
-        .more = sum.last_month == sum.first_month ? PHRASE_NONE : PHRASE_TO_MONTH,
+        .more = sum.last_month == sum.first_month ? NULL : CODE_PHRASE_TO_MONTH,
     };
 }
 
@@ -55,14 +55,15 @@ static void add_differences(struct problem_list *list, const struct archive_chec
     if (absent.count > 0) {
         topic(list, "archive_lost");
         struct problem_values values = values_of_sum(list->arena, absent);
-        values.part = checker->walk.state != WALK_NONE ? PHRASE_SENT_AGAIN : PHRASE_NOT_IN_CLUSTER;
-        add(list, PROBLEM_ARCHIVE_LOST, &values);
+        values.part =
+            checker->walk.state != WALK_NONE ? CODE_PHRASE_SENT_AGAIN : CODE_PHRASE_NOT_IN_CLUSTER;
+        add(list, CODE_PROBLEM_ARCHIVE_LOST, &values);
         severe(list);
     }
     if (view->repaired.count > 0 &&
         clock_now_ms() < view->repaired_at_ms + ARCHIVE_REPAIR_LIFE_MS) {
         topic(list, "archive_repaired");
-        add(list, PROBLEM_ARCHIVE_REPAIRED,
+        add(list, CODE_PROBLEM_ARCHIVE_REPAIRED,
             VALUES(.count = view->repaired.count, .first_day = view->repaired.oldest_ms,
                    .last_day = view->repaired.newest_ms));
     }
@@ -79,7 +80,7 @@ static void add_trouble(struct problem_list *list, const struct archive_checker 
     }
     if (trouble->unrepaired.count > 0) {
         topic(list, "archive_differs");
-        add(list, PROBLEM_ARCHIVE_DIFFERS,
+        add(list, CODE_PROBLEM_ARCHIVE_DIFFERS,
             VALUES(.reason = slice_of(trouble->status.message), .count = trouble->unrepaired.count,
                    .first_day = trouble->unrepaired.oldest_ms,
                    .last_day = trouble->unrepaired.newest_ms));
@@ -87,7 +88,8 @@ static void add_trouble(struct problem_list *list, const struct archive_checker 
     } else if (failed(trouble->status) && !is_told &&
                trouble->since_ms + QUIET_MS <= clock_monotonic_ms()) {
         topic(list, "archive_unchecked");
-        add(list, PROBLEM_ARCHIVE_UNCHECKED, VALUES(.reason = slice_of(trouble->status.message)));
+        add(list, CODE_PROBLEM_ARCHIVE_UNCHECKED,
+            VALUES(.reason = slice_of(trouble->status.message)));
     }
 }
 
@@ -101,7 +103,7 @@ static void add_expiry(struct problem_list *list, struct daemon *daemon,
         struct problem_values values = values_of_sum(list->arena, expiry.sum);
         values.days = view->retention_days;
         values.today = clock_now_ms();
-        add(list, PROBLEM_ARCHIVE_EXPIRY, &values);
+        add(list, CODE_PROBLEM_ARCHIVE_EXPIRY, &values);
     }
 }
 
@@ -128,16 +130,16 @@ void problems_archive(struct daemon *daemon, struct problem_list *list)
     add_expiry(list, daemon, &view);
     if (is_failing) {
         topic(list, "archive");
-        add(list, PROBLEM_ARCHIVE_FAILS, VALUES(.count = waiting, .reason = view.error));
+        add(list, CODE_PROBLEM_ARCHIVE_FAILS, VALUES(.count = waiting, .reason = view.error));
     }
     if (hours >= WARNING_HOURS && share < 0.5) {
         return;
     }
     const bool has_forecast = hours != UINT64_MAX;
     topic(list, "archive_full");
-    add(list, PROBLEM_ARCHIVE_FILLS_STORE,
+    add(list, CODE_PROBLEM_ARCHIVE_FILLS_STORE,
         VALUES(.percent = (uint64_t)(share * 200 + 1) / 2,
-               .more = has_forecast ? PHRASE_FULL_IN_HOURS : PHRASE_NONE,
+               .more = has_forecast ? CODE_PHRASE_FULL_IN_HOURS : NULL,
                .hours = has_forecast ? hours : 0));
     severe(list);
 }

@@ -22,16 +22,16 @@ static void look_at_key(struct problem_list *list, const struct cluster_view *cl
 {
     topic(list, "recovery-key");
     if (is(state, "outdated")) {
-        add(list, PROBLEM_KEY_OUTDATED,
+        add(list, CODE_PROBLEM_KEY_OUTDATED,
             VALUES(.number = cluster->recovery_key_epoch, .other_number = cluster->key_epoch));
     } else if (backup->saved_at_ms == 0) {
         /* A key is missed only once there is something to open. */
     } else if (is(state, "none")) {
-        add(list, PROBLEM_NO_KEY, NULL);
+        add(list, CODE_PROBLEM_NO_KEY, NULL);
     } else if (is(state, "temporary")) {
-        add(list, PROBLEM_KEY_TEMPORARY, NULL);
+        add(list, CODE_PROBLEM_KEY_TEMPORARY, NULL);
     } else if (!backup->has_key && backup->saved_epoch != cluster->recovery_key_epoch) {
-        add(list, PROBLEM_SNAPSHOT_CLOSED, NULL);
+        add(list, CODE_PROBLEM_SNAPSHOT_CLOSED, NULL);
     }
 }
 
@@ -62,11 +62,12 @@ static void look_at_snapshot(const struct daemon *daemon, struct problem_list *l
     if (backup->saved_at_ms == 0) {
         backup->state = slice_of("none");
         if (is_first_overdue(daemon, view)) {
-            add(list, PROBLEM_NO_BACKUP, NULL);
+            add(list, CODE_PROBLEM_NO_BACKUP, NULL);
         }
     } else if (is_overdue(daemon, backup->saved_at_ms)) {
         backup->state = slice_of("overdue");
-        add(list, PROBLEM_BACKUP_OVERDUE, VALUES(.at = backup->saved_at_ms, .node = backup->node));
+        add(list, CODE_PROBLEM_BACKUP_OVERDUE,
+            VALUES(.at = backup->saved_at_ms, .node = backup->node));
     } else {
         backup->state = slice_of("recent");
     }

@@ -9,7 +9,7 @@
 #define NAMED_MAX 10
 
 static void add_about(struct problem_list *list, const struct appliance_entry *entry,
-                      const char *word, enum problem_code code, const struct problem_values *values)
+                      const char *word, const char *code, const struct problem_values *values)
 {
     struct problem_values named = values == NULL ? (struct problem_values){0} : *values;
     named.name = entry->access.name;
@@ -26,25 +26,26 @@ static void look_at_sight(struct problem_list *list, const struct appliance_entr
                          registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE) &&
                          entry_serials_equal(registration->serial, entry->access.serial);
     if (entry_is_accepted(entry) && !(is_ours && sight == SIGHT_REGISTERED)) {
-        add_about(list, entry, "appliance_accepted", PROBLEM_ACCEPTED,
-                  VALUES(.part = sight == SIGHT_REGISTERED ? PHRASE_IS_REGISTERED
-                                                           : PHRASE_MAY_BE_REGISTERED,
+        add_about(list, entry, "appliance_accepted", CODE_PROBLEM_ACCEPTED,
+                  VALUES(.part = sight == SIGHT_REGISTERED ? CODE_PHRASE_IS_REGISTERED
+                                                           : CODE_PHRASE_MAY_BE_REGISTERED,
                          .note = entry->accepted));
     } else if (sight == SIGHT_REGISTERED && !is_ours && has_one) {
-        add_about(list, entry, "second_registration", PROBLEM_SECOND_REGISTRATION, NULL);
+        add_about(list, entry, "second_registration", CODE_PROBLEM_SECOND_REGISTRATION, NULL);
         severe(list);
     } else if (sight == SIGHT_REGISTERED && !is_ours) {
-        add_about(list, entry, "unrecorded_registration", PROBLEM_UNRECORDED_REGISTRATION, NULL);
+        add_about(list, entry, "unrecorded_registration", CODE_PROBLEM_UNRECORDED_REGISTRATION,
+                  NULL);
     } else if (sight_is_unregistered(sight) && is_ours) {
-        add_about(list, entry, "registration_gone", PROBLEM_REGISTRATION_GONE, NULL);
+        add_about(list, entry, "registration_gone", CODE_PROBLEM_REGISTRATION_GONE, NULL);
         severe(list);
     } else if (sight == SIGHT_NONE) {
-        add_about(list, entry, "appliance_unchecked", PROBLEM_UNWATCHED, NULL);
+        add_about(list, entry, "appliance_unchecked", CODE_PROBLEM_UNWATCHED, NULL);
     } else if (!sight_is_clear(sight)) {
-        add_about(list, entry, "appliance_unseen", PROBLEM_UNSEEN,
+        add_about(list, entry, "appliance_unseen", CODE_PROBLEM_UNSEEN,
                   VALUES(.state = slice_of(sight_name(sight)), .reason = entry->look.detail,
-                         .advice = entry->look.is_login_refused ? PHRASE_INSTALL_KEY
-                                                                : PHRASE_SEE_TRANSCRIPT));
+                         .advice = entry->look.is_login_refused ? CODE_PHRASE_INSTALL_KEY
+                                                                : CODE_PHRASE_SEE_TRANSCRIPT));
     }
 }
 
@@ -60,7 +61,7 @@ static void look_at_urgent(struct problem_list *list, const struct appliance_ent
         look_at_sight(list, entry, registration);
     }
     if (entry->joined_while_registered) {
-        add_about(list, entry, "joined_registered", PROBLEM_JOINED_REGISTERED, NULL);
+        add_about(list, entry, "joined_registered", CODE_PROBLEM_JOINED_REGISTERED, NULL);
         severe(list);
     }
 }
@@ -72,17 +73,17 @@ static void look_at_warnings(struct problem_list *list, const struct appliance_e
         look_at_sight(list, entry, registration);
     }
     if (entry->reply.error.size > 0) {
-        add_about(list, entry, "appliance_rest", PROBLEM_REST_FAILS,
+        add_about(list, entry, "appliance_rest", CODE_PROBLEM_REST_FAILS,
                   VALUES(.reason = entry->reply.error, .advice = entry->reply.is_stopped
-                                                                     ? PHRASE_CORRECT_LOGIN
-                                                                     : PHRASE_CHECK_REST));
+                                                                     ? CODE_PHRASE_CORRECT_LOGIN
+                                                                     : CODE_PHRASE_CHECK_REST));
     }
     if (entry->filter_fault.size > 0) {
-        add_about(list, entry, "appliance_filter", PROBLEM_FILTER_FAULT,
+        add_about(list, entry, "appliance_filter", CODE_PROBLEM_FILTER_FAULT,
                   VALUES(.reason = entry->filter_fault));
     }
     if (entry->exposed_to.size > 0) {
-        add_about(list, entry, "appliance_password", PROBLEM_PASSWORD_EXPOSED,
+        add_about(list, entry, "appliance_password", CODE_PROBLEM_PASSWORD_EXPOSED,
                   VALUES(.node = entry->exposed_to));
     }
 }
@@ -111,10 +112,10 @@ void problems_entries(struct daemon *daemon, struct problem_list *list)
     }
     if (unnamed_count > 0) {
         topic(list, "appliance_others");
-        add(list, PROBLEM_MORE_WARNINGS, VALUES(.count = unnamed_count));
+        add(list, CODE_PROBLEM_MORE_WARNINGS, VALUES(.count = unnamed_count));
     }
     if (view.key_exposed_to.size > 0) {
         topic(list, "appliance_key");
-        add(list, PROBLEM_APPLIANCE_KEY_EXPOSED, VALUES(.node = view.key_exposed_to));
+        add(list, CODE_PROBLEM_APPLIANCE_KEY_EXPOSED, VALUES(.node = view.key_exposed_to));
     }
 }

@@ -41,7 +41,7 @@ static void add_not_understood(struct problem_list *list, const struct rpc_appli
 {
     struct slice name = name_of(list, appliance);
     topic_of(list, "lines", appliance->serial);
-    add(list, PROBLEM_NOT_UNDERSTOOD,
+    add(list, CODE_PROBLEM_NOT_UNDERSTOOD,
         VALUES(.percent = 100 * appliance->lines_not_understood / appliance->lines, .name = name,
                .count = appliance->lines_not_understood));
 }
@@ -68,12 +68,13 @@ static void add_silent(struct problem_list *list, const struct rpc_appliance *ap
     const struct rpc_silent_log *kind = find_silent_kind(appliance);
     topic_of(list, "appliance", appliance->serial);
     if (kind != NULL && !appliance_is_wholly_silent(appliance, now_ms)) {
-        add(list, PROBLEM_LOG_SILENT,
+        add(list, CODE_PROBLEM_LOG_SILENT,
             VALUES(.name = name, .log = kind->log, .at = kind->last_arrival_ms));
         severe(list);
         return;
     }
-    add(list, PROBLEM_APPLIANCE_SILENT, VALUES(.name = name, .at = appliance->last_arrival_ms));
+    add(list, CODE_PROBLEM_APPLIANCE_SILENT,
+        VALUES(.name = name, .at = appliance->last_arrival_ms));
     severe(list);
 }
 
@@ -82,7 +83,7 @@ static void add_silent_feed(struct problem_list *list, const struct rpc_applianc
 {
     struct slice name = name_of(list, appliance);
     topic_of(list, "feed-silent", log->feed);
-    add(list, PROBLEM_FEED_SILENT,
+    add(list, CODE_PROBLEM_FEED_SILENT,
         VALUES(.feed = log->feed, .log = log->log, .name = name, .at = log->last_arrival_ms));
 }
 
@@ -136,12 +137,12 @@ void problems_appliances(struct problem_list *list, struct codec_list appliances
     }
     if (silent_count > PROBLEMS_SILENT_MAX) {
         topic(list, "appliances-silent");
-        add(list, PROBLEM_MANY_SILENT, VALUES(.count = silent_count));
+        add(list, CODE_PROBLEM_MANY_SILENT, VALUES(.count = silent_count));
         severe(list);
     }
     if (appliances.count == RPC_APPLIANCES_MAX) {
         topic(list, "appliances-full");
-        add(list, PROBLEM_APPLIANCES_FULL, VALUES(.limit = RPC_APPLIANCES_MAX));
+        add(list, CODE_PROBLEM_APPLIANCES_FULL, VALUES(.limit = RPC_APPLIANCES_MAX));
     }
 }
 

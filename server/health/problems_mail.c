@@ -29,17 +29,17 @@ void problems_mail(struct daemon *daemon, struct problem_list *list,
     for (size_t i = 0; i < count && i < LISTED_MAX; i++) {
         const bool is_partial = alerts[i].is_unasked && failed(*recalled);
         topic_of(list, "malware", alerts[i].sha256);
-        add(list, PROBLEM_MALWARE,
+        add(list, CODE_PROBLEM_MALWARE,
             VALUES(.detail = alerts[i].text,
-                   .advice = is_partial ? PHRASE_ARCHIVE_UNSEARCHED : PHRASE_NONE,
+                   .advice = is_partial ? CODE_PHRASE_ARCHIVE_UNSEARCHED : NULL,
                    .id = alerts[i].sha256));
     }
     if (failed(*recalled)) {
         topic(list, "archive_verdicts");
-        add(list, PROBLEM_VERDICTS_UNSEARCHED, VALUES(.reason = slice_of(recalled->message)));
+        add(list, CODE_PROBLEM_VERDICTS_UNSEARCHED, VALUES(.reason = slice_of(recalled->message)));
     }
     if (count > LISTED_MAX) {
         topic(list, "malware");
-        add(list, PROBLEM_MORE_MALWARE, VALUES(.count = count - LISTED_MAX));
+        add(list, CODE_PROBLEM_MORE_MALWARE, VALUES(.count = count - LISTED_MAX));
     }
 }

@@ -12,55 +12,55 @@ static void look_at_way(const struct daemon *daemon, struct problem_list *list,
                         const struct rpc_registration *view)
 {
     if (view->through.size == 0 && view->serial.size > 0 && daemon->config.sse_url[0] == '\0') {
-        add(list, PROBLEM_SIMULATED_REGISTRATION, NULL);
+        add(list, CODE_PROBLEM_SIMULATED_REGISTRATION, NULL);
     }
 }
 
-static enum problem_phrase relay_remedy(const struct rpc_registration *view)
+static const char *relay_remedy(const struct rpc_registration *view)
 {
     if (is(view->state, "failed")) {
-        return PHRASE_REGISTER_AGAIN;
+        return CODE_PHRASE_REGISTER_AGAIN;
     }
     if (is(view->error_code, "module_disabled")) {
-        return PHRASE_ENABLE_MODULE;
+        return CODE_PHRASE_ENABLE_MODULE;
     }
-    return is(view->error_code, "module_deleted") ? PHRASE_REGISTER_ANEW : PHRASE_CHECK_RELAY;
+    return is(view->error_code, "module_deleted") ? CODE_PHRASE_REGISTER_ANEW
+                                                  : CODE_PHRASE_CHECK_RELAY;
 }
 
-static enum problem_phrase retry_remedy(const struct rpc_registration *view)
+static const char *retry_remedy(const struct rpc_registration *view)
 {
     if (is(view->through, "connector")) {
-        return PHRASE_CHECK_CONNECTOR;
+        return CODE_PHRASE_CHECK_CONNECTOR;
     }
-    return is(view->state, "registered") ? PHRASE_RETRIES : PHRASE_RETRIES_OR_FORGET;
+    return is(view->state, "registered") ? CODE_PHRASE_RETRIES : CODE_PHRASE_RETRIES_OR_FORGET;
 }
 
 static void look_at_registration(struct problem_list *list, const struct rpc_registration *view)
 {
     if (is(view->through, "relay") && view->error_code.size > 0) {
-        add(list, PROBLEM_RELAY_FAILS,
+        add(list, CODE_PROBLEM_RELAY_FAILS,
             VALUES(.advice = relay_remedy(view), .reason = view->error,
                    .error_code = view->error_code));
         severe(list);
     } else if (is(view->state, "failed")) {
-        add(list, PROBLEM_REGISTRATION_FAILED,
+        add(list, CODE_PROBLEM_REGISTRATION_FAILED,
             VALUES(.reason = view->error,
-                   .advice = exchange_error_ends_token(view->error_code) ? PHRASE_NEW_TOKEN
-                                                                         : PHRASE_SAME_TOKEN,
+                   .advice = exchange_error_ends_token(view->error_code) ? CODE_PHRASE_NEW_TOKEN
+                                                                         : CODE_PHRASE_SAME_TOKEN,
                    .error_code = view->error_code));
         severe(list);
     } else if (is(view->state, "registered") && view->error_code.size > 0) {
-        add(list, PROBLEM_DEVICE_REFUSED,
+        add(list, CODE_PROBLEM_DEVICE_REFUSED,
             VALUES(.reason = view->error,
                    .advice = slice_equal(view->error_code, slice_of("device_suspended"))
-                                 ? PHRASE_RESUME_DEVICE
-                                 : PHRASE_FORGET_DEVICE,
+                                 ? CODE_PHRASE_RESUME_DEVICE
+                                 : CODE_PHRASE_FORGET_DEVICE,
                    .error_code = view->error_code));
         severe(list);
     } else if (view->error.size > 0) {
-        const enum problem_code code = is(view->state, "registered")
-                                           ? PROBLEM_REGISTRATION_UNCHECKED
-                                           : PROBLEM_REGISTRATION_STALLS;
+        const char *code = is(view->state, "registered") ? CODE_PROBLEM_REGISTRATION_UNCHECKED
+                                                         : CODE_PROBLEM_REGISTRATION_STALLS;
         add(list, code,
             VALUES(.state = view->state, .reason = view->error, .error_code = view->error_code,
                    .advice = retry_remedy(view)));
@@ -79,8 +79,9 @@ static void look_at_machine(struct daemon *daemon, struct problem_list *list,
         return;
     }
     topic(list, "machine");
-    add(list, PROBLEM_MACHINE_LOST,
-        VALUES(.node = view->machine, .advice = is_movable(view) ? PHRASE_HAND_OVER : PHRASE_REJOIN,
+    add(list, CODE_PROBLEM_MACHINE_LOST,
+        VALUES(.node = view->machine,
+               .advice = is_movable(view) ? CODE_PHRASE_HAND_OVER : CODE_PHRASE_REJOIN,
                .other = slice_of(daemon->config.name),
                .said = slice_of(registration_advice_stuck(view->through))));
 }
@@ -99,14 +100,14 @@ static bool look_at_client(struct daemon *daemon, struct problem_list *list,
                               !slice_equal(client.organisation, view->tenant);
     if (is_elsewhere) {
         topic(list, "organisation");
-        add(list, PROBLEM_MODULE_ELSEWHERE,
+        add(list, CODE_PROBLEM_MODULE_ELSEWHERE,
             VALUES(.organisation = view->tenant, .name = client.name,
                    .other_organisation = client.organisation,
                    .said = slice_of(registration_advice_stuck(view->through))));
         severe(list);
     } else if (!slice_equal(client.region, view->region)) {
         topic(list, "region");
-        add(list, PROBLEM_REGIONS_DIFFER,
+        add(list, CODE_PROBLEM_REGIONS_DIFFER,
             VALUES(.region = view->region, .name = client.name, .other_region = client.region));
     }
     return is_elsewhere;
@@ -117,14 +118,14 @@ static void look_at_leftover(struct problem_list *list, const struct rpc_leftove
 {
     if (is(leftover->through, "relay")) {
         topic_of(list, "leftover", leftover->device_id);
-        add(list, PROBLEM_MODULE_LEFT,
+        add(list, CODE_PROBLEM_MODULE_LEFT,
             VALUES(.region = leftover->region, .organisation = leftover->tenant.size > 0
                                                                    ? leftover->tenant
                                                                    : slice_of("unknown")));
     } else if (leftover->member) {
         list->topic = view_text(list->arena, "leftover:%.*s %.*s", SLICE_ARG(leftover->through),
                                 SLICE_ARG(leftover->machine));
-        add(list, PROBLEM_DEVICE_LEFT,
+        add(list, CODE_PROBLEM_DEVICE_LEFT,
             VALUES(.through = leftover->through, .node = leftover->machine,
                    .region = leftover->region));
     }
@@ -138,7 +139,7 @@ static void look_at_doubts(struct problem_list *list, const struct rpc_registrat
     }
     if (view->outdated && view->through.size > 0 && !is(view->state, "disabled")) {
         topic(list, "registration-outdated");
-        add(list, PROBLEM_REGISTRATION_OUTDATED, NULL);
+        add(list, CODE_PROBLEM_REGISTRATION_OUTDATED, NULL);
     }
 }
 

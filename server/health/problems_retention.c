@@ -12,12 +12,12 @@
 
 #define WARNING_DAYS 7U
 
-static enum problem_phrase cause_of(const struct deletion_plan *plan)
+static const char *cause_of(const struct deletion_plan *plan)
 {
     if (plan->reason == DELETION_AGE) {
-        return PHRASE_TOO_OLD;
+        return CODE_PHRASE_TOO_OLD;
     }
-    return plan->reason == DELETION_RECORDS_MAX ? PHRASE_TOO_MANY : PHRASE_TOO_LARGE;
+    return plan->reason == DELETION_RECORDS_MAX ? CODE_PHRASE_TOO_MANY : CODE_PHRASE_TOO_LARGE;
 }
 
 static void look_at_plan(struct problem_list *list, const struct deletion_plan *plan)
@@ -26,47 +26,48 @@ static void look_at_plan(struct problem_list *list, const struct deletion_plan *
     topic_of(list, "deletion",
              view_text(list->arena, "%s:%s", deletion_reason_name(plan->reason), kind));
     if (plan->reason == DELETION_FUTURE) {
-        add(list, plan->count > 0 ? PROBLEM_DATED_IN_FUTURE : PROBLEM_DELETED_IN_FUTURE,
+        add(list, plan->count > 0 ? CODE_PROBLEM_DATED_IN_FUTURE : CODE_PROBLEM_DELETED_IN_FUTURE,
             VALUES(.count = plan->count, .kind = slice_of(kind), .from = plan->from_ms,
                    .until = plan->before_ms - 1, .now = clock_now_ms()));
         return;
     }
-    add(list, PROBLEM_DELETION_WAITS,
-        VALUES(.more = plan->reason == DELETION_SPACE ? PHRASE_ABOUT : PHRASE_NONE,
+    add(list, CODE_PROBLEM_DELETION_WAITS,
+        VALUES(.more = plan->reason == DELETION_SPACE ? CODE_PHRASE_ABOUT : NULL,
                .count = plan->count, .kind = slice_of(kind), .from = plan->from_ms,
                .until = plan->before_ms - 1, .part = cause_of(plan), .days = plan->confirm.days,
                .limit = plan->confirm.limit, .now = clock_now_ms(),
-               .advice = plan->reason == DELETION_AGE ? PHRASE_CHECK_TIME : PHRASE_RAISE_LIMIT));
+               .advice = plan->reason == DELETION_AGE ? CODE_PHRASE_CHECK_TIME
+                                                      : CODE_PHRASE_RAISE_LIMIT));
 }
 
 static void look_at_expired(struct problem_list *list, const struct expired_appliance *appliance)
 {
     topic_of(list, "expired", slice_of(appliance->serial));
-    add(list, PROBLEM_ARRIVE_EXPIRED,
+    add(list, CODE_PROBLEM_ARRIVE_EXPIRED,
         VALUES(.name = slice_of(appliance->serial),
                .kind = slice_of(retention_class_name(appliance->retention_class)),
                .at = appliance->stored_at_ms, .from = appliance->time_ms, .days = GRACE_DAYS));
 }
 
-static enum problem_phrase stuck_remedy(struct daemon *daemon, struct arena *arena)
+static const char *stuck_remedy(struct daemon *daemon, struct arena *arena)
 {
     struct archive_view archive;
     struct export_view export;
     if (store_is_paused(daemon->store)) {
-        return PHRASE_AWAITS_RESUME;
+        return CODE_PHRASE_AWAITS_RESUME;
     }
     if (!store_takes(daemon->store, COMMAND_RECORDS_DELETE) ||
         store_records_outdated(daemon->store)) {
-        return PHRASE_AWAITS_UPGRADE;
+        return CODE_PHRASE_AWAITS_UPGRADE;
     }
     if (!failed(store_archive(daemon->store, arena, &archive))) {
-        return PHRASE_AWAITS_ARCHIVE;
+        return CODE_PHRASE_AWAITS_ARCHIVE;
     }
     if (!failed(store_export(daemon->store, arena, &export)) && export.enabled &&
         export.pending > 0 && export.outbox_max != OUTBOX_UNLIMITED) {
-        return PHRASE_AWAITS_EXPORT;
+        return CODE_PHRASE_AWAITS_EXPORT;
     }
-    return PHRASE_RAISE_STORE;
+    return CODE_PHRASE_RAISE_STORE;
 }
 
 static void look_at_deleter(struct daemon *daemon, struct problem_list *list)
@@ -74,7 +75,7 @@ static void look_at_deleter(struct daemon *daemon, struct problem_list *list)
     const struct deleter *deleter = daemon->deleter;
     if (deleter_is_stuck(deleter) && deleter->refusals.lacked_room) {
         topic(list, "outbox");
-        add(list, PROBLEM_STORE_FULL, VALUES(.advice = stuck_remedy(daemon, list->arena)));
+        add(list, CODE_PROBLEM_STORE_FULL, VALUES(.advice = stuck_remedy(daemon, list->arena)));
         severe(list);
     }
     for (size_t i = 0; i < deleter->plans.count; i++) {
@@ -94,12 +95,12 @@ static void look_at_deleter(struct daemon *daemon, struct problem_list *list)
 }
 
 static void look_at_records_max(struct daemon *daemon, struct problem_list *list,
-                                const struct rpc_retention *forecast, enum problem_phrase when)
+                                const struct rpc_retention *forecast, const char *when)
 {
-    add(list, PROBLEM_RECORDS_LIMIT,
+    add(list, CODE_PROBLEM_RECORDS_LIMIT,
         VALUES(.limit = forecast->records_max, .part = when,
-               .advice = daemon->config.records_max != 0 ? PHRASE_REMOVE_RECORDS_MAX
-                                                         : PHRASE_SET_RETENTION,
+               .advice = daemon->config.records_max != 0 ? CODE_PHRASE_REMOVE_RECORDS_MAX
+                                                         : CODE_PHRASE_SET_RETENTION,
                .days = forecast->full_in_days));
 }
 
@@ -117,8 +118,8 @@ void problems_retention(struct daemon *daemon, struct problem_list *list, bool i
     if (!is_full && (!is(forecast.outlook, "fills") || forecast.full_in_days > WARNING_DAYS)) {
         return;
     }
-    const enum problem_phrase when =
-        forecast.full_in_days == 0 ? PHRASE_IS_REACHED : PHRASE_WILL_BE_REACHED;
+    const char *when =
+        forecast.full_in_days == 0 ? CODE_PHRASE_IS_REACHED : CODE_PHRASE_WILL_BE_REACHED;
     topic(list, "retention");
     if (is(forecast.limit, "records_max")) {
         /* A records_max without any retention is how the administrator wants records to go. */
@@ -126,10 +127,10 @@ void problems_retention(struct daemon *daemon, struct problem_list *list, bool i
             look_at_records_max(daemon, list, &forecast, when);
         }
     } else if (is(forecast.limit, "store") && !is_store_named) {
-        add(list, PROBLEM_STORE_LIMIT, VALUES(.part = when, .days = forecast.full_in_days));
+        add(list, CODE_PROBLEM_STORE_LIMIT, VALUES(.part = when, .days = forecast.full_in_days));
     } else if (is(forecast.limit, "disk") && !is_full) {
         topic_of(list, "retention", slice_of(daemon->config.name));
-        add(list, PROBLEM_DISK_LIMIT,
+        add(list, CODE_PROBLEM_DISK_LIMIT,
             VALUES(.node = slice_of(daemon->config.name), .part = when,
                    .days = forecast.full_in_days));
     }

@@ -27,7 +27,7 @@ static void look_at_versions(struct problem_list *list, const struct rpc_cluster
     }
     if (newest != NULL && known_level(newest) > known_level(oldest)) {
         topic(list, "versions");
-        add(list, PROBLEM_TWO_VERSIONS,
+        add(list, CODE_PROBLEM_TWO_VERSIONS,
             VALUES(.node = oldest->name, .version = oldest->version, .other = newest->name,
                    .other_version = newest->version));
     }
@@ -50,12 +50,12 @@ static void look_at_hold(struct problem_list *list, const struct rpc_cluster_sta
     }
     topic(list, "level-held");
     const bool is_stuck = is_paused && view->level < command_level(COMMAND_CLUSTER_RESUME);
-    add(list, is_stuck ? PROBLEM_LEVEL_HELD_RESTORED : PROBLEM_LEVEL_HELD,
+    add(list, is_stuck ? CODE_PROBLEM_LEVEL_HELD_RESTORED : CODE_PROBLEM_LEVEL_HELD,
         VALUES(.number = view->level, .node = first->name,
-               .part = count > 1 ? PHRASE_AND_OTHERS : PHRASE_NONE,
+               .part = count > 1 ? CODE_PHRASE_AND_OTHERS : NULL,
                .more = view->level >= command_level(COMMAND_RECORDS_DELETE)
-                           ? PHRASE_NONE
-                           : PHRASE_NOTHING_DELETED));
+                           ? NULL
+                           : CODE_PHRASE_NOTHING_DELETED));
 }
 
 void problems_upgrade(struct daemon *daemon, struct problem_list *list,

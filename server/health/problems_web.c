@@ -19,13 +19,13 @@ void problems_web(struct daemon *daemon, struct problem_list *list)
     const struct web_certificate *all = certificates.items;
     for (size_t i = 0; i < certificates.count; i++) {
         const bool is_page = is(slice_of(all[i].kind), "page");
-        problem_certificate(list, is_page ? PROBLEM_PAGE_CERTIFICATE : PROBLEM_RELAY_CERTIFICATE,
-                            is_page ? "the web page on" : "the relay on", all[i].node,
-                            all[i].not_after_ms);
+        problem_certificate(
+            list, is_page ? CODE_PROBLEM_PAGE_CERTIFICATE : CODE_PROBLEM_RELAY_CERTIFICATE,
+            is_page ? "the web page on" : "the relay on", all[i].node, all[i].not_after_ms);
     }
     if (failed(daemon->directory_failure)) {
         topic(list, "directory");
-        add(list, PROBLEM_DIRECTORY_FAILS,
+        add(list, CODE_PROBLEM_DIRECTORY_FAILS,
             VALUES(.reason = slice_of(daemon->directory_failure.message)));
     }
 }

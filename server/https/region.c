@@ -8,6 +8,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "catalogue/cloud.h"
+
 #define REGION_NAMES_MAX 3
 
 struct region_row {
@@ -76,11 +78,7 @@ struct status region_check_appliance(enum region region)
     if (rows[region].takes_appliances) {
         return OK;
     }
-    return fail_as("region_unsupported", STATUS_REFUSED,
-                   "region %s is not supported for appliances: the Asia-Pacific server does not "
-                   "accept those of this kind\nRegister there with `--through relay`, or use an "
-                   "account of AMERICAS or EUROPE.",
-                   region_name(region));
+    return fail_as(STATUS_REFUSED, CODED_REGION_UNSUPPORTED(region_name(region)));
 }
 
 const char *region_portal(enum region region, const char *replaced)

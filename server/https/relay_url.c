@@ -8,6 +8,7 @@
 #include <curl/curl.h>
 #include <string.h>
 
+#include "catalogue/cloud.h"
 #include "protocol/relay.h"
 
 /* No user, query or fragment: the cloud appends its routes. */
@@ -28,9 +29,7 @@ struct status relay_url_check(struct slice *url)
                 curl_url_set(parsed, CURLUPART_URL, text, 0) == CURLUE_OK;
     curl_url_cleanup(parsed);
     if (!good) {
-        return fail_as("relay_url_missing", STATUS_INVALID,
-                       "a relay needs the URL at which the cloud reaches it: "
-                       "--url https://host[:port][/path]");
+        return fail_as(STATUS_INVALID, CODED_RELAY_URL_MISSING());
     }
     while (text[url->size - 1] == '/') {
         url->size--;

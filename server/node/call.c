@@ -93,10 +93,10 @@ static struct slice presentable(struct slice message)
 }
 
 struct status call_named_error(struct call *call, uint64_t error, struct slice message,
-                               struct rpc_failure failure)
+                               struct coded_failure failure)
 {
     if (!call->options.named_errors) {
-        failure = (struct rpc_failure){0}; /* MessagePack-RPC has no result beside an error. */
+        failure = (struct coded_failure){0}; /* MessagePack-RPC has no result beside an error. */
     }
     if (!call->answered) {
         struct buffer frame = {0};
@@ -109,9 +109,15 @@ struct status call_named_error(struct call *call, uint64_t error, struct slice m
     return fail(STATUS_UNKNOWN, "the call was answered");
 }
 
+struct status call_error_as(struct call *call, uint64_t error, const struct coded_draft *draft)
+{
+    const struct coded coded = coded_make(&call->arena, draft);
+    return call_named_error(call, error, coded.text, coded_failure_of(&call->arena, &coded));
+}
+
 struct status call_error(struct call *call, uint64_t error, struct slice message)
 {
-    return call_named_error(call, error, message, (struct rpc_failure){0});
+    return call_named_error(call, error, message, (struct coded_failure){0});
 }
 
 void call_fail(struct call *call, struct status status)
@@ -121,7 +127,7 @@ void call_fail(struct call *call, struct status status)
         return;
     }
     call_named_error(call, rpc_error_of_status(status.code), slice_of(status.message),
-                     rpc_failure_of(&status));
+                     coded_failure_of_status(&status));
 }
 
 void call_fail_if(struct call *call, struct status status)
@@ -138,7 +144,7 @@ struct status call_fail_unchanged(struct call *call, struct status status)
     (void)snprintf(message, sizeof message, "%.*s; nothing was changed%s", reason_size,
                    status.message, status.message + reason_size);
     return call_named_error(call, rpc_error_of_status(status.code), slice_of(message),
-                            rpc_failure_of(&status));
+                            coded_failure_of_status(&status));
 }
 
 struct status call_refuse(struct call *call, enum refusal refusal)

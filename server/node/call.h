@@ -125,7 +125,10 @@ struct status call_fail_unchanged(struct call *call, struct status status);
 struct status call_refuse(struct call *call, enum refusal refusal);
 struct status call_error(struct call *call, uint64_t error, struct slice message);
 struct status call_named_error(struct call *call, uint64_t error, struct slice message,
-                               struct rpc_failure failure);
+                               struct coded_failure failure);
+
+/* The same for a code whose English may be longer than a status holds. */
+struct status call_error_as(struct call *call, uint64_t error, const struct coded_draft *draft);
 
 /* Answer with the bytes of a result as another node gave it. */
 void call_relay(struct call *call, struct slice result);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "catalogue/cluster.h"
 #include "daemon.h"
 
 static size_t append_name(char *out, size_t out_size, size_t used, struct slice name)
@@ -29,14 +30,9 @@ static struct status no_quorum(const struct daemon *daemon, unsigned reached, un
                                const char *down)
 {
     if (daemon->leaderless_since_ms != 0 && daemon->leaderless_since_ms == daemon->started_at_ms) {
-        return fail_as("no_quorum_since_start", STATUS_NO_QUORUM,
-                       "no quorum: %u of %u voters reachable (no answer from %s)\n"
-                       "This node may have been removed while it was down: see `muster status`.",
-                       reached, voters, down);
+        return fail_as(STATUS_NO_QUORUM, CODED_NO_QUORUM_SINCE_START(reached, voters, down));
     }
-    return fail_as("no_quorum", STATUS_NO_QUORUM,
-                   "no quorum: %u of %u voters reachable (no answer from %s)", reached, voters,
-                   down);
+    return fail_as(STATUS_NO_QUORUM, CODED_NO_QUORUM(reached, voters, down));
 }
 
 struct status daemon_no_leader(struct daemon *daemon)
@@ -49,10 +45,7 @@ struct status daemon_no_leader(struct daemon *daemon)
     struct consensus_status *raft = arena_alloc(&arena, 1, sizeof *raft);
     if (daemon->removed) {
         arena_release(&arena);
-        return fail_as(
-            "node_removed", STATUS_REFUSED,
-            "the cluster has removed this node\n`muster status` says why. To bring it back: "
-            "`muster cluster token create` on a member, then `muster cluster join` here.");
+        return fail_as(STATUS_REFUSED, CODED_NODE_REMOVED());
     }
     consensus_status(daemon->consensus, raft);
     for (size_t i = 0; i < raft->member_count; i++) {
@@ -79,6 +72,5 @@ struct status daemon_no_leader(struct daemon *daemon)
     if (voters == 0) {
         return fail(STATUS_NO_QUORUM, "this node has not heard from its cluster yet\nAsk again.");
     }
-    return fail_as("no_leader", STATUS_NO_QUORUM,
-                   "no leader at the moment: an election is in progress\nAsk again.");
+    return fail_as(STATUS_NO_QUORUM, CODED_NO_LEADER());
 }

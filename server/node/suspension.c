@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "catalogue/problems.h"
 
 #define PROBE_NAME ".probe"
 #define PROBE_NEW_NAME ".probe.new"
@@ -36,31 +37,24 @@ const char *suspension_kind_name(enum suspension_kind kind)
     return "disk-error";
 }
 
-const char *suspension_remedy(enum suspension_kind kind)
+static const char *remedy_code(enum suspension_kind kind)
 {
     switch (kind) {
-    case SUSPENSION_DISK_FULL:
-        return "Free space on the data folder's disk, or raise the quota; the node then resumes "
-               "automatically.";
-    case SUSPENSION_NO_INODES:
-        return "Remove files from the data folder's disk, which has no inodes left; the node then "
-               "resumes automatically.";
-    case SUSPENSION_QUOTA:
-        return "Raise the disk quota of musterd's user; the node then resumes automatically.";
-    case SUSPENSION_READ_ONLY:
-        return "Check the system log for why the data folder's disk is read-only, and mount it "
-               "read-write; the node then resumes automatically.";
-    case SUSPENSION_STORE_FULL:
-        return "Raise store_size_max_mib on every node and restart musterd, one node at a time.";
-    case SUSPENSION_DISK_ERROR:
-        return "Check the disk and the system log; the node resumes automatically once the disk "
-               "works. Replace the disk if it fails again.";
-    case SUSPENSION_DAMAGED:
-        return "Check the disk, then run `muster cluster rebuild` on the node to fetch its data "
-               "from the other members. If you repaired a file by hand: `muster node retry`. If "
-               "the cluster has removed the node: `muster cluster reset`.";
+    case SUSPENSION_DISK_FULL: return CODE_MEND_DISK_FULL;
+    case SUSPENSION_NO_INODES: return CODE_MEND_NO_INODES;
+    case SUSPENSION_QUOTA: return CODE_MEND_QUOTA;
+    case SUSPENSION_READ_ONLY: return CODE_MEND_READ_ONLY;
+    case SUSPENSION_STORE_FULL: return CODE_MEND_STORE_FULL;
+    case SUSPENSION_DISK_ERROR: return CODE_MEND_DISK_ERROR;
+    case SUSPENSION_DAMAGED: return CODE_MEND_DAMAGED;
     }
     return "";
+}
+
+const char *suspension_remedy(enum suspension_kind kind)
+{
+    const struct catalogue_row *row = catalogue_find(slice_of(remedy_code(kind)));
+    return row == NULL ? "" : row->what[LANGUAGE_ENGLISH];
 }
 
 void suspension_explain(const struct suspension *suspension, uint64_t monotonic_ms,

@@ -22,6 +22,7 @@
 #include "access/access_note.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "catalogue/access.h"
 #include "cluster/announce.h"
 #include "forward.h"
 #include "handlers/handlers.h"
@@ -242,11 +243,12 @@ static struct status refuse_role(const struct call *call)
                     "Then restart musterd.",
                     call->row->name, actor);
     }
-    return fail_as("role_needed", STATUS_UNAUTHORIZED, "%s needs the role %s, and %s%s has %s",
-                   call->row->name, rpc_role_name(call->row->role), is_user ? "user " : "",
-                   is_user ? actor + sizeof prefix - 1 : actor,
-                   call->caller.role == RPC_ROLE_ANYONE ? "no role"
-                                                        : rpc_role_name(call->caller.role));
+    return fail_as(
+        STATUS_UNAUTHORIZED,
+        CODED_ROLE_NEEDED(call->row->name, rpc_role_name(call->row->role), is_user ? "user " : "",
+                          is_user ? actor + sizeof prefix - 1 : actor,
+                          call->caller.role == RPC_ROLE_ANYONE ? "no role"
+                                                               : rpc_role_name(call->caller.role)));
 }
 
 static struct status check_and_route(struct call *call)

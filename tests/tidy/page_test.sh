@@ -9,7 +9,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 export NODE_DISABLE_COMPILE_CACHE=1 # npm would leave it in TMPDIR.
 
-tar -C "$root" --exclude=node_modules -c CMakeLists.txt cmake base client consensus deploy protocol server store \
+tar -C "$root" --exclude=node_modules -c CMakeLists.txt cmake base catalogue client consensus deploy protocol server store \
     tests/cloudsim | tar -x
 # With the packages that BUILD has fetched, no network is needed.
 mkdir -p build/client/page

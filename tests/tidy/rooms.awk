@@ -63,6 +63,8 @@ function check_own(file, header, where,    library, room, part, count) {
         if (!((folder_of(file) "/" header) in files)) {
             complain("\"x.h\" is a file of the same folder", where)
         }
+    } else if (part[1] == "catalogue") {
+        return # Generated, and part of base.
     } else if (part[1] in uses) {
         if (index(" " uses[library] " ", " " part[1] " ") == 0) {
             complain(library " knows nothing of " part[1], where)

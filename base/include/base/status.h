@@ -17,7 +17,8 @@
 #include <stdint.h>
 
 #define STATUS_MESSAGE_SIZE 240 /* Bytes, the terminating zero included. */
-#define STATUS_VALUES_MAX 3     /* Of a failure with a name. */
+#define STATUS_VALUES_MAX 14    /* Of a failure with a name, those of its causes included. */
+#define STATUS_PACKED_SIZE 42   /* Bytes that tell where these values are. */
 
 #define MUST_USE __attribute__((warn_unused_result))
 #define ALWAYS_INLINE inline __attribute__((always_inline))
@@ -46,13 +47,11 @@ enum status_code {
 struct status {
     enum status_code code;
     char message[STATUS_MESSAGE_SIZE]; /* Empty when code is STATUS_OK. */
-    /* Of fail_as(): where its values stand in the message, and its name (static; else NULL). */
+    /* The rest is set by fail_as() of base/coded.h; base/coded_failure.c explains the packing. */
+    uint8_t wrapped_size; /* Bytes that wrap() has put before the first message. */
     uint8_t value_count;
-    struct {
-        uint8_t at;
-        uint8_t size;
-    } values[STATUS_VALUES_MAX];
-    const char *name;
+    uint8_t packed[STATUS_PACKED_SIZE];
+    const char *name; /* Its code in the catalogue (static), or NULL. */
 };
 
 #define OK ((struct status){.code = STATUS_OK})
@@ -63,15 +62,15 @@ static inline bool failed(struct status status)
 }
 
 /* Make a failure. A message names what was tried and on what, without a trailing dot. Longer
- * messages are cut at a UTF-8 boundary. */
+ * messages are cut at a UTF-8 boundary. What a user of the web interface can cause, or a program must
+ * recognise, is made by fail_as() instead. */
 MUST_USE struct status fail(enum status_code code, const char *format, ...) PRINTF_LIKE(2, 3);
 
-/* The same with a name, by which the page words the failure in its own language. What the first
- * STATUS_VALUES_MAX conversions print are its values. wrap() drops both. */
-MUST_USE struct status fail_as(const char *name, enum status_code code, const char *format, ...)
-    PRINTF_LIKE(3, 4);
+/* Whether the failure has this code of the catalogue, such as CODE_NO_LEADER. */
+bool failed_as(struct status status, const char *name);
 
-/* Put the caller's words before a failure: "open store: map file: No space left on device". */
+/* Put the caller's words before a failure: "open store: map file: No space left on device". Its name
+ * and values stay. */
 MUST_USE struct status wrap(struct status inner, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* Translate an errno of `action`. ENOSPC and EDQUOT become STATUS_FULL, ENOENT STATUS_NOT_FOUND,

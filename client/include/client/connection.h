@@ -124,10 +124,10 @@ size_t connection_in_flight(const struct connection *connection);
 struct connection_reply {
     uint32_t id;
     enum rpc_method method;
-    uint64_t error;             /* 0: there is a result. */
-    struct slice message;       /* Of an error. Borrowed until the next call on the connection. */
-    struct slice result;        /* As bytes. Borrowed likewise. */
-    struct rpc_failure failure; /* Of an error. Borrowed likewise. */
+    uint64_t error;               /* 0: there is a result. */
+    struct slice message;         /* Of an error. Borrowed until the next call on the connection. */
+    struct slice result;          /* As bytes. Borrowed likewise. */
+    struct coded_failure failure; /* Of an error. Borrowed likewise. */
 };
 
 /*

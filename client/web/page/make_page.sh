@@ -18,5 +18,6 @@ if ! cmp -s package-lock.json node_modules/.installed; then
     npm ci --omit=dev --prefer-offline --loglevel=error
     cp package-lock.json node_modules/.installed
 fi
+node "$here/../../../catalogue/generate.mjs" page src/words/catalogue.ts
 node build.mjs
 node embed.mjs "$out"

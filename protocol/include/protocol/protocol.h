@@ -22,6 +22,7 @@
 
 #include "base/address.h"
 #include "base/codec.h"
+#include "base/coded.h"
 #include "base/status.h"
 #include "protocol/method_table.h"
 #include "protocol/record.h"
@@ -204,17 +205,6 @@ struct rpc_member {
 };
 extern const struct codec rpc_member_codec;
 
-#define RPC_PROBLEM_VALUES_MAX 12
-
-/* What fills a hole of a problem's sentences: a text, a count or a time. An absent text is empty, an absent count 0. */
-struct rpc_problem_value {
-    struct slice name;
-    struct slice text;
-    uint64_t count;
-    uint64_t at_ms;
-};
-extern const struct codec rpc_problem_value_codec;
-
 struct rpc_problem {
     struct slice what;   /* One sentence. */
     struct slice remedy; /* What to do. */
@@ -222,9 +212,9 @@ struct rpc_problem {
                             store, mail; empty where it does not matter. */
     bool severe;         /* Something does not work; otherwise it is going to. */
     struct slice topic;  /* "disk:mx2": stays the same while its words change. May be empty. */
-    /* With these a client words it itself: server/health/problem_table.h. Empty before 0.4.0. */
+    /* With these a client words it itself: catalogue/problems.txt. Empty before 0.4.0. */
     struct slice code;
-    struct codec_list values; /* rpc_problem_value */
+    struct codec_list values; /* coded_value */
 };
 extern const struct codec rpc_problem_codec;
 

@@ -10,18 +10,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/coded.h"
 #include "base/slice.h"
 #include "base/status.h"
-
-/* The name and the values of an error (fail_as()). An empty name: it has none. */
-struct rpc_failure {
-    struct slice name;
-    size_t value_count;
-    struct slice values[STATUS_VALUES_MAX];
-};
-
-/* Borrows from the status. */
-struct rpc_failure rpc_failure_of(const struct status *status);
 
 struct rpc_frame {
     bool response;
@@ -34,7 +25,7 @@ struct rpc_frame {
     /* Of a response. */
     uint64_t error; /* 0: there is a result. */
     struct slice message;
-    struct rpc_failure failure;
+    struct coded_failure failure;
     struct slice result; /* The value, as bytes. */
 };
 
@@ -54,6 +45,6 @@ bool rpc_frame_error(struct buffer *out, uint32_t id, uint64_t error, struct sli
 
 /* The same for a caller who has asked for `named_errors`. */
 bool rpc_frame_named_error(struct buffer *out, uint32_t id, uint64_t error, struct slice message,
-                           const struct rpc_failure *failure);
+                           const struct coded_failure *failure);
 
 #endif

@@ -30,33 +30,6 @@ static void test_status(void **state)
     CHECK(slice_is_text(slice_of(status.message)));
 }
 
-static struct slice value_of(const struct status *status, size_t i)
-{
-    return (struct slice){status->message + status->values[i].at, status->values[i].size};
-}
-
-static void test_named_status(void **state)
-{
-    (void)state;
-    struct status status =
-        fail_as("name", STATUS_BUSY, "%.*s: 5 %% of %3zu%s, %d", 2, "%sx", (size_t)7, "", 4);
-    assert_string_equal(status.message, "%s: 5 % of   7, 4");
-    assert_string_equal(status.name, "name");
-    CHECK_U64(status.value_count, STATUS_VALUES_MAX);
-    CHECK_SLICE(value_of(&status, 0), slice_of("%s"));
-    CHECK_SLICE(value_of(&status, 1), slice_of("  7"));
-    CHECK_SLICE(value_of(&status, 2), slice_of(""));
-    CHECK(wrap(status, "more").name == NULL);
-
-    char text[2 * STATUS_MESSAGE_SIZE];
-    memset(text, 'a', sizeof text);
-    text[sizeof text - 1] = '\0';
-    memcpy(text + STATUS_MESSAGE_SIZE - 3, "\xe3\x81\x82", 3); /* Cut within this character. */
-    status = fail_as("long", STATUS_IO, "<%s> %s", text, "beyond the end");
-    CHECK_SLICE(value_of(&status, 0), ((struct slice){text, STATUS_MESSAGE_SIZE - 3}));
-    CHECK_U64(value_of(&status, 1).size, 0);
-}
-
 static void test_utf8(void **state)
 {
     static const struct {
@@ -208,10 +181,10 @@ static void test_secret(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_status), cmocka_unit_test(test_named_status),
-        cmocka_unit_test(test_utf8),   cmocka_unit_test(test_clock),
-        cmocka_unit_test(test_crc32c), cmocka_unit_test(test_base64url),
-        cmocka_unit_test(test_hex),    cmocka_unit_test(test_secret),
+        cmocka_unit_test(test_status),    cmocka_unit_test(test_utf8),
+        cmocka_unit_test(test_clock),     cmocka_unit_test(test_crc32c),
+        cmocka_unit_test(test_base64url), cmocka_unit_test(test_hex),
+        cmocka_unit_test(test_secret),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

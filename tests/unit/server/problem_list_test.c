@@ -18,7 +18,7 @@ struct world {
     struct problem_list list;
 };
 
-static const struct rpc_problem *add_to(struct world *world, enum problem_code code,
+static const struct rpc_problem *add_to(struct world *world, const char *code,
                                         const struct problem_values *values)
 {
     world->list = (struct problem_list){.arena = &world->arena, .items = world->items, .about = ""};
@@ -31,23 +31,23 @@ static void test_sentences(void **state)
 {
     const struct slice mx1 = slice_of("mx1");
     const struct {
-        enum problem_code code;
+        const char *code;
         struct problem_values values;
         const char *what;
     } rows[] = {
-        {PROBLEM_DISK_FULL,
+        {CODE_PROBLEM_DISK_FULL,
          {.node = mx1, .inodes = 12345},
          "the disk of mx1 has 0 MiB and 12345 inodes free: it accepts no new entries"},
-        {PROBLEM_EXPORT_PAUSED, {.more = PHRASE_NONE}, "the export is paused"},
-        {PROBLEM_EXPORT_PAUSED,
-         {.more = PHRASE_WITH_NOTE, .note = slice_of("{node} 100 %s"), .node = mx1},
+        {CODE_PROBLEM_EXPORT_PAUSED, {.more = NULL}, "the export is paused"},
+        {CODE_PROBLEM_EXPORT_PAUSED,
+         {.more = CODE_PHRASE_WITH_NOTE, .note = slice_of("{node} 100 %s"), .node = mx1},
          "the export is paused: {node} 100 %s"},
-        {PROBLEM_NODE_CERTIFICATE,
-         {.name = mx1, .part = PHRASE_ENDS_IN_DAYS, .days = 7, .until = AT_MS},
+        {CODE_PROBLEM_NODE_CERTIFICATE,
+         {.name = mx1, .part = CODE_PHRASE_ENDS_IN_DAYS, .days = 7, .until = AT_MS},
          "the certificate of node mx1 ends within 7 days: 2026-01-05T00:00:00.000Z"},
-        {PROBLEM_MORE_WARNINGS, {.count = 1}, "there are warnings about 1 more appliance"},
-        {PROBLEM_MORE_WARNINGS, {.count = 2}, "there are warnings about 2 more appliances"},
-        {PROBLEM_ARCHIVE_REPAIRED,
+        {CODE_PROBLEM_MORE_WARNINGS, {.count = 1}, "there are warnings about 1 more appliance"},
+        {CODE_PROBLEM_MORE_WARNINGS, {.count = 2}, "there are warnings about 2 more appliances"},
+        {CODE_PROBLEM_ARCHIVE_REPAIRED,
          {.count = 1, .first_day = AT_MS, .last_day = AT_MS + 86400000},
          "the archive lacked 1 message of 2026-01-05 to 2026-01-06, or their latest state; they "
          "were sent again"},
@@ -65,8 +65,8 @@ static void test_values_are_sent_but_not_to_the_gateway(void **state)
     struct world world = {0};
     (void)state;
     const struct rpc_problem *problem =
-        add_to(&world, PROBLEM_DISK_FULL, VALUES(.node = slice_of("mx1"), .inodes = 9));
-    const struct rpc_problem_value *values = problem->values.items;
+        add_to(&world, CODE_PROBLEM_DISK_FULL, VALUES(.node = slice_of("mx1"), .inodes = 9));
+    const struct coded_value *values = problem->values.items;
     CHECK_SLICE(problem->code, slice_of("disk_full"));
     CHECK_U64(problem->values.count, 2);
     CHECK_SLICE(values[0].name, slice_of("node"));
@@ -89,8 +89,8 @@ static void test_long_text_is_cut_between_characters(void **state)
         note[i] = "点"[i % 3];
     }
     const struct rpc_problem *problem =
-        add_to(&world, PROBLEM_EXPORT_FAILS, VALUES(.reason = {note, sizeof note}));
-    const struct rpc_problem_value *reason = problem->values.items;
+        add_to(&world, CODE_PROBLEM_EXPORT_FAILS, VALUES(.reason = {note, sizeof note}));
+    const struct coded_value *reason = problem->values.items;
     CHECK_U64(problem->what.size, strlen("export: ") + 501);
     CHECK_U64(reason->text.size, 510);
     CHECK(slice_is_text(problem->what) && slice_is_text(reason->text));

@@ -164,13 +164,14 @@ export interface Tables {
     severe: boolean;
     topic: string;
     code: string;
-    values: ProblemValue[];
+    values: CodedValue[];
   };
-  problem_value: {
+  coded_value: {
     name: string;
     text: string;
     count: number;
     at: Time;
+    code: string;
   };
   backup: {
     state: string;
@@ -1629,7 +1630,7 @@ export type Deleted = Narrowed<'deleted'>;
 export type Leftover = Narrowed<'leftover'>;
 export type Export = Narrowed<'export'>;
 export type Problem = Narrowed<'problem'>;
-export type ProblemValue = Narrowed<'problem_value'>;
+export type CodedValue = Narrowed<'coded_value'>;
 export type Backup = Narrowed<'backup'>;
 export type Members = Narrowed<'members'>;
 export type TokenCreate = Narrowed<'token_create'>;
