@@ -54,6 +54,8 @@ static const struct codec_field flow_fields[] = {
     CODEC_OPTIONAL(struct rpc_flow, 6, unknown_direction, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_flow, 7, oldest_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_flow, 8, searched, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_flow, 9, from_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_flow, 10, until_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_flow_codec = CODEC(struct rpc_flow, "flow", flow_fields);
 
@@ -85,6 +87,8 @@ static const struct codec_field top_fields[] = {
     CODEC_NESTED(struct rpc_top, 2, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
     CODEC_OPTIONAL(struct rpc_top, 3, exact, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_top, 4, searched, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_top, 5, from_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_top, 6, until_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_top_codec = CODEC(struct rpc_top, "top", top_fields);
 

@@ -327,6 +327,8 @@ void report_flow(struct report *report, const struct search_plan *plan, struct r
         rows[i].at_ms = steps.period.from_ms + i * steps.step_ms;
     }
     out->steps = (struct codec_list){.items = rows, .count = count};
+    out->from_ms = plan->period.from_ms;
+    out->until_ms = plan->period.until_ms;
     /* The mail of unknown direction is counted, too. */
     struct search_plan wider = *plan;
     if (!search_plan_is_web(plan)) {

@@ -380,6 +380,8 @@ void report_top(struct report *report, const struct search_plan *plan, struct re
     struct rpc_top_value *rows =
         arena_alloc(&report->arena, asked.limit + SPARE_ROWS, sizeof *rows);
     out->values = (struct codec_list){.items = rows};
+    out->from_ms = plan->period.from_ms;
+    out->until_ms = plan->period.until_ms;
     const uint64_t key_level = store_key_level(report->store);
     /* Below the key's level, this is so although no pass has begun. */
     out->freshness.reindexing = key_level != 0 && key_level < asked.key->level;

@@ -335,7 +335,7 @@ static json_t *make_span(uint64_t from_ms, uint64_t until_ms)
                      clock_format(until_ms, until));
 }
 
-/* As in `muster report`, a period ends with the present hour, and a longer one consists of calendar days. */
+/* A tile's period ends with the present hour, and a longer one consists of calendar days. */
 json_t *tile_fill(struct report *report, const struct tile_query *query)
 {
     const uint64_t now_ms = query->now_ms;

@@ -305,10 +305,13 @@ def test_reports_follow_the_local_clock(c: Checker) -> None:
                                    "freshness": FRESH}})
     c.run("only an end", ["report", "flow", "--until", "2026-10-23"], answers=answers,
           err=["This covers the 24 hours from 2026-10-23"])
-    c.run("a span", ["report", "flow", "--since", "2h"], answers=answers, environment={"TZ": india},
-          err=["relative times are widened to whole hours"])
-    check_equal("whole local hours", [c.node.seen[0][1][end] % 3600000 for end in ("from_ms", "until_ms")],
-                [1800000] * 2)
+    before_ms = int(time.time() * 1000)
+    flow = json.loads(c.run("a span", ["report", "flow", "--since", "150m", "--until", "20m", "-o", "json"],
+                            answers=answers, environment={"TZ": india}).stdout)
+    for asked_ms, minutes in ((c.node.seen[0][1]["from_ms"], 150), (c.node.seen[-1][1]["until_ms"], 20)):
+        check(before_ms <= asked_ms + minutes * 60000 <= time.time() * 1000 + 1, f"{minutes} min ago: {c.node.seen}")
+    check_equal("the first step is cut", flow["steps"][0]["at"], flow["from"])
+    check_equal("then whole local hours", {step["at"][14:19] for step in flow["steps"][1:]}, {"30:00"})
     c.run("too many days", ["report", "flow", "--since", "402d"], code=2, answers=answers, err=["400 days"])
 
 

@@ -18,26 +18,24 @@
 #define DAY_MS (24 * HOUR_MS)
 #define HOURLY_MAX_MS (3 * DAY_MS) /* A longer time is counted by days. */
 
-/* By the local clock, which in some zones is a part of an hour off UTC. */
-static uint64_t start_of_hour(uint64_t at_ms)
+/* The next whole hour of the local clock, which in some zones is a part of an hour off UTC. */
+static uint64_t end_of_hour(uint64_t at_ms)
 {
-    time_t at_s = (time_t)(at_ms / 1000);
+    const time_t at_s = (time_t)(at_ms / 1000);
     struct tm local = {0};
     (void)localtime_r(&at_s, &local);
-    at_s -= local.tm_min * 60 + local.tm_sec;
-    return at_s < 0 ? 0 : (uint64_t)at_s * 1000;
+    return at_ms - at_ms % 1000 + HOUR_MS - (uint64_t)(local.tm_min * 60 + local.tm_sec) * 1000;
 }
 
-/* The next local midnight, or `until_ms` if that is earlier. */
-static uint64_t end_of_day(uint64_t at_ms, uint64_t until_ms)
+/* The next local midnight. */
+static uint64_t end_of_day(uint64_t at_ms)
 {
     time_t at_s = (time_t)(at_ms / 1000);
     struct tm day = {0};
     (void)localtime_r(&at_s, &day);
     time_t end_s = mktime(&(struct tm){
         .tm_year = day.tm_year, .tm_mon = day.tm_mon, .tm_mday = day.tm_mday + 1, .tm_isdst = -1});
-    uint64_t end_ms = end_s > at_s ? (uint64_t)end_s * 1000 : at_ms + DAY_MS;
-    return end_ms < until_ms ? end_ms : until_ms;
+    return end_s > at_s ? (uint64_t)end_s * 1000 : at_ms + DAY_MS;
 }
 
 static bool names_date(const struct cli *cli, const char *option)
@@ -45,21 +43,24 @@ static bool names_date(const struct cli *cli, const char *option)
     return cli_has(cli, option) && strchr(cli_text(cli, option), '-') != NULL;
 }
 
-/* --since and --until; the last day if they are not given. What depends on the present moment is widened to
- * whole hours. */
+/* --since and --until. Without a start it is the last 24 hours. Without an end it includes the rest of the present
+ * hour, since a search also finds the mail of a gateway whose clock is ahead. */
 static bool read_window(const struct cli *cli, uint64_t *from_ms, uint64_t *until_ms)
 {
     if (!cli_time_ms(cli, "--since", from_ms) || !cli_time_ms(cli, "--until", until_ms)) {
         return false;
     }
-    *until_ms = *until_ms == 0 ? clock_now_ms() : *until_ms;
-    /* A day is read as its last millisecond, and the window ends before `until_ms`. */
-    *until_ms = names_date(cli, "--until") ? (*until_ms + 999) / 1000 * 1000
-                                           : start_of_hour(*until_ms + HOUR_MS - 1);
-    if (*from_ms == 0) {
+    if (!cli_has(cli, "--until")) {
+        *until_ms = clock_now_ms();
+    } else if (*until_ms % 1000 == 999) {
+        /* A day is read as its last millisecond, and the window ends before `until_ms`. */
+        ++*until_ms;
+    }
+    if (!cli_has(cli, "--since") && *until_ms > DAY_MS) {
         *from_ms = *until_ms - DAY_MS;
-    } else if (!names_date(cli, "--since")) {
-        *from_ms = start_of_hour(*from_ms);
+    }
+    if (!cli_has(cli, "--until")) {
+        *until_ms = end_of_hour(*until_ms);
     }
     return true;
 }
@@ -82,22 +83,22 @@ static int call_flow(struct cli *cli, const struct rpc_flow_query *query, struct
     return exit_code == 0 && failed(status) ? cli_explain_status(cli, status) : exit_code;
 }
 
-/* Each step counts for the day in which it begins. */
-static void add_to_days(struct codec_list *days, const struct codec_list *steps)
+/* Each step of the node counts for the row in which it begins. */
+static void add_to_rows(struct codec_list *rows, const struct codec_list *steps)
 {
-    struct rpc_flow_step *day = days->items;
-    const struct rpc_flow_step *last = day + days->count - 1;
+    struct rpc_flow_step *row = rows->items;
+    const struct rpc_flow_step *last = row + rows->count - 1;
     const struct rpc_flow_step *step = steps->items;
     for (size_t i = 0; i < steps->count; i++) {
-        while (day < last && day[1].at_ms <= step[i].at_ms) {
-            day++;
+        while (row < last && row[1].at_ms <= step[i].at_ms) {
+            row++;
         }
-        day->clean += step[i].clean;
-        day->graymail += step[i].graymail;
-        day->spam += step[i].spam;
-        day->refused += step[i].refused;
-        day->threat += step[i].threat;
-        day->threat_delivered += step[i].threat_delivered;
+        row->clean += step[i].clean;
+        row->graymail += step[i].graymail;
+        row->spam += step[i].spam;
+        row->refused += step[i].refused;
+        row->threat += step[i].threat;
+        row->threat_delivered += step[i].threat_delivered;
     }
 }
 
@@ -127,50 +128,57 @@ static void add_to_sums(struct rpc_flow *sums, const struct rpc_flow *part)
     rpc_freshness_merge(&sums->freshness, part->freshness);
 }
 
-/* A node knows no time zones and counts in steps of 24 hours, so a new call begins after each day of another
- * length. `out` has the days already. */
-static int count_days(struct cli *cli, const struct rpc_flow_query *whole, struct rpc_flow *out)
+/* A node knows no time zones and counts in steps of one length, so a new call begins after each row of another
+ * length. `out` has the rows already. */
+static int count_rows(struct cli *cli, const struct rpc_flow_query *whole, uint64_t step_ms,
+                      struct rpc_flow *out)
 {
-    const struct rpc_flow_step *days = out->steps.items;
+    const struct rpc_flow_step *rows = out->steps.items;
     size_t first = 0;
     for (size_t next = 1; next <= out->steps.count; next++) {
         bool more = next < out->steps.count;
-        if (more && days[next].at_ms - days[next - 1].at_ms == DAY_MS) {
+        if (more && rows[next].at_ms - rows[next - 1].at_ms == step_ms) {
             continue;
         }
         struct rpc_flow_query query = *whole;
         struct rpc_flow part = {0};
-        query.from_ms = days[first].at_ms;
-        query.until_ms = more ? days[next].at_ms : whole->until_ms;
-        query.step = slice_of("day");
+        query.from_ms = rows[first].at_ms;
+        query.until_ms = more ? rows[next].at_ms : whole->until_ms;
+        query.step = slice_of(step_ms == DAY_MS ? "day" : "hour");
         int exit_code = call_flow(cli, &query, &part);
         if (exit_code != 0) {
             return exit_code;
         }
-        add_to_days(&out->steps, &part.steps);
+        add_to_rows(&out->steps, &part.steps);
         add_to_sums(out, &part);
         first = next;
     }
     return 0;
 }
 
-static int read_days(struct cli *cli, const struct rpc_flow_query *query, struct rpc_flow *out)
+/* The rows are the days or hours of the local clock, of which the period cuts the first and the last. Hours from a
+ * given time of day begin at its minute. */
+static int read_flow(struct cli *cli, const struct rpc_flow_query *query, struct rpc_flow *out)
 {
-    const uint64_t until_ms = query->until_ms;
-    struct rpc_flow_step *days = arena_try_alloc(&cli->arena, RPC_FLOW_STEPS_MAX, sizeof *days);
-    out->appliances.items =
-        arena_try_alloc(&cli->arena, RPC_MEMBERS_MAX, sizeof(struct rpc_flow_appliance));
-    if (days == NULL || out->appliances.items == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "make a report"));
+    const bool is_daily = query->until_ms > query->from_ms + HOURLY_MAX_MS;
+    const bool is_dated = names_date(cli, cli_has(cli, "--since") ? "--since" : "--until");
+    if (query->until_ms <= query->from_ms || (is_dated && !is_daily)) {
+        return call_flow(cli, query, out);
     }
-    out->steps = (struct codec_list){.items = days};
-    for (uint64_t at_ms = query->from_ms; at_ms < until_ms; at_ms = end_of_day(at_ms, until_ms)) {
+    struct rpc_flow_step *rows = arena_alloc(&cli->arena, RPC_FLOW_STEPS_MAX, sizeof *rows);
+    *out = (struct rpc_flow){.steps.items = rows,
+                             .appliances.items = arena_alloc(&cli->arena, RPC_MEMBERS_MAX,
+                                                             sizeof(struct rpc_flow_appliance)),
+                             .from_ms = query->from_ms,
+                             .until_ms = query->until_ms};
+    for (uint64_t at_ms = query->from_ms; at_ms < query->until_ms;
+         at_ms = is_daily ? end_of_day(at_ms) : end_of_hour(at_ms)) {
         if (out->steps.count == RPC_FLOW_STEPS_MAX) {
             return cli_usage(cli, "a report covers at most %d days", RPC_FLOW_STEPS_MAX);
         }
-        days[out->steps.count++] = (struct rpc_flow_step){.at_ms = at_ms};
+        rows[out->steps.count++] = (struct rpc_flow_step){.at_ms = at_ms};
     }
-    return count_days(cli, query, out);
+    return count_rows(cli, query, is_daily ? DAY_MS : HOUR_MS, out);
 }
 
 /* Below the table: what its numbers consist of. */
@@ -230,26 +238,17 @@ static bool has_mail(const struct rpc_flow *flow)
     return sum > 0;
 }
 
-static bool is_widened(const struct cli *cli, const char *option)
-{
-    return cli_has(cli, option) && !names_date(cli, option);
-}
-
-/* Say where the period differs from that of the same search. With only --until, users expect all earlier mail, so
- * piped output gets that note too. */
-static void note_period(const struct cli *cli, uint64_t from_ms, uint64_t until_ms)
+/* The same search has no default period. With only --until, users expect all earlier mail, so piped output gets this
+ * line too. */
+static void name_default_period(const struct cli *cli, uint64_t from_ms)
 {
     const bool is_table = cli->terminal && !cli->csv;
-    FILE *out = is_table ? stdout : stderr;
     char from[OUTPUT_TEXT_SIZE];
-    char until[OUTPUT_TEXT_SIZE];
     (void)fflush(stdout);
     if (!cli_has(cli, "--since") && (is_table || cli_has(cli, "--until"))) {
-        (void)fprintf(out, "This covers the 24 hours from %s. For more: --since\n",
+        (void)fprintf(is_table ? stdout : stderr,
+                      "This covers the 24 hours from %s. For more: --since\n",
                       output_time(from_ms, from));
-    } else if (is_widened(cli, "--since") || is_widened(cli, "--until")) {
-        (void)fprintf(out, "This covers %s to %s: relative times are widened to whole hours.\n",
-                      output_time(from_ms, from), output_time(until_ms, until));
     }
 }
 
@@ -269,8 +268,7 @@ static int run_report_flow(struct cli *cli)
     if (!read_search(cli, &query.search, &query.from_ms, &query.until_ms)) {
         return CLI_EXIT_USAGE;
     }
-    bool daily = query.until_ms > query.from_ms && query.until_ms - query.from_ms > HOURLY_MAX_MS;
-    int exit_code = daily ? read_days(cli, &query, &flow) : call_flow(cli, &query, &flow);
+    int exit_code = read_flow(cli, &query, &flow);
     if (exit_code != 0 || output_json(cli, &rpc_flow_codec, &flow, &exit_code)) {
         return exit_code;
     }
@@ -287,7 +285,7 @@ static int run_report_flow(struct cli *cli)
             "note: no mail matches in this period; see --since. The flow counts no web requests.\n",
             stderr);
     }
-    note_period(cli, query.from_ms, query.until_ms);
+    name_default_period(cli, query.from_ms);
     cli_note_keys(cli, &query.search, (struct slice){0});
     cli_note_gaps(cli, &(struct answer_gaps){.freshness = flow.freshness});
     return exit_code;
@@ -397,7 +395,7 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     if (top.values.count == 0) {
         explain_empty_top(cli, &query, top.searched);
     }
-    note_period(cli, query.from_ms, query.until_ms);
+    name_default_period(cli, query.from_ms);
     if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT) {
         (void)fprintf(cli->terminal && !cli->csv ? stdout : stderr,
                       "There may be more: --limit %d\n", RPC_TOP_MAX);

@@ -76,6 +76,9 @@ struct rpc_flow {
     uint64_t oldest_ms;
     /* The question had a search, and it was applied. */
     bool searched;
+    /* The period that was counted: what the question and its search have in common. 0 from a node before 0.5.0. */
+    uint64_t from_ms;
+    uint64_t until_ms;
 };
 extern const struct codec rpc_flow_codec;
 
@@ -108,7 +111,10 @@ struct rpc_top {
     struct rpc_freshness freshness;
     /* It is proven that no other value belongs in the list. */
     bool exact;
-    bool searched; /* As above. */
+    /* These three as above. */
+    bool searched;
+    uint64_t from_ms;
+    uint64_t until_ms;
 };
 extern const struct codec rpc_top_codec;
 

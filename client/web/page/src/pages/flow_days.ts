@@ -50,6 +50,11 @@ export function joinDays(parts: Flow[]): Flow {
       steps.push({ ...step });
     }
   }
+  return joinParts(parts, steps);
+}
+
+/* The answers for consecutive periods as one. */
+export function joinParts(parts: Flow[], steps = parts.flatMap(part => part.steps)): Flow {
   const appliances = new Map<string, Flow['appliances'][number]>();
   for (const one of parts.flatMap(part => part.appliances)) {
     appliances.set(one.serial, { ...one, messages: one.messages + (appliances.get(one.serial)?.messages ?? 0) });

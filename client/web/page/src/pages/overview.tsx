@@ -11,7 +11,7 @@ import { Button, Dialog, Field } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { tell } from '../show/notice';
-import { rangeOf } from '../show/range';
+import { wholeHours } from '../show/range';
 import { Detail, Reason } from '../show/reason';
 import { address } from '../show/route';
 import { ago, day, Moment, moment } from '../show/time';
@@ -213,8 +213,7 @@ function Refused({ onClose }: { onClose: () => void }) {
 
 function ExportBalance({ balance }: { balance: Export }) {
   const [asked, ask] = useState<'pause' | 'refused' | 'settings' | null>(null);
-  const range = rangeOf(24);
-  const flow = useReply('report.flow', range ? { from: range.from, until: range.until, step: 'hour' } : null).value;
+  const flow = useReply('report.flow', { ...wholeHours(24), step: 'hour' }).value;
   const sums = [
     [balance.delivered, t('delivered_n')],
     [balance.pending, t('pending_n')],

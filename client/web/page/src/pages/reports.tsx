@@ -10,7 +10,7 @@ import { applianceName, appliances, byName, cluster, has } from '../live/cluster
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
 import { Button, Menu, onRowClick } from '../show/controls';
 import { Foreign } from '../show/foreign';
-import { type Range, rangeOf } from '../show/range';
+import { nextHour, type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
 import { clock, Moment, moment, period, stepName, zone } from '../show/time';
 import { CallError } from '../wire/call';
@@ -20,7 +20,7 @@ import { code, type Flow, type FlowStep, type Observable, type Params, type TopV
 import type { MailClass } from '../wire/unions';
 import { number, t, word } from '../words/words';
 import { classes, FlowChart, sumOf } from './charts';
-import { dayRuns, joinDays } from './flow_days';
+import { dayRuns, joinDays, joinParts } from './flow_days';
 import { Failed, Freshness, feedCommand } from './freshness';
 import { AnyRecipient, Chip, GroupMenu, useHasWeb } from './messages';
 import { SearchForm } from './search_box';
@@ -324,16 +324,22 @@ function Sums({ flow, view }: { flow: Flow; view: View }) {
 
 const isDaily = (view: View) => Date.parse(view.until) - Date.parse(view.from) > DAILY_FROM_MS;
 
+/* The last hours begin at any minute. Their first step is cut, so that the others are hours of the clock. */
+function hourRuns(view: View, from: number, until: number): [number, number][] {
+  const starts = view.last && nextHour(from) < until ? [from, nextHour(from)] : [from];
+  return starts.map((start, i) => [start, starts[i + 1] ?? until]);
+}
+
 async function readFlow(view: View): Promise<Flow> {
-  const where = scopeOf(view);
-  if (!isDaily(view)) {
-    return checked(view, await read('report.flow', { ...where, step: 'hour' }));
-  }
+  const daily = isDaily(view);
+  const span = [Date.parse(view.from), Date.parse(view.until)] as const;
   const time = (at: number) => new Date(at).toISOString();
-  const parts = dayRuns(Date.parse(view.from), Date.parse(view.until)).map(([from, until]) =>
-    read('report.flow', { ...where, from: time(from), until: time(until), step: 'day' }),
+  const parts = await Promise.all(
+    (daily ? dayRuns(...span) : hourRuns(view, ...span)).map(([from, until]) =>
+      read('report.flow', { ...scopeOf(view), from: time(from), until: time(until), step: daily ? 'day' : 'hour' }),
+    ),
   );
-  return checked(view, joinDays(await Promise.all(parts)));
+  return checked(view, daily ? joinDays(parts) : joinParts(parts));
 }
 
 function useFlow(view: View | null): Reply<Flow> {

@@ -1,5 +1,5 @@
 /*
- * The span of time that a view shows, in whole hours, as counters and search have it. The address has either
+ * The span of time that a view shows. The address has either
  * two times, and shows the same tomorrow, or `last` with a number of hours, and moves on.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -19,16 +19,32 @@ export interface Range {
 }
 
 /* By the browser's clock, which in some zones is a part of an hour off UTC. */
-const endOfHour = computed(() => {
-  const local = now.value - new Date(now.value).getTimezoneOffset() * 60_000;
-  return now.value - (local % HOUR_MS) + HOUR_MS;
-});
+export function nextHour(at: number): number {
+  const local = at - new Date(at).getTimezoneOffset() * 60_000;
+  return at - (local % HOUR_MS) + HOUR_MS;
+}
+
+const endOfHour = computed(() => nextHour(now.value));
+const minute = computed(() => now.value - (now.value % 60_000));
+const view = computed(() => `${route.value.page} ${route.value.query.last}`);
+
+/* The last hours are counted back from when they were chosen. A report then moves on each minute. A list does so each
+ * hour, because it begins again at its first page. */
+const present = computed(() =>
+  view.value.startsWith('reports ') ? minute.value : Math.max(minute.peek(), endOfHour.value - HOUR_MS),
+);
 
 /* Whole minutes are enough in an address. */
 const text = (at: number) => new Date(at).toISOString().replace(/:00\.000Z$/, 'Z');
 
+/* The rest of the present hour belongs to them, so that new mail appears. */
 function lastHours(hours: number): Range {
-  return { from: text(endOfHour.value - hours * HOUR_MS), until: text(endOfHour.value), last: hours };
+  return { from: text(present.value - hours * HOUR_MS), until: text(endOfHour.value), last: hours };
+}
+
+/* For a chart whose steps must be of one length. */
+export function wholeHours(hours: number): Pick<Range, 'from' | 'until'> {
+  return { from: text(endOfHour.value - hours * HOUR_MS), until: text(endOfHour.value) };
 }
 
 /* The part of an address that names its span. */
