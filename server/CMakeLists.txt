@@ -189,6 +189,7 @@ add_room(server
         reports/report.c
         reports/report_archive.c
         reports/report_overlap.c
+        reports/report_share.c
         reports/report_top.c
         reports/reporter.c
         reports/summary_maker.c

@@ -217,7 +217,16 @@ static struct status write_case(struct web_node *node, bool csv, const struct we
     return status;
 }
 
-static bool print_top(struct buffer *out, const struct rpc_top_value *value, bool is_exact)
+static bool print_share(struct buffer *out, const struct rpc_top_value *value)
+{
+    if (value->total == 0) {
+        return buffer_try_print(out, ",\r\n");
+    }
+    return buffer_try_print(out, "%llu,", (unsigned long long)value->total) &&
+           csv_text(out, value->percent, "\r\n");
+}
+
+static bool print_top(struct buffer *out, const struct rpc_top_value *value, const struct rpc_top *top)
 {
     char time[CLOCK_TEXT_SIZE];
     return csv_text(out, value->value, ",") && csv_text(out, value->label, ",") &&
@@ -225,15 +234,15 @@ static bool print_top(struct buffer *out, const struct rpc_top_value *value, boo
                             (unsigned long long)value->threats,
                             (unsigned long long)value->delivered) &&
            csv_text(out, slice_of(clock_format(value->last_seen_ms, time)), ",") &&
-           buffer_try_print(out, "%llu,%s\r\n", (unsigned long long)value->blocked,
-                            is_exact ? "exact" : "not proven");
+           buffer_try_print(out, "%llu,%s%s", (unsigned long long)value->blocked,
+                            top->exact ? "exact" : "not proven", top->searched ? "," : "\r\n") && (!top->searched || print_share(out, value));
 }
 
 static struct status write_report(struct web_node *node, const struct web_request *request,
                                   struct buffer *out, struct connection_error *error)
 {
     static const char titles[] =
-        CSV_MARK "value,name,messages,threats,threats delivered,last seen,blocked,ranking\r\n";
+        CSV_MARK "value,name,messages,threats,threats delivered,last seen,blocked,ranking";
     struct arena arena = {0};
     struct rpc_top_query query = {0};
     struct rpc_top top = {0};
@@ -247,9 +256,9 @@ static struct status write_report(struct web_node *node, const struct web_reques
         status = rpc_check_searched(&query.search, top.searched);
     }
     const struct rpc_top_value *values = top.values.items;
-    bool good = failed(status) || buffer_try_append(out, titles, sizeof titles - 1);
+    bool good = failed(status) || buffer_try_print(out, "%s%s\r\n", titles, top.searched ? ",total,percent" : "");
     for (size_t i = 0; i < top.values.count && good; i++) {
-        good = print_top(out, &values[i], top.exact);
+        good = print_top(out, &values[i], &top);
     }
     good = good && answer_gaps_csv(&(struct answer_gaps){.freshness = top.freshness}, out);
     arena_release(&arena);

@@ -79,6 +79,8 @@ static const struct codec_field top_value_fields[] = {
     CODEC_FIELD(struct rpc_top_value, 5, delivered, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_top_value, 6, last_seen_ms, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_top_value, 7, blocked, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_top_value, 8, total, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_top_value, 9, percent, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
 const struct codec rpc_top_value_codec = CODEC(struct rpc_top_value, "top_value", top_value_fields);
 
@@ -89,6 +91,7 @@ static const struct codec_field top_fields[] = {
     CODEC_OPTIONAL(struct rpc_top, 4, searched, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_top, 5, from_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_top, 6, until_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_top, 7, shares_unknown, CODEC_BOOL, 1),
 };
 const struct codec rpc_top_codec = CODEC(struct rpc_top, "top", top_fields);
 

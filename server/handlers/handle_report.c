@@ -15,6 +15,7 @@
 #include "reports/held_mail.h"
 #include "reports/report.h"
 #include "reports/report_read.h"
+#include "reports/report_share.h"
 #include "reports/search_count.h"
 #include "reports/search_gaps.h"
 #include "reports/search_offers.h"
@@ -70,6 +71,10 @@ static struct status on_done(struct read_job *read)
 {
     struct job *job = (struct job *)read;
     rpc_freshness_merge(job->freshness, reads_freshness(read));
+    if (job->ranking.key != NULL &&
+        (job->freshness->reindexing || job->freshness->missing.until_ms != 0)) {
+        report_share_withdraw(&job->view.top);
+    }
     return call_reply(read->call, &job->view);
 }
 
@@ -319,6 +324,7 @@ static struct status plan_top(struct job *job, const struct rpc_top_query *asked
 static void run_top(struct job *job)
 {
     report_top(&job->report, &job->plan, job->ranking, &job->view.top);
+    report_share_add(&job->report, &job->plan, job->ranking.key, &job->view.top);
 }
 
 struct status handle_report_top(struct call *call, const struct rpc_top_query *in)

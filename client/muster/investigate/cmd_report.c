@@ -13,6 +13,7 @@
 #include "cli/cli_search.h"
 #include "cli/cmd.h"
 #include "protocol/mail_report.h"
+#include "cmd_records_search.h"
 
 #define HOUR_MS UINT64_C(3600000)
 #define DAY_MS (24 * HOUR_MS)
@@ -295,26 +296,53 @@ static int run_report_flow(struct cli *cli)
 struct top_row {
     struct rpc_top_value value; /* First. */
     struct slice ranking;
+    /* Both are empty without a share: "12 of 40, 30 %" for a table, and "40" for a file. */
+    struct slice share;
+    struct slice out_of;
 };
 
-/* The last of the columns is that of the ranking. */
-static int list_top(struct cli *cli, const struct rpc_top *top, const struct column *columns,
+static struct top_row make_top_row(struct cli *cli, struct rpc_top_value value, bool is_exact)
+{
+    struct top_row row = {.value = value, .ranking = slice_of(is_exact ? "exact" : "not proven")};
+    char part[OUTPUT_TEXT_SIZE];
+    char total[OUTPUT_TEXT_SIZE];
+    if (value.total != 0) {
+        row.share = record_text(cli, "%s of %s, %.*s %%", output_count(value.messages, part),
+                                output_count(value.total, total), SLICE_ARG(value.percent));
+        row.out_of = record_text(cli, "%llu", (unsigned long long)value.total);
+    }
+    return row;
+}
+
+/* The columns that depend on the format and the search follow the given ones. */
+static int list_top(struct cli *cli, const struct rpc_top *top, const struct column *given,
                     size_t count)
 {
+    static const struct codec_field more[] = {
+        CODEC_FIELD(struct top_row, 1, ranking, CODEC_TEXT, 0),
+        CODEC_FIELD(struct top_row, 2, share, CODEC_TEXT, 0),
+        CODEC_FIELD(struct top_row, 3, out_of, CODEC_TEXT, 0),
+    };
     struct codec_field fields[CODEC_FIELDS_MAX];
-    const struct codec_field ranking = CODEC_FIELD(struct top_row, 1, ranking, CODEC_TEXT, 0);
-    const struct codec codec =
-        output_extend(&rpc_top_value_codec, &ranking, 1, sizeof(struct top_row), fields);
-    struct top_row *rows = arena_try_alloc(&cli->arena, top->values.count, sizeof *rows);
-    if (rows == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "make a report"));
-    }
+    const struct codec codec = output_extend(&rpc_top_value_codec, more, sizeof more / sizeof *more,
+                                             sizeof(struct top_row), fields);
+    const struct rpc_top_value *values = top->values.items;
+    struct top_row *rows = arena_alloc(&cli->arena, top->values.count, sizeof *rows);
     for (size_t i = 0; i < top->values.count; i++) {
-        rows[i] = (struct top_row){.value = ((const struct rpc_top_value *)top->values.items)[i],
-                                   .ranking = slice_of(top->exact ? "exact" : "not proven")};
+        rows[i] = make_top_row(cli, values[i], top->exact);
     }
-    const struct codec_list list = {.items = rows, .count = top->values.count};
-    return output_list(cli, &codec, &list, columns, cli->csv ? count : count - 1,
+    struct column columns[CODEC_FIELDS_MAX];
+    memcpy(columns, given, count * sizeof *columns);
+    if (cli->csv) {
+        columns[count++] = (struct column){"RANKING", "ranking", COLUMN_TEXT};
+    }
+    if (cli->csv && top->searched) {
+        columns[count++] = (struct column){"TOTAL", "out_of", COLUMN_TEXT};
+        columns[count++] = (struct column){"PERCENT", "percent", COLUMN_TEXT};
+    } else if (top->values.count > 0 && values[0].total != 0) {
+        columns[count++] = (struct column){"SHARE", "share", COLUMN_TEXT};
+    }
+    return output_list(cli, &codec, &(struct codec_list){rows, top->values.count}, columns, count,
                        "No top entries in this period.");
 }
 
@@ -413,7 +441,6 @@ static int run_report_top(struct cli *cli)
         {"THREATS", "threats", COLUMN_COUNT},
         {"THREATS DELIVERED", "delivered", COLUMN_COUNT},
         {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
-        {"RANKING", "ranking", COLUMN_TEXT},
     };
     return show_top(cli, "", columns, sizeof columns / sizeof columns[0]);
 }
@@ -423,7 +450,6 @@ static int run_report_web(struct cli *cli)
     static const struct column columns[] = {
         {"VALUE", "value", COLUMN_TEXT},      {"REQUESTS", "messages", COLUMN_COUNT},
         {"BLOCKED", "blocked", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
-        {"RANKING", "ranking", COLUMN_TEXT},
     };
     return show_top(cli, RECORD_DIRECTION_WEB, columns, sizeof columns / sizeof columns[0]);
 }

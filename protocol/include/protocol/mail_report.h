@@ -103,6 +103,10 @@ struct rpc_top_value {
     uint64_t delivered; /* Of the threats. */
     uint64_t last_seen_ms;
     uint64_t blocked; /* Of web requests. */
+    /* With a search: the messages with this value that could have matched it. 0: the row has no share. */
+    uint64_t total;
+    /* `messages` of `total`, rounded for people: "30", "0.04". Empty without a share. */
+    struct slice percent;
 };
 extern const struct codec rpc_top_value_codec;
 
@@ -115,6 +119,8 @@ struct rpc_top {
     bool searched;
     uint64_t from_ms;
     uint64_t until_ms;
+    /* The rows should have shares, but those could not be counted. */
+    bool shares_unknown;
 };
 extern const struct codec rpc_top_codec;
 

@@ -133,6 +133,9 @@ function TopRow({ kind, one, view, verdicts }: { kind: Key; one: TopValue; view:
       <td class="num">
         <Count count={one.messages} to={to({})} />
       </td>
+      {Boolean(one.total) && (
+        <td class="num">{t('share_of', { n: one.messages, total: one.total ?? 0, percent: one.percent ?? '' })}</td>
+      )}
       <td class="num dim wide">
         <Moment at={one.last_seen} briefly />
       </td>
@@ -156,6 +159,7 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
   const key = exists('report.top') ? `report.top ${JSON.stringify(params)}` : null;
   const reply = useAnswer(key, async () => checked(view, await read('report.top', params)), ['export'], GAP_MS);
   const values = reply.value?.values ?? [];
+  const hasShares = values.some(one => one.total);
   const verdicts = observableOf(kind, '') !== null && has('pivot_menu');
   return (
     <section class="panel" aria-label={title}>
@@ -194,6 +198,7 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
               <th class="num w-m">{t(web ? 'blocked' : 'threats')}</th>
               {!web && <th class="num wide w-l">{t('threats_delivered')}</th>}
               <th class="num w-m">{t(web ? 'requests' : 'messages')}</th>
+              {hasShares && <th class="num w-share">{t('share')}</th>}
               <th class="num wide w-m">{t('last_seen')}</th>
             </tr>
           </thead>

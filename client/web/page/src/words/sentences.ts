@@ -1013,6 +1013,8 @@ export const sentences = {
     'ログはまだ届いていません。アプライアンスのログを読み取るには次を実行します:',
   ],
   none_stands_out: ['No top entries in this period.', 'この期間に目立つものはありません。'],
+  share: ['Share', '割合'],
+  share_of: ['{n} of {total}, {percent} %', '{total} 件中 {n} 件 ({percent}%)'],
   top_cut: ['The first {n} entries are shown.', '上位 {n} 件を表示しています。'],
   top_delivered: [
     '“Delivered” counts threats that reached any recipient, not necessarily this one.',

@@ -1,0 +1,23 @@
+/*
+ * The shares of a top list with a search: 12 of this domain's 40 messages came without TLS.
+ *
+ * The 40 are counted in the list's *base*: the messages of its period, appliance and direction. Criteria of the search
+ * that name appliances or a direction say where to look, so they narrow the base, too. All others say what to look for.
+ * A message cannot match a fact that its log leaves out, so it is not in the base of a question about that fact.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_REPORT_SHARE_H
+#define SERVER_REPORT_SHARE_H
+
+#include "report.h"
+
+/* Give every row its `total` and `percent`. If the base cannot be counted in the report's time, no row gets them, the
+ * list has `shares_unknown`, and the report does not fail. A search that only says where to look has no shares. */
+void report_share_add(struct report *report, const struct search_plan *plan,
+                      const struct key_row *key, struct rpc_top *top);
+
+/* For a list that turns out to lack messages. */
+void report_share_withdraw(struct rpc_top *top);
+
+#endif
