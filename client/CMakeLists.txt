@@ -81,6 +81,7 @@ add_library(tool STATIC
     muster/cli/cli_commands.c
     muster/cli/cli_completion.c
     muster/cli/cli_help.c
+    muster/cli/cli_notes.c
     muster/cli/cli_output.c
     muster/cli/cli_parse.c
     muster/cli/cli_pasted.c

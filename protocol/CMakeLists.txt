@@ -23,6 +23,8 @@ add_room(protocol
         record/unicode_repertoire.c
         record/web_category.c
         rpc/answer_gaps.c
+        rpc/answer_notes.c
+        rpc/note_list.c
         rpc/join_proof.c
         rpc/join_token.c
         rpc/password_rule.c
@@ -81,6 +83,8 @@ add_room(protocol
         affected.h
         alert_messages.h
         answer_gaps.h
+        answer_notes.h
+        note_list.h
         appliances.h
         archiving.h
         cases.h

@@ -26,6 +26,7 @@
 #include "base/secret.h"
 #include "base/skim.h"
 #include "known_nodes.h"
+#include "protocol/answer_notes.h"
 #include "protocol/rpc_frame.h"
 #include "protocol/rpc_level.h"
 #include "rpc_request.h"
@@ -537,5 +538,11 @@ struct status connection_call(struct connection *connection,
         connection_error_of(status, error);
         return status;
     }
-    return connection_call_end(connection, arena, result, error);
+    status = connection_call_end(connection, arena, result, error);
+    /* A node before 0.5.0 sends no notes. */
+    const struct rpc_freshness *freshness = answer_freshness_find(request->method, result);
+    if (!failed(status) && (freshness == NULL || freshness->notes.count == 0)) {
+        answer_notes_add(request->method, request->params, result, arena);
+    }
+    return status;
 }

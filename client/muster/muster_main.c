@@ -13,6 +13,7 @@
 
 #include "cli/cli.h"
 #include "cli/cli_completion.h"
+#include "cli/cli_notes.h"
 #include "cli/cli_parse.h"
 
 static bool wants_colours(bool terminal)
@@ -39,7 +40,7 @@ int main(int argc, char **argv)
     } else {
         cli_parse(&cli, argc, argv);
         exit_code = cli.command->run(&cli);
-        exit_code = cli_explain_missing(&cli, exit_code);
+        exit_code = cli_notes_end(&cli, exit_code);
     }
     connection_close(cli.connection);
     arena_release(&cli.arena);

@@ -12,10 +12,10 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "client/json_params.h"
-#include "protocol/answer_gaps.h"
 #include "protocol/csv.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/mail_report.h"
+#include "protocol/note_list.h"
 #include "protocol/triage.h"
 #include "web_params.h"
 
@@ -73,7 +73,7 @@ struct download {
     struct arena arena;
     struct rpc_search search;
     bool has_more;
-    struct answer_gaps gaps;
+    struct codec_list notes;
     struct buffer text;
     size_t sent;
     struct status status;
@@ -96,14 +96,11 @@ static struct status add_rows(struct download *download, struct connection_error
                                            : rows[page.records.count - 1].sequence;
     download->search.before_time_ms = page.next_time_ms;
     download->has_more = page.more && download->search.before_sequence != 0;
-    /* A search without a period asks for what is kept. */
-    if (download->search.since_ms == 0) {
-        page.freshness.deleted = (struct rpc_deleted){0};
+    if (!failed(status)) {
+        note_list_merge(&download->notes, &download->arena, page.freshness.notes);
     }
-    page.freshness.missing.reason = (struct slice){0};
-    rpc_freshness_merge(&download->gaps.freshness, page.freshness);
     if (!failed(status) && !download->has_more &&
-        !answer_gaps_csv(&download->gaps, &download->text)) {
+        !note_list_csv(download->notes, &download->text)) {
         status = fail(STATUS_NO_MEMORY, "write a file");
     }
     arena_release(&arena);
@@ -209,8 +206,7 @@ static struct status write_case(struct web_node *node, bool csv, const struct we
     if (!failed(status)) {
         status = csv ? case_file_csv(&casebook, out) : case_file_json(&casebook, out);
     }
-    if (!failed(status) && csv &&
-        !answer_gaps_csv(&(struct answer_gaps){.freshness = casebook.freshness}, out)) {
+    if (!failed(status) && csv && !note_list_csv(casebook.freshness.notes, out)) {
         status = fail(STATUS_NO_MEMORY, "write a case");
     }
     arena_release(&arena);
@@ -226,7 +222,8 @@ static bool print_share(struct buffer *out, const struct rpc_top_value *value)
            csv_text(out, value->percent, "\r\n");
 }
 
-static bool print_top(struct buffer *out, const struct rpc_top_value *value, const struct rpc_top *top)
+static bool print_top(struct buffer *out, const struct rpc_top_value *value,
+                      const struct rpc_top *top)
 {
     char time[CLOCK_TEXT_SIZE];
     return csv_text(out, value->value, ",") && csv_text(out, value->label, ",") &&
@@ -235,7 +232,8 @@ static bool print_top(struct buffer *out, const struct rpc_top_value *value, con
                             (unsigned long long)value->delivered) &&
            csv_text(out, slice_of(clock_format(value->last_seen_ms, time)), ",") &&
            buffer_try_print(out, "%llu,%s%s", (unsigned long long)value->blocked,
-                            top->exact ? "exact" : "not proven", top->searched ? "," : "\r\n") && (!top->searched || print_share(out, value));
+                            top->exact ? "exact" : "not proven", top->searched ? "," : "\r\n") &&
+           (!top->searched || print_share(out, value));
 }
 
 static struct status write_report(struct web_node *node, const struct web_request *request,
@@ -256,11 +254,12 @@ static struct status write_report(struct web_node *node, const struct web_reques
         status = rpc_check_searched(&query.search, top.searched);
     }
     const struct rpc_top_value *values = top.values.items;
-    bool good = failed(status) || buffer_try_print(out, "%s%s\r\n", titles, top.searched ? ",total,percent" : "");
+    bool good = failed(status) ||
+                buffer_try_print(out, "%s%s\r\n", titles, top.searched ? ",total,percent" : "");
     for (size_t i = 0; i < top.values.count && good; i++) {
         good = print_top(out, &values[i], &top);
     }
-    good = good && answer_gaps_csv(&(struct answer_gaps){.freshness = top.freshness}, out);
+    good = good && (failed(status) || note_list_csv(top.freshness.notes, out));
     arena_release(&arena);
     return good ? status : fail(STATUS_NO_MEMORY, "write a file");
 }
@@ -269,7 +268,7 @@ struct affected_file {
     struct rpc_affected_query query;
     struct arena arena;
     /* What any page has lacked: each is a search of its own. */
-    struct answer_gaps gaps;
+    struct codec_list notes;
 };
 
 /* One page of the query's list. Its `after` moves on, and is empty at the end. */
@@ -287,9 +286,11 @@ static struct status add_affected(struct web_node *node, const struct connection
         done = done && affected_csv_rows(out, &lists[i]);
         query->after = lists[i].next.size > 0 ? lists[i].next : query->after;
     }
-    answer_gaps_add_affected(&file->gaps, &page);
+    if (!failed(status)) {
+        note_list_merge(&file->notes, &file->arena, page.freshness.notes);
+    }
     if (!failed(status) && query->after.size == 0) {
-        done = done && answer_gaps_csv(&file->gaps, out);
+        done = done && note_list_csv(file->notes, out);
     }
     return done ? status : fail(STATUS_NO_MEMORY, "write a file");
 }
@@ -321,7 +322,7 @@ struct triage_file {
     struct rpc_triage_query query;
     struct rpc_options options;
     struct arena arena;
-    struct answer_gaps gaps;
+    struct codec_list notes;
 };
 
 static struct status ask_triage(struct triage_file *file, struct rpc_triage *out,
@@ -331,10 +332,9 @@ static struct status ask_triage(struct triage_file *file, struct rpc_triage *out
         .method = RPC_REPORT_TRIAGE, .params = &file->query, .options = file->options};
     *out = (struct rpc_triage){0};
     const struct status status = web_node_call(file->node, &ask, &file->arena, out, error);
-    answer_gaps_add_affected(&file->gaps, &(struct rpc_affected){.unnamed = out->unnamed,
-                                                                 .complete = out->complete,
-                                                                 .limited = out->limited,
-                                                                 .freshness = out->freshness});
+    if (!failed(status)) {
+        note_list_merge(&file->notes, &file->arena, out->freshness.notes);
+    }
     return failed(status) || out->found
                ? status
                : fail(STATUS_NOT_FOUND, "the stored logs do not have this mail");
@@ -377,7 +377,7 @@ static struct status write_triage(struct web_node *node, const struct web_reques
     for (size_t i = 0; i < first.lists.count && !failed(status); i++) {
         status = add_triage_list(&file, first, i, out, error);
     }
-    done = done && answer_gaps_csv(&file.gaps, out);
+    done = done && note_list_csv(file.notes, out);
     arena_release(&file.arena);
     return done ? status : fail(STATUS_NO_MEMORY, "write a file");
 }

@@ -44,7 +44,7 @@ struct inquiry {
     /* Of the observables without a sighting, which would pass for never seen. */
     struct rpc_deleted deleted;
     /* What is said once for all observables. */
-    struct answer_gaps gaps;
+    struct rpc_freshness gaps;
 };
 
 struct status web_relay_init(struct web_relay *relay, struct web_node *node)
@@ -180,8 +180,8 @@ static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question 
         if (json_array_size(sightings) == 0) {
             rpc_deleted_add(&inquiry->deleted, answer.deleted);
         }
-        inquiry->gaps.freshness.reindexing |= answer.reindexing;
-        inquiry->gaps.freshness.recipients_cut |= answer.recipients_cut;
+        inquiry->gaps.reindexing |= answer.reindexing;
+        inquiry->gaps.recipients_cut |= answer.recipients_cut;
         json_decref(sightings);
         inquiry->size += answer.sightings.size;
         status = unless_out_of_memory(added);
@@ -286,12 +286,13 @@ static struct status observe(struct inquiry *inquiry, struct slice body, struct 
     if (!failed(status) && rpc_deleted_text(inquiry->deleted, deleted)) {
         status = add_warning(inquiry, DELETED, json_string(deleted));
     }
-    for (int gap = 0; gap < GAP_COUNT && !failed(status); gap++) {
-        char text[ANSWER_GAP_TEXT_SIZE];
-        if (answer_gap_text(&inquiry->gaps, (enum answer_gap)gap, clock_format, text)) {
-            status = add_warning(inquiry, GAP, json_sprintf("In muster, %s.", text));
-        }
+    struct arena arena = {0};
+    const struct codec_list notes = answer_gaps_notes(&inquiry->gaps, &arena);
+    for (size_t i = 0; i < notes.count && !failed(status); i++) {
+        const struct slice line = note_line((const struct rpc_note *)notes.items + i, &arena, NULL);
+        status = add_warning(inquiry, GAP, json_sprintf("In muster, %.*s", SLICE_ARG(line)));
     }
+    arena_release(&arena);
     if (!failed(status)) {
         status = write_docs(inquiry, out);
     }

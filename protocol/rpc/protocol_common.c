@@ -11,6 +11,7 @@
  */
 #include "protocol/protocol.h"
 
+#include "protocol/note_list.h"
 #include <stdio.h>
 
 static const struct codec_field options_fields[] = {
@@ -72,6 +73,8 @@ static const struct codec_field freshness_fields[] = {
     CODEC_OPTIONAL(struct rpc_freshness, 10, lacks_reply_address, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_freshness, 11, lone_scans, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_freshness, 12, lacks_from_domain, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_freshness, 20, notes, CODEC_LIST, RPC_NOTES_MAX,
+                          &rpc_note_codec),
 };
 const struct codec rpc_freshness_codec = CODEC(struct rpc_freshness, "freshness", freshness_fields);
 

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "protocol/deliveries.h"
+#include "protocol/note_list.h"
 #include "protocol/record_result.h"
 
 static const struct codec_field search_fields[] = {
@@ -54,6 +55,8 @@ static const struct codec_field deliveries_fields[] = {
     CODEC_OPTIONAL(struct rpc_deliveries, 6, next_time_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_deliveries, 7, recipients_cut, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_deliveries, 8, misdated, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_deliveries, 9, notes, CODEC_LIST, RPC_NOTES_MAX,
+                          &rpc_note_codec),
 };
 const struct codec rpc_deliveries_codec =
     CODEC(struct rpc_deliveries, "deliveries", deliveries_fields);

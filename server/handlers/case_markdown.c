@@ -199,15 +199,14 @@ static void put_people(struct writer *writer, const struct rpc_wave *wave)
 
 static void put_gaps(struct writer *writer, const struct rpc_wave *wave)
 {
-    const struct answer_gaps gaps = {.freshness = wave->gaps};
-    for (int gap = 0; gap < GAP_COUNT; gap++) {
-        char text[ANSWER_GAP_TEXT_SIZE];
-        if (answer_gap_text(&gaps, (enum answer_gap)gap, clock_format, text)) {
-            put(writer, "**Messages or people may be missing:** ");
-            put(writer, text);
-            put(writer, ".\n\n");
-        }
+    struct arena arena = {0};
+    const struct codec_list notes = answer_gaps_notes(&wave->gaps, &arena);
+    for (size_t i = 0; i < notes.count; i++) {
+        put(writer, "**Messages or people may be missing:** ");
+        put(writer, note_line((const struct rpc_note *)notes.items + i, &arena, NULL).data);
+        put(writer, "\n\n");
     }
+    arena_release(&arena);
 }
 
 static void put_guesses(struct writer *writer, const struct rpc_wave *wave)

@@ -472,18 +472,16 @@ static struct status run_job(struct read_job *read)
     return job->report.status;
 }
 
-static struct status explain_no_mail(const struct rpc_wave *wave)
+static struct status explain_no_mail(const struct rpc_wave *wave, struct arena *arena)
 {
-    const struct answer_gaps gaps = {.freshness = wave->gaps};
     if (!wave->complete) {
         return fail(STATUS_BUSY,
                     "the search found no mail, but could not read all\nChoose a shorter period.");
     }
-    for (int gap = GAP_COUNT - 1; gap >= 0; gap--) {
-        char text[ANSWER_GAP_TEXT_SIZE];
-        if (answer_gap_text(&gaps, (enum answer_gap)gap, clock_format, text)) {
-            return fail(STATUS_NOT_FOUND, "the search finds no mail; %s", text);
-        }
+    const struct codec_list notes = answer_gaps_notes(&wave->gaps, arena);
+    if (notes.count > 0) {
+        const struct rpc_note *last = (const struct rpc_note *)notes.items + notes.count - 1;
+        return fail(STATUS_NOT_FOUND, "the search finds no mail; %.*s", SLICE_ARG(last->text));
     }
     return fail(STATUS_NOT_FOUND, "the search finds no mail");
 }
@@ -506,7 +504,7 @@ static struct status use_wave(struct read_job *read)
         return call_refuse(call, REFUSAL_REINDEXING);
     }
     if (wave->message_count == 0) {
-        return call_fail_unchanged(call, explain_no_mail(wave));
+        return call_fail_unchanged(call, explain_no_mail(wave, &call->arena));
     }
     if (job->is_plan) {
         return make_plan(call, job);

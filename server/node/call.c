@@ -18,6 +18,7 @@
 #include "base/random.h"
 #include "base/secret.h"
 #include "daemon.h"
+#include "protocol/answer_notes.h"
 
 #define UTF8_SIZE_MAX 4 /* Bytes of a character. */
 #define REPEATS_MAX 10  /* One a tick. The leader takes a new key into use within a tick or two. */
@@ -172,6 +173,21 @@ static void send_result(struct call *call, const struct buffer *frame, size_t st
     send_frame(call, buffer_slice(frame));
 }
 
+static struct status encode_with_notes(const struct call *call, const void *result,
+                                       struct buffer *frame)
+{
+    const struct codec *codec = call->row->result;
+    struct arena arena = {0};
+    void *noted = arena_alloc(&arena, 1, codec->size);
+    if (codec->field_count > 0) {
+        memcpy(noted, result, codec->size);
+        answer_notes_add((enum rpc_method)(call->row - rpc_methods), call->in, noted, &arena);
+    }
+    const struct status status = codec_encode(codec, CODEC_NAMES, noted, frame);
+    arena_release(&arena);
+    return status;
+}
+
 struct status call_reply(struct call *call, const void *result)
 {
     if (call->answered) {
@@ -180,7 +196,7 @@ struct status call_reply(struct call *call, const void *result)
     struct buffer frame = {0};
     rpc_frame_begin_result(&frame, call->id);
     const size_t start = frame.size;
-    struct status status = codec_encode(call->row->result, CODEC_NAMES, result, &frame);
+    struct status status = encode_with_notes(call, result, &frame);
     if (!failed(status) && frame.size > RPC_FRAME_SIZE_MAX) {
         status = fail(STATUS_BUSY,
                       "the answer to %s is larger than a message may be: ask for fewer "

@@ -9,7 +9,7 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
-#include "protocol/answer_gaps.h"
+#include "protocol/answer_notes.h"
 #include "protocol/markdown.h"
 #include "protocol/withheld.h"
 #include "search_gaps.h"
@@ -235,20 +235,19 @@ static json_t *fill_top(const struct filling *filling)
     const struct report_ranking asked = {.key = key_row_get(tile->kind), .by = tile->by};
     struct rpc_top top = {0};
     report_top(filling->report, &plan, asked, &top);
-    struct answer_gaps gaps = {.freshness = {.deleted = filling->report->reach->deleted,
-                                             .reindexing = filling->is_reindexing},
-                               .is_unproven = !top.exact};
     struct report *report = filling->report;
+    top.freshness.deleted = report->reach->deleted;
+    top.freshness.reindexing |= filling->is_reindexing;
     if (!failed(report->status)) {
         report->status =
-            search_note_gaps(report->reach, &plan, asked.key, report->store, &gaps.freshness);
+            search_note_gaps(report->reach, &plan, asked.key, report->store, &top.freshness);
     }
+    answer_notes_add(RPC_REPORT_TOP, NULL, &top, &report->arena);
+    const struct rpc_note *notes = top.freshness.notes.items;
     json_t *lines = json_array();
-    for (int gap = 0; gap < GAP_COUNT; gap++) {
-        char text[ANSWER_GAP_TEXT_SIZE];
-        if (answer_gap_text(&gaps, (enum answer_gap)gap, clock_format, text)) {
-            lines = append(append(lines, json_sprintf("**%s.**", text)), json_string(""));
-        }
+    for (size_t i = 0; i < top.freshness.notes.count; i++) {
+        const struct slice line = note_line(&notes[i], &report->arena, NULL);
+        lines = append(append(lines, json_sprintf("**%.*s**", SLICE_ARG(line))), json_string(""));
     }
     if (top.values.count == 0) {
         return json_pack("{so}", "data", append(lines, json_string("No entries in this period.")));

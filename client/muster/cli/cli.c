@@ -13,10 +13,10 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "cli_notes.h"
 #include "cli_output.h"
 #include "client/json_view.h"
-#include "protocol/answer_gaps.h"
-#include "protocol/csv.h"
+#include "protocol/answer_notes.h"
 
 #define PASSING_MS 5000U /* How long an election may take, unless --timeout says otherwise. */
 #define PASSING_LOOK_MS 200
@@ -220,17 +220,6 @@ struct status cli_try(struct cli *cli, enum rpc_method method, const void *param
     return connection_call(cli->connection, &request, &cli->arena, result, error);
 }
 
-/* NULL if the result has none. */
-static const struct rpc_freshness *freshness_of(const struct codec *codec, const void *result)
-{
-    for (size_t i = 0; result != NULL && i < codec->field_count; i++) {
-        if (codec->fields[i].of == &rpc_freshness_codec) {
-            return (const void *)((const char *)result + codec->fields[i].offset);
-        }
-    }
-    return NULL;
-}
-
 /* A stale answer says how old it is, beside what it says. */
 static void say_age(const struct rpc_freshness *freshness)
 {
@@ -240,40 +229,6 @@ static void say_age(const struct rpc_freshness *freshness)
     } else if (freshness->stale) {
         (void)fprintf(stderr, "stale: as of %s ago\n", output_span(freshness->age_ms, room));
     }
-}
-
-/* What any command's answer may lack. The archive's period is named at the end, when it is known. */
-static void note_gaps(struct cli *cli, struct rpc_freshness freshness)
-{
-    char text[ANSWER_GAP_TEXT_SIZE];
-    if (freshness.missing.until_ms != 0 && cli->freshness.missing.until_ms == 0) {
-        (void)fprintf(stderr, "archive: %s\n", output_safe(&cli->arena, freshness.missing.reason));
-    }
-    const struct answer_gaps said = {.freshness = cli->freshness};
-    const struct answer_gaps gaps = {.freshness = freshness};
-    for (enum answer_gap gap = GAP_REINDEXING; gap < GAP_COUNT; gap++) {
-        if (!answer_gap_text(&said, gap, output_time, text) &&
-            answer_gap_text(&gaps, gap, output_time, text)) {
-            (void)fprintf(stderr, "note: %s\n", text);
-        }
-    }
-    freshness.missing.reason = (struct slice){0};
-    rpc_freshness_merge(&cli->freshness, freshness);
-}
-
-int cli_explain_missing(const struct cli *cli, int exit_code)
-{
-    const struct answer_gaps gaps = {.freshness = cli->freshness};
-    char text[ANSWER_GAP_TEXT_SIZE];
-    if (!answer_gap_text(&gaps, GAP_ARCHIVE, output_time, text)) {
-        return exit_code;
-    }
-    if (cli->csv) {
-        (void)printf("\"" CSV_INCOMPLETE ": %s\"\r\n", text);
-    }
-    (void)fflush(stdout);
-    (void)fprintf(stderr, "incomplete: %s\n  how to fix: see `muster archive status`\n", text);
-    return exit_code == 0 ? CLI_EXIT_UNREACHABLE : exit_code;
 }
 
 /* Nodes end a message with "Ask again." if the error passes in a moment and nothing was changed. */
@@ -306,13 +261,13 @@ int cli_call(struct cli *cli, enum rpc_method method, const void *params, void *
     if (failed(status)) {
         return cli_explain(cli, &error);
     }
-    const struct rpc_freshness *freshness = freshness_of(rpc_methods[method].result, result);
+    struct rpc_freshness *freshness = answer_freshness_find(method, result);
     /* The status says it in its page. */
     if (freshness != NULL && !cli->json && method != RPC_CLUSTER_STATUS) {
         say_age(freshness);
     }
     if (freshness != NULL) {
-        note_gaps(cli, *freshness);
+        cli_notes_take(cli, freshness);
     }
     int exit_code = 0;
     if (is_done && !output_json(cli, &rpc_done_codec, &done, &exit_code) && done.message.size > 0) {

@@ -113,8 +113,9 @@ struct cli {
 
     bool terminal; /* stdout is one. */
     bool colours;
-    /* Of all answers so far; `missing.reason` is not kept. */
-    struct rpc_freshness freshness;
+    /* Of all answers so far, in `values_arena`: see cli_notes.h. */
+    struct codec_list notes;
+    bool lacks_archive;
     struct connection *connection; /* NULL until the first call. */
     struct arena arena;            /* Lives as long as the call of the tool. */
 };
@@ -133,9 +134,6 @@ MUST_USE struct status cli_try(struct cli *cli, enum rpc_method method, const vo
 MUST_USE struct status cli_try_patiently(struct cli *cli, enum rpc_method method,
                                          const void *params, void *result,
                                          struct connection_error *error);
-
-/* At the end of a command: say which period its answers lacked, if any. The exit code. */
-int cli_explain_missing(const struct cli *cli, int exit_code);
 
 /* Say on stderr what failed and what helps; the exit code. */
 int cli_explain(const struct cli *cli, const struct connection_error *error);

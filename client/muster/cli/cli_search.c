@@ -12,7 +12,6 @@
 #include <time.h>
 
 #include "cli_output.h"
-#include "protocol/csv.h"
 #include "protocol/pivot.h"
 #include "protocol/search_terms.h"
 
@@ -222,33 +221,10 @@ void cli_note_keys(struct cli *cli, const struct rpc_search *search, struct slic
     const bool has_result = names_key(&terms, group, RECORD_KEY_DISPOSITION) ||
                             names_key(&terms, group, RECORD_KEY_REASON) ||
                             names_key(&terms, group, RECORD_KEY_TLS_OUT);
-    if (group == key_row_get(RECORD_KEY_FROM)) {
-        (void)fflush(stdout);
-        (void)fputs("note: this list has only logged From headers. For the domains that DMARC and "
-                    "SDR log, group by from_domain\n",
-                    stderr);
-    }
     if (has_recipient && has_result) {
         (void)fflush(stdout);
         (void)fputs("note: a result, reason or TLS may be that of another recipient of the same "
                     "message. `muster records show MID` has each recipient's result\n",
                     stderr);
-    }
-}
-
-void cli_note_gaps(const struct cli *cli, const struct answer_gaps *gaps)
-{
-    for (int i = 0; i < GAP_COUNT; i++) {
-        const enum answer_gap gap = (enum answer_gap)i;
-        char text[ANSWER_GAP_TEXT_SIZE];
-        if (gap == GAP_ARCHIVE || gap >= GAP_REINDEXING ||
-            !answer_gap_text(gaps, gap, output_time, text)) {
-            continue;
-        }
-        if (cli->csv && answer_gap_is_error(gap)) {
-            (void)printf("\"" CSV_INCOMPLETE ": %s\"\r\n", text);
-        }
-        (void)fflush(stdout);
-        (void)fprintf(stderr, "%s: %s\n", answer_gap_is_error(gap) ? "incomplete" : "note", text);
     }
 }

@@ -249,7 +249,6 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
     show_list(cli, "Notes", "notes", casebook, notes, sizeof notes / sizeof *notes);
     show_actions(cli, casebook->id);
     show_list(cli, "Related cases", "related", casebook, related, sizeof related / sizeof *related);
-    cli_note_gaps(cli, &(struct answer_gaps){.freshness = casebook->freshness});
     tell_address_counts(casebook);
     tell_withheld(casebook);
     return exit_code;
@@ -499,9 +498,6 @@ static int run_case_export(struct cli *cli)
         cli_has(cli, "--csv") ? case_file_csv(&casebook, &file) : case_file_json(&casebook, &file);
     if (!failed(status) && fwrite(file.data, 1, file.size, stdout) != file.size) {
         status = fail(STATUS_IO, "write the case");
-    }
-    if (cli_has(cli, "--csv")) {
-        cli_note_gaps(cli, &(struct answer_gaps){.freshness = casebook.freshness});
     }
     buffer_release(&file);
     return failed(status) ? cli_explain_status(cli, status) : 0;

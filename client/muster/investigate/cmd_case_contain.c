@@ -339,7 +339,6 @@ static void print_plan(struct cli *cli, const struct containment *containment)
             "The wave has more %ss than one step lists. Contain the rest with a narrower search.\n",
             kind < COUNT(block_kinds) ? block_kinds[kind].words : "value");
     }
-    cli_note_gaps(cli, &(struct answer_gaps){.freshness = wave->gaps});
     if (plan->more_copies) {
         (void)fprintf(stderr, "More copies are held than one step takes. Run it again once the "
                               "logs have these, or with an earlier --until.\n");

@@ -407,9 +407,6 @@ static int print_all(struct cli *cli, struct rpc_search *search)
     if (exit_code == 0) {
         cli_note_keys(cli, search, (struct slice){0});
     }
-    if (exit_code == 0 && search->since_ms != 0) {
-        cli_note_gaps(cli, &(struct answer_gaps){.freshness = page.freshness});
-    }
     return exit_code;
 }
 
@@ -557,14 +554,6 @@ static uint64_t lowest_sequence(const struct codec_list *found)
     return lowest;
 }
 
-static void note_deleted(struct cli *cli, uint64_t since_ms, const struct rpc_records *found)
-{
-    /* Without a period, whoever has found something did not ask about the distant past. */
-    if (!cli->json && (since_ms != 0 || found->records.count == 0)) {
-        cli_note_gaps(cli, &(struct answer_gaps){.freshness = found->freshness});
-    }
-}
-
 static int run_records_search(struct cli *cli)
 {
     struct rpc_search search;
@@ -593,7 +582,6 @@ static int run_records_search(struct cli *cli)
     }
     if (exit_code == 0) {
         cli_note_keys(cli, &search, (struct slice){0});
-        note_deleted(cli, search.since_ms, &records);
     }
     return exit_code;
 }

@@ -12,8 +12,8 @@
 #include "cli/cli_output.h"
 #include "cli/cli_search.h"
 #include "cli/cmd.h"
-#include "protocol/mail_report.h"
 #include "cmd_records_search.h"
+#include "protocol/mail_report.h"
 
 #define HOUR_MS UINT64_C(3600000)
 #define DAY_MS (24 * HOUR_MS)
@@ -288,7 +288,6 @@ static int run_report_flow(struct cli *cli)
     }
     name_default_period(cli, query.from_ms);
     cli_note_keys(cli, &query.search, (struct slice){0});
-    cli_note_gaps(cli, &(struct answer_gaps){.freshness = flow.freshness});
     return exit_code;
 }
 
@@ -428,7 +427,6 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
         (void)fprintf(cli->terminal && !cli->csv ? stdout : stderr,
                       "There may be more: --limit %d\n", RPC_TOP_MAX);
     }
-    cli_note_gaps(cli, &(struct answer_gaps){top.freshness, .is_unproven = !top.exact});
     return exit_code;
 }
 
@@ -448,8 +446,10 @@ static int run_report_top(struct cli *cli)
 static int run_report_web(struct cli *cli)
 {
     static const struct column columns[] = {
-        {"VALUE", "value", COLUMN_TEXT},      {"REQUESTS", "messages", COLUMN_COUNT},
-        {"BLOCKED", "blocked", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"VALUE", "value", COLUMN_TEXT},
+        {"REQUESTS", "messages", COLUMN_COUNT},
+        {"BLOCKED", "blocked", COLUMN_COUNT},
+        {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
     };
     return show_top(cli, RECORD_DIRECTION_WEB, columns, sizeof columns / sizeof columns[0]);
 }

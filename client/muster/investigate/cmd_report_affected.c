@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 
+#include "catalogue/notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
@@ -149,31 +150,33 @@ static int print_csv_rows(struct cli *cli, const struct rpc_affected_list *list)
 
 /* Print a list whose first rows are in `first`, and ask for the others. */
 static int print_csv_list(struct cli *cli, const struct rpc_affected *first, size_t index,
-                          struct answer_gaps *gaps, void *query, affected_pager ask)
+                          void *query, affected_pager ask)
 {
     const struct rpc_affected_list *list = (struct rpc_affected_list *)first->lists.items + index;
     int exit_code = print_csv_rows(cli, list);
     while (exit_code == 0 && list->next.size > 0) {
         struct rpc_affected page = {0};
         exit_code = ask(cli, query, list, &page);
+        if (exit_code == 0 && index >= page.lists.count) {
+            /* The answer has changed between two pages. */
+            note_list_add_incomplete(&cli->notes, &cli->values_arena, CODED_DELIVERIES_MISSING());
+        }
         if (exit_code != 0 || index >= page.lists.count) {
-            gaps->is_limited = gaps->is_limited || exit_code == 0;
             break;
         }
-        answer_gaps_add_affected(gaps, &page);
         list = (struct rpc_affected_list *)page.lists.items + index;
         exit_code = print_csv_rows(cli, list);
     }
     return exit_code;
 }
 
-static int print_csv(struct cli *cli, const struct rpc_affected *first, struct answer_gaps *gaps,
-                     void *query, affected_pager ask)
+static int print_csv(struct cli *cli, const struct rpc_affected *first, void *query,
+                     affected_pager ask)
 {
     int exit_code = 0;
     (void)fputs(AFFECTED_CSV_TITLES, stdout);
     for (size_t i = 0; i < first->lists.count && exit_code == 0; i++) {
-        exit_code = print_csv_list(cli, first, i, gaps, query, ask);
+        exit_code = print_csv_list(cli, first, i, query, ask);
     }
     if (exit_code != 0) {
         (void)fputs("\"" CSV_INCOMPLETE "\"\r\n", stdout);
@@ -184,12 +187,7 @@ static int print_csv(struct cli *cli, const struct rpc_affected *first, struct a
 int cmd_affected_print(struct cli *cli, const struct rpc_affected *first, void *query,
                        affected_pager ask)
 {
-    struct answer_gaps gaps = {0};
-    answer_gaps_add_affected(&gaps, first);
-    const int exit_code =
-        cli->csv ? print_csv(cli, first, &gaps, query, ask) : print_lists(cli, first);
-    cli_note_gaps(cli, &gaps);
-    return exit_code;
+    return cli->csv ? print_csv(cli, first, query, ask) : print_lists(cli, first);
 }
 
 static int ask_for_rows(struct cli *cli, void *query, const struct rpc_affected_list *list,
@@ -226,10 +224,14 @@ static int run_case_affected(struct cli *cli)
         !cli_time_ms(cli, "--until", &query.search.until_ms)) {
         return CLI_EXIT_USAGE;
     }
-    int exit_code = cli_call(cli, RPC_CASE_SHOW,
-                             &(struct rpc_case_id){.casebook = cli_argument(cli, 0)}, &casebook);
+    /* Only the case's number is needed, so its notes are not said. */
+    const struct rpc_case_id id = {.casebook = cli_argument(cli, 0)};
+    struct connection_error error;
+    if (failed(cli_try_patiently(cli, RPC_CASE_SHOW, &id, &casebook, &error))) {
+        return cli_explain(cli, &error);
+    }
     query.case_id = casebook.id;
-    return exit_code != 0 ? exit_code : show_affected(cli, &query);
+    return show_affected(cli, &query);
 }
 
 /* ---- Held and waiting mail ---- */
@@ -284,7 +286,6 @@ static int run_report_held(struct cli *cli)
     if (held.places.count > 0) {
         cli_note_keys(cli, &search, slice_of("disposition"));
     }
-    cli_note_gaps(cli, &(struct answer_gaps){held.freshness, .is_limited = !held.complete});
     return exit_code;
 }
 

@@ -251,7 +251,6 @@ static int show(struct cli *cli, struct lookup *lookup)
                                 sizeof columns / sizeof *columns - (!is_unsure && !cli->csv), "");
     }
     note_unread(cli, lookup);
-    cli_note_gaps(cli, &(struct answer_gaps){lookup->freshness, .is_limited = is_unsure});
     return exit_code;
 }
 

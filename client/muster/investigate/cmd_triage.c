@@ -255,8 +255,6 @@ static int print_triage(struct cli *cli, struct rpc_triage_query *query,
     }
     if (exit_code == 0 && triage->found) {
         exit_code = cmd_affected_print(cli, &people, query, ask_for_rows);
-    } else {
-        cli_note_gaps(cli, &(struct answer_gaps){triage->freshness, .is_limited = triage->limited});
     }
     print_guesses(&triage->guesses);
     return exit_code;

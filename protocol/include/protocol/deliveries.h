@@ -60,6 +60,8 @@ struct rpc_deliveries {
     uint64_t next_time_ms;
     bool recipients_cut; /* A message has more recipients than are stored. */
     bool misdated;       /* As in struct rpc_deleted. */
+    /* Of struct rpc_note. */
+    struct codec_list notes;
 };
 extern const struct codec rpc_deliveries_codec;
 

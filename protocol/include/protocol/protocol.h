@@ -142,7 +142,7 @@ struct rpc_deleted {
 };
 extern const struct codec rpc_deleted_codec;
 
-#define RPC_DELETED_TEXT_SIZE 200
+#define RPC_DELETED_TEXT_SIZE 210
 
 /* Add what another answer says. */
 void rpc_deleted_add(struct rpc_deleted *all, struct rpc_deleted one);
@@ -168,6 +168,8 @@ struct rpc_freshness {
     bool lacks_reply_address;
     /* Scans without their message that bear on the answer, at least. */
     uint64_t lone_scans;
+    /* Of struct rpc_note: all that a reader must be told (answer_notes.h). They are never stored. */
+    struct codec_list notes;
 };
 extern const struct codec rpc_freshness_codec;
 

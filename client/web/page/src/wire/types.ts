@@ -110,6 +110,7 @@ export interface Tables {
     lacks_reply_address: boolean;
     lone_scans: number;
     lacks_from_domain: boolean;
+    notes: AnswerNote[];
   };
   missing: {
     since: Time;
@@ -120,6 +121,19 @@ export interface Tables {
     mail_before: Time;
     web_before: Time;
     misdated: boolean;
+  };
+  answer_note: {
+    code: string;
+    values: CodedValue[];
+    text: string;
+    incomplete: boolean;
+  };
+  coded_value: {
+    name: string;
+    text: string;
+    count: number;
+    at: Time;
+    code: string;
   };
   leftover: {
     through: string;
@@ -165,13 +179,6 @@ export interface Tables {
     topic: string;
     code: string;
     values: CodedValue[];
-  };
-  coded_value: {
-    name: string;
-    text: string;
-    count: number;
-    at: Time;
-    code: string;
   };
   backup: {
     state: string;
@@ -660,6 +667,8 @@ export interface Tables {
     unknown_direction: number;
     oldest: Time;
     searched: boolean;
+    from: Time;
+    until: Time;
   };
   flow_step: {
     at: Time;
@@ -690,6 +699,9 @@ export interface Tables {
     freshness: Freshness;
     exact: boolean;
     searched: boolean;
+    from: Time;
+    until: Time;
+    shares_unknown: boolean;
   };
   top_value: {
     value: string;
@@ -699,6 +711,8 @@ export interface Tables {
     delivered: number;
     last_seen: Time;
     blocked: number;
+    total: number;
+    percent: string;
   };
   select: {
     only: string;
@@ -845,6 +859,7 @@ export interface Tables {
     next_time: Time;
     recipients_cut: boolean;
     misdated: boolean;
+    notes: AnswerNote[];
   };
   mail_delivery: {
     at: Time;
@@ -1627,10 +1642,11 @@ export type Registration = Narrowed<'registration'>;
 export type Freshness = Narrowed<'freshness'>;
 export type Missing = Narrowed<'missing'>;
 export type Deleted = Narrowed<'deleted'>;
+export type AnswerNote = Narrowed<'answer_note'>;
+export type CodedValue = Narrowed<'coded_value'>;
 export type Leftover = Narrowed<'leftover'>;
 export type Export = Narrowed<'export'>;
 export type Problem = Narrowed<'problem'>;
-export type CodedValue = Narrowed<'coded_value'>;
 export type Backup = Narrowed<'backup'>;
 export type Members = Narrowed<'members'>;
 export type TokenCreate = Narrowed<'token_create'>;

@@ -1,0 +1,61 @@
+/*
+ * The notes of answers, in the terminal's time zone.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cli_notes.h"
+
+#include <stdio.h>
+
+#include "cli_output.h"
+#include "protocol/note_list.h"
+
+static void append_time(const void *context, uint64_t at_ms, struct buffer *out)
+{
+    char text[OUTPUT_TEXT_SIZE];
+    (void)context;
+    buffer_print(out, "%s", output_time(at_ms, text));
+}
+
+static void say(struct cli *cli, const struct rpc_note *note)
+{
+    const struct coded_style style = {.groups_digits = true, .append_time = append_time};
+    (void)fflush(stdout);
+    (void)fprintf(stderr, "%s: %s\n", note->incomplete ? "incomplete" : "note",
+                  output_safe(&cli->arena, note_line(note, &cli->arena, &style)));
+}
+
+void cli_notes_take(struct cli *cli, struct rpc_freshness *freshness)
+{
+    if (freshness->missing.until_ms != 0 && !cli->lacks_archive) {
+        cli->lacks_archive = true;
+        (void)fprintf(stderr, "archive: %s\n", output_safe(&cli->arena, freshness->missing.reason));
+    }
+    const size_t said_count = cli->notes.count;
+    note_list_merge(&cli->notes, &cli->values_arena, freshness->notes);
+    freshness->notes = cli->notes;
+    const struct rpc_note *notes = cli->notes.items;
+    for (size_t i = said_count; i < cli->notes.count; i++) {
+        /* How much is missing is known only after the last page. */
+        if (!notes[i].incomplete) {
+            say(cli, &notes[i]);
+        }
+    }
+}
+
+int cli_notes_end(struct cli *cli, int exit_code)
+{
+    struct rpc_note *notes = cli->notes.items;
+    for (size_t i = 0; i < cli->notes.count; i++) {
+        if (!notes[i].incomplete) {
+            continue;
+        }
+        struct buffer row = {0};
+        if (cli->csv && note_list_csv((struct codec_list){&notes[i], 1}, &row)) {
+            (void)fwrite(row.data, 1, row.size, stdout);
+        }
+        buffer_release(&row);
+        say(cli, &notes[i]);
+    }
+    return exit_code == 0 && cli->lacks_archive ? CLI_EXIT_UNREACHABLE : exit_code;
+}

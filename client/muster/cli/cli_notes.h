@@ -1,0 +1,18 @@
+/*
+ * Saying the notes of a command's answers on standard error, each once. cli_call() does it for every command.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef CLI_NOTES_H
+#define CLI_NOTES_H
+
+#include "cli.h"
+
+/* Say the new notes of an answer. It then has all of the command's, so that the last of several pages speaks for all. */
+void cli_notes_take(struct cli *cli, struct rpc_freshness *freshness);
+
+/* After the command: say what makes its output incomplete, also as the last rows of a CSV file. Returns the exit code,
+ * which is no success if the archive's records are missing. */
+int cli_notes_end(struct cli *cli, int exit_code);
+
+#endif
