@@ -1,5 +1,5 @@
 /*
- * The wrappers, one row each, and how each encodes its target.
+ * Finding the link in a link, and the services that are known to wrap links.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -7,6 +7,15 @@
 
 #include <string.h>
 #include <strings.h>
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* Encodings of one value, one upon the other. */
+#define ENCODINGS_MAX 3
+
+/* How "http:" and "https:" begin in base64. A version may stand before it, as Bing's "a1". */
+#define BASE64_HTTP "aHR0c"
+#define BASE64_VERSION_SIZE_MAX 2
 
 /* In the order of their values (RFC 4648, section 5). */
 static const char base64_digits[] =
@@ -24,6 +33,19 @@ static void put(struct target *target, char byte)
         target->bytes[target->size] = byte;
     }
     target->size++;
+}
+
+/* Empty if it did not fit. */
+static struct slice text_of(const struct target *target)
+{
+    return (struct slice){target->bytes, target->size <= LINK_SIZE_MAX ? target->size : 0};
+}
+
+static void put_all(struct target *target, struct slice text)
+{
+    for (size_t i = 0; i < text.size; i++) {
+        put(target, ((const char *)text.data)[i]);
+    }
 }
 
 /* A browser sends a blank as "%20". */
@@ -67,22 +89,55 @@ static bool skip(struct slice *text, const char *prefix)
     return true;
 }
 
-/* The value of the first parameter that begins with `name`, such as "url=". A gateway logs a link as
- * the mail's HTML has it, so "&amp;" separates parameters too. */
+static bool begins(struct slice text, const char *prefix)
+{
+    return skip(&text, prefix);
+}
+
+static bool has(struct slice text, const char *part)
+{
+    return memmem(text.data, text.size, part, strlen(part)) != NULL;
+}
+
+/* With its "?". */
+static struct slice query_of(struct slice path)
+{
+    const struct slice rest = before_any(path, "#");
+    return after(rest, before_any(rest, "?").size);
+}
+
+/* A gateway logs a link as the mail's HTML has it, so "&amp;" separates parameters too. */
+static struct slice take_parameter(struct slice *query)
+{
+    struct slice pair = before_any(after(*query, 1), "&");
+    *query = after(*query, 1 + pair.size);
+    (void)skip(&pair, "amp;");
+    return pair;
+}
+
+/* The value of the first parameter that begins with `name`, such as "url=". */
 static struct slice find_parameter(struct slice path, const char *name)
 {
-    struct slice rest = before_any(path, "#");
-    rest = after(rest, before_any(rest, "?").size);
+    struct slice rest = query_of(path);
     while (rest.size > 0) {
-        struct slice pair = before_any(after(rest, 1), "&");
-        rest = after(rest, 1 + pair.size);
-        (void)skip(&pair, "amp;");
+        struct slice pair = take_parameter(&rest);
         if (skip(&pair, name)) {
             return pair;
         }
     }
     return rest;
 }
+
+/* What follows the host; empty unless it is a link to the web. */
+static struct slice path_of(struct slice link)
+{
+    if (!skip(&link, "https://") && !skip(&link, "http://")) {
+        return slice_of("");
+    }
+    return after(link, before_any(link, "/?#\\").size);
+}
+
+/* ---- Encodings ---- */
 
 /* -1 if the byte is none of the digits. */
 static int value_of(char byte, const char *digits)
@@ -126,36 +181,6 @@ static void decode_base64(struct slice text, struct target *out)
             put(out, (char)(bits >> count & 0xFFU));
         }
     }
-}
-
-/* ---- The wrappers: each gets what follows its path, and leaves `out` empty if that is no target ---- */
-
-static void unwrap_cisco(struct slice rest, struct target *out)
-{
-    const struct slice token = before_any(rest, "/?#");
-    rest = after(rest, token.size);
-    if (token.size > 0 && skip(&rest, "/")) {
-        decode_escapes(rest, '%', '/', out);
-    }
-}
-
-static void unwrap_safe_links(struct slice rest, struct target *out)
-{
-    decode_escapes(find_parameter(rest, "url="), '%', '/', out);
-}
-
-/* A result of a search has its target in `url`, and the words that were searched in `q`. */
-static void unwrap_google(struct slice rest, struct target *out)
-{
-    const struct slice url = find_parameter(rest, "url=");
-    if (before_any(rest, "?").size == 0) {
-        decode_escapes(url.size > 0 ? url : find_parameter(rest, "q="), '%', '/', out);
-    }
-}
-
-static void unwrap_proofpoint_2(struct slice rest, struct target *out)
-{
-    decode_escapes(find_parameter(rest, "u="), '-', '_', out);
 }
 
 /* Move `count` bytes, or characters of UTF-8, from the removed ones to the target. */
@@ -206,9 +231,10 @@ static void restore_slash(struct target *target)
     }
 }
 
-/* The end is the last "__;", since the target may be such a link itself. Decoders disagree on whether
- * a run counts bytes or characters; at most one of them uses up the removed ones, unless both agree. */
-static void unwrap_proofpoint_3(struct slice rest, struct target *out)
+/* Proofpoint's version 3. The end is the last "__;", since the target may be such a link itself.
+ * Decoders disagree on whether a run counts bytes or characters; at most one of them uses up the
+ * removed ones, unless both agree. */
+static void decode_starred(struct slice rest, struct target *out)
 {
     struct target removed;
     size_t end = rest.size;
@@ -230,26 +256,186 @@ static void unwrap_proofpoint_3(struct slice rest, struct target *out)
     }
 }
 
+/* ---- The rule ---- */
+
+static bool is_link(struct slice text)
+{
+    return begins(text, "https://") || begins(text, "http://") || begins(text, "ftp://");
+}
+
+/* In either alphabet. */
+static void decode_base64_value(struct slice value, struct target *out)
+{
+    struct target digits;
+    digits.size = 0;
+    decode_escapes(value, '%', '/', &digits);
+    for (size_t i = 0; i < text_of(&digits).size; i++) {
+        if (digits.bytes[i] == '+' || digits.bytes[i] == '/') {
+            digits.bytes[i] = digits.bytes[i] == '+' ? '-' : '_';
+        }
+    }
+    decode_base64(text_of(&digits), out);
+}
+
+/* Take one encoding off. The first bytes show which, so other values cost next to nothing. */
+static void decode_once(struct slice value, struct target *out)
+{
+    const struct slice front = slice_cut(value, BASE64_VERSION_SIZE_MAX + strlen(BASE64_HTTP));
+    const char *base64 = memmem(front.data, front.size, BASE64_HTTP, strlen(BASE64_HTTP));
+    out->size = 0;
+    if (base64 != NULL) {
+        decode_base64_value(after(value, (size_t)(base64 - (const char *)value.data)), out);
+    } else if (begins(value, "http") || begins(value, "ftp") || begins(value, "%")) {
+        const bool has_dashes = begins(after(value, before_any(value, "-%:").size), "-3A__");
+        decode_escapes(value, has_dashes ? '-' : '%', has_dashes ? '_' : '/', out);
+    }
+}
+
+/* Whether the value decodes to a link. */
+static bool decode_value(struct slice value, struct target *out)
+{
+    struct target encoded;
+    for (size_t i = 0; i < ENCODINGS_MAX && value.size > strlen("http://"); i++) {
+        decode_once(value, out);
+        if (is_link(text_of(out))) {
+            return true;
+        }
+        encoded.size = 0;
+        put_all(&encoded, text_of(out));
+        value = text_of(&encoded);
+    }
+    return false;
+}
+
+/* A link that has kept its slashes runs to its closing underscores, or else to the end. */
+static bool decode_rest(struct slice rest, struct target *out)
+{
+    out->size = 0;
+    if (skip(&rest, "___")) {
+        const char *end = memmem(rest.data, rest.size, "___.", strlen("___."));
+        rest.size = end != NULL ? (size_t)(end - (const char *)rest.data) : 0;
+        put_all(out, rest);
+    } else if (skip(&rest, "__")) {
+        decode_starred(rest, out);
+    } else {
+        decode_escapes(rest, '%', '/', out);
+    }
+    return is_link(text_of(out));
+}
+
+static bool is_scheme(struct slice segment)
+{
+    if (skip(&segment, "__")) {
+        (void)skip(&segment, "_");
+    }
+    return (skip(&segment, "https") || skip(&segment, "http") || skip(&segment, "ftp")) &&
+           (skip(&segment, ":") || skip(&segment, "%3A")) && segment.size == 0;
+}
+
+static bool find_in_query(struct slice query, struct target *out)
+{
+    /* Of several links, one under a customary name is the target, and the others say where the visitor came from. */
+    static const char *const names[] = {"url=", "q=", "u="};
+    bool found = false;
+    for (struct slice rest = query; rest.size > 0 && !found;) {
+        const struct slice pair = take_parameter(&rest);
+        struct slice value = after(pair, before_any(pair, "=").size);
+        found = decode_value(pair, out) || (skip(&value, "=") && decode_value(value, out));
+    }
+    for (size_t i = 0; found && i < COUNT(names); i++) {
+        struct target named;
+        if (decode_value(find_parameter(query, names[i]), &named)) {
+            out->size = 0;
+            put_all(out, text_of(&named));
+            break;
+        }
+    }
+    return found;
+}
+
+static bool find_carried(struct slice path, struct target *out)
+{
+    /* Every stored link comes here, and most have no sign of a scheme in any encoding. */
+    if (!has(path, ":") && !has(path, "%") && !has(path, "__") && !has(path, BASE64_HTTP)) {
+        return false;
+    }
+    while (skip(&path, "/")) {
+        const struct slice segment = before_any(path, "/?#");
+        if (is_scheme(segment)) {
+            return decode_rest(path, out);
+        }
+        if (decode_value(segment, out)) {
+            return true;
+        }
+        path = after(path, segment.size);
+    }
+    return find_in_query(query_of(path), out);
+}
+
+/* ---- Keys below RECORD_ANSWERS_LEVEL, which must stay those of release 0.4.0 ---- */
+
+static void unwrap_cisco(struct slice rest, struct target *out)
+{
+    const struct slice token = before_any(rest, "/?#");
+    rest = after(rest, token.size);
+    if (token.size > 0 && skip(&rest, "/")) {
+        decode_escapes(rest, '%', '/', out);
+    }
+}
+
+static void unwrap_safe_links(struct slice rest, struct target *out)
+{
+    decode_escapes(find_parameter(rest, "url="), '%', '/', out);
+}
+
+/* A result of a search has its target in `url`, and the words that were searched in `q`. */
+static void unwrap_google(struct slice rest, struct target *out)
+{
+    /* The row's path ends with the query's "?". */
+    const struct slice query = {(const char *)rest.data - 1, rest.size + 1};
+    const struct slice url = find_parameter(query, "url=");
+    decode_escapes(url.size > 0 ? url : find_parameter(query, "q="), '%', '/', out);
+}
+
+static void unwrap_proofpoint_2(struct slice rest, struct target *out)
+{
+    decode_escapes(find_parameter(rest, "u="), '-', '_', out);
+}
+
+/* ---- Wrappers ---- */
+
+/* A row says only that nobody can put a page of their own there. */
 static const struct wrapper {
     /* With its subdomains. "?" is any letter. */
     const char *domain;
     /* How the path begins. */
     const char *path;
-    void (*unwrap)(struct slice rest, struct target *out);
+    /* How release 0.4.0 reads what follows that; NULL in every later row. */
+    void (*unwrap_released)(struct slice rest, struct target *out);
 } wrappers[] = {
     {"secure-web.cisco.com", "/", unwrap_cisco},
     {"safelinks.protection.outlook.com", "", unwrap_safe_links},
     {"safelinks.protection.office365.us", "", unwrap_safe_links},
-    {"google.com", "/url", unwrap_google},
-    {"google.??", "/url", unwrap_google},
-    {"google.co.??", "/url", unwrap_google},
-    {"google.com.??", "/url", unwrap_google},
+    {"google.com", "/url?", unwrap_google},
+    {"google.??", "/url?", unwrap_google},
+    {"google.co.??", "/url?", unwrap_google},
+    {"google.com.??", "/url?", unwrap_google},
     {"urldefense.proofpoint.com", "/v2/url", unwrap_proofpoint_2},
-    {"urldefense.proofpoint.com", "/v3/__", unwrap_proofpoint_3},
+    {"urldefense.proofpoint.com", "/v3/__", decode_starred},
     {"urldefense.com", "/v2/url", unwrap_proofpoint_2},
-    {"urldefense.com", "/v3/__", unwrap_proofpoint_3},
+    {"urldefense.com", "/v3/__", decode_starred},
     {"urldefense.us", "/v2/url", unwrap_proofpoint_2},
-    {"urldefense.us", "/v3/__", unwrap_proofpoint_3},
+    {"urldefense.us", "/v3/__", decode_starred},
+    {"urldefense.proofpoint.com", "/v1/url", NULL},
+    {"outlook.office.com", "/mail/safelink.html", NULL},
+    {"linkprotect.cudasvc.com", "", NULL},
+    {"protection.sophos.com", "", NULL},
+    {"trendmicro.com", "/wis/clicktime/", NULL},
+    {"mimecast.com", "/s/", NULL},
+    {"mimecastprotect.com", "/s/", NULL},
+    {"clicktime.symantec.com", "", NULL},
+    {"protect2.fireeye.com", "", NULL},
+    {"protect.checkpoint.com", "", NULL},
 };
 
 static bool is_in_domain(struct slice host, const char *domain)
@@ -269,31 +455,47 @@ static bool is_in_domain(struct slice host, const char *domain)
     return left == 0 || bytes[left - 1] == '.';
 }
 
-/* Take the outermost wrapper off. */
-static bool unwrap_once(struct slice link, struct target *out)
+static const struct wrapper *find_wrapper(struct slice link)
 {
-    struct slice rest = link;
-    if (!skip(&rest, "https://") && !skip(&rest, "http://")) {
-        return false;
-    }
-    const struct slice host = record_url_host(link);
-    const struct slice path = after(rest, before_any(rest, "/?#\\").size);
-    out->size = 0;
-    for (size_t i = 0; out->size == 0 && i < sizeof wrappers / sizeof wrappers[0]; i++) {
-        rest = path;
-        if (is_in_domain(host, wrappers[i].domain) && skip(&rest, wrappers[i].path)) {
-            wrappers[i].unwrap(rest, out);
+    const struct slice path = path_of(link);
+    const struct slice host = path.size > 0 ? record_url_host(link) : path;
+    for (size_t i = 0; i < COUNT(wrappers) && host.size > 0; i++) {
+        if (is_in_domain(host, wrappers[i].domain) && begins(path, wrappers[i].path)) {
+            return &wrappers[i];
         }
     }
-    return out->size > 0 && out->size <= LINK_SIZE_MAX;
+    return NULL;
 }
 
-bool link_unwrap(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out)
+bool link_is_wrapper(struct slice link)
+{
+    return find_wrapper(link) != NULL;
+}
+
+/* Take the outermost wrapper off. */
+static bool unwrap_once(struct slice link, uint64_t level, struct target *out)
+{
+    const struct wrapper *wrapper = find_wrapper(link);
+    if (wrapper == NULL) {
+        return false;
+    }
+    if (level >= RECORD_ANSWERS_LEVEL) {
+        return find_carried(path_of(link), out);
+    }
+    out->size = 0;
+    if (wrapper->unwrap_released != NULL) {
+        wrapper->unwrap_released(after(path_of(link), strlen(wrapper->path)), out);
+    }
+    return text_of(out).size > 0;
+}
+
+static bool unwrap(struct slice link, uint64_t level, char buffer[RECORD_KEY_SIZE_MAX + 1],
+                   struct slice *out)
 {
     struct target targets[2];
     char normal[RECORD_KEY_SIZE_MAX + 1];
     *out = (struct slice){0};
-    for (size_t i = 0; i < LINK_WRAPPERS_MAX && unwrap_once(link, &targets[i % 2]); i++) {
+    for (size_t i = 0; i < LINK_WRAPPERS_MAX && unwrap_once(link, level, &targets[i % 2]); i++) {
         struct slice url;
         link = (struct slice){.data = targets[i % 2].bytes, .size = targets[i % 2].size};
         if (record_key_normalise(RECORD_KEY_URL, link, normal, &url)) {
@@ -302,4 +504,64 @@ bool link_unwrap(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], struct
         }
     }
     return out->size > 0;
+}
+
+bool link_unwrap(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out)
+{
+    return unwrap(link, RECORD_ANSWERS_LEVEL, buffer, out);
+}
+
+bool link_find_carried(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out)
+{
+    struct target target;
+    *out = (struct slice){0};
+    const struct slice path = path_of(link);
+    if (!find_carried(path, &target)) {
+        if (!has(path, "domain=") || !link_is_wrapper(link)) {
+            return false;
+        }
+        target.size = 0;
+        put_all(&target, slice_of("https://"));
+        put_all(&target, find_parameter(path, "domain="));
+    }
+    return link_unwrap(text_of(&target), buffer, out) ||
+           record_key_normalise(RECORD_KEY_URL, text_of(&target), buffer, out);
+}
+
+/* ---- Records ---- */
+
+static void add_target(const struct message_record *record, struct slice target,
+                       struct arena *arena, struct codec_list *out)
+{
+    if (out->items == NULL) {
+        out->items =
+            arena_alloc(arena, record->observables.count * (1 + LINK_CARRIED_MAX), sizeof target);
+    }
+    ((struct slice *)out->items)[out->count++] = arena_copy(arena, target);
+}
+
+void record_link_targets(const struct message_record *record, uint64_t level, struct arena *arena,
+                         struct codec_list *out)
+{
+    const struct record_observable *observables = record->observables.items;
+    const bool takes_carried =
+        level >= RECORD_ANSWERS_LEVEL && record_form_of(record)->kind != RECORD_WEB;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    *out = (struct codec_list){0};
+    for (size_t i = 0; i < record->observables.count; i++) {
+        struct slice link;
+        if (unwrap(observables[i].value, level, buffer, &link)) {
+            add_target(record, link, arena, out);
+        } else {
+            link = observables[i].value;
+        }
+        /* RECORD_KEYS_MAX allows for so many targets, and each later link keeps a place. */
+        const size_t later_count = record->observables.count - i - 1;
+        for (size_t k = 0; takes_carried && k < LINK_CARRIED_MAX &&
+                           out->count + later_count < RECORD_OBSERVABLES_MAX &&
+                           link_find_carried(link, buffer, &link);
+             k++) {
+            add_target(record, link, arena, out);
+        }
+    }
 }

@@ -10,6 +10,9 @@
 
 static const char *const beginnings[] = {
     "",
+    "https://a.test/",
+    "https://a.test/?u=aHR0cDovL2EudGVzdC8",
+    "https://a.mimecast.com/s/1?domain=",
     "https://secure-web.cisco.com/1a/http%3A%2F%2Fa.test%2F",
     "https://a.safelinks.protection.outlook.com/?url=http%3A%2F%2Fa.test%2F",
     "https://google.com/url?q=",
@@ -30,7 +33,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const char *beginning = beginnings[data[0] % (sizeof beginnings / sizeof beginnings[0])];
     if (buffer_try_append(&link, beginning, strlen(beginning)) &&
         buffer_try_append(&link, data + 1, size - 1) &&
-        link_unwrap(buffer_slice(&link), buffers[0], &target)) {
+        (link_unwrap(buffer_slice(&link), buffers[0], &target) ||
+         link_find_carried(buffer_slice(&link), buffers[0], &target))) {
         fuzz_must(record_key_normalise(RECORD_KEY_URL, target, buffers[1], &normal),
                   "a target is a URL");
         fuzz_must(slice_equal(normal, target), "a target stands in its one form");

@@ -1,14 +1,19 @@
 /*
- * Links that a security product has wrapped, and where they lead. Nothing is fetched.
+ * Links that carry another link. Nothing is fetched.
  *
- *     Cisco        https://secure-web.cisco.com/TOKEN/https%3A%2F%2Fexample.com%2Fa
- *     Safe Links   https://eur01.safelinks.protection.outlook.com/?url=https%3A%2F%2Fexample.com%2Fa
- *     Google       https://www.google.com/url?q=https://example.com/a
- *     Proofpoint   https://urldefense.proofpoint.com/v2/url?u=https-3A__example.com_a
- *                  https://urldefense.com/v3/__https://example.com/a__;!!TOKEN$
+ * One rule finds the carried link: it is a path segment or a query value that decodes to a link.
  *
- * A wrapper is known by its host and path. Its signature is not checked, so the target is where the
- * link claims to lead.
+ *     https://a.example/TOKEN/https%3A%2F%2Fexample.com%2Fa     percent signs, also repeated
+ *     https://a.example/?u=aHR0cHM6Ly9leGFtcGxlLmNvbS9h         base64
+ *     https://a.example/?u=https-3A__example.com_a              "-" for "%", and "_" for "/"
+ *     https://a.example/v3/__https://example.com/a__;!!TOKEN$   between underscores
+ *
+ * The form does not say which of the two links matters: a phishing page with
+ * "?next=https://honest.example" looks just like a redirect. So the carried link replaces its carrier
+ * only if that is a *wrapper*, a link of a well-known service that does nothing but redirect. Of any other
+ * carrier both links are kept, and triage decides by the logs (server/reports/triage_links.h).
+ *
+ * No signature is checked, so the target is where the link claims to lead.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -29,9 +34,20 @@
  */
 bool link_unwrap(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out);
 
-/* A list of texts: link_unwrap() of each wrapped link among the record's observables. They lie in
- * `arena`. */
-void record_link_targets(const struct message_record *record, struct arena *arena,
+/* Whether it is a wrapper, even one that hides its target. */
+bool link_is_wrapper(struct slice link);
+
+/* The link that any link carries, without wrappers; otherwise as link_unwrap(). Of a wrapper that
+ * names only its target's host, as Mimecast's does, it is that host's front page. */
+bool link_find_carried(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out);
+
+/* Links within links that are followed, wrappers aside. */
+#define LINK_CARRIED_MAX 3
+
+/* A list of texts in `arena`: the links inside the record's links that have keys at this feature
+ * level. A web request has only the targets of wrappers, because searching for a link, or reporting
+ * it to an analytics service, is no visit. */
+void record_link_targets(const struct message_record *record, uint64_t level, struct arena *arena,
                          struct codec_list *out);
 
 #endif

@@ -35,7 +35,18 @@ static const struct row {
      "https://pay.example/a+b"},
     {"as HTML has it", SAFE_LINKS "ap/w-1/?data=1&amp;url=http%3A%2F%2Fpay.example%2F&amp;s=1",
      "http://pay.example/"},
-    {"another parameter", SAFE_LINKS "?myurl=http%3A%2F%2Fpay.example%2F", NULL},
+    {"any parameter", SAFE_LINKS "?myurl=http%3A%2F%2Fpay.example%2F", "http://pay.example/"},
+    {"beside a referrer", SAFE_LINKS "?from=http://news.example/&url=http://pay.example/",
+     "http://pay.example/"},
+    {"encoded twice", CISCO "http%253A%252F%252Fpay.example%252Fa", "http://pay.example/a"},
+    {"an added query", CISCO "http%3A%2F%2Fpay.example%2F%3Fa?url=http://news.example/",
+     "http://pay.example/?a"},
+    {"with its slashes", CISCO "http%3A//pay.example/a/b", "http://pay.example/a/b"},
+    {"base64", "https://us.protection.sophos.com?d=pay.example&u=aHR0cDovL3BheS5leGFtcGxlLw%3D%3D",
+     "http://pay.example/"},
+    {"three underscores", "https://protect.checkpoint.com/v2/___https://pay.example/a?b___.YzJ1",
+     "https://pay.example/a?b"},
+    {"only a host", "https://protect-us.mimecast.com/s/x1?domain=pay.example", NULL},
     {"in the fragment", SAFE_LINKS "#?url=http%3A%2F%2Fpay.example%2F", NULL},
     {"Google", "https://www.google.com/url?q=https://pay.example/a%3Fb&sa=D",
      "https://pay.example/a?b"},
@@ -136,6 +147,60 @@ static void test_keys(void **state)
     CHECK_U64(count_keys(&record, RECORD_LINKS_LEVEL - 1), 0);
 }
 
+static void test_carried_links(void **state)
+{
+    static const struct row carriers[] = {
+        {"a query value", "https://a.test/in?id=1&next=https://pay.example/a",
+         "https://pay.example/a"},
+        {"a whole query", "https://a.test/?https://pay.example/a", "https://pay.example/a"},
+        {"a segment", "https://a.test/L0/https:%2F%2Fpay.example%2Fa/1/x", "https://pay.example/a"},
+        {"base64 in a segment", "https://a.test/c/aHR0cDovL3BheS5leGFtcGxlLw/x",
+         "http://pay.example/"},
+        {"base64 after a version", "https://a.test/?u=a1aHR0cDovL3BheS5leGFtcGxlLw",
+         "http://pay.example/"},
+        {"a wrapper's host", "https://protect-us.mimecast.com/s/x1?domain=pay.example",
+         "https://pay.example/"},
+        {"another's host", "https://a.test/whois?domain=pay.example", NULL},
+        {"a wrapper without one", "https://protect-us.mimecast.com/s/x1", NULL},
+        {"words", "https://a.test/https-everywhere?q=http+status", NULL},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof carriers / sizeof carriers[0]; i++) {
+        char buffer[RECORD_KEY_SIZE_MAX + 1];
+        struct slice target;
+        check_row(carriers[i].name);
+        CHECK(link_find_carried(slice_of(carriers[i].link), buffer, &target) ==
+              (carriers[i].target != NULL));
+        CHECK(slice_equal(target, slice_of(carriers[i].target)));
+    }
+}
+
+static void test_keys_by_level(void **state)
+{
+    static const struct {
+        const char *link;
+        size_t released_count;
+        size_t request_count;
+    } links[] = {
+        {"https://google.com/url?q=https%3A%2F%2Flogin.pay.example%2Fa", 4, 4},
+        {CISCO "https%253A%252F%252Flogin.pay.example%252Fa", 0, 4},
+        {"https://linkprotect.cudasvc.com/url?a=https%3A%2F%2Flogin.pay.example%2Fa", 0, 4},
+        {"https://a.test/search?q=https%3A%2F%2Flogin.pay.example%2Fa", 0, 0},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof links / sizeof links[0]; i++) {
+        struct record_observable link = {.type = slice_of("url"), .value = slice_of(links[i].link)};
+        const struct message_record mail = {.mid = 1, .observables = {&link, 1}};
+        const struct message_record request = {
+            .icid = 1, .direction = slice_of(RECORD_DIRECTION_WEB), .observables = {&link, 1}};
+        check_row(links[i].link);
+        CHECK(record_answers(&mail, RECORD_KEY_URL, link.value));
+        CHECK_U64(count_keys(&mail, RECORD_ANSWERS_LEVEL), 4);
+        CHECK_U64(count_keys(&mail, RECORD_LINKS_LEVEL), links[i].released_count);
+        CHECK_U64(count_keys(&request, RECORD_ANSWERS_LEVEL), links[i].request_count);
+    }
+}
+
 static void test_tagged_senders(void **state)
 {
     static const char *const senders[] = {"prvs=0123abcdef=ann@pay.example",
@@ -157,8 +222,9 @@ static void test_tagged_senders(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_rows), cmocka_unit_test(test_limits),
-                                       cmocka_unit_test(test_keys),
-                                       cmocka_unit_test(test_tagged_senders)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_rows),          cmocka_unit_test(test_limits),
+        cmocka_unit_test(test_keys),          cmocka_unit_test(test_carried_links),
+        cmocka_unit_test(test_keys_by_level), cmocka_unit_test(test_tagged_senders)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
