@@ -546,25 +546,6 @@ void record_narrow_keys(enum record_key_kind kind, struct slice text, struct are
     *out = (struct record_key_list){.items = keys, .count = RECORD_NARROW_KEY_COUNT};
 }
 
-void record_link_targets(const struct message_record *record, struct arena *arena,
-                         struct codec_list *out)
-{
-    const struct record_observable *observables = record->observables.items;
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    *out = (struct codec_list){0};
-    for (size_t i = 0; i < record->observables.count; i++) {
-        struct slice target;
-        if (!link_unwrap(observables[i].value, buffer, &target)) {
-            continue;
-        }
-        if (out->items == NULL) {
-            out->items = arena_alloc(arena, record->observables.count, sizeof target);
-        }
-        target = arena_copy(arena, target);
-        ((struct slice *)out->items)[out->count++] = target;
-    }
-}
-
 void record_keys_at_level(const struct message_record *record, uint64_t level, struct arena *arena,
                           struct record_key_list *out)
 {
@@ -577,7 +558,7 @@ void record_keys_at_level(const struct message_record *record, uint64_t level, s
         roster_expand(&whole, arena);
     }
     if (level >= RECORD_LINKS_LEVEL) {
-        record_link_targets(record, arena, &targets);
+        record_link_targets(record, level, arena, &targets);
     }
     const size_t count_max = whole.observables.count + single + RECORD_DERIVED_KEYS_MAX +
                              PARENT_KEYS_MAX +

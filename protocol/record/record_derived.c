@@ -737,7 +737,7 @@ bool record_has_keys(const struct message_record *record, struct arena *arena,
     struct record_key_list stored;
     struct codec_list targets;
     if (record_key_may_be_missing(asked->items[0].kind)) {
-        record_link_targets(record, arena, &targets);
+        record_link_targets(record, to.level, arena, &targets);
         derive(&to, record, &targets);
     } else {
         record_keys(record, arena, &stored);
