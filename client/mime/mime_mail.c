@@ -8,9 +8,13 @@
 #include <gmime/gmime.h>
 #include <strings.h>
 
+#include "base/hex.h"
 #include "base/typed_text.h"
 #include "catalogue/mail.h"
+#include "mime_container.h"
+#include "mime_header.h"
 #include "mime_html.h"
+#include "mime_quote.h"
 #include "mime_text.h"
 #include "parse/encoded_words.h"
 
@@ -19,16 +23,9 @@
 /* Where the headers of a pasted mail are looked for. */
 #define HEAD_SIZE_MAX ((size_t)256 << 10U)
 
-/* The local file header of PKWARE's APPNOTE, 4.3.7. The file's name follows it. */
-#define ZIP_MAGIC "PK\x03\x04"
-#define ZIP_HEADER_SIZE 30
-#define ZIP_NAME_SIZE_AT 26
-
 struct walk {
     struct mime_reading reading;
     size_t part_count;
-    bool has_outlook_file;
-    bool has_zipped_mail;
 };
 
 /* One mail, while its parts are read. */
@@ -40,45 +37,9 @@ struct body {
     bool has_content;
 };
 
-static bool is_compound_file(struct slice bytes)
-{
-    static const char magic[] = "\xD0\xCF\x11\xE0\xA1\xB1\x1A\xE1";
-    return bytes.size >= strlen(magic) && memcmp(bytes.data, magic, strlen(magic)) == 0;
-}
-
 static struct status refuse_outlook_file(void)
 {
     return fail_as(STATUS_INVALID, CODED_MAIL_OUTLOOK());
-}
-
-static bool is_zip(struct slice bytes)
-{
-    return bytes.size >= ZIP_HEADER_SIZE && memcmp(bytes.data, ZIP_MAGIC, strlen(ZIP_MAGIC)) == 0;
-}
-
-/* By the names of its files. Nothing is unpacked. */
-static bool is_zipped_mail(struct slice bytes)
-{
-    const size_t ending_size = strlen(".eml");
-    if (!is_zip(bytes)) {
-        return false;
-    }
-    for (size_t at = 0; at < bytes.size; at++) {
-        const uint8_t *header = (const uint8_t *)bytes.data + at;
-        if (!is_zip((struct slice){header, bytes.size - at})) {
-            continue;
-        }
-        const size_t size = header[ZIP_NAME_SIZE_AT] | (size_t)header[ZIP_NAME_SIZE_AT + 1] << 8U;
-        if (size < ending_size || size > bytes.size - at - ZIP_HEADER_SIZE) {
-            continue;
-        }
-        const char *ending = (const char *)header + ZIP_HEADER_SIZE + size - ending_size;
-        if (strncasecmp(ending, ".eml", ending_size) == 0 ||
-            strncasecmp(ending, ".msg", ending_size) == 0) {
-            return true;
-        }
-    }
-    return false;
 }
 
 static struct status refuse_zip(void)
@@ -86,14 +47,121 @@ static struct status refuse_zip(void)
     return fail_as(STATUS_INVALID, CODED_MAIL_ZIPPED());
 }
 
+/* ---- The source of a mail ---- */
+
+/* Take a line off the text, with its end. */
+static struct slice take_line(struct slice *rest)
+{
+    const char *first = rest->data;
+    const char *end = memchr(first, '\n', rest->size);
+    const size_t size = end != NULL ? (size_t)(end + 1 - first) : rest->size;
+    *rest = (struct slice){first + size, rest->size - size};
+    return (struct slice){first, size};
+}
+
+static bool begins(struct slice text, const char *word)
+{
+    return text.size >= strlen(word) && strncasecmp(text.data, word, strlen(word)) == 0;
+}
+
+static bool begins_header(struct slice text)
+{
+    const char *line = text.data;
+    size_t name_size = 0;
+    while (name_size < text.size && (g_ascii_isalnum(line[name_size]) || line[name_size] == '-')) {
+        name_size++;
+    }
+    return name_size > 0 && name_size < text.size && line[name_size] == ':';
+}
+
+static bool is_blank(struct slice line)
+{
+    return begins(line, "\r") || begins(line, "\n");
+}
+
+/* Whether the text begins with a line such as "From ann@example.com Tue Jun  3 10:00:00 2025", and then a header. */
+static bool begins_mbox(struct slice text)
+{
+    if (!begins(text, "From ")) {
+        return false;
+    }
+    const struct slice line = take_line(&text);
+    const char *colon = memrchr(line.data, ':', line.size);
+    return colon != NULL && g_ascii_isdigit(colon[-1]) && begins_header(text);
+}
+
+/* The first mail of an mbox (RFC 4155), or all of any other file. */
+static struct slice first_of_mbox(struct slice file)
+{
+    struct slice rest = file;
+    if (!begins_mbox(file)) {
+        return file;
+    }
+    do {
+        (void)take_line(&rest);
+    } while (rest.size > 0 && !begins_mbox(rest));
+    return (struct slice){file.data, file.size - rest.size};
+}
+
+/* Before the first blank line. */
+static bool has_header(struct slice text, const char *name)
+{
+    while (text.size > 0 && !is_blank(text)) {
+        if (begins(take_line(&text), name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A header that programs write, and that no quoted block has. */
+static bool is_source_header(struct slice line)
+{
+    static const char *const names[] = {"Message-ID:",   "Received:",   "Return-Path:",
+                                        "MIME-Version:", "X-IronPort-", "Content-Type:"};
+    bool found = false;
+    for (size_t i = 0; i < COUNT(names) && !found; i++) {
+        found = begins(line, names[i]);
+    }
+    return found;
+}
+
+/* Whether the bytes begin with the headers of a mail: From, and Date or Message-ID. */
+static bool is_source(struct slice bytes)
+{
+    return (begins_header(bytes) || begins_mbox(bytes)) && has_header(bytes, "From:") &&
+           (has_header(bytes, "Date:") || has_header(bytes, "Message-ID:"));
+}
+
+/* The source of a mail, without what somebody has pasted above it. Empty if the file is none. A mail that quotes
+ * headers, as a bounce does, stays whole. */
+static struct slice find_source(struct slice file)
+{
+    struct slice source = {0};
+    for (struct slice rest = file; rest.size > 0 && file.size - rest.size < HEAD_SIZE_MAX;
+         (void)take_line(&rest)) {
+        if (source.size == 0 && begins_header(rest)) {
+            source = rest;
+        } else if (is_blank(rest)) {
+            source = (struct slice){0};
+        }
+        if (source.size > 0 && is_source_header(rest)) {
+            return is_source(file) ? file : source;
+        }
+    }
+    return begins_mbox(file) ? file : (struct slice){0};
+}
+
 /* NULL if the bytes are no mail. */
 static GMimeMessage *parse(struct slice bytes)
 {
     GMimeStream *stream = g_mime_stream_mem_new();
     (void)g_mime_stream_write(stream, bytes.data, bytes.size);
-    /* Pasted headers may lack the end of their last line. */
+    /* The last line may lack its end. GMime takes the line end before a boundary to be like the one after it. */
     if (bytes.size == 0 || ((const char *)bytes.data)[bytes.size - 1] != '\n') {
-        (void)g_mime_stream_write_string(stream, "\n");
+        const char *last = bytes.size > 0 ? memrchr(bytes.data, '\n', bytes.size) : NULL;
+        const bool has_return = last != NULL && last != bytes.data && last[-1] == '\r';
+        (void)g_mime_stream_write_string(stream, has_return ? "\r\n" : "\n");
     }
     (void)g_mime_stream_reset(stream);
     GMimeParser *parser = g_mime_parser_new_with_stream(stream);
@@ -110,37 +178,11 @@ static struct slice header_of(GMimeMessage *message, const char *name)
     return slice_of(g_mime_object_get_header(GMIME_OBJECT(message), name));
 }
 
-/* Unfolded, but not decoded. Empty if there is none. The caller frees it. */
-static char *raw_header_of(GMimeObject *object, const char *name)
-{
-    GMimeHeader *header =
-        g_mime_header_list_get_header(g_mime_object_get_header_list(object), name);
-    const char *raw = header != NULL ? g_mime_header_get_raw_value(header) : NULL;
-    return g_strdelimit(g_mime_utils_header_unfold(raw != NULL ? raw : ""), "\t", ' ');
-}
-
-/* As the logs are decoded. GMime 3.2.13 drops the words after one with base64 padding, and lacks the
- * characters that Windows adds to a character set. NULL if GMime must do it. The caller frees it. */
-static char *decode_words(struct slice raw)
-{
-    struct text_decoder decoder = {0};
-    struct slice text;
-    const bool is_decoded = slice_is_text(raw) && text_decode_words(&decoder, raw, &text) &&
-                            text.size > 0 && memmem(text.data, text.size, "=?", 2) == NULL;
-    char *copy = is_decoded ? g_strndup(text.data, text.size) : NULL;
-    text_decoder_release(&decoder);
-    return copy;
-}
-
 static struct slice subject_of(struct mime_reading *reading, GMimeMessage *message)
 {
-    char *raw = raw_header_of(GMIME_OBJECT(message), "Subject");
-    char *text = decode_words(slice_of(raw));
-    const struct slice subject =
-        mime_text_keep(reading, slice_of(text != NULL ? text : g_mime_message_get_subject(message)),
-                       MESSAGE_SUBJECT_SIZE_MAX);
+    char *text = mime_header_subject(message);
+    const struct slice subject = mime_text_keep(reading, slice_of(text), MESSAGE_SUBJECT_SIZE_MAX);
     g_free(text);
-    g_free(raw);
     return subject;
 }
 
@@ -272,16 +314,26 @@ static bool has_ending(const char *name, const char *ending)
            strcasecmp(name + strlen(name) - strlen(ending), ending) == 0;
 }
 
-static void note_unreadable_mail(struct walk *walk, GMimeObject *object, const char *name,
-                                 struct slice content)
+static void add_unread(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                       const char *format, const char *name)
 {
-    if (is_compound_file(content) &&
-        (has_ending(name, ".msg") || has_type(object, "application", "vnd.ms-outlook"))) {
-        walk->has_outlook_file = true;
+    if (mail->unread.count < TRIAGE_UNREAD_MAX) {
+        ((struct rpc_unread_part *)mail->unread.items)[mail->unread.count++] =
+            (struct rpc_unread_part){
+                slice_of(format), mime_text_keep(reading, slice_of(name), MESSAGE_TEXT_SIZE_MAX)};
     }
-    if (is_zipped_mail(content)) {
-        walk->has_zipped_mail = true;
+}
+
+static void note_container(struct body *body, GMimeObject *part, const char *name,
+                           struct slice content)
+{
+    char *type = g_mime_content_type_get_mime_type(g_mime_object_get_content_type(part));
+    const char *format = mime_container_format(content, type, name);
+    if (format != NULL) {
+        add_unread(&body->walk->reading, body->mail, format, name != NULL ? name : type);
+        body->mail->cut = true;
     }
+    g_free(type);
 }
 
 static void add_file(struct body *body, const char *name, struct slice content)
@@ -299,19 +351,38 @@ static void add_file(struct body *body, const char *name, struct slice content)
     g_free(digest);
 }
 
-/* Many mail programs write a file's name as encoded words in quotes. */
-static void decode_filename(GMimeObject *part)
+static void add_filter(GMimeStream *stream, GMimeFilter *filter)
 {
-    const bool has_filename =
-        g_mime_object_get_content_disposition_parameter(part, "filename") != NULL;
-    char *header = raw_header_of(part, has_filename ? "Content-Disposition" : "Content-Type");
-    const struct slice raw = value_after(header, has_filename ? "filename=\"" : "name=\"", "\"");
-    char *name = memmem(raw.data, raw.size, "=?", 2) != NULL ? decode_words(raw) : NULL;
-    if (name != NULL) {
-        g_mime_part_set_filename(GMIME_PART(part), name);
+    (void)g_mime_stream_filter_add(GMIME_STREAM_FILTER(stream), filter);
+    g_object_unref(filter);
+}
+
+/* The bytes that the gateway saw. A mail travels with CR LF, however it was saved. GMime's base64 drops an end without
+ * padding, and what follows padding. The caller frees the result. */
+static GByteArray *decode_content(GMimeDataWrapper *wrapper)
+{
+    const GMimeContentEncoding encoding = g_mime_data_wrapper_get_encoding(wrapper);
+    const bool is_base64 = encoding == GMIME_CONTENT_ENCODING_BASE64;
+    GByteArray *bytes = g_byte_array_new();
+    GMimeStream *memory = g_mime_stream_mem_new_with_byte_array(bytes);
+    GMimeStream *source = g_mime_stream_filter_new(g_mime_data_wrapper_get_stream(wrapper));
+    g_mime_stream_mem_set_owner(GMIME_STREAM_MEM(memory), FALSE);
+    if (!is_base64 && encoding != GMIME_CONTENT_ENCODING_BINARY) {
+        if (encoding != GMIME_CONTENT_ENCODING_UUENCODE) {
+            add_filter(source, g_mime_filter_unix2dos_new(FALSE));
+        }
+        add_filter(source, g_mime_filter_basic_new(encoding, FALSE));
     }
-    g_free(name);
-    g_free(header);
+    (void)g_mime_stream_reset(source);
+    (void)g_mime_stream_write_to_stream(source, memory);
+    g_object_unref(source);
+    g_object_unref(memory);
+    if (is_base64) {
+        const size_t size = base64_decode_mime(
+            &(struct base64_decoder){0}, (struct slice){bytes->data, bytes->len}, bytes->data);
+        (void)g_byte_array_set_size(bytes, (guint)size);
+    }
+    return bytes;
 }
 
 /* What mail programs take it for. In iconv's own Shift_JIS, the "~" of a link is an overline. */
@@ -338,8 +409,7 @@ static char *decode_text(struct body *body, GMimeObject *part, struct slice cont
     GMimeStream *memory = g_mime_stream_mem_new();
     GMimeStream *stream = g_mime_stream_filter_new(memory);
     if (filter != NULL) {
-        (void)g_mime_stream_filter_add(GMIME_STREAM_FILTER(stream), filter);
-        g_object_unref(filter);
+        add_filter(stream, filter);
     }
     (void)g_mime_stream_write(stream, content.data, content.size);
     (void)g_mime_stream_flush(stream);
@@ -421,24 +491,28 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
 {
     GMimePart *part = GMIME_PART(object);
     GMimeDataWrapper *wrapper = g_mime_part_get_content(part);
-    decode_filename(object);
+    mime_header_decode_filename(object);
     const char *name = g_mime_part_get_filename(part);
     if (wrapper == NULL) {
         return;
     }
-    GMimeStream *stream = g_mime_stream_mem_new();
-    (void)g_mime_data_wrapper_write_to_stream(wrapper, stream);
-    const GByteArray *bytes = g_mime_stream_mem_get_byte_array(GMIME_STREAM_MEM(stream));
+    GByteArray *bytes = decode_content(wrapper);
     const struct slice content = {bytes->data, bytes->len};
     const bool is_file = name != NULL || !is_a(object, GMIME_TYPE_TEXT_PART);
     const bool is_mail = has_ending(name, ".eml") || has_type(object, "message", "rfc822") ||
                          has_type(object, "message", "global") ||
-                         has_type(object, "text", "rfc822-headers");
+                         has_type(object, "text", "rfc822-headers") ||
+                         (is_file && !is_page(object) && is_source(content));
     /* Shorter ones are the empty lines after headers. */
     const bool has_content = content.size > strlen("\r\n\r\n");
-    GMimeMessage *message = is_mail && has_content ? parse(content) : NULL;
+    const struct slice first = first_of_mbox(content);
+    GMimeMessage *message = is_mail && has_content ? parse(first) : NULL;
     body->has_content = body->has_content || has_content;
-    note_unreadable_mail(body->walk, object, name, content);
+    if (message == NULL) {
+        note_container(body, object, name, content);
+    } else if (first.size < content.size) {
+        add_unread(&body->walk->reading, body->mail, "mbox", name);
+    }
     if (is_file && has_content) {
         add_file(body, name, content);
     }
@@ -446,7 +520,7 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
         (is_a(object, GMIME_TYPE_TEXT_PART) || is_page(object) || is_calendar(object))) {
         read_text(body, object, content, is_file);
     }
-    g_object_unref(stream);
+    g_byte_array_unref(bytes);
     if (message != NULL) {
         read_message(body->walk, message, body->mail, depth + 1);
         g_object_unref(message);
@@ -496,11 +570,13 @@ static void read_quoted(struct body *body, GMimeMessage *message)
     struct mime_reading *reading = &body->walk->reading;
     GDateTime *date = g_mime_message_get_date(message);
     const int offset_s = date != NULL ? (int)(g_date_time_get_utc_offset(date) / 1000000) : 0;
+    const struct slice parent = header_of(message, "In-Reply-To");
+    const struct mime_quoting quoting = {
+        .mail = body->mail, .offset_s = offset_s, .is_reply = parent.size > 0};
     const size_t first = reading->count;
     for (unsigned i = 0; i < body->texts->len && first < TRIAGE_MAILS_MAX; i++) {
         struct mime_reading other = {.arena = reading->arena};
-        mime_text_find_quoted(reading->count == first ? reading : &other, body->texts->pdata[i],
-                              body->mail, offset_s);
+        mime_quote_find(reading->count == first ? reading : &other, body->texts->pdata[i], quoting);
         for (size_t k = 0; k < other.count && first + k < reading->count; k++) {
             add_links_of(reading, &other.mails[k], &reading->mails[first + k]);
         }
@@ -509,7 +585,6 @@ static void read_quoted(struct body *body, GMimeMessage *message)
         reading->mails[i].files = body->mail->files;
     }
     if (reading->count > first) {
-        const struct slice parent = header_of(message, "In-Reply-To");
         reading->mails[first].message_id =
             message_id_in(reading, parent.size > 0 ? parent : header_of(message, "References"));
     }
@@ -550,49 +625,6 @@ static void read_message(struct walk *walk, GMimeMessage *message, struct rpc_re
 
 /* ---- The file ---- */
 
-static bool is_header(const char *line, size_t size)
-{
-    size_t name_size = 0;
-    while (name_size < size && (g_ascii_isalnum(line[name_size]) || line[name_size] == '-')) {
-        name_size++;
-    }
-    return name_size > 0 && name_size < size && line[name_size] == ':';
-}
-
-/* A header that programs write, and that no quoted block has. */
-static bool is_source_header(const char *line, size_t size)
-{
-    static const char *const names[] = {"Message-ID:",   "Received:",   "Return-Path:",
-                                        "MIME-Version:", "X-IronPort-", "Content-Type:"};
-    bool found = false;
-    for (size_t i = 0; i < COUNT(names) && !found; i++) {
-        found = size >= strlen(names[i]) && strncasecmp(line, names[i], strlen(names[i])) == 0;
-    }
-    return found;
-}
-
-/* The source of a mail, without what somebody has pasted above it. Empty if the file is none. */
-static struct slice find_source(struct slice file)
-{
-    const char *at = file.data;
-    const char *end = at + file.size;
-    const char *first = NULL;
-    while (at < end && (size_t)(at - (const char *)file.data) < HEAD_SIZE_MAX) {
-        const char *line_end = memchr(at, '\n', (size_t)(end - at));
-        const size_t size = (size_t)((line_end != NULL ? line_end + 1 : end) - at);
-        if (first == NULL && is_header(at, size)) {
-            first = at;
-        } else if (*at == '\r' || *at == '\n') {
-            first = NULL;
-        }
-        if (first != NULL && is_source_header(at, size)) {
-            return (struct slice){first, (size_t)(end - first)};
-        }
-        at += size;
-    }
-    return (struct slice){0};
-}
-
 static void read_file(struct walk *walk, struct slice file)
 {
     /* Old programs on a Mac end their lines with CR alone. */
@@ -601,13 +633,17 @@ static void read_file(struct walk *walk, struct slice file)
         copy = g_strdelimit(g_strndup(file.data, file.size), "\r", '\n');
         file = slice_of(copy);
     }
-    const struct slice source = find_source(file);
+    const struct slice first = first_of_mbox(file);
+    const struct slice source = find_source(first);
     GMimeMessage *message = source.size > 0 ? parse(source) : NULL;
     if (message != NULL) {
         read_message(walk, message, NULL, 0);
         g_object_unref(message);
     } else {
-        mime_text_find_saved(&walk->reading, slice_cut(file, MIME_TEXT_SIZE_MAX));
+        mime_quote_find_saved(&walk->reading, slice_cut(first, MIME_TEXT_SIZE_MAX));
+    }
+    if (first.size < file.size && walk->reading.count > 0) {
+        add_unread(&walk->reading, &walk->reading.mails[0], "mbox", "");
     }
     g_free(copy);
 }
@@ -630,6 +666,18 @@ static void read_saved_file(struct walk *walk, struct slice file)
     }
 }
 
+/* Whether all that was read is a colleague's report, whose mail is attached in this format. */
+static bool is_report_of(const struct mime_reading *reading, const char *format)
+{
+    const struct rpc_reported_mail *mail = &reading->mails[0];
+    const struct rpc_unread_part *parts = mail->unread.items;
+    bool found = false;
+    for (size_t i = 0; i < mail->unread.count && !found; i++) {
+        found = slice_equal(parts[i].format, slice_of(format));
+    }
+    return found && reading->count == 1 && mime_text_is_internal(mail);
+}
+
 void mime_mail_init(void)
 {
     g_mime_init();
@@ -641,23 +689,26 @@ struct status mime_mail_read(struct slice file, struct arena *arena, struct code
     if (walk == NULL) {
         return fail(STATUS_NO_MEMORY, "read the mail");
     }
-    if (is_zip(file)) {
+    if (mime_container_is_zip(file)) {
         return refuse_zip();
     }
-    if (is_compound_file(file)) {
+    if (mime_container_is_compound(file)) {
         return refuse_outlook_file();
     }
     struct mime_reading *reading = &walk->reading;
     reading->arena = arena;
     read_saved_file(walk, file);
+    for (size_t i = 0; i < reading->count; i++) {
+        mime_text_add_carried_links(reading, &reading->mails[i]);
+    }
     *out = (struct codec_list){reading->mails, reading->count};
     if (failed(reading->status)) {
         return reading->status;
     }
-    if (walk->has_outlook_file && reading->count == 1) {
+    if (is_report_of(reading, "msg")) {
         return refuse_outlook_file();
     }
-    if (walk->has_zipped_mail && reading->count == 1) {
+    if (is_report_of(reading, "zip")) {
         return refuse_zip();
     }
     return reading->count > 0 ? OK : fail_as(STATUS_INVALID, CODED_MAIL_UNKNOWN());

@@ -1,5 +1,5 @@
 /*
- * Finding links and quoted headers in plain text.
+ * Finding links and addresses in plain text.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,18 +11,10 @@
 #include <strings.h>
 
 #include "base/typed_text.h"
-#include "mime_date.h"
-#include "parse/encoded_words.h"
 #include "protocol/link.h"
 #include "protocol/pivot.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
-/* A line that is longer may have been wrapped by a mail program. */
-#define WRAPPED_SIZE_MIN 60
-
-/* Of the line above a reply's quote: a date, a long name, and an address that may stand twice. */
-#define ATTRIBUTION_SIZE_MAX 400
 
 static struct slice between(const char *first, const char *end)
 {
@@ -56,6 +48,7 @@ struct rpc_reported_mail *mime_text_add_mail(struct mime_reading *reading, const
         .mids.items = allocate(reading, TRIAGE_MIDS_MAX, sizeof(struct slice)),
         .recipients.items = allocate(reading, TRIAGE_RECIPIENTS_MAX, sizeof(struct slice)),
         .links.items = allocate(reading, TRIAGE_LINKS_MAX, sizeof(struct slice)),
+        .unread.items = allocate(reading, TRIAGE_UNREAD_MAX, sizeof(struct rpc_unread_part)),
         .files.items =
             allocate(reading, MESSAGE_ATTACHMENTS_MAX, sizeof(struct message_attachment))};
     if (failed(reading->status)) {
@@ -131,13 +124,24 @@ struct slice mime_text_address(struct mime_reading *reading, struct slice text)
     return last;
 }
 
-static void add_recipients(struct mime_reading *reading, struct rpc_reported_mail *mail,
-                           struct slice text)
+void mime_text_add_recipients(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                              struct slice text)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     for (struct slice address; (address = next_address(&text, buffer)).size > 0;) {
         (void)mime_text_add(reading, &mail->recipients, TRIAGE_RECIPIENTS_MAX, address);
     }
+}
+
+bool mime_text_is_internal(const struct rpc_reported_mail *mail)
+{
+    const struct slice *recipients = mail->recipients.items;
+    bool found = false;
+    for (size_t i = 0; i < mail->recipients.count && !found; i++) {
+        found =
+            slice_equal(record_address_domain(mail->from), record_address_domain(recipients[i]));
+    }
+    return found;
 }
 
 /* ---- Links ---- */
@@ -277,254 +281,18 @@ void mime_text_find_links(struct mime_reading *reading, struct rpc_reported_mail
     }
 }
 
-/* ---- Quoted mail ---- */
-
-enum field {
-    FIELD_FROM,
-    FIELD_SENT,
-    FIELD_TO,
-    FIELD_CC,
-    FIELD_SUBJECT,
-    FIELD_REPLY_TO,
-    FIELD_OTHER,
-    FIELD_COUNT,
-};
-
-static const char *const labels[FIELD_COUNT][20] = {
-    [FIELD_FROM] = {"From", "Von", "De", "差出人", "送信者", "送信元"},
-    [FIELD_SENT] = {"Sent", "Date", "Gesendet", "Datum", "Envoyé", "送信日時", "送信済み", "日付",
-                    "日時"},
-    [FIELD_TO] = {"To", "An", "À", "Pour", "宛先", "送信先"},
-    [FIELD_CC] = {"Cc", "Kopie (CC)", "Kopie", "Copie à"},
-    [FIELD_SUBJECT] = {"Subject", "Betreff", "Objet", "Sujet", "件名"},
-    [FIELD_REPLY_TO] = {"Reply-To", "Antwort an", "Répondre à", "返信先"},
-    [FIELD_OTHER] = {"Importance", "Attachments", "Organization", "Priorität", "Wichtigkeit",
-                     "Anlagen", "重要度", "添付ファイル", "Organisation", "組織", "Bcc", "Sender",
-                     "References", "Received", "Pièces jointes", "Cci"},
-};
-
-struct line {
-    /* Without the marks of quoting. */
-    const char *first;
-    const char *end;
-    const char *next;
-    /* FIELD_COUNT if it has no label; otherwise `first` is after that. */
-    enum field field;
-};
-
-/* Where the value begins; NULL if the line does not have this label. Gmail puts stars around it. */
-static const char *after_label(const char *at, const char *label)
+void mime_text_add_carried_links(struct mime_reading *reading, struct rpc_reported_mail *mail)
 {
-    at += *at == '*';
-    if (!begins(at, label)) {
-        return NULL;
-    }
-    at += strlen(label);
-    at += strspn(at, " *");
-    at += begins(at, "\u00A0") ? strlen("\u00A0") : 0;
-    at += begins(at, "\u202F") ? strlen("\u202F") : 0;
-    if (*at != ':' && !begins(at, "：")) {
-        return NULL;
-    }
-    at += *at == ':' ? 1 : strlen("：");
-    return at + (*at == '*');
-}
-
-static const char *after_labels(const char *at, enum field field)
-{
-    const char *value = NULL;
-    for (const char *const *label = labels[field]; *label != NULL && value == NULL; label++) {
-        value = after_label(at, *label);
-    }
-    return value;
-}
-
-/* Such as "Message-ID:". A line with a link counts as text, so that the link is read. */
-static bool is_other_header(const struct line *line)
-{
-    const char *at = line->first;
-    while (g_ascii_isalnum(*at) || *at == '-') {
-        at++;
-    }
-    return *at == ':' && memchr(line->first, '-', (size_t)(at - line->first)) != NULL &&
-           memmem(at, (size_t)(line->end - at), "://", strlen("://")) == NULL;
-}
-
-static struct line read_line(const char *at)
-{
-    struct line line = {.first = at + strspn(at, "> \t\r"), .field = FIELD_COUNT};
-    line.end = strchrnul(line.first, '\n');
-    line.next = line.end + (*line.end == '\n');
-    for (enum field field = 0; field < FIELD_COUNT; field++) {
-        const char *value = after_labels(line.first, field);
-        if (value != NULL) {
-            return (struct line){value, line.end, line.next, field};
+    const size_t count = mail->links.count;
+    const bool was_cut = mail->cut;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    for (size_t i = 0; i < count; i++) {
+        struct slice link = ((const struct slice *)mail->links.items)[i];
+        for (size_t k = 0; k < LINK_CARRIED_MAX && link_find_carried(link, buffer, &link); k++) {
+            mime_text_add_link(reading, mail, link);
         }
     }
-    if (is_other_header(&line)) {
-        line.field = FIELD_OTHER;
-    }
-    return line;
-}
-
-/* Gmail wraps a line before a long address, on either side of its bracket. */
-static bool continues(struct slice previous, const struct line *line)
-{
-    const char *text = previous.data;
-    size_t size = previous.size;
-    while (size > 1 && g_ascii_isspace(text[size - 1])) {
-        size--;
-    }
-    return previous.size >= WRAPPED_SIZE_MIN || text[size - 1] == '<' || *line->first == '<' ||
-           begins(line->first, "=?");
-}
-
-/* Read a block of headers, each with its continuation lines. Returns the end of the block. */
-static const char *read_block(const char *at, struct slice values[FIELD_COUNT])
-{
-    enum field open = FIELD_COUNT;
-    struct slice previous = slice_of(" ");
-    while (*at != '\0') {
-        const struct line line = read_line(at);
-        if (line.field != FIELD_COUNT &&
-            (values[line.field].data == NULL || line.field == FIELD_OTHER)) {
-            open = line.field;
-            values[open] = between(line.first, line.end);
-        } else if (line.field == FIELD_COUNT && line.first == line.end) {
-            open = FIELD_COUNT;
-        } else if (line.field == FIELD_COUNT && open != FIELD_COUNT && continues(previous, &line)) {
-            values[open] = between(values[open].data, line.end);
-        } else {
-            break;
-        }
-        previous = between(at, line.end);
-        at = line.next;
-    }
-    return at;
-}
-
-/* A value in one line, with plain blanks. Pasted headers still have their encoded words. */
-static struct slice unfold(struct mime_reading *reading, struct slice value, size_t size_max)
-{
-    char text[MESSAGE_SUBJECT_SIZE_MAX];
-    const char *at = value.data;
-    const char *end = at + value.size;
-    size_t size = 0;
-    while (at < end && size < sizeof text) {
-        size_t blank = begins(at, "\u00A0") ? strlen("\u00A0") : 0;
-        if (*at == '\r' || *at == '\n') {
-            blank = strspn(at, "\r\n> \t");
-        }
-        text[size++] = *(blank > 0 ? " " : at);
-        at += blank > 0 ? blank : 1;
-    }
-    struct text_decoder decoder = {0};
-    struct slice decoded;
-    if (!text_decode_words(&decoder, (struct slice){text, size}, &decoded)) {
-        reading->status = fail(STATUS_NO_MEMORY, "read the mail");
-    }
-    const struct slice kept = mime_text_keep(reading, decoded, size_max);
-    text_decoder_release(&decoder);
-    return kept;
-}
-
-/*
- * The attribution line above the quote in a reply, which may be wrapped twice:
- *
- *     On DATE, NAME wrote:      Am DATE schrieb NAME:      DATE、NAMEのメール:
- *     NAME wrote on DATE:       NAME schrieb am DATE:      DATE NAME <ADDRESS>:
- *
- * The date ends with its time of day, so that no name is taken for a month.
- */
-#define WRAPPED ".*?(?:\\n.*?){0,2}?"
-#define GAP "[\\s>]{1,8}+"
-#define CLOCK "\\d:\\d\\d(?::\\d\\d)?+(?:(?: |\u00A0|\u202F)?[AaPp][Mm]\\b)?+(?: [-+]\\d{4})?+"
-static const char attribution_pattern[] =
-    "(?:\uFEFF)?(?|"
-    "((?:On |Am |Le |\\d{4})(?>.{4,50}?" CLOCK "))"
-    "((?: Uhr)?,? schrieb" WRAPPED "|" WRAPPED "(?:wrote|écrit|のメール|書きました|>))"
-    "|(?=(?>.+?" GAP "(?:wrote" GAP "on|schrieb" GAP "am))((?s:.{4,50}?)" CLOCK "))"
-    "((?s:.+?))\\1"
-    ")(?: |\u00A0|\u202F)?(?::|：)[ \\r]*$";
-
-static struct slice group_of(const GMatchInfo *match, const char *text, int number)
-{
-    int first = 0;
-    int end = 0;
-    (void)g_match_info_fetch_pos(match, number, &first, &end);
-    return between(text + first, text + end);
-}
-
-/* Returns the end of the attribution, or the next line if this line begins none. */
-static const char *read_attribution(const GRegex *pattern, const struct line *line,
-                                    struct slice values[FIELD_COUNT])
-{
-    const size_t size = strnlen(line->first, ATTRIBUTION_SIZE_MAX);
-    const char *end = line->next;
-    GMatchInfo *match = NULL;
-    if (line->first < line->end && memchr(line->first, ':', size) != NULL &&
-        g_regex_match_full(pattern, line->first, (gssize)size, 0, 0, &match, NULL)) {
-        values[FIELD_SENT] = group_of(match, line->first, 1);
-        values[FIELD_FROM] = group_of(match, line->first, 2);
-        end = line->first + group_of(match, line->first, 0).size;
-    }
-    g_match_info_free(match);
-    return end;
-}
-
-void mime_text_find_quoted(struct mime_reading *reading, const char *text,
-                           const struct rpc_reported_mail *outer, int offset_s)
-{
-    GRegex *attribution = g_regex_new(
-        attribution_pattern,
-        G_REGEX_RAW | G_REGEX_ANCHORED | G_REGEX_MULTILINE | G_REGEX_NEWLINE_LF, 0, NULL);
-    for (const char *at = text; *at != '\0';) {
-        struct slice values[FIELD_COUNT] = {0};
-        const struct line line = read_line(at);
-        if (line.field != FIELD_COUNT) {
-            at = read_block(at, values);
-        } else if (reading->count + 1 < TRIAGE_MAILS_MAX) {
-            /* The last place is kept for a forwarded mail below a long discussion. */
-            at = read_attribution(attribution, &line, values);
-            values[FIELD_SUBJECT] = outer->subject;
-        } else {
-            at = line.next;
-        }
-        if (values[FIELD_FROM].data == NULL || values[FIELD_SUBJECT].data == NULL) {
-            continue;
-        }
-        struct rpc_reported_mail *mail = mime_text_add_mail(reading, TRIAGE_FORM_INLINE);
-        if (mail == NULL) {
-            break;
-        }
-        mail->from = mime_text_address(reading, values[FIELD_FROM]);
-        mail->reply_to = mime_text_address(reading, values[FIELD_REPLY_TO]);
-        mail->subject = unfold(reading, values[FIELD_SUBJECT], MESSAGE_SUBJECT_SIZE_MAX);
-        if (values[FIELD_SENT].size > 0) {
-            mail->sent_at_ms = mime_date_parse(values[FIELD_SENT], offset_s);
-        }
-        add_recipients(reading, mail, outer->from);
-        add_recipients(reading, mail, values[FIELD_TO]);
-        add_recipients(reading, mail, values[FIELD_CC]);
-        mime_text_find_links(reading, mail, at);
-        /* The sender of this mail received the next quoted mail. */
-        outer = mail;
-    }
-    g_regex_unref(attribution);
-}
-
-void mime_text_find_saved(struct mime_reading *reading, struct slice file)
-{
-    static const char subject_in_cp932[] = "\x8C\x8F\x96\xBC";
-    char *converted = NULL;
-    if (!g_utf8_validate_len(file.data, file.size, NULL)) {
-        const bool is_japanese =
-            memmem(file.data, file.size, subject_in_cp932, strlen(subject_in_cp932)) != NULL;
-        converted = g_convert(file.data, (gssize)file.size, "UTF-8",
-                              is_japanese ? "CP932" : "WINDOWS-1252", NULL, NULL, NULL);
-    }
-    const struct slice text =
-        mime_text_keep(reading, converted != NULL ? slice_of(converted) : file, SIZE_MAX);
-    g_free(converted);
-    mime_text_find_quoted(reading, text.data, &(struct rpc_reported_mail){0}, 0);
+    mail->carried = mail->links.count - count;
+    /* The node finds those that had no space in their carriers. */
+    mail->cut = was_cut;
 }

@@ -1,5 +1,5 @@
 /*
- * What the text of a mail says: its links, and the mails that it quotes. Also the lists of a
+ * What the text of a mail says: its links and addresses. Also the lists of a
  * struct rpc_reported_mail, which keep their limits and hold each value once.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -38,12 +38,14 @@ void mime_text_add_link(struct mime_reading *reading, struct rpc_reported_mail *
 void mime_text_find_links(struct mime_reading *reading, struct rpc_reported_mail *mail,
                           const char *text);
 
-/* Add a mail for each block of From, Sent, To and Subject, and for each "On ... wrote:", which takes
- * the subject of the mail around it. `outer` has the text, or is zero; `offset_s` is that of its zone. */
-void mime_text_find_quoted(struct mime_reading *reading, const char *text,
-                           const struct rpc_reported_mail *outer, int offset_s);
+/* Once, after the mail's last link: append the links that its links carry, and set `carried`. */
+void mime_text_add_carried_links(struct mime_reading *reading, struct rpc_reported_mail *mail);
 
-/* The same for a text file, which Outlook saves in the code page of Windows. */
-void mime_text_find_saved(struct mime_reading *reading, struct slice file);
+/* Add each address of the text. */
+void mime_text_add_recipients(struct mime_reading *reading, struct rpc_reported_mail *mail,
+                              struct slice text);
+
+/* Whether the sender and a recipient have the same domain, as a colleague's report has. */
+bool mime_text_is_internal(const struct rpc_reported_mail *mail);
 
 #endif

@@ -5,6 +5,13 @@
  */
 #include "protocol/triage.h"
 
+static const struct codec_field unread_fields[] = {
+    CODEC_FIELD(struct rpc_unread_part, 1, format, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_unread_part, 2, name, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+};
+const struct codec rpc_unread_part_codec =
+    CODEC(struct rpc_unread_part, "unread_part", unread_fields);
+
 static const struct codec_field mail_fields[] = {
     CODEC_OPTIONAL(struct rpc_reported_mail, 1, form, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_reported_mail, 2, message_id, CODEC_TEXT, MESSAGE_ID_SIZE_MAX),
@@ -20,6 +27,9 @@ static const struct codec_field mail_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_reported_mail, 12, files, CODEC_LIST, MESSAGE_ATTACHMENTS_MAX,
                           &message_attachment_codec),
     CODEC_OPTIONAL(struct rpc_reported_mail, 13, cut, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_reported_mail, 14, carried, CODEC_U64, TRIAGE_LINKS_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_reported_mail, 15, unread, CODEC_LIST, TRIAGE_UNREAD_MAX,
+                          &rpc_unread_part_codec),
 };
 const struct codec rpc_reported_mail_codec =
     CODEC(struct rpc_reported_mail, "reported_mail", mail_fields);

@@ -28,6 +28,10 @@ static const struct triage_guess_words rows[] = {
      "try --use subject, or --ignore the link if it is your own banner's"},
     {"set_aside", "a new link or file seems harmless, so its mail and clicks are left out",
      "--use takes it in"},
+    {"carried",
+     "a link carries another, and the logs do not show which is malicious, so messages and clicks "
+     "may be missing",
+     "--use with the malicious host takes them in"},
     {"left_out", "known senders' other mail with the same link or file is left out", NULL},
     {"content_only", "some messages share only a link or file with this mail, and may be unrelated",
      NULL},

@@ -15,6 +15,10 @@ static const char *const beginnings[] = {
     "Content-Type: text/html\n\n<a href=\"https://a.example/",
     "Content-Type: text/html\n\n<p>From: a@b.example<br>Subject: x<br>",
     "Content-Type: text/plain\n\nVon: a@b.example\nBetreff: x\nGesendet: ",
+    "Content-Type: text/plain\n\n--- x --- De: A <a@b.example>Fecha: 3/6/2025 10:00",
+    "Content-Type: text/plain\n\nEl 3/6/2025 10:00, <a@b.example>",
+    "Content-Transfer-Encoding: base64\nContent-Type: a/b; name*0*=shift_jis''",
+    "From a@b.example Tue Jun  3 10:00:00 2025\nSubject: \x1B$B",
     "Content-Type: multipart/mixed; boundary=b\n\n--b\nContent-Type: message/rfc822\n\n",
 };
 

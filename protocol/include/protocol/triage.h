@@ -28,6 +28,17 @@
 #define TRIAGE_FORM_ATTACHED "attached"
 #define TRIAGE_FORM_INLINE "inline"
 
+#define TRIAGE_UNREAD_MAX 4
+
+/* A part that holds the mail's content, or other mails, and was not opened. */
+struct rpc_unread_part {
+    /* "tnef", "smime", "pgp", "rpmsg", "msg", "zip", or "mbox" for the further mails of such a file. */
+    struct slice format;
+    /* Its file name, or else its media type. */
+    struct slice name;
+};
+extern const struct codec rpc_unread_part_codec;
+
 /* Empty and zero mean that the file does not say. The mail's sender can have forged all of it. */
 struct rpc_reported_mail {
     /* TRIAGE_FORM_*. */
@@ -52,6 +63,10 @@ struct rpc_reported_mail {
     struct codec_list files;
     /* It has more links, files or parts than were read. */
     bool cut;
+    /* So many of `links`, at their end, only stand inside another link. */
+    uint64_t carried;
+    /* Of struct rpc_unread_part: the first ones. */
+    struct codec_list unread;
 };
 extern const struct codec rpc_reported_mail_codec;
 
@@ -88,7 +103,7 @@ struct rpc_triage_feature {
     struct slice label;
     /* The text of a search for it. It also names the feature. */
     struct slice query;
-    /* "new" tells. "familiar", "own", "shared", "footer", "weak" and "unknown" do not. */
+    /* "new" tells. "familiar", "own", "shared", "footer", "carrier", "carried", "weak" and "unknown" do not. */
     struct slice why;
     /* It makes the wave: because it is new, or because it was `switched`. */
     bool used;
