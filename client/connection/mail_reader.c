@@ -26,8 +26,7 @@
 
 struct status mail_reader_refuse_size(void)
 {
-    return fail(STATUS_INVALID, "the mail is larger than %zu MiB\nGive its headers alone.",
-                TRIAGE_FILE_SIZE_MAX >> 20U);
+    return fail_as(STATUS_INVALID, CODED_MAIL_TOO_LARGE(TRIAGE_FILE_SIZE_MAX >> 20U));
 }
 
 static struct status find_program(char out[PATH_MAX])

@@ -9,9 +9,11 @@
 #include "triage_collect.h"
 
 #include "protocol/header_address.h"
+#include "protocol/link.h"
 #include "protocol/sender_tag.h"
 #include "triage_identify.h"
 #include "triage_judge.h"
+#include "triage_links.h"
 #include "triage_others.h"
 #include "triage_plan.h"
 
@@ -202,41 +204,46 @@ static bool is_front_page(struct slice url)
     return triage_text_after(after_scheme, '/').size == 0;
 }
 
-/* `kind` says whether the link's host is added, or the link itself. */
-static void add_link(struct triage_features *features, enum feature_kind kind, struct slice link)
+static void add_host(struct triage_features *features, const struct triage_link *link)
 {
-    struct report *report = features->report;
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    const struct slice url =
-        triage_normalise(report, RECORD_KEY_URL, affected_link_target(link, buffer));
-    const struct slice host = record_url_host(url);
-    if (host.size == 0 || affected_is_banner(url) || is_covered(features, host)) {
+    struct triage_feature host =
+        triage_feature_make(features->report, FEATURE_HOST, record_url_host(link->url));
+    if (link_is_wrapper(link->url) || !judge_unlisted(features, &host, HISTORY_OF_FEATURE)) {
         return;
     }
-    struct triage_feature feature =
-        triage_feature_make(report, kind, kind == FEATURE_HOST ? host : url);
-    if (!judge_unlisted(features, &feature, HISTORY_OF_FEATURE)) {
+    if (host.is_used && (link->role == LINK_CARRIER || link->role == LINK_CARRIED)) {
+        set_aside(&host, link->role == LINK_CARRIER ? REASON_CARRIER : REASON_CARRIED);
+    }
+    if (host.criterion.kind == RECORD_KEY_PARENT_DOMAIN) {
+        triage_judge_widen(features, &host);
+    }
+    add(features, &host);
+}
+
+static void add_whole_link(struct triage_features *features, const struct triage_link *link)
+{
+    struct triage_feature whole = triage_feature_make(features->report, FEATURE_LINK, link->url);
+    if (link->role == LINK_HOST_ONLY || !judge_unlisted(features, &whole, HISTORY_OF_FEATURE)) {
         return;
     }
-    if (feature.criterion.kind == RECORD_KEY_PARENT_DOMAIN) {
-        triage_judge_widen(features, &feature);
+    if (whole.is_used && link->role == LINK_CARRIED) {
+        set_aside(&whole, REASON_CARRIED);
     }
     /* The front page of a familiar host says no more than the host. */
-    if (kind == FEATURE_HOST || feature.is_used || !is_front_page(url)) {
-        add(features, &feature);
+    if (whole.is_used || !is_front_page(link->url)) {
+        add(features, &whole);
     }
 }
 
-static void add_links(struct triage_features *features, enum feature_kind kind)
+static void add_links(struct triage_features *features, struct codec_list links,
+                      void (*add_one)(struct triage_features *features,
+                                      const struct triage_link *link))
 {
-    const struct record_observable *observables = features->record->observables.items;
-    const struct slice *links = features->mail->links.items;
-    for (size_t i = 0; i < features->mail->links.count; i++) {
-        add_link(features, kind, links[i]);
-    }
-    for (size_t i = 0; i < features->record->observables.count; i++) {
-        if (slice_equal(observables[i].type, slice_of("url"))) {
-            add_link(features, kind, observables[i].value);
+    for (size_t i = 0; i < links.count; i++) {
+        const struct triage_link *link = (const struct triage_link *)links.items + i;
+        const struct slice host = record_url_host(link->url);
+        if (host.size > 0 && !affected_is_banner(link->url) && !is_covered(features, host)) {
+            add_one(features, link);
         }
     }
 }
@@ -374,10 +381,11 @@ void triage_collect(struct triage_features *features)
     }
     add_header(features, FEATURE_REPLY_TO,
                choose_address(report, header_address(record->reply_to), mail->reply_to));
-    add_links(features, FEATURE_HOST);
+    const struct codec_list links = triage_links_list(features);
+    add_links(features, links, add_host);
     add_files(features, &mail->files);
     add_files(features, &record->attachments);
-    add_links(features, FEATURE_LINK);
+    add_links(features, links, add_whole_link);
     set_aside_shared(features);
     set_aside_own_links(features);
     set_aside_footers(features);

@@ -5,6 +5,8 @@
  */
 #include "triage_features.h"
 
+#include "catalogue/mail.h"
+
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static const struct {
@@ -26,9 +28,9 @@ static const struct {
 };
 
 static const char *const reason_names[] = {
-    [REASON_UNKNOWN] = "unknown", [REASON_NEW] = "new", [REASON_FAMILIAR] = "familiar",
-    [REASON_WEAK] = "weak",       [REASON_OWN] = "own", [REASON_SHARED] = "shared",
-    [REASON_FOOTER] = "footer",
+    [REASON_UNKNOWN] = "unknown", [REASON_NEW] = "new",         [REASON_FAMILIAR] = "familiar",
+    [REASON_WEAK] = "weak",       [REASON_OWN] = "own",         [REASON_SHARED] = "shared",
+    [REASON_FOOTER] = "footer",   [REASON_CARRIER] = "carrier", [REASON_CARRIED] = "carried",
 };
 
 /* ---- One feature ---- */
@@ -151,9 +153,7 @@ static struct status switch_all(struct triage_features *features, struct codec_l
         }
         const struct triage_feature *host = find_host_of_link(features, name);
         if (host == NULL) {
-            return fail(STATUS_INVALID,
-                        "this mail has no feature %.*s\nName a value or a kind of its list.",
-                        SLICE_ARG(slice_cut(name, 120)));
+            return fail_as(STATUS_INVALID, CODED_MAIL_LACKS_FEATURE(slice_cut(name, 120)));
         }
         (void)switch_by_name(features, host->query, is_used);
     }

@@ -6,6 +6,7 @@
  * shown with the text of a search, which opens as many messages as its count says.
  *
  *     triage_collect.h   takes the features from the mail, and sets aside the new ones that seem harmless
+ *     triage_links.h     decides which link counts where one carries another
  *     triage_judge.h     decides whether one feature is new, and counts its mail
  *     triage_plan.h      makes the plans for those questions
  *     triage_search.h    joins the used features into the search of the wave
@@ -57,6 +58,9 @@ enum feature_reason {
     REASON_SHARED,
     /* A link to the site's own pages, or to those of a known sender. */
     REASON_FOOTER,
+    /* The host of a link that carries another link, and that other link or its host. Either may be honest. */
+    REASON_CARRIER,
+    REASON_CARRIED,
 };
 
 /* Its texts lie in the report's arena. */

@@ -5,6 +5,7 @@
  */
 #include "triage_judge.h"
 
+#include "public_suffix.h"
 #include "search_count.h"
 #include "triage_others.h"
 #include "triage_plan.h"
@@ -149,13 +150,11 @@ bool triage_judge_is_shared(struct triage_features *features, const struct triag
 
 /* ---- Wider domains ---- */
 
-/* Empty above a name that somebody can register, as far as its form tells: "example.co.jp". */
+/* Empty above a name that somebody can register, such as "example.co.jp". */
 static struct slice parent_of(struct slice domain)
 {
-    const struct slice parent = triage_text_after(domain, '.');
-    const struct slice top = triage_text_after(parent, '.');
-    const bool is_registry = top.size == 2 && parent.size <= strlen("com.au");
-    return top.size == 0 || is_registry ? (struct slice){0} : parent;
+    return public_suffix_site(domain).size < domain.size ? triage_text_after(domain, '.')
+                                                         : (struct slice){0};
 }
 
 /* The key of a sender's domain is exact, whereas the sender "@example.com" includes the subdomains. */

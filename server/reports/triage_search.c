@@ -186,6 +186,10 @@ static enum familiarity familiarity_of(const struct triage_features *features,
     if (feature->is_switched || triage_feature_is_aside(feature)) {
         return FAMILIARITY_IGNORED;
     }
+    /* As on a familiar host, each link of the wave is then judged alone. */
+    if (feature->reason == REASON_CARRIER || feature->reason == REASON_CARRIED) {
+        return FAMILIARITY_KNOWN;
+    }
     return feature->reason == REASON_FAMILIAR ? FAMILIARITY_KNOWN : FAMILIARITY_UNKNOWN;
 }
 

@@ -7,13 +7,16 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "catalogue/mail.h"
 #include "malware.h"
+#include "protocol/note_list.h"
 #include "protocol/sender_tag.h"
 #include "search_gaps.h"
 #include "triage_collect.h"
 #include "triage_doubts.h"
 #include "triage_identify.h"
 #include "triage_judge.h"
+#include "triage_links.h"
 #include "triage_plan.h"
 #include "triage_search.h"
 #include "wave_author.h"
@@ -26,6 +29,9 @@
 /* Without a day of logs, links and files are familiar if they were seen so long before the first
  * message of the mail's sender. */
 #define SHORT_LEAD_MS (3 * REPORT_HOUR_MS)
+
+/* Of a file's name in a note. */
+#define NAME_SIZE_MAX 60
 
 struct triage {
     struct report *report;
@@ -192,7 +198,7 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     struct report *report = triage->report;
     struct triage_features *features = &triage->features;
     struct rpc_triage *out = triage->out;
-    struct affected_wave wave = {.links = features->mail->links,
+    struct affected_wave wave = {.links = triage_links_of_file(features->mail),
                                  .link_memory = features->link_memory,
                                  .context = triage,
                                  .on_member = on_member};
@@ -327,6 +333,23 @@ static uint64_t count_wrapped(const struct rpc_affected_list *list)
     return count;
 }
 
+/* Whether a link carries another, and neither the logs nor the analyst have said which one counts. */
+static bool has_undecided_link(const struct triage_features *features)
+{
+    bool found = false;
+    for (size_t i = 0; i < features->count; i++) {
+        const struct triage_feature *feature = &features->items[i];
+        if (feature->reason != REASON_CARRIER && feature->reason != REASON_CARRIED) {
+            continue;
+        }
+        if (feature->is_used) {
+            return false;
+        }
+        found = true;
+    }
+    return found;
+}
+
 static void guess_about_wave(struct triage *triage, const struct triage_identity *identity)
 {
     const struct rpc_triage *out = triage->out;
@@ -349,6 +372,7 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     guess_if(triage, doubts.same_subject_count > 0, "subject_outside", doubts.same_subject_count);
     guess_if(triage, !triage_features_have_bait(features, features->record), "unlogged", 0);
     guess_if(triage, doubts.aside_count > 0, "set_aside", doubts.aside_count);
+    guess_if(triage, has_undecided_link(features), "carried", 0);
     guess_if(triage, features->left_out_count > 0, "left_out", features->left_out_count);
     guess_if(triage, triage->content_only_count > 0, "content_only", triage->content_only_count);
     guess_if(triage, out->links.count == 0 || triage->has_hidden_link, "no_links", 0);
@@ -374,6 +398,43 @@ static bool may_be_answer(const struct triage *triage, const struct triage_ident
 {
     return identity->index + 1 < triage->out->mails.count &&
            slice_equal(identity->record.direction, slice_of("outgoing"));
+}
+
+struct unread {
+    struct buffer names;
+    size_t count;
+    bool has_mbox;
+};
+
+static void add_unread(struct unread *unread, const struct rpc_reported_mail *mail)
+{
+    const struct rpc_unread_part *parts = mail->unread.items;
+    for (size_t i = 0; i < mail->unread.count; i++) {
+        if (slice_equal(parts[i].format, slice_of("mbox"))) {
+            unread->has_mbox = true;
+        } else if (unread->count < TRIAGE_UNREAD_MAX) {
+            buffer_print(&unread->names, "%s%.*s", unread->count > 0 ? ", " : "",
+                         SLICE_ARG(slice_cut(parts[i].name, NAME_SIZE_MAX)));
+            unread->count++;
+        }
+    }
+}
+
+/* Of every mail in the file, since the reported one may be in a part of the report. */
+static void note_unread(struct report *report, struct rpc_triage *out)
+{
+    struct unread unread = {0};
+    for (size_t i = 0; i < out->mails.count; i++) {
+        add_unread(&unread, (const struct rpc_reported_mail *)out->mails.items + i);
+    }
+    if (unread.count > 0) {
+        const struct slice names = report_keep_text(report, &unread.names);
+        note_list_add(&out->freshness.notes, &report->arena,
+                      CODED_MAIL_PARTS_UNREAD(names, unread.count));
+    }
+    if (unread.has_mbox) {
+        note_list_add(&out->freshness.notes, &report->arena, CODED_MAIL_MBOX_UNREAD());
+    }
 }
 
 /* ---- All together ---- */
@@ -410,6 +471,7 @@ static void examine(struct triage *triage, const struct rpc_triage_query *asked,
     view_member(triage, &identity->record, &out->message);
     wave_author_find(&identity->record, features->mail, &out->message);
     find_people(triage, asked);
+    out->freshness.reindexing |= triage_links_await_index(features);
     if (!failed(report->status)) {
         /* The search has fewer places than the list of features. */
         guess_if(triage, features->is_cut && !was_cut, "cut", 0);
@@ -437,6 +499,7 @@ void triage_mail(struct report *report, const struct rpc_triage_query *asked,
     triage->features.mail = (const struct rpc_reported_mail *)asked->mails.items + identity.index;
     triage->features.record = &identity.record;
     examine(triage, asked, &identity);
+    note_unread(report, out);
     out->features = triage_features_view(&triage->features);
     out->limited = out->limited || !identity.is_complete || triage->features.is_limited;
     out->complete = !out->limited && out->unnamed == 0;

@@ -227,7 +227,8 @@ class Analyst:
         return self.node.muster("triage", self.path, *options, expect=expect)
 
     def ask(self, mail: str | bytes, *options: str, expect: int = 0) -> dict:
-        return json.loads(self.run(mail, "-o", "json", *options, expect=expect))
+        """With an exit code, the notes on standard error follow the answer."""
+        return json.JSONDecoder().raw_decode(self.run(mail, "-o", "json", *options, expect=expect))[0]
 
 
 @pytest.fixture(scope="module")

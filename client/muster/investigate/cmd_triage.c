@@ -122,12 +122,15 @@ struct feature_row {
 
 static struct slice verdict_of(struct cli *cli, const struct rpc_triage_feature *feature)
 {
-    static const struct wording reasons[] = {{"own", "an own address, which anybody can forge"},
-                                             {"shared", "also in other mail of a known sender"},
-                                             {"footer", "a page of a known sender's site"},
-                                             {"weak", "says too little alone"},
-                                             {"unknown", "its past could not be counted"},
-                                             {0}};
+    static const struct wording reasons[] = {
+        {"own", "an own address, which anybody can forge"},
+        {"shared", "also in other mail of a known sender"},
+        {"footer", "a page of a known sender's site"},
+        {"carrier", "its link carries another; it may only redirect"},
+        {"carried", "stands inside another link; it may be honest"},
+        {"weak", "says too little alone"},
+        {"unknown", "its past could not be counted"},
+        {0}};
     char messages[OUTPUT_TEXT_SIZE];
     char requests[OUTPUT_TEXT_SIZE];
     struct slice why = word(reasons, feature->why);

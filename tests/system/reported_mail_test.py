@@ -1,0 +1,174 @@
+"""What `muster triage` makes of forwards in any language, of parts that it cannot open, and of links within links.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import base64
+import hashlib
+import urllib.parse
+
+import pytest
+
+from testenv.cluster import Cluster, World
+from testenv.wait import Failure, check, check_equal, wait_for
+from triage_test import DAY, HOUR, NOON, OUTLOOK, Analyst, Logs, at_home, guesses, people, source, with_part, zipped
+
+LINK, EVE, SUBJECT = "https://kit.test/open", "eve@parcel.test", "Parcel 7 is waiting"
+LOGS = Logs()
+MAILS: dict[str, str] = {}
+
+
+def carry(host: str, link: str) -> str:
+    return f"https://{host}/go?to={urllib.parse.quote(link, safe='')}"
+
+
+def campaign(name: str, logged: str, other: str, read: str = "") -> None:
+    """Two senders write to Ann and to Ben, and Ann reports her message."""
+    mid = LOGS.mail(NOON, f"a@{name}1.test", at_home("ann"), name, logged)
+    LOGS.mail(NOON, f"b@{name}2.test", at_home("ben"), f"Other {mid}", other)
+    MAILS[name] = source(f"a@{name}1.test", "ann@home.example", name, read or logged, Message_ID=f"<{mid}@mail.test>")
+
+
+LOGS.mail(NOON - 20 * DAY, "news@shop.example", at_home("zoe"), "Sale", carry("guard.example", "https://shop.example/"),
+          "https://bank.example/", "https://files.example/a")
+campaign("front", carry("guard.example", "https://front.test/1"), carry("guard.example", "https://front.test/2"))
+campaign("behind", "https://behind.test/1", "https://behind.test/2", carry("filter.example", "https://behind.test/1"))
+campaign("next", carry("next.test", "https://bank.example/1"), carry("next.test", "https://bank.example/2"))
+campaign("hidden", *(f"https://protect-us.mimecast.com/s/{token}?domain=hidden.test" for token in "ab"))
+campaign("short", "https://a.xyz.jp/1", "https://b.xyz.jp/2")
+campaign("registry", "https://one.tokyo.jp/1", "https://two.tokyo.jp/2")
+OPEN, HOSTED = carry("open.test", "https://honest.example/1"), carry("files.example", "https://decent.example/")
+campaign("open", OPEN, carry("open.test", "https://honest.example/2"))
+campaign("hosted", HOSTED, HOSTED)
+LOGS.visit(NOON + HOUR, "ann", OPEN)
+LOGS.visit(NOON + HOUR, "zoe", "https://honest.example/1")
+LOGS.visit(NOON + HOUR, "zoe", carry("lookup.example", "https://front.test/1"))
+
+
+@pytest.fixture(scope="module")
+def analyst(module_world: World) -> Analyst:
+    cluster = Cluster(module_world, 1)
+    cluster.form()
+    cluster.nodes[0].call("records.submit", {"feed": "test", "records": LOGS.records})
+    analyst = Analyst(cluster.nodes[0])
+    wait_for("the links are indexed", lambda: not analyst.ask(MAILS["front"])["freshness"]["reindexing"], 30,
+             (Failure, ValueError))
+    return analyst
+
+
+def read(analyst: Analyst, mail: str | bytes) -> list[dict]:
+    return analyst.ask(mail, expect=1)["mails"]
+
+
+def test_the_logs_decide_which_link_counts(analyst: Analyst) -> None:
+    both = {"received": {"ann", "ben"}}
+    for name, indicator, affected in (
+            ("front", "front.test", both), ("behind", "behind.test", both), ("next", "next.test", both),
+            ("hosted", HOSTED, both), ("open", OPEN, {"received": {"ann"}, "clicked": {"ann"}}),
+            ("short", "xyz.jp", both), ("registry", "one.tokyo.jp", {"received": {"ann"}})):
+        answer = analyst.ask(MAILS[name])
+        given = [one["value"] for one in answer["observables"] if one["type"] != "email"]
+        check_equal(name, (given, people(answer), "carried" in guesses(answer)),
+                    ([indicator], affected, name in ("open", "hosted")))
+    answer = analyst.ask(MAILS["open"], "--use", "open.test")
+    check_equal("the analyst decides", (people(answer), "carried" in guesses(answer)),
+                ({**both, "clicked": {"ann"}}, False))
+    answer = analyst.ask(MAILS["hidden"])
+    check_equal("a wrapper that names only the host",
+                ([one["value"] for one in answer["features"] if one["kind"] == "host"], people(answer)),
+                (["hidden.test"], both))
+
+
+def test_forwards_are_known_by_their_shape(analyst: Analyst) -> None:
+    who, ann = f"Post <{EVE}>", "Ann <ann@home.example>"
+    for block, sent in (
+            (f"De: {who}\nEnviado el: martes, 14 de enero de 2025 9:05\nPara: Ann Lee\nAsunto: {SUBJECT}", None),
+            (f"Van: {who}\nVerzonden: 14 januari 2025 9:05\nAan: Lee\nOnderwerp: {SUBJECT}\nUrgentie: Hoog", "01-14"),
+            (f"> Lähettäjä: {who}\n> Aihe: {SUBJECT}\n> Päiväys: 4. marraskuuta 2025 klo 9.05.00\n> Saaja: {ann}",
+             "11-04"),
+            (f"Тема: \t{SUBJECT}\nДата: \tTue, 14 Jan 2025 10:05:00 +0100\nОт: \t{EVE}\nКому: \t{ann}", "01-14"),
+            (f"发件人：{who}\n\n发送时间：2025年1月14日 9:05\n\n收件人：{ann}\n\n主题：{SUBJECT}", "01-14"),
+            (f"보낸 사람: {who}\n보낸 날짜: 2025년 1월 14일 9:05\n받는 사람: {ann}\n제목: {SUBJECT}", "01-14"),
+            (f"\u200fمن: {who}\nتم الإرسال: 14/01/2025 9:05\nإلى: {ann}\nالموضوع: {SUBJECT}", "01-14"),
+            (f"----- Inoltrato ----- Da: {who}A: {ann}Inviato: 4 marzo 2025, 09:05:00 GMTOggetto: {SUBJECT}", "03-04")):
+        for subject in (f"XY: {SUBJECT}", "Odd"):
+            text = f"Tel: 0123\nMail: ann@home.example\n\nNB: https://signature.test/\n\n{block}\n\nLink: {LINK}\n"
+            mails = read(analyst, source("ann@home.example", "help@home.example", subject, text))
+            check_equal(f"{block} under {subject}",
+                        [(one["from"], one["subject"], one["links"], one["sent_at"] or None) for one in mails[1:]],
+                        [(EVE, SUBJECT, [LINK], sent and f"2025-{sent}T09:05:00.000Z")])
+    for line, sender in ((f"W dniu 14.01.2025 o 09:05, {who} pisze:", EVE), (f"{who} kirjoitti\n14.1.2025 9.05:", EVE),
+                         ("El 14/1/25 a las 9:05, Post escribió:", "")):
+        reply = source("ann@home.example", "help@home.example", "Re: x", f"{line}\n> {LINK}\n", In_Reply_To="<1@x>")
+        check_equal(line, [(one["from"], one["sent_at"]) for one in read(analyst, reply)[1:]],
+                    [(sender, "2025-01-14T09:05:00.000Z")])
+
+
+def test_other_labelled_lines_are_no_forward(analyst: Analyst) -> None:
+    for text in ("Tel: 0123\nMail: eve@parcel.test<mailto:eve@parcel.test>\nOffice: Lyon",
+                 "Account: ann@home.example\nDate: 14 Jan 2025 09:05\nDevice: Phone\nPlace: Lyon",
+                 "Caller: Tom\nTime: 14 Jan 2025 09:05\nLength: 20 s\nBox: 7",
+                 f"Topic: {SUBJECT}\nTime: 14 Jan 2025 09:05\nRoom: 4\nHost: Eve",
+                 "Somebody signed in to ann@home.example on 14 Jan 2025 at 09:05:"):
+        check_equal(text, len(read(analyst, source(EVE, "ann@home.example", f"Note: {SUBJECT}", text))), 1)
+
+
+def test_parts_that_are_not_opened_are_named(analyst: Analyst) -> None:
+    for kind, content, form, name in (
+            ("application/x; name=ATT1.bin", bytes.fromhex("789f3e22") + bytes(9), "tnef", "ATT1.bin"),
+            ("application/pkcs7-mime", b"0\x80 sealed", "smime", "application/pkcs7-mime"),
+            ("text/plain", b"Hello\n-----BEGIN PGP MESSAGE-----\n\nhQ", "pgp", "text/plain"),
+            ("application/x; name=a.rpmsg", bytes.fromhex("76e80460c411e386"), "rpmsg", "a.rpmsg"),
+            ("application/x; name=a", OUTLOOK + "__substg1.0_".encode("utf-16-le"), "msg", "a"),
+            ("application/zip; name=a.zip", zipped("a.eml"), "zip", "a.zip")):
+        mail = with_part(EVE, kind, content)
+        answer = analyst.ask(mail, expect=1)
+        check_equal(kind, (answer["mails"][0]["unread"], answer["mails"][0]["cut"]),
+                    ([{"format": form, "name": name}], True))
+        check_equal("its note", [one["code"] for one in answer["freshness"]["notes"]], ["mail_parts_unread"])
+        check(f"{name} was not examined" in analyst.run(mail, expect=1), f"the terminal names {name}")
+    signed = with_part(EVE, "application/pkcs7-signature; name=smime.p7s", b"0\x80 signed")
+    check_equal("a signature hides nothing", read(analyst, signed)[0]["unread"], [])
+
+
+def test_a_file_is_known_by_its_content(analyst: Analyst) -> None:
+    first = source(EVE, "ann@home.example", SUBJECT, f"Hi\n\nFrom now on\nLink: {LINK}\n")
+    second = source("b@b.test", "ann@home.example", "Other", "https://other.test/\n", Message_ID="<2@b.test>")
+    mbox = "".join(f"From - Tue Jan 14 09:05:00 2025\n{one}\n" for one in (first, second))
+    check_equal("an mbox", [(one["links"], one["unread"]) for one in read(analyst, mbox)],
+                [([LINK], [{"format": "mbox", "name": ""}])])
+    check("only the first was examined" in analyst.run(mbox, expect=1), "the terminal names the mbox")
+    bounce = f"From: {EVE}\nDate: 14 Jan 2025 09:05 +0000\nSubject: Failed\n\n{LINK}\n\n{second}"
+    check_equal("a bounce", [(one["from"], LINK in one["links"]) for one in read(analyst, bounce)],
+                [(EVE, True), ("b@b.test", False)])
+    attached = read(analyst, with_part("ann@home.example", "application/x; name=a.dat", first.encode()))
+    check_equal("an attached message", (attached[1]["form"], attached[1]["links"]), ("attached", [LINK]))
+
+
+def attach(parameters: bytes, encoding: str, content: bytes) -> bytes:
+    return (source(EVE, "ann@home.example", "x", Content_Type="multipart/mixed; boundary=b").encode()
+            + b"--b\r\nContent-Disposition: attachment; %s\r\nContent-Transfer-Encoding: %s\r\n\r\n%s\r\n--b--"
+            % (parameters, encoding.encode(), content))
+
+
+def test_digests_are_those_that_the_gateway_saw(analyst: Analyst) -> None:
+    for encoding, written, meant in (
+            ("7bit", b"one\r\ntwo", b"one\r\ntwo"), ("quoted-printable", b"o=\r\nne\r\ntwo=0A", b"one\r\ntwo\n"),
+            ("base64", base64.b64encode(b"one\ntwo").rstrip(b"="), b"one\ntwo"),
+            ("base64", base64.b64encode(b"one\n") + base64.b64encode(b"two"), b"one\ntwo"),
+            ("x-uuencode", b"begin 644 a\r\n';VYE\"G1W;P``\r\n`\r\nend", b"one\ntwo")):
+        mail = attach(b"filename=a.txt", encoding, written)
+        for saved in (mail, mail + b"\r\n", mail.replace(b"\r", b"")):
+            check_equal(repr(saved), read(analyst, saved)[0]["files"][0]["sha256"], hashlib.sha256(meant).hexdigest())
+
+
+def test_japanese_names_are_read(analyst: Analyst) -> None:
+    name, old = "請求書①.txt", "あて先の表.txt"
+    escaped = urllib.parse.quote(name, encoding="cp932").encode()
+    for parameters, meant in (
+            (b"filename=\"a.txt\"; filename*=shift_jis''" + escaped, name),
+            (b"filename*1*=%s;\r\n filename*0*=Shift_JIS'ja'%s" % (escaped[3:], escaped[:3]), name),
+            (b'filename="%s"' % old.encode("cp932"), old), (b'filename="%s"' % old.encode("iso-2022-jp"), old),
+            ('filename="für.txt"'.encode("latin-1"), "für.txt")):
+        check_equal(repr(parameters), read(analyst, attach(parameters, "7bit", b"Hello"))[0]["files"][0]["name"], meant)
+    for charset in ("iso-2022-jp", "cp932"):
+        check_equal(charset, read(analyst, f"Message-ID: <1@x>\nSubject: {old}\n".encode(charset))[0]["subject"], old)
