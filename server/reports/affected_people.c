@@ -18,6 +18,7 @@
 #include "protocol/sender_tag.h"
 #include "search/message_copies.h"
 #include "triage_identify.h"
+#include "triage_links.h"
 
 /* The clocks of a gateway and a proxy differ, so a click may seem to come before its message. */
 #define CLOCK_SLACK_MS UINT64_C(900000)
@@ -347,6 +348,11 @@ static struct mention add_link(struct gathering *gathering, struct slice link, u
         return mention;
     }
     mention.host = add_host(gathering, url, at_ms);
+    /* A host that may only redirect does not stand for its links. */
+    if (gathering->wave != NULL && mention.host != NULL &&
+        mention.host->familiarity == FAMILIARITY_UNKNOWN && triage_links_is_carrier(url)) {
+        mention.host->familiarity = FAMILIARITY_KNOWN;
+    }
     if (!is_covered_by(gathering, mention.host, url)) {
         mention.url =
             affected_links_add(&gathering->urls, gathering->report, RECORD_KEY_URL, url, at_ms);
