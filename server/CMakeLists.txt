@@ -186,6 +186,7 @@ add_room(server
         reports/wave_reading.c
         reports/held_mail.c
         reports/ranked_values.c
+        reports/public_suffix.c
         reports/report.c
         reports/report_archive.c
         reports/report_overlap.c
@@ -197,6 +198,7 @@ add_room(server
         reports/triage_features.c
         reports/triage_plan.c
         reports/triage_judge.c
+        reports/triage_links.c
         reports/triage_collect.c
         reports/triage_search.c
         reports/triage_doubts.c
@@ -313,7 +315,7 @@ add_room(server
         musterd/life_suspended.c
         musterd/process.c
     USES base store consensus protocol
-    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE PkgConfig::SSH PkgConfig::ZSTD OpenSSL::SSL OpenSSL::Crypto crypt)
+    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE PkgConfig::PSL PkgConfig::SSH PkgConfig::ZSTD OpenSSL::SSL OpenSSL::Crypto crypt)
 
 if(MUSTER_NEXT)
     target_sources(server PRIVATE handlers/handle_next.c)

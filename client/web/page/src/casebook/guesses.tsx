@@ -14,6 +14,7 @@ const gaps = [
   'subject_outside',
   'malware_outside',
   'unlogged',
+  'carried',
   'no_links',
   'no_web',
   'cut',

@@ -548,6 +548,12 @@ export interface Tables {
     links?: string[];
     files?: Attachment[];
     cut?: boolean;
+    carried?: number;
+    unread?: UnreadPart[];
+  };
+  unread_part: {
+    format: string;
+    name?: string;
   };
   triage: {
     found: boolean;
@@ -1699,6 +1705,7 @@ export type AffectedRow = Narrowed<'affected_row'>;
 export type AffectedLink = Narrowed<'affected_link'>;
 export type TriageQuery = Narrowed<'triage_query'>;
 export type ReportedMail = Narrowed<'reported_mail'>;
+export type UnreadPart = Narrowed<'unread_part'>;
 export type Triage = Narrowed<'triage'>;
 export type TriageMember = Narrowed<'triage_member'>;
 export type TriageFeature = Narrowed<'triage_feature'>;

@@ -1336,6 +1336,8 @@ export const sentences = {
   rarity_weak: ['too weak a sign by itself', '単独では判断材料にならない'],
   rarity_shared: ['also in other mail of a known sender', '既知の送信者の別のメールにもあり'],
   rarity_footer: ["a page of a known sender's site", '既知の送信者のサイトのページ'],
+  rarity_carrier: ['its link carries another; it may only redirect', '別のリンクを含む（転送用の可能性あり）'],
+  rarity_carried: ['stands inside another link; it may be honest', '別のリンクに含まれる（正規サイトの可能性あり）'],
   rarity_unknown: ['its past could not be counted', '過去の件数を集計できず'],
   triage_familiar: ['familiar: {count} before', '既知: 以前に{count}'],
   triage_guess: ['Guess', '推定'],
@@ -1417,6 +1419,10 @@ export const sentences = {
     'ログにない Reply-To は、このメールと同じと仮定しています。',
   ],
   guess_automatic: ['A reply may be automatic, or not delivered.', '返信は自動応答や未配信の可能性があります。'],
+  guess_carried: [
+    'A link carries another, and the logs do not show which is malicious, so messages and clicks may be missing.\nSwitch the malicious host on.',
+    'リンクの中に別のリンクがあり、どちらが不正かをログから判断できないため、メッセージやクリックが漏れている可能性があります。\n不正なほうのホストをオンにしてください。',
+  ],
   guess_cut: [
     'The mail has more links, files or parts than were examined.',
     'リンク、ファイル、パートの一部は調べていません。',
