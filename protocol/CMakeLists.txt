@@ -74,6 +74,7 @@ add_room(protocol
         extract/delivery_query.c
         extract/indicator_list.c
         extract/mail_parts.c
+        extract/observable_table.c
         extract/pasted.c
         extract/search_terms.c
         extract/search_text.c
@@ -101,6 +102,7 @@ add_room(protocol
         mail_report.h
         markdown.h
         method_table.h
+        observable_table.h
         observables.h
         directory_messages.h
         deliveries.h

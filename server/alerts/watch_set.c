@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "protocol/indicators.h"
-#include "reports/case_trend.h"
+#include "protocol/observable_table.h"
 
 /* Of a list's lines, with comments; and of its indicators, with repeated ones. */
 #define LINES_MAX ((size_t)2 * STORE_INDICATORS_MAX)
@@ -50,16 +50,6 @@ static struct status add_entry(struct watch_set *set, struct watch_entry entry, 
     return status;
 }
 
-/* A case holds no network, but a list may. */
-static size_t choices_of(const struct observable *observable,
-                         struct search_choice out[CASE_CHOICES_MAX])
-{
-    *out = (struct search_choice){RECORD_KEY_NETWORK, observable->value};
-    return slice_equal(observable->type, slice_of("network"))
-               ? 1
-               : case_choices_of(observable->type, observable->value, RECORD_KEYS_LEVEL_MAX, out);
-}
-
 static struct status add_entries(struct watch_set *set, size_t watch, struct arena *arena)
 {
     const struct codec_list *list = &set->watches[watch].observables;
@@ -67,8 +57,9 @@ static struct status add_entries(struct watch_set *set, size_t watch, struct are
     for (size_t i = 0; !failed(status) && i < list->count; i++) {
         const struct case_observable *one = (const struct case_observable *)list->items + i;
         struct watch_entry entry = {.watch = watch, .added_ms = one->at_ms};
-        struct search_choice choices[CASE_CHOICES_MAX];
-        const size_t count = choices_of(&one->observable, choices);
+        struct search_choice choices[OBSERVABLE_KEYS_MAX];
+        const size_t count = observable_choices(one->observable.type, one->observable.value,
+                                                RECORD_KEYS_LEVEL_MAX, choices);
         for (size_t k = 0; !failed(status) && k < count; k++) {
             entry.choice = choices[k];
             status = add_entry(set, entry, arena);
@@ -85,7 +76,7 @@ struct status watch_set_init(struct watch_set *set, struct codec_list watched, s
         count += set->watches[i].observables.count;
     }
     set->terms = arena_alloc(arena, set->count, sizeof *set->terms);
-    set->entries = arena_try_alloc(arena, CASE_CHOICES_MAX * count, sizeof *set->entries);
+    set->entries = arena_try_alloc(arena, OBSERVABLE_KEYS_MAX * count, sizeof *set->entries);
     if (set->entries == NULL) {
         return fail(STATUS_NO_MEMORY, "read a watch");
     }
@@ -190,14 +181,10 @@ struct status watch_set_match(const struct watch_set *set, const struct record_v
 void watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
                      struct buffer *out)
 {
-    const struct search_choice *indicator = &hit->indicator;
-    const bool is_address =
-        indicator->kind == RECORD_KEY_SENDER || indicator->kind == RECORD_KEY_FROM;
-    const char *key = is_address ? "from" : key_row_get(indicator->kind)->text_name;
     if (watch->search.size > 0) {
         buffer_append(out, watch->search.data, watch->search.size);
     } else {
-        search_value_print(out, slice_of(key), indicator->text);
+        observable_search_print(&hit->indicator, 1, out);
     }
     buffer_print(out, " class:%s", is_web ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL);
 }

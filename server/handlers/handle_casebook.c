@@ -16,6 +16,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "protocol/observable_table.h"
 #include "protocol/record.h"
 #include "reports/case_trend.h"
 
@@ -51,55 +52,25 @@ static struct status check_text(const char *what, struct slice text, size_t unit
                : fail_as(STATUS_INVALID, CODED_TEXT_TOO_LONG(what, units, units_max));
 }
 
-/* The words of the cloud's data model that observables are of; those that mail is found by have one form. */
-static const struct kind {
-    const char *type;
-    enum record_key_kind key; /* 0: any text. */
-} kinds[] = {
-    {"ip", RECORD_KEY_IP},
-    {"ipv6", RECORD_KEY_IP},
-    {"domain", RECORD_KEY_DOMAIN},
-    {"url", RECORD_KEY_URL},
-    {"sha256", RECORD_KEY_SHA256},
-    {"email", RECORD_KEY_SENDER},
-    {"sha1", (enum record_key_kind)0},
-    {"md5", (enum record_key_kind)0},
-    {"file_name", (enum record_key_kind)0},
-    {"email_subject", (enum record_key_kind)0},
-    {"email_messageid", RECORD_KEY_MESSAGE_ID},
-    {"user", (enum record_key_kind)0},
-    {"hostname", (enum record_key_kind)0},
-};
-
-static const struct kind *find_kind(struct slice type)
-{
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-        if (slice_equal(type, slice_of(kinds[i].type))) {
-            return &kinds[i];
-        }
-    }
-    return NULL;
-}
-
 /* False if the value is not of its kind. `*out` borrows from the value or from `buffer`. */
-static bool unify(const struct kind *kind, struct slice value, char buffer[RECORD_KEY_SIZE_MAX + 1],
-                  struct slice *out)
+static bool unify(const struct observable_row *kind, struct slice value,
+                  char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out)
 {
-    if (kind->key != 0 && record_key_normalise(kind->key, value, buffer, out)) {
+    if (kind->form != 0 && record_key_normalise(kind->form, value, buffer, out)) {
         return true;
     }
     /* Mail programs write Message-IDs that no standard allows. */
     *out = value;
-    return value.size > 0 && (kind->key == 0 || kind->key == RECORD_KEY_MESSAGE_ID);
+    return value.size > 0 && (kind->form == 0 || kind->form == RECORD_KEY_MESSAGE_ID);
 }
 
 static struct status take_observable(struct arena *arena, const struct record_observable *given,
                                      struct observable *out)
 {
-    const struct kind *kind = find_kind(given->type);
+    const struct observable_row *kind = observable_row_find(given->type);
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice value = given->value;
-    if (kind == NULL) {
+    if (kind == NULL || kind->is_search_only) {
         return fail(STATUS_INVALID,
                     "%.*s is not an observable type\n"
                     "Types include ip, domain, url, sha256 and email.",
@@ -108,9 +79,9 @@ static struct status take_observable(struct arena *arena, const struct record_ob
     if (!unify(kind, given->value, room, &value)) {
         return fail(STATUS_INVALID, "an observable is not of the type %s", kind->type);
     }
-    bool is_v6 = kind->key == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
     *out = (struct observable){
-        .type = slice_of(kind->key == RECORD_KEY_IP ? (is_v6 ? "ipv6" : "ip") : kind->type),
+        .type =
+            slice_of(kind->form == RECORD_KEY_IP ? observable_type_of_value(value) : kind->type),
         .value = arena_copy(arena, value),
     };
     return OK;
@@ -338,7 +309,7 @@ struct status case_check(struct call *call, const struct rpc_case_new *params,
 static void use_form_of(const struct rpc_case_observable *stored, struct codec_list *observables)
 {
     struct observable *taken = observables->items;
-    const struct kind *kind = find_kind(stored->type);
+    const struct observable_row *kind = observable_row_find(stored->type);
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice value;
     bool differs = kind != NULL && unify(kind, stored->value, buffer, &value) &&

@@ -11,6 +11,7 @@
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
 #include "protocol/indicators.h"
+#include "protocol/observable_table.h"
 #include "reports/report_read.h"
 #include "reports/search_count.h"
 #include "reports/search_gaps.h"
@@ -33,8 +34,6 @@ struct indicator_job {
     struct report report;
     struct rpc_indicator_hits hits;
     size_t rows_size;
-    /* A bit for each kind of key whose gaps are noted. */
-    uint64_t noted_kinds;
 };
 
 struct newest {
@@ -66,18 +65,14 @@ static uint64_t find_newest(struct report *report, const struct search_plan *pla
     return newest.at_ms;
 }
 
-/* An address counts as the envelope sender and in the From header. */
-static struct slice query_of(const struct record_observable *indicator, struct arena *arena)
+static struct slice query_of(const struct record_observable *indicator, struct report *report)
 {
-    struct slice key = indicator->type;
+    struct search_choice choices[OBSERVABLE_KEYS_MAX];
     struct buffer text = {0};
-    if (slice_equal(key, slice_of("email"))) {
-        key = slice_of("from");
-    } else if (slice_equal(key, slice_of("ipv6"))) {
-        key = slice_of("ip");
-    }
-    search_value_print(&text, key, indicator->value);
-    const struct slice query = arena_copy(arena, buffer_slice(&text));
+    const size_t count = observable_choices(indicator->type, indicator->value,
+                                            store_key_level(report->store), choices);
+    observable_search_print(choices, count, &text);
+    const struct slice query = arena_copy(&report->arena, buffer_slice(&text));
     buffer_release(&text);
     return query;
 }
@@ -107,13 +102,11 @@ static void count_row(struct report *report, const struct search_plan *plan,
     }
 }
 
-/* The gaps are the same for all values of a key. */
+/* Gaps depend on the value: only some files have a scan without its message, for example. */
 static void note_gaps(struct indicator_job *job, const struct search_plan *plan)
 {
     struct report *report = &job->report;
-    const uint64_t kind = UINT64_C(1) << plan->terms.items[0].choices[0].kind;
-    if ((job->noted_kinds & kind) == 0 && !failed(report->status)) {
-        job->noted_kinds |= kind;
+    if (!failed(report->status)) {
         report->status =
             search_note_gaps(report->reach, plan, NULL, report->store, &job->hits.freshness);
     }
@@ -122,9 +115,8 @@ static void note_gaps(struct indicator_job *job, const struct search_plan *plan)
 static void look_up(struct indicator_job *job, const struct record_observable *indicator)
 {
     struct report *report = &job->report;
-    struct rpc_indicator_row row = {.type = indicator->type,
-                                    .value = indicator->value,
-                                    .query = query_of(indicator, &report->arena)};
+    struct rpc_indicator_row row = {
+        .type = indicator->type, .value = indicator->value, .query = query_of(indicator, report)};
     const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY),
                                       .value = row.query,
                                       .since_ms = job->query.since_ms,
@@ -132,11 +124,13 @@ static void look_up(struct indicator_job *job, const struct record_observable *i
     struct arena arena = {0};
     struct search_plan plan;
     const struct status status = search_plan_of(&search, &arena, &plan);
-    if (status.code == STATUS_INVALID || job->hits.rows.count == INDICATOR_ROWS_MAX) {
+    if (row.query.size == 0 || status.code == STATUS_INVALID ||
+        job->hits.rows.count == INDICATOR_ROWS_MAX) {
         note_unread(job, indicator->value);
     } else if (failed(status)) {
         report->status = status;
     } else {
+        plan.terms.items[0].implies_reply_to = true;
         count_row(report, &plan, &row);
         note_gaps(job, &plan);
         ((struct rpc_indicator_row *)job->hits.rows.items)[job->hits.rows.count++] = row;
@@ -175,7 +169,6 @@ static struct status run_job(struct read_job *read)
     report->end_at_ms = job->end_at_ms;
     report->status = OK;
     job->rows_size = 0;
-    job->noted_kinds = 0;
     job->hits = (struct rpc_indicator_hits){
         .rows.items =
             arena_alloc(&report->arena, INDICATOR_ROWS_MAX, sizeof(struct rpc_indicator_row)),

@@ -18,6 +18,7 @@
 #include "https/json_read.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/observable_table.h"
 #include "protocol/record_outcome.h"
 #include "protocol/relay.h"
 #include "protocol/rpc_frame.h"
@@ -29,28 +30,10 @@
 
 /* Longer than an election. A node that is cut off would not learn of a new secret. */
 #define CUT_OFF_MS 30000U
-#define KINDS_MAX 2
-
-/* The cloud's types of observable, and the keys under which the index has them. */
-static const struct type_row {
-    const char *type;
-    enum record_key_kind kinds[KINDS_MAX];
-} types[] = {
-    {"ip", {RECORD_KEY_IP}},
-    {"ipv6", {RECORD_KEY_IP}},
-    {"domain", {RECORD_KEY_DOMAIN}},
-    {"url", {RECORD_KEY_URL}},
-    {"sha256", {RECORD_KEY_SHA256}},
-    {"email", {RECORD_KEY_SENDER, RECORD_KEY_RECIPIENT}},
-    {"email_messageid", {RECORD_KEY_MESSAGE_ID}},
-    {"email_subject", {RECORD_KEY_WORD}},
-    {"file_name", {RECORD_KEY_FILE}},
-    {"cisco_mid", {RECORD_KEY_MID}},
-};
 
 struct observation {
     struct read_job job; /* First. */
-    const struct type_row *row;
+    const struct observable_row *row;
     struct slice value; /* Normalised. */
     struct slice cluster_id;
     struct sighting_options options;
@@ -66,12 +49,12 @@ struct observation {
 /* ---- On a worker thread ---- */
 
 /* A subject counts as it is written. */
-static struct slice normal_form(const struct type_row *row, struct slice value,
+static struct slice normal_form(const struct observable_row *row, struct slice value,
                                 char room[RECORD_KEY_SIZE_MAX + 1])
 {
     struct slice normal;
-    return row->kinds[0] != RECORD_KEY_WORD &&
-                   record_key_normalise(row->kinds[0], value, room, &normal)
+    return row->relay_keys[0] != RECORD_KEY_WORD &&
+                   record_key_normalise(row->relay_keys[0], value, room, &normal)
                ? normal
                : value;
 }
@@ -79,13 +62,13 @@ static struct slice normal_form(const struct type_row *row, struct slice value,
 static bool is_asked(const struct observation *observation, const json_t *observable)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
-    const struct type_row *row = observation->row;
+    const struct observable_row *row = observation->row;
     if (!slice_equal(json_text(observable, "type"), slice_of(row->type))) {
         return false;
     }
     const struct slice value = normal_form(row, json_text(observable, "value"), room);
     return slice_equal(value, observation->value) ||
-           (row->kinds[0] == RECORD_KEY_SENDER &&
+           (row->relay_keys[0] == RECORD_KEY_SENDER &&
             slice_equal(sender_strip_batv(value), observation->value));
 }
 
@@ -227,12 +210,12 @@ static bool is_omitted(const struct observation *observation, enum record_key_ki
 static struct status run(struct read_job *job)
 {
     struct observation *observation = (struct observation *)job;
-    const enum record_key_kind *kinds = observation->row->kinds;
+    const enum record_key_kind *kinds = observation->row->relay_keys;
     struct buffer *out = &observation->sightings;
     buffer_clear(out);
     observation->more = false;
     struct status status = OK;
-    for (size_t i = 0; i < KINDS_MAX && kinds[i] != 0 && !failed(status); i++) {
+    for (size_t i = 0; i < OBSERVABLE_KEYS_MAX && kinds[i] != 0 && !failed(status); i++) {
         status = is_omitted(observation, kinds[i]) ? OK : add_all(observation, kinds[i]);
     }
     buffer_print(out, "%s]", out->size == 0 ? "[" : "");
@@ -259,8 +242,8 @@ static void release(struct read_job *job)
     buffer_release(&((struct observation *)job)->sightings);
 }
 
-static struct status observe(struct call *call, const struct type_row *row, struct slice value,
-                             uint64_t omitted)
+static struct status observe(struct call *call, const struct observable_row *row,
+                             struct slice value, uint64_t omitted)
 {
     static const struct read_kind kind = {
         .run = run, .done = on_read, .release = release, .may_reach = true};
@@ -345,20 +328,16 @@ struct status relay_admit(struct call *call, struct slice authorization, relay_a
 }
 
 /* NULL: no record can have such an observable. */
-static const struct type_row *find_type(const struct rpc_relay_question *question)
+static const struct observable_row *find_type(const struct rpc_relay_question *question)
 {
-    for (size_t i = 0; i < sizeof types / sizeof types[0] && question->value.size > 0; i++) {
-        if (slice_equal(question->type, slice_of(types[i].type))) {
-            return &types[i];
-        }
-    }
-    return NULL;
+    const struct observable_row *row = observable_row_find(question->type);
+    return row != NULL && row->relay_keys[0] != 0 && question->value.size > 0 ? row : NULL;
 }
 
 static struct status on_admitted(struct call *call, uint64_t omitted)
 {
     const struct rpc_relay_question *in = call->in;
-    const struct type_row *row = find_type(in);
+    const struct observable_row *row = find_type(in);
     assert(row != NULL);
     return observe(call, row, in->value, omitted);
 }

@@ -11,6 +11,7 @@
 #include "https/investigate.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/observable_table.h"
 #include "protocol/relay.h"
 #include "protocol/withheld.h"
 #include "reports/report_read.h"
@@ -104,24 +105,6 @@ struct status handle_relay_tile(struct call *call, const struct rpc_relay_tile *
 
 /* ---- relay.refer ---- */
 
-/* The cloud's types of observable, and the keys of the page's address that search for them. */
-static const char *find_key(struct slice type)
-{
-    static const char *const keys[][2] = {
-        {"ip", "ip"},          {"ipv6", "ip"},
-        {"domain", "domain"},  {"url", "url"},
-        {"sha256", "sha256"},  {"email", "address"},
-        {"file_name", "file"}, {"email_messageid", "message_id"},
-        {"cisco_mid", "mid"},  {"email_subject", "subject"},
-    };
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
-        if (slice_equal(type, slice_of(keys[i][0]))) {
-            return keys[i][1];
-        }
-    }
-    return NULL;
-}
-
 static json_t *make_link(const char *page_url, const char *key,
                          const struct rpc_relay_question *asked)
 {
@@ -144,7 +127,8 @@ static struct status answer_refer(struct call *call, uint64_t omitted)
     const struct rpc_relay_question *in = call->in;
     const struct withheld withheld = {.omitted = omitted};
     const char *page_url = call->daemon->config.page_url;
-    const char *key = find_key(in->type);
+    const struct observable_row *row = observable_row_find(in->type);
+    const char *key = row != NULL ? row->relay_field : NULL;
     bool links = key != NULL && page_url[0] != '\0' && in->value.size > 0 &&
                  withheld_by(&withheld, in->type, in->value) == 0;
     return reply_data(call, links ? make_link(page_url, key, in) : json_array());

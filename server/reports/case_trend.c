@@ -10,6 +10,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
+#include "protocol/observable_table.h"
 #include "report_archive.h"
 #include "report_overlap.h"
 #include "report_read.h"
@@ -107,36 +108,6 @@ static void count_in_cluster(struct trend *trend, struct search_term term, uint6
     arena_release(&arena);
 }
 
-size_t case_choices_of(struct slice type, struct slice value, uint64_t key_level,
-                       struct search_choice out[CASE_CHOICES_MAX])
-{
-    static const struct {
-        const char *type;
-        enum record_key_kind kind;
-    } others[] = {
-        {"domain", RECORD_KEY_PARENT_DOMAIN},
-        {"email", RECORD_KEY_SENDER},
-        {"email_messageid", RECORD_KEY_MESSAGE_ID},
-        {"file_name", RECORD_KEY_FILE},
-    };
-    *out = (struct search_choice){.text = value};
-    bool is_known = record_key_kind_parse(type, &out->kind);
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
-        if (slice_equal(type, slice_of(others[i].type))) {
-            out->kind = others[i].kind;
-            is_known = true;
-        }
-    }
-    size_t count = is_known && search_choice_is_key(out) ? 1 : 0;
-    if (count > 0 && out->kind == RECORD_KEY_SENDER) {
-        out[count++] = (struct search_choice){RECORD_KEY_FROM, value};
-        if (key_level >= key_row_get(RECORD_KEY_REPLY_TO)->level) {
-            out[count++] = (struct search_choice){RECORD_KEY_REPLY_TO, value};
-        }
-    }
-    return count;
-}
-
 /* `observables` is as for report_archive_totals(). */
 static void count_all(struct trend *trend, const struct search_term *term,
                       struct rpc_case_observable *const *observables)
@@ -172,14 +143,14 @@ static struct status run(struct read_job *job)
 {
     struct trend *trend = (struct trend *)job;
     struct rpc_case_observable *all = trend->casebook->observables.items;
-    struct rpc_case_observable *observables[CASE_CHOICES_MAX * RPC_CASE_OBSERVABLES_MAX];
-    struct search_choice choices[CASE_CHOICES_MAX * RPC_CASE_OBSERVABLES_MAX];
+    struct rpc_case_observable *observables[OBSERVABLE_KEYS_MAX * RPC_CASE_OBSERVABLES_MAX];
+    struct search_choice choices[OBSERVABLE_KEYS_MAX * RPC_CASE_OBSERVABLES_MAX];
     struct search_term term = {.choices = choices, .implies_reply_to = true};
     const uint64_t key_level = store_key_level(trend->report.store);
     for (size_t i = 0; i < trend->casebook->observables.count && i < RPC_CASE_OBSERVABLES_MAX;
          i++) {
         const size_t count =
-            case_choices_of(all[i].type, all[i].value, key_level, &choices[term.count]);
+            observable_choices(all[i].type, all[i].value, key_level, &choices[term.count]);
         if (count > 0) {
             clear_counts(&all[i]);
         }

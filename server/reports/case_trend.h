@@ -9,7 +9,6 @@
 #define SERVER_CASE_TREND_H
 
 #include "protocol/cases.h"
-#include "protocol/search_terms.h"
 
 struct call;
 
@@ -18,13 +17,5 @@ typedef struct status (*case_trend_done)(struct call *call, struct rpc_case *cas
 /* Continues with `done`, perhaps from within, unless the call was answered. The case lies in the call's arena. */
 MUST_USE struct status case_trend_begin(struct call *call, struct rpc_case *casebook,
                                         case_trend_done done);
-
-#define CASE_CHOICES_MAX ((size_t)3)
-
-/* What an observable asks for; it borrows the value, which may have any form. A domain includes those
- * below it, as in a search. An address is that of the envelope, of From or, if records have keys
- * of such a level, of Reply-To. Returns 0 if no record is found by it. */
-size_t case_choices_of(struct slice type, struct slice value, uint64_t key_level,
-                       struct search_choice out[CASE_CHOICES_MAX]);
 
 #endif
