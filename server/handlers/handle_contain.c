@@ -19,6 +19,7 @@
 #include "node/daemon.h"
 #include "node/view_text.h"
 #include "protocol/answer_gaps.h"
+#include "protocol/observable_table.h"
 #include "protocol/record_result.h"
 #include "repair/restore_pause.h"
 #include "reports/report_read.h"
@@ -60,41 +61,10 @@ struct wave_job {
 
 /* ---- The question ---- */
 
-/* The type of an observable for a choice of a search; NULL if a case cannot hold it. */
-static const char *type_of(struct search_choice choice)
-{
-    static const struct {
-        enum record_key_kind key;
-        enum record_key_kind form;
-        const char *type;
-    } rows[] = {
-        {RECORD_KEY_SENDER, RECORD_KEY_SENDER, "email"},
-        {RECORD_KEY_FROM, RECORD_KEY_SENDER, "email"},
-        {RECORD_KEY_PARENT_DOMAIN, RECORD_KEY_DOMAIN, "domain"},
-        {RECORD_KEY_DOMAIN, RECORD_KEY_DOMAIN, "domain"},
-        {RECORD_KEY_SENDER_DOMAIN, RECORD_KEY_DOMAIN, "domain"},
-        {RECORD_KEY_FROM_DOMAIN, RECORD_KEY_DOMAIN, "domain"},
-        {RECORD_KEY_URL, RECORD_KEY_URL, "url"},
-        {RECORD_KEY_SHA256, RECORD_KEY_SHA256, "sha256"},
-        {RECORD_KEY_IP, RECORD_KEY_IP, "ip"},
-    };
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice normal;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        if (rows[i].key == choice.kind &&
-            record_key_normalise(rows[i].form, choice.text, buffer, &normal)) {
-            const void *at = memchr(normal.data, '@', normal.size);
-            const bool is_address = at != NULL && at != normal.data;
-            return rows[i].form != RECORD_KEY_SENDER || is_address ? rows[i].type : NULL;
-        }
-    }
-    return NULL;
-}
-
 static void take_from_term(const struct search_term *term, struct codec_list *out)
 {
     for (size_t i = 0; !term->excludes && i < term->count; i++) {
-        const char *type = type_of(term->choices[i]);
+        const char *type = observable_type_of_choice(term->choices[i]);
         if (type != NULL && out->count < RPC_CASE_CHANGE_MAX) {
             ((struct record_observable *)out->items)[out->count++] =
                 (struct record_observable){.type = slice_of(type), .value = term->choices[i].text};

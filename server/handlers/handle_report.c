@@ -10,8 +10,8 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
+#include "protocol/observable_table.h"
 #include "reports/affected_people.h"
-#include "reports/case_trend.h"
 #include "reports/held_mail.h"
 #include "reports/report.h"
 #include "reports/report_read.h"
@@ -144,12 +144,13 @@ static struct status add_case(struct job *job, struct slice name)
     const struct case_observable *items = view.observables.items;
     struct search_term term = {
         .choices =
-            arena_alloc(arena, CASE_CHOICES_MAX * view.observables.count, sizeof *term.choices),
+            arena_alloc(arena, OBSERVABLE_KEYS_MAX * view.observables.count, sizeof *term.choices),
         .implies_reply_to = true};
     const uint64_t key_level = store_key_level(job->read.store);
     for (size_t i = 0; i < view.observables.count; i++) {
         const struct observable *one = &items[i].observable;
-        term.count += case_choices_of(one->type, one->value, key_level, &term.choices[term.count]);
+        term.count +=
+            observable_choices(one->type, one->value, key_level, &term.choices[term.count]);
     }
     if (term.count == 0 || terms->count == SEARCH_TERMS_MAX) {
         return fail(STATUS_INVALID, "%s",

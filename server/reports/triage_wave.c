@@ -8,6 +8,7 @@
 #include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "malware.h"
+#include "protocol/observable_table.h"
 #include "protocol/sender_tag.h"
 #include "search_gaps.h"
 #include "triage_collect.h"
@@ -17,8 +18,6 @@
 #include "triage_plan.h"
 #include "triage_search.h"
 #include "wave_author.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* With fewer days of logs before the period, even weekly mail seems new. */
 #define HISTORY_DAYS_MIN 7
@@ -229,31 +228,16 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
 /* Its type follows from its form. */
 static void add_observable(struct triage *triage, struct slice value)
 {
-    static const struct {
-        enum record_key_kind form;
-        const char *type;
-    } rows[] = {{RECORD_KEY_URL, "url"},
-                {RECORD_KEY_SENDER, "email"},
-                {RECORD_KEY_SHA256, "sha256"},
-                {RECORD_KEY_IP, "ip"},
-                {RECORD_KEY_DOMAIN, "domain"}};
     struct codec_list *list = &triage->out->observables;
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice unused;
-    size_t row = 0;
     for (size_t i = 0; i < list->count; i++) {
         if (slice_equal(triage->observables[i].value, value)) {
             return;
         }
     }
-    while (row < COUNT(rows) && !record_key_normalise(rows[row].form, value, buffer, &unused)) {
-        row++;
-    }
-    if (row < COUNT(rows) && list->count < TRIAGE_OBSERVABLES_MAX) {
-        const bool is_v6 =
-            rows[row].form == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
-        triage->observables[list->count++] = (struct record_observable){
-            .type = slice_of(is_v6 ? "ipv6" : rows[row].type), .value = value};
+    const char *type = observable_type_of_value(value);
+    if (type != NULL && list->count < TRIAGE_OBSERVABLES_MAX) {
+        triage->observables[list->count++] =
+            (struct record_observable){.type = slice_of(type), .value = value};
     }
 }
 
