@@ -72,13 +72,20 @@ add_room(protocol
         ctim/withheld.c
         ecs/ecs.c
         extract/delivery_query.c
+        extract/finding.c
+        extract/indicator_cell.c
+        extract/indicator_format.c
+        extract/indicator_json.c
         extract/indicator_list.c
+        extract/indicator_type.c
         extract/mail_parts.c
         extract/observable_table.c
         extract/pasted.c
+        extract/plain_text.c
         extract/search_terms.c
         extract/search_text.c
         extract/search_value.c
+        extract/stix_pattern.c
     DOOR
         access_messages.h
         affected.h
@@ -136,4 +143,4 @@ add_room(protocol
         triage.h
         withheld.h
     USES base
-    NEEDS OpenSSL::Crypto PkgConfig::IDN2 PkgConfig::UTF8PROC)
+    NEEDS OpenSSL::Crypto PkgConfig::IDN2 PkgConfig::JANSSON PkgConfig::UTF8PROC)

@@ -11,6 +11,8 @@ static const struct codec_field query_fields[] = {
     CODEC_OPTIONAL(struct rpc_indicator_query, 3, layout, CODEC_U64, RECORD_NUMBER_MAX),
     CODEC_OPTIONAL(struct rpc_indicator_query, 4, since_ms, CODEC_U64, RECORD_TIME_MAX_MS),
     CODEC_OPTIONAL(struct rpc_indicator_query, 5, until_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_OPTIONAL(struct rpc_indicator_query, 6, document, CODEC_TEXT,
+                   INDICATOR_DOCUMENT_SIZE_MAX),
 };
 const struct codec rpc_indicator_query_codec =
     CODEC(struct rpc_indicator_query, "indicator_query", query_fields);

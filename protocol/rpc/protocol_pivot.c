@@ -18,6 +18,7 @@ static const struct codec_field found_fields[] = {
     CODEC_FIELD(struct rpc_found, 2, value, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_found, 3, internal, CODEC_BOOL, 1),
     CODEC_FIELD(struct rpc_found, 4, stood, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_found, 5, doubt, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
 const struct codec rpc_found_codec = CODEC(struct rpc_found, "found", found_fields);
 

@@ -7,11 +7,15 @@
 
 #include <stdlib.h>
 
+#include "catalogue/indicators.h"
 #include "protocol/indicators.h"
 #include "protocol/observable_table.h"
 
 /* Of a list's lines, with comments; and of its indicators, with repeated ones. */
 #define LINES_MAX ((size_t)2 * STORE_INDICATORS_MAX)
+
+/* Of a line that a refusal quotes. A status holds it twice, as a value and in its text. */
+#define REFUSED_SIZE_MAX 64
 
 struct watch_entry {
     /* A message that matches has this key, or an overflow of its kind. */
@@ -201,16 +205,16 @@ struct status watch_check_search(struct slice text, struct arena *arena)
         return status;
     }
     if (terms.since.size > 0 || terms.until.size > 0) {
-        return fail(STATUS_INVALID, "a watch is about new messages\nLeave out since: and until:.");
+        return fail_as(STATUS_INVALID, CODED_WATCH_SEARCH_PERIOD());
     }
     if (terms.count == 0 || terms.count == SEARCH_TERMS_MAX) {
-        return fail(STATUS_INVALID, "a watched search has 1 to %d criteria", SEARCH_TERMS_MAX - 1);
+        return fail_as(STATUS_INVALID, CODED_WATCH_SEARCH_CRITERIA(SEARCH_TERMS_MAX - 1));
     }
     watch_hit_print(&(struct watch_view){.search = text}, &(struct watch_hit){0}, false, &search);
     status = search_terms_parse(buffer_slice(&search), arena, &narrowed);
     buffer_release(&search);
     if (!failed(status) && narrowed.count != terms.count + 1) {
-        return fail(STATUS_INVALID, "the search is not complete\nCheck its quotes and its end.");
+        return fail_as(STATUS_INVALID, CODED_WATCH_SEARCH_INCOMPLETE());
     }
     return status;
 }
@@ -237,8 +241,7 @@ static size_t sort_unique(struct observable *all, size_t count)
 
 static struct status too_long(void)
 {
-    return fail(STATUS_INVALID, "a list has at most %d indicators and %zu lines",
-                STORE_INDICATORS_MAX, LINES_MAX);
+    return fail_as(STATUS_INVALID, CODED_WATCH_LIST_TOO_LONG(STORE_INDICATORS_MAX, LINES_MAX));
 }
 
 /* `out` has room for LINES_MAX. */
@@ -262,10 +265,11 @@ static struct status keep_entry(const struct indicator_entry *entry, struct aren
 struct status watch_read_indicators(struct slice text, struct arena *arena, struct codec_list *out,
                                     struct watch_skipped *skipped)
 {
-    struct indicator_list list = {.text = text};
+    struct buffer table = {0};
+    struct status status = indicator_format_convert(text, false, &table);
+    struct indicator_list list = {.text = table.size > 0 ? buffer_slice(&table) : text};
     *out = (struct codec_list){.items = arena_alloc(arena, LINES_MAX, sizeof(struct observable))};
     *skipped = (struct watch_skipped){0};
-    struct status status = OK;
     for (size_t lines = 0; !failed(status) && list.text.size > 0;) {
         struct arena scratch = {0};
         struct indicator_entry entry = {0};
@@ -277,6 +281,7 @@ struct status watch_read_indicators(struct slice text, struct arena *arena, stru
         }
         arena_release(&scratch);
     }
+    buffer_release(&table);
     if (failed(status)) {
         return status;
     }
@@ -284,8 +289,9 @@ struct status watch_read_indicators(struct slice text, struct arena *arena, stru
     if (out->count > STORE_INDICATORS_MAX) {
         return too_long();
     }
-    return out->count > 0
-               ? OK
-               : fail(STATUS_INVALID, "the list has no indicator\nGive a domain, link, IP "
-                                      "address, mail address or SHA-256 on each line.");
+    if (out->count == 0 && skipped->count > 0) {
+        return fail_as(STATUS_INVALID,
+                       CODED_WATCH_LIST_UNREAD(slice_cut(skipped->first, REFUSED_SIZE_MAX)));
+    }
+    return out->count > 0 ? OK : fail_as(STATUS_INVALID, CODED_WATCH_LIST_EMPTY());
 }

@@ -6,6 +6,7 @@
  */
 
 #include "base/clock.h"
+#include "catalogue/indicators.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -160,11 +161,57 @@ static void read_list(struct indicator_job *job, struct indicator_list *list)
              job->rows_size < ROWS_SIZE_FULL && clock_monotonic_ms() < pause_at_ms);
 }
 
+/* The first entry has the titles. What earlier calls have read after it is skipped. */
+static void read_document(struct indicator_job *job, struct slice table)
+{
+    struct indicator_list list = {.text = table};
+    struct indicator_entry titles;
+    const size_t read_size =
+        slice_cut(table, (size_t)(job->query.layout / INDICATOR_LAYOUT_STEP)).size;
+    job->report.status = indicator_list_next(&list, &job->report.arena, &titles);
+    list.text = (struct slice){(const char *)table.data + read_size, table.size - read_size};
+    read_list(job, &list);
+    if (list.text.size > 0) {
+        job->hits.rest = job->query.text;
+        job->hits.layout =
+            (table.size - list.text.size) * INDICATOR_LAYOUT_STEP + INDICATOR_LAYOUT_DOCUMENT;
+    }
+}
+
+static void read_query(struct indicator_job *job)
+{
+    const struct rpc_indicator_query *query = &job->query;
+    struct report *report = &job->report;
+    struct buffer table = {0};
+    if (query->document.size > 0) {
+        report->status = indicator_format_convert(query->document, false, &table);
+    } else if (query->layout == 0 ||
+               query->layout % INDICATOR_LAYOUT_STEP == INDICATOR_LAYOUT_DOCUMENT) {
+        report->status = indicator_format_convert(query->text, query->more, &table);
+    }
+    const struct slice kept = arena_copy(&report->arena, buffer_slice(&table));
+    buffer_release(&table);
+    if (failed(report->status)) {
+        return;
+    }
+    if (kept.size > 0) {
+        read_document(job, kept);
+    } else if (query->document.size > 0) {
+        report->status = fail_as(STATUS_INVALID, CODED_INDICATORS_DAMAGED_JSON(1));
+    } else {
+        struct indicator_list list = {query->text, query->more, query->layout};
+        read_list(job, &list);
+        const bool is_midway =
+            list.text.size < query->text.size && (list.more || list.text.size > 0);
+        job->hits.rest = list.text;
+        job->hits.layout = list.layout == 0 && is_midway ? INDICATOR_LAYOUT_LINES : list.layout;
+    }
+}
+
 static struct status run_job(struct read_job *read)
 {
     struct indicator_job *job = (struct indicator_job *)read;
     struct report *report = &job->report;
-    struct indicator_list list = {job->query.text, job->query.more, job->query.layout};
     arena_release(&report->arena);
     report->end_at_ms = job->end_at_ms;
     report->status = OK;
@@ -174,9 +221,7 @@ static struct status run_job(struct read_job *read)
             arena_alloc(&report->arena, INDICATOR_ROWS_MAX, sizeof(struct rpc_indicator_row)),
         .unread.items = arena_alloc(&report->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
     };
-    read_list(job, &list);
-    job->hits.rest = list.text;
-    job->hits.layout = list.layout;
+    read_query(job);
     return report->status;
 }
 
@@ -191,7 +236,7 @@ struct status handle_report_indicators(struct call *call, const struct rpc_indic
 {
     static const struct read_kind kind = {.run = run_job, .done = on_done, .may_reach = true};
     if (in->until_ms != 0 && in->until_ms < in->since_ms) {
-        return fail(STATUS_INVALID, "the period ends before it begins");
+        return fail_as(STATUS_INVALID, CODED_INDICATORS_PERIOD());
     }
     struct indicator_job *job = reads_create(call, &kind, sizeof *job);
     report_read_init(&job->report, &job->read);

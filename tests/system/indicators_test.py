@@ -9,6 +9,7 @@ import pytest
 
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import START_MS, record
+from testenv.rpc import RpcError
 from testenv.wait import check, check_equal, wait_for
 
 EXIT_USAGE = 2
@@ -117,3 +118,42 @@ def test_long_lists_are_answered_whole(world: World) -> None:
                              ({"since_ms": START_MS + 3 * DAY_MS}, (0, 0))):
         (row,) = node.call("report.indicators", {"text": "evil[.]example", **period})["rows"]
         check_equal(f"a domain in {period}", (row["messages"], row.get("last_seen_ms", 0)), expected)
+
+
+def test_a_bundle_is_read_by_every_client(node: Node) -> None:
+    """It has more indicators than one answer has rows."""
+    names = [f"host-{i}.example" for i in range(2500)]
+    objects = [{"type": "indicator", "id": f"indicator--{i}", "pattern": f"[domain-name:value = '{name}']",
+                "revoked": i == 0, "description": "See https://cert.example/"} for i, name in enumerate(names)]
+    bundle = json.dumps({"type": "bundle", "objects": objects}, indent=1)
+    found = look_up(node, bundle.encode("utf-16"))
+    check_equal("the terminal", (sorted(one["value"] for one in found["indicators"]), found["unread_count"]),
+                (sorted(names[1:]), 1))
+
+    answers = [node.call("report.indicators", {"document": bundle})]
+    while answers[-1].get("layout"):
+        answers.append(node.call("report.indicators", {"document": bundle, "layout": answers[-1]["layout"]}))
+    check_equal("the page", [row["value"] for answer in answers for row in answer["rows"]], names[1:])
+    (row,) = node.call("report.indicators", {"text": json.dumps(objects[1])})["rows"]
+    check_equal("a client that knows only texts", row["value"], names[1])
+
+    for said in (node.call("watch.add", {"name": "page", "indicators": bundle})["message"],
+                 node.muster("watch", "add", "terminal", "--indicators", "-", secret=bundle)):
+        check("2499 indicators" in said and "revoked" in said, said)
+
+
+@pytest.mark.parametrize("method, params, words", [
+    ("report.indicators", {"text": "<a>a.example</a>"}, "is XML"),
+    ("report.indicators", {"text": '{"type": "bundle", ', "more": True}, "in parts"),
+    ("watch.add", {"name": "other", "indicators": '{"hosts": ["a.example"]}'}, "is JSON")])
+def test_the_node_refuses_other_formats(node: Node, method: str, params: dict[str, object], words: str) -> None:
+    with pytest.raises(RpcError, match=words):
+        node.call(method, params)
+
+
+def test_a_case_takes_no_doubtful_value_from_a_sentence(node: Node) -> None:
+    node.muster("case", "create", "Pasted")
+    node.muster("case", "add", "-", secret="taro.yamadaさんがa.exampleでslip.zipを開き、山田さんは例.jpへ。\nlisted.zip\n")
+    node.muster("case", "add", "日本語.jp")
+    check_equal("the case", sorted(one["value"] for one in node.call("case.show")["observables"]),
+                ["a.example", "listed.zip", "xn--wgv71a119e.jp"])

@@ -122,7 +122,7 @@ BEGIN {
     homes["uv\\.h"] = "base/ client/feed/ consensus/ server/"
     # The program starts libcurl and names its version.
     homes["curl/"] = "server/https/ server/musterd/ server/health/checkup_node.c client/muster/notify/notice_webhook.c"
-    homes["jansson\\.h"] = "client/ server/"
+    homes["jansson\\.h"] = "client/ server/ protocol/extract/indicator_json.c"
     homes["idn2\\.h"] = "protocol/record/"
     homes["utf8proc\\.h"] = "protocol/record/"
     homes["confuse\\.h"] = "server/node/"

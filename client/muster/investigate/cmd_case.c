@@ -44,15 +44,42 @@ static void add_value(struct values *values, struct slice type, struct slice val
     }
 }
 
+static bool is_blank(char byte)
+{
+    return byte == ' ' || byte == '\t' || byte == '\r';
+}
+
+/* Whoever gives a value on a line of its own has chosen it. */
+static bool is_chosen(struct slice text, struct slice value)
+{
+    for (size_t at = 0; at < text.size;) {
+        const char *first = (const char *)text.data + at;
+        const char *end = memchr(first, '\n', text.size - at);
+        const struct slice line = {first, end != NULL ? (size_t)(end - first) : text.size - at};
+        if (slice_equal(slice_trim(line, is_blank), value)) {
+            return true;
+        }
+        at += line.size + 1;
+    }
+    return false;
+}
+
 /* What is found in the text, one for each place: a URL stands for its host, too. */
-static struct status add_found(struct cli *cli, struct slice text, struct values *values)
+static struct status add_found(struct cli *cli, struct slice text, bool is_argument,
+                               struct values *values)
 {
     struct rpc_pivot_found found = {0};
     pivot_find(text, &cli->arena, &found);
     const struct rpc_found *items = found.found.items;
+    const void *last_place = NULL;
     values->cut = values->cut || found.more;
     for (size_t i = 0; i < found.found.count; i++) {
-        if (i == 0 || items[i].stood.data != items[i - 1].stood.data) {
+        const bool is_named = i == 0 && is_argument;
+        if (items[i].doubt.size > 0 && !is_named && !is_chosen(text, items[i].stood)) {
+            (void)fprintf(stderr, "note: %s may not be a %.*s; to add it, give it as an argument\n",
+                          output_safe(&cli->arena, items[i].stood), SLICE_ARG(items[i].type));
+        } else if (items[i].stood.data != last_place) {
+            last_place = items[i].stood.data;
             add_value(values, items[i].type, items[i].value);
         }
     }
@@ -67,7 +94,7 @@ static struct status add_argument(struct cli *cli, struct slice text, struct val
         add_value(values, cli_value(cli, "--type"), text);
         return OK;
     }
-    struct status status = add_found(cli, text, values);
+    struct status status = add_found(cli, text, true, values);
     if (!cli->json && values->count == before + 1 && memchr(text.data, '@', text.size) != NULL &&
         slice_equal(values->items[before].type, slice_of("domain"))) {
         (void)fprintf(stderr,
@@ -97,7 +124,7 @@ static struct status take_values(struct cli *cli, size_t first, struct values *o
             status = cli_pasted_read("-", &cli->arena, &text);
         }
         if (!failed(status)) {
-            status = is_stdin ? add_found(cli, text, out) : add_argument(cli, text, out);
+            status = is_stdin ? add_found(cli, text, false, out) : add_argument(cli, text, out);
         }
     }
     if (!failed(status) && out->cut) {
@@ -406,7 +433,7 @@ static struct status take_present(struct cli *cli, const struct rpc_case *casebo
     for (size_t i = first; i < cli->argument_count; i++) {
         struct slice wanted = slice_of(cli->arguments[i]);
         typed.count = 0;
-        struct status status = add_found(cli, wanted, &typed);
+        struct status status = add_found(cli, wanted, true, &typed);
         if (failed(status)) {
             return status;
         }

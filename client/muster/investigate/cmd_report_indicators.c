@@ -93,14 +93,11 @@ static struct status convert(const char *encoding, struct buffer *text)
     return done ? OK : fail(STATUS_INVALID, "the list is no text\nSave it as CSV in UTF-8.");
 }
 
-struct status cmd_indicators_read(const char *path, struct buffer *out)
+static struct status read_text(const char *path, struct buffer *out)
 {
     struct status status = read_bytes(path, out);
-    if (!failed(status) && out->size >= 4 &&
-        (memcmp(out->data, "PK\x03\x04", 4) == 0 || memcmp(out->data, "\xD0\xCF\x11\xE0", 4) == 0 ||
-         memcmp(out->data, "%PDF", 4) == 0 || memcmp(out->data, "\x1F\x8B", 2) == 0)) {
-        return fail(STATUS_INVALID,
-                    "this is a workbook, a document or an archive\nSave the list as CSV or text.");
+    if (!failed(status)) {
+        status = indicator_format_check(buffer_slice(out));
     }
     if (!failed(status) && utf16_name(out) != NULL) {
         status = convert(utf16_name(out), out);
@@ -117,6 +114,20 @@ struct status cmd_indicators_read(const char *path, struct buffer *out)
         }
     }
     return OK;
+}
+
+struct status cmd_indicators_read(const char *path, struct buffer *out)
+{
+    struct buffer table = {0};
+    struct status status = read_text(path, out);
+    if (!failed(status)) {
+        status = indicator_format_convert(buffer_slice(out), false, &table);
+    }
+    if (table.size > 0) {
+        buffer_release(out);
+        *out = table;
+    }
+    return status;
 }
 
 /* ---- Asking ---- */
@@ -209,7 +220,8 @@ static void note_unread(struct cli *cli, const struct lookup *lookup)
     }
     (void)fflush(stdout);
     (void)fprintf(stderr,
-                  "Not looked up: %llu. Only addresses, domains, URLs and SHA-256 can be:\n",
+                  "Not looked up: %llu. Only addresses, domains, URLs and SHA-256 that the list "
+                  "gives as indicators can be:\n",
                   (unsigned long long)lookup->unread_count);
     for (size_t i = 0; i < lookup->unread.count; i++) {
         (void)fprintf(stderr, "  %s\n",
@@ -285,7 +297,7 @@ const struct cli_command indicator_commands[] = {
     {
         .words = "report indicators",
         .arguments = {"FILE|-", 1, 1},
-        .summary = "Look up a list of indicators (text or CSV), and show those that were seen",
+        .summary = "Look up a list of indicators (text, CSV, STIX 2, MISP), and show those seen",
         .example = "muster report indicators bulletin.txt --since 30d",
         .options = CLI_OPTIONS(CLI_OPTION_SINCE, CLI_OPTION_UNTIL),
         .run = run_report_indicators,

@@ -9,8 +9,8 @@
 #include "base/slice.h"
 #include "base/status.h"
 
-/* Read the file, or standard input for "-", as UTF-8. Warns of letters that cannot be read. The
- * caller releases `out`, also after a failure. */
+/* Read the file, or standard input for "-", as UTF-8. Warns of letters that cannot be read. STIX 2 and
+ * MISP become a table, and other formats are refused. The caller releases `out`, also after a failure. */
 struct status cmd_indicators_read(const char *path, struct buffer *out);
 
 #endif

@@ -17,7 +17,7 @@ static struct status read_indicators(const char *path, struct arena *arena, stru
     *out = arena_try_copy(arena, buffer_slice(&text));
     buffer_release(&text);
     if (failed(status)) {
-        return wrap(status, "read the indicators");
+        return status;
     }
     if (out->data == NULL) {
         return fail(STATUS_NO_MEMORY, "read the indicators");
@@ -108,10 +108,10 @@ const struct cli_command watch_commands[] = {
         .summary =
             "Raise an alert when new mail or web requests match a search, indicators or a case",
         .example = "muster watch add phishing verdict:phishing result:delivered",
-        .options =
-            CLI_OPTIONS(CLI_OPTION("--case", "CASE", "Watch the observables of this case"),
-                        CLI_OPTION("--indicators", "FILE",
-                                   "Watch the indicators in FILE, one on each line (- is stdin)")),
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--case", "CASE", "Watch the observables of this case"),
+            CLI_OPTION("--indicators", "FILE",
+                       "Watch the indicators in FILE: text, CSV, STIX 2 or MISP (- is stdin)")),
         .run = run_watch_add,
     },
     {

@@ -4,6 +4,9 @@
  * A list may be longer than a call may be, and take longer. So the caller sends it in parts, cut anywhere,
  * and begins each with the `rest` of the answer before.
  *
+ * JSON cannot be cut. The terminal converts it to a table, and sends that in parts. Other callers send it whole as
+ * `document`, and again with each answer's `layout`, until that is 0.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_INDICATORS_H
@@ -16,8 +19,15 @@
 
 #define INDICATOR_TEXT_SIZE_MAX ((size_t)96 << 10) /* Bytes of one part. */
 #define INDICATOR_ROWS_MAX 3000                    /* Of one answer. */
+#define INDICATOR_DOCUMENT_SIZE_MAX ((size_t)900 << 10)
 #define INDICATOR_UNREAD_MAX 10
 #define INDICATOR_UNREAD_SIZE_MAX 120
+
+/* Layouts that are no table's. The first says that the list has begun, so its format is not checked again. The
+ * second has the number of bytes of a document's table that were read, times INDICATOR_LAYOUT_STEP, added to it. */
+#define INDICATOR_LAYOUT_LINES 6U
+#define INDICATOR_LAYOUT_DOCUMENT 7U
+#define INDICATOR_LAYOUT_STEP 8U
 
 struct rpc_indicator_query {
     struct slice text;
@@ -28,6 +38,8 @@ struct rpc_indicator_query {
     /* Both included; 0: no bound. */
     uint64_t since_ms;
     uint64_t until_ms;
+    /* Instead of `text`: STIX 2 or MISP in JSON. */
+    struct slice document;
 };
 extern const struct codec rpc_indicator_query_codec;
 
@@ -60,6 +72,14 @@ struct rpc_indicator_hits {
 extern const struct codec rpc_indicator_hits_codec;
 
 /* ---- Reading a list ---- */
+
+/* STATUS_INVALID, with the format's name, if a file begins as a workbook, a PDF or the like. Any bytes are safe. */
+MUST_USE struct status indicator_format_check(struct slice bytes);
+
+/* Call this with the beginning of a list, in UTF-8. For STIX 2 and MISP it fills the empty `table`, which is then the
+ * list to read; for text and CSV it leaves that empty. STATUS_INVALID for other formats, for damaged JSON, and for
+ * JSON of which there is `more`. STATUS_NO_MEMORY. The caller releases `table`, also after a failure. */
+MUST_USE struct status indicator_format_convert(struct slice text, bool more, struct buffer *table);
 
 /* The caller sets all three, as in struct rpc_indicator_query. */
 struct indicator_list {

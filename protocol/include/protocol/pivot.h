@@ -32,11 +32,17 @@ struct rpc_pivot_find {
 };
 extern const struct codec rpc_pivot_find_codec;
 
+/* Why a value may not be what it looks like. It is not sent to the cloud before somebody has chosen it. */
+#define PIVOT_DOUBT_FILE "file"     /* "invoice.zip" may be a file. */
+#define PIVOT_DOUBT_ENDING "ending" /* "taro.yamada" has no usual top-level domain. */
+#define PIVOT_DOUBT_WORDS "words"   /* "詳細は日本語.jp" may include words of its sentence. */
+
 struct rpc_found {
     struct slice type;
     struct slice value;
     bool internal;      /* An address of no meaning outside: the cloud is never asked about it. */
     struct slice stood; /* In the text. */
+    struct slice doubt; /* One of PIVOT_DOUBT_*, or empty. */
 };
 extern const struct codec rpc_found_codec;
 

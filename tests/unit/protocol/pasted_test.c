@@ -15,7 +15,8 @@
 
 static const struct row {
     const char *text;
-    const char *found; /* "type value;" of each, "!" after an internal one. */
+    const char
+        *found; /* "type value;" of each, "!" after an internal one, "?" after a doubtful one. */
 } rows[] = {
     {"", ""},
     {"nothing here, e.g. this; and 12:30 or v1.2.3", ""},
@@ -37,7 +38,7 @@ static const struct row {
      "domain sender.example;domain mx.sender.example;"},
     {"ann[at]sender[.]example", "domain sender.example;"},
     {"SHA256=" DIGEST ";", "sha256 " DIGEST ";"},
-    {"invoice.pdf setup.exe notes.txt but invoice.zip", "domain invoice.zip;"},
+    {"invoice.pdf setup.exe notes.txt but invoice.zip", "domain invoice.zip?;"},
     {"「evil.example」、192.0.2.1。", "domain evil.example;ip 192.0.2.1;"},
     {"https://secure-web.cisco.com/1token/https%3A%2F%2Fa.example%2Fx", LINK("a", "x")},
     {"<a href=\"https://eur01.safelinks.protection.outlook.com/?url=https%3A%2F%2Fa.example%2Fx"
@@ -99,6 +100,28 @@ static const struct row {
      "domain evil.example;domain a.test;"},
     {BASE64 "ZXZpbC5leGFtcGxl\nother.example", "domain evil.example;domain other.example;"},
     {"Content-Type: image/png\n" BASE64 "ZXZpbC5leGFtcGxl\n", ""},
+    {"総務の佐藤さんがgift-card.exampleを見ました。接続先は192.0.2.1です。",
+     "domain gift-card.example;ip 192.0.2.1;"},
+    {"値は" DIGEST "で、URLはhttps://a.example/xです", "sha256 " DIGEST ";" LINK("a", "x")},
+    {"https://a.example/とhttps://b.exampleを遮断", LINK("a", "") LINK("b", "")},
+    {"请勿访问a.example或163.example，来源是2001:db8::1的邮件",
+     "domain a.example;domain 163.example;ipv6 2001:db8::1;"},
+    {"김씨가a.example을 열었습니다.b.example에서 " DIGEST "입니다.감사합니다",
+     "domain a.example;domain b.example;sha256 " DIGEST ";"},
+    {"ＩＰ：１９２．０．２．１、【ｈｔｔｐｓ：／／ａ－ｂ［．］ｅｘａｍｐｌｅ／ｘ】",
+     "ip 192.0.2.1;" LINK("a-b", "x")},
+    {"差出人はeve＠a.example．次にb.example・c.example→以上",
+     "domain a.example;domain b.example;domain c.example;"},
+    {"確認しました．佐藤です．資料.pdfと1.概要を参照", ""},
+    {"リンクはbücher.exampleです", "domain xn--bcher-kva.example;"},
+    {"「日本語.jp」、例え.テストを開く",
+     "domain xn--wgv71a119e.jp?;domain xn--r8jz45g.xn--zckzah?;"},
+    {"先はhttp://日本語.jp/aです", "url http://xn--wgv71a119e.jp/a;domain xn--wgv71a119e.jp;"},
+    {"https://a.example/2026年1月.pdfを開く",
+     "url https://a.example/2026年1月.pdf?;domain a.example;"},
+    {"東京abc.jp", "domain xn--abc-dm9di64i.jp?;domain abc.jp?;"},
+    {"taro.yamada a[.]zip eve@b.zip c.zip http://c.zip/",
+     "domain taro.yamada?;domain a.zip;domain b.zip;domain c.zip;url http://c.zip/;"},
     {"://", ""},
     {"http://", ""},
     {"[.][.][.]", ""},
@@ -115,8 +138,9 @@ static void test_rows(void **state)
         pivot_find(slice_of(rows[i].text), &arena, &found);
         const struct rpc_found *one = found.found.items;
         for (size_t j = 0; j < found.found.count; j++) {
-            CHECK(buffer_try_print(&said, "%.*s %.*s%s;", SLICE_ARG(one[j].type),
-                                   SLICE_ARG(one[j].value), one[j].internal ? "!" : ""));
+            CHECK(buffer_try_print(&said, "%.*s %.*s%s%s;", SLICE_ARG(one[j].type),
+                                   SLICE_ARG(one[j].value), one[j].internal ? "!" : "",
+                                   one[j].doubt.size > 0 ? "?" : ""));
         }
         CHECK_SLICE(buffer_slice(&said), slice_of(rows[i].found));
         CHECK(!found.more);
@@ -143,7 +167,7 @@ static void test_stood(void **state)
 /* The largest texts: many values, one endless word, only brackets. */
 static void test_limits(void **state)
 {
-    static const char *const parts[] = {"many hosts", "a", "[(.", "http://a.example/"};
+    static const char *const parts[] = {"many hosts", "a", "[(.", "http://a.example/", "a.b/年1"};
     (void)state;
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         struct arena arena = {0};

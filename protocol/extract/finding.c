@@ -1,0 +1,154 @@
+/*
+ * Telling an observable by its looks.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "finding.h"
+
+#include "plain_text.h"
+#include "protocol/pivot.h"
+#include "record/unicode_fold.h"
+#include "text_span.h"
+
+/* No domain ends so. */
+static const char file_endings[] =
+    " apk asp aspx bak bat bin cfg chm cmd conf csv dat db dll dmg doc docm docx elf eml exe gif gz"
+    " hta htm html ics img ini iso jar jpeg jpg js json jsp lnk log lzh msg msi odt pdf php png ppt"
+    " pptm pptx rar rtf scr svg sys tar tmp txt vbe vbs wsf xll xls xlsb xlsm xlsx xml yaml yml ";
+
+/* Files end so more often than domains do. */
+static const char shared_endings[] = " zip mov sh py ";
+
+/* With the two letters of a country, these leave no doubt. Any other ending is found too, but may as well be that of
+ * a user's name, as in "taro.yamada". So the list need not be complete. */
+static const char usual_endings[] =
+    " com net org edu gov mil int info biz name pro mobi asia app dev xyz top site online shop "
+    "store"
+    " club live life link click cloud icu vip work tech space website fun buzz cyou cfd sbs bond "
+    "lol"
+    " rest monster quest world today email support help digital services network agency news blog"
+    " page host win bid loan download tokyo onion example test invalid ";
+
+static bool is_of(enum record_key_kind kind, struct slice text)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    return text.size > 0 && record_key_normalise(kind, text, buffer, &text);
+}
+
+static struct finding found_if(bool is_found, enum finding_kind kind, struct slice value)
+{
+    return is_found ? (struct finding){.kind = kind, .value = value} : (struct finding){0};
+}
+
+static struct slice ending_of(struct slice name)
+{
+    const char *dot = name.size > 0 ? memrchr(name.data, '.', name.size) : NULL;
+    return after(name, dot == NULL ? name.size : (size_t)(dot + 1 - (const char *)name.data));
+}
+
+/* "1.5", "e.g" and "invoice.pdf" are no domains. */
+static bool is_domain(struct slice name)
+{
+    const struct slice ending = ending_of(name);
+    return ending.size >= 2 && !is_listed(ending, file_endings) &&
+           (begins(ending, "xn--") || before(ending, TEXT_DIGITS "_").size == ending.size) &&
+           is_of(RECORD_KEY_DOMAIN, name);
+}
+
+static const char *doubt_of_domain(struct slice name)
+{
+    const struct slice ending = ending_of(name);
+    if (plain_text_dense_end(name) > 0 || !unicode_is_ascii(ending)) {
+        return PIVOT_DOUBT_WORDS;
+    }
+    if (begins(name, "www.") || begins(ending, "xn--")) {
+        return NULL;
+    }
+    if (is_listed(ending, shared_endings)) {
+        return PIVOT_DOUBT_FILE;
+    }
+    return ending.size == 2 || is_listed(ending, usual_endings) ? NULL : PIVOT_DOUBT_ENDING;
+}
+
+/* Without the port of "evil.example:8080", "192.0.2.7|443" or "[2001:db8::1]:443". */
+static struct slice without_port(struct slice text)
+{
+    const struct slice host = trim(text, "", TEXT_DIGITS);
+    if (host.size < text.size && ends_among(host, ":|")) {
+        text.size = host.size - 1;
+    }
+    return trim(text, "[", "]");
+}
+
+static struct finding find_host(struct slice text)
+{
+    const struct slice whole = trim(text, "[", "]");
+    const struct slice host =
+        is_of(RECORD_KEY_IP, whole) ? whole : trim(without_port(text), "*.@", ".:");
+    if (!is_domain(host)) {
+        return found_if(is_of(RECORD_KEY_IP, host), FINDING_IP, host);
+    }
+    const struct slice tail = after(host, plain_text_dense_end(host));
+    return (struct finding){FINDING_DOMAIN, host, doubt_of_domain(host),
+                            tail.size < host.size && is_domain(tail) ? tail : (struct slice){0}};
+}
+
+/* A range of addresses, or a link without its scheme. */
+static struct finding find_path(struct slice text)
+{
+    const struct slice start = before(text, "/");
+    const struct slice path = after(text, start.size);
+    const struct finding host = find_host(start);
+    const bool is_range = is_of(RECORD_KEY_IP, start) && trim(path, "/" TEXT_DIGITS, "").size == 0;
+    if (path.size == 1 || host.kind == FINDING_NONE ||
+        (is_range && slice_equal(path, slice_of(has(start, ":") ? "/128" : "/32")))) {
+        return host;
+    }
+    return (struct finding){.kind = is_range ? FINDING_NETWORK : FINDING_BARE_LINK, .value = text};
+}
+
+/* The scheme shows where the host begins, but nothing shows where dense letters after it end. */
+static struct finding find_url(struct slice text)
+{
+    struct finding found = found_if(is_of(RECORD_KEY_URL, text), FINDING_URL, text);
+    if (found.kind == FINDING_URL) {
+        const struct slice host = record_url_host(text);
+        if ((const char *)text.data + plain_text_dense_end(text) >
+            (const char *)host.data + host.size) {
+            found.doubt = PIVOT_DOUBT_WORDS;
+        }
+    }
+    return found;
+}
+
+struct finding finding_of(struct slice word)
+{
+    /* The replacement character stands for a letter that was lost with the text's encoding. */
+    if (word.size > RECORD_KEY_SIZE_MAX || has(word, "\uFFFD")) {
+        return (struct finding){0};
+    }
+    if (has(word, "://")) {
+        return find_url(word);
+    }
+    if (has(word, "/")) {
+        return find_path(word);
+    }
+    if (has(trim(word, "*@", ""), "@")) {
+        const struct slice address = after(word, has(word, ":") ? before(word, ":").size + 1 : 0);
+        return found_if(is_of(RECORD_KEY_SENDER, address), FINDING_EMAIL, address);
+    }
+    return is_of(RECORD_KEY_SHA256, word) ? found_if(true, FINDING_SHA256, word) : find_host(word);
+}
+
+/* A closing bracket that the word itself has opened stays, and so do the colons that end "2001:db8::". */
+struct slice finding_trim(struct slice word)
+{
+    word = trim(word, "\"'<([{`=", "");
+    const bool has_round = has(word, "(");
+    const bool has_square = has(word, "[");
+    while (ends_among(word, "\"'>}`.,;!?") || (ends(word, ":") && !ends(word, "::")) ||
+           (ends(word, ")") && !has_round) || (ends(word, "]") && !has_square)) {
+        word.size--;
+    }
+    return word;
+}

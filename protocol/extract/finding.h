@@ -1,0 +1,41 @@
+/*
+ * The second step of finding observables: what a word of a plain text (plain_text.h) is, and how sure that is.
+ * Pasted texts and lists of indicators both ask here, and differ only in what they do with the answer.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef FINDING_H
+#define FINDING_H
+
+#include "base/slice.h"
+
+enum finding_kind {
+    FINDING_NONE,
+    FINDING_IP,
+    FINDING_NETWORK,
+    FINDING_DOMAIN,
+    FINDING_URL,
+    /* A link without its scheme: "evil.example/a". */
+    FINDING_BARE_LINK,
+    FINDING_EMAIL,
+    FINDING_SHA256,
+};
+
+/* Its slices are parts of the word, and not yet in their one form. */
+struct finding {
+    enum finding_kind kind;
+    /* Without a port, a wildcard or "mailto:". */
+    struct slice value;
+    /* One of PIVOT_DOUBT_*, or NULL. */
+    const char *doubt;
+    /* The domain that is meant if its first letters are words of a sentence: "abc.jp" of "東京abc.jp". Or empty. */
+    struct slice shorter;
+};
+
+/* Only a whole word counts: "ev*l.example" is nothing. */
+struct finding finding_of(struct slice word);
+
+/* The word without the quotes, brackets and punctuation that a sentence puts around it. */
+struct slice finding_trim(struct slice word);
+
+#endif

@@ -1,0 +1,14 @@
+/*
+ * Indicators in JSON: STIX 2 and MISP.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef INDICATOR_JSON_H
+#define INDICATOR_JSON_H
+
+#include "base/slice.h"
+
+/* Append the table of a whole document. STATUS_INVALID if it is damaged, or other JSON. STATUS_NO_MEMORY. */
+MUST_USE struct status indicator_json_to_table(struct slice text, struct buffer *out);
+
+#endif

@@ -1,0 +1,89 @@
+/*
+ * The table of stated types.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "indicator_type.h"
+
+#include <ctype.h>
+
+#include "text_span.h"
+
+#define KIND(name) (1U << (unsigned)FINDING_##name)
+
+static const char remarks[] = " comment text link other datetime reference ";
+
+/* Publishers call a bare host a URL, and an IP address a host. */
+static const struct {
+    unsigned kinds;
+    const char *names;
+} rows[] = {
+    {KIND(IP) | KIND(NETWORK),
+     " ip ipv4 ipv6 ipsrc ipdst ipaddr ipaddress ipv4addr ipv6addr ipv4address ipv6address ipport"
+     " cidr ipアドレス "},
+    {KIND(DOMAIN) | KIND(IP) | KIND(NETWORK),
+     " domain domainname host hostname fqdn ドメイン ホスト名 "},
+    {KIND(URL) | KIND(BARE_LINK) | KIND(DOMAIN) | KIND(IP), " url uri "},
+    {KIND(EMAIL) | KIND(DOMAIN),
+     " email emailsrc emailreplyto emailaddr emailaddress sender メールアドレス "},
+    {KIND(SHA256), " sha256 sha256hash filesha256 filehashsha256 hash filehash file ハッシュ値 "},
+    {0,
+     " filename filenames filepath path attachment emailattachment malwaresample pdb process mutex"
+     " regkey registry registrykey useragent yara sigma snort subject emailsubject emaildst"
+     " recipient messageid emailmessageid targetemail targetuser targetmachine username"
+     " whoisregistrantemail dnssoaemail authentihash sha3256 sha512256 x509fingerprintsha256"
+     " dateiname betreff ファイル名 添付ファイル 添付ファイル名 件名 "},
+    {0, remarks},
+};
+
+struct slice indicator_name(struct slice text, char out[INDICATOR_NAME_SIZE])
+{
+    size_t size = 0;
+    while (begins(text, "\uFEFF")) {
+        text = after(text, strlen("\uFEFF"));
+    }
+    for (size_t i = 0; i < text.size && size < INDICATOR_NAME_SIZE; i++) {
+        const unsigned char byte = ((const unsigned char *)text.data)[i];
+        if (isalnum(byte) || byte >= 0x80) {
+            out[size++] = (char)tolower(byte);
+        }
+    }
+    return (struct slice){out, size};
+}
+
+unsigned indicator_type_kinds(struct slice type)
+{
+    char buffer[INDICATOR_NAME_SIZE];
+    const struct slice name = indicator_name(type, buffer);
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (is_listed(name, rows[i].names)) {
+            return rows[i].kinds;
+        }
+    }
+    return INDICATOR_KINDS_ANY;
+}
+
+bool indicator_type_is_remark(struct slice type)
+{
+    return is_listed(type, remarks);
+}
+
+size_t indicator_type_split(struct typed_value whole, struct typed_value out[2])
+{
+    struct typed_value halves[2] = {whole};
+    size_t count = 0;
+    if (has(whole.type, "|") && has(whole.value, "|")) {
+        /* A file's name may have a bar too, but the second half never has. */
+        const char *bar = memrchr(whole.value.data, '|', whole.value.size);
+        halves[0].type = before(whole.type, "|");
+        halves[0].value.size = (size_t)(bar - (const char *)whole.value.data);
+        halves[1] = (struct typed_value){after(whole.type, halves[0].type.size + 1),
+                                         after(whole.value, halves[0].value.size + 1)};
+    }
+    for (size_t i = 0; i < 2; i++) {
+        if (indicator_type_is_searchable(halves[i].type)) {
+            out[count++] = halves[i];
+        }
+    }
+    return count;
+}
