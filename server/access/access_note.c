@@ -214,7 +214,8 @@ static void describe_wave(struct note *note, const void *params)
 static void describe_indicators(struct note *note, const void *params)
 {
     const struct rpc_indicator_query *query = params;
-    add_criterion(note, slice_of("indicators"), slice_cut(query->text, RPC_ACCESS_TARGET_SIZE_MAX));
+    const struct slice list = query->document.size > 0 ? query->document : query->text;
+    add_criterion(note, slice_of("indicators"), slice_cut(list, RPC_ACCESS_TARGET_SIZE_MAX));
     note->entry.since_ms = query->since_ms;
     note->entry.until_ms = query->until_ms;
 }

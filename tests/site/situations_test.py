@@ -896,6 +896,22 @@ def test_reply_to_in_a_case(one: Gateway) -> None:
              lambda: one.site.node.call("case.show", {"case": case})["observables"][0]["messages"] == 1)
 
 
+def test_reply_to_in_a_list(one: Gateway) -> None:
+    """It is seen where the log has it, and noted where the log has only its domain, in any order of the list."""
+    one.feed(["CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID=1 ESAICID=101 "
+              f"start=Tue Jun  3 10:00:00 2025 end=Tue Jun  3 10:00:01 2025 suser=mia@partner.test duser={ANN} "
+              "act=DELIVERED ESAReplyTo=boss@fraud.test"])
+    one.feed(at(0, *arrives(2, "Pay", BOB), "MID 2 SDR: Domains for which SDR is requested: "
+                "header-from: partner.test, reply-to: swindle.test", *leaves(2), scanned(3, "listed.exe")))
+    answer = one.site.node.call("report.indicators", {"text": "boss@fraud.test"})
+    one.same("the address", (answer["rows"][0]["messages"], gaps_in(answer)), (1, {}))
+    one.finds(answer["rows"][0]["query"], 1)
+    values = ["boss@fraud.test", "boss@swindle.test", "e" * 64, f"{b'listed.exe3'.hex():0>64}"]
+    for order in (values, values[::-1]):
+        one.same("the notes", gaps_in(one.site.node.call("report.indicators", {"text": "\n".join(order)})),
+                 {"lacks_reply_address": True, "lone_scans": 1})
+
+
 @pytest.mark.alone
 def test_reply_to_in_a_watch(one: Gateway) -> None:
     """The mail with another address is stored first, so the alerter has passed it."""

@@ -93,7 +93,7 @@ def local_garbage(cluster, rng):
 
 
 WRONG = [None, True, -1, 1 << 63, 1.5, "x" * 70000, "\0", b"\xff\xfe", [], [1, 2], {}, {"a": 1}, [[[[[[]]]]]]]
-LONG_TEXTS = {("report.indicators", "text"), ("watch.add", "indicators")}
+LONG_TEXTS = {("report.indicators", "text"), ("report.indicators", "document"), ("watch.add", "indicators")}
 
 
 def wrong_types(cluster, rng):

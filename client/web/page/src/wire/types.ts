@@ -632,6 +632,7 @@ export interface Tables {
     layout?: number;
     since?: Time;
     until?: Time;
+    document?: string;
   };
   indicator_hits: {
     rows: IndicatorRow[];
@@ -912,6 +913,7 @@ export interface Tables {
     value: string;
     internal: boolean;
     stood: string;
+    doubt: string;
   };
   pivot_ask: {
     observables?: Observable[];
