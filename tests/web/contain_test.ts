@@ -273,6 +273,16 @@ test('indicators: a long file in UTF-16 is sent whole, and its hits come first',
   });
 });
 
+test('indicators: JSON is sent uncut, without a sample that would not fit', async () => {
+  await stage.visit({ at: 'cases', who: 'analyst' }, async page => {
+    const attributes = [{ value: 'a.example', data: 'A'.repeat(2 << 20) }, { value: 'seen-5.example' }];
+    const buffer = Buffer.from(`{"Event": {"Attribute": ${JSON.stringify(attributes)}}}`);
+    await page.getByRole('button', { name: 'Look up indicators' }).click();
+    await page.getByLabel('File of indicators').setInputFiles({ name: 'a.json', mimeType: 'text/plain', buffer });
+    await page.getByText('Seen: 1 of 2 indicators.').waitFor();
+  });
+});
+
 test('at 1366 px no cell of a case runs into the next', async () => {
   const at = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
   await stage.visit({ at, who: 'analyst', width: 1366, height: 768 }, async page => {

@@ -86,6 +86,19 @@ test('an own domain and a file name are not ticked in a pasted mail', async () =
   });
 });
 
+test('a doubtful value is sent for a verdict only once it is ticked', async () => {
+  await stage.visit({ who: 'analyst', at: CASE }, async page => {
+    const asking = (value: string) =>
+      page.waitForResponse(one => one.request().postData()?.includes(`"value":"${value}"`) ?? false);
+    const sure = asking('sure.example');
+    await page.getByRole('main').locator('textarea').fill('payslip.zip sure.example');
+    await page.getByRole('checkbox', { name: /sure\.example/ }).scrollIntoViewIfNeeded();
+    await sure;
+    assert.ok(!JSON.stringify(stage.calls('pivot.verdicts')).includes('payslip'));
+    await Promise.all([asking('payslip.zip'), page.getByRole('checkbox', { name: /payslip/ }).check()]);
+  });
+});
+
 test('blocking an own domain needs a tick, and what is blocked says so', async () => {
   await stage.visit({ who: 'admin', at: 'cases' }, async page => {
     await page.getByRole('button', { name: 'Set domains' }).click();

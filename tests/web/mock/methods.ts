@@ -262,7 +262,12 @@ export function findObservables(text: string): Found[] {
     ['domain', /\b(?:[a-z0-9-]+\.)+(?:example|com|org|net|edu|zip)\b/gi],
   ];
   const all = patterns.flatMap(([type, pattern]) =>
-    (plain.match(pattern) ?? []).map(value => ({ type, value, stood: value })),
+    (plain.match(pattern) ?? []).map(value => ({
+      type,
+      value,
+      stood: value,
+      ...(type === 'domain' && value.endsWith('.zip') && !plain.includes(`//${value}`) ? { doubt: 'file' } : {}),
+    })),
   );
   return sketch([...new Map(all.map(one => [one.value, one])).values()]);
 }

@@ -63,7 +63,11 @@ const copy = (state: HeldCopy['state'], mid: number, id: number, quarantine = 'P
     subject: '<b>Confirm</b> your details',
   });
 
-function lookUp({ text = '', more }: Params<'report.indicators'>): Result<'report.indicators'> {
+function lookUp({ text = '', more, document, layout = 0 }: Params<'report.indicators'>): Result<'report.indicators'> {
+  if (document) {
+    const attributes: { value: string }[] = JSON.parse(document).Event.Attribute;
+    return { ...lookUp({ text: attributes[layout]?.value ?? '' }), layout: (layout + 1) % attributes.length };
+  }
   const lines = (text.match(more ? /.*\n/g : /.*\n|.+/g) ?? []).slice(0, LINES_MAX);
   const values = lines.map(line => line.trim().replaceAll('[.]', '.')).filter(Boolean);
   const unread = values.filter(value => !value.includes('.'));

@@ -1,6 +1,6 @@
 /*
- * Observables found in pasted text, on the node itself: shown with ticks, what is clean, common, the site's own or
- * rather a file not ticked.
+ * Observables that the node finds in pasted text, with ticks. What is clean, common, the site's own or doubtful is not
+ * ticked. A doubtful value may be somebody's name, so its verdict is asked for only once it is ticked.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -19,11 +19,7 @@ import { verdictOf } from './verdicts';
 
 const TYPED_MS = 300;
 
-/* These endings are domains, too. In a link, it is one. */
-function mayBeFile({ type, value }: Found, all: Found[] = []): boolean {
-  const isLinked = all.some(one => one.type === 'url' && one.value.split('/')[2]?.split(/[:@]/).includes(value));
-  return type === 'domain' && /\.(zip|mov|sh|py)$/.test(value) && !isLinked;
-}
+const doubts: Record<string, 'may_be_file' | 'may_have_words'> = { file: 'may_be_file', words: 'may_have_words' };
 
 export function FoundInText({ text, to, onDone }: { text: string; to: Case | null; onDone: () => void }) {
   const [found, setFound] = useState<Found[]>();
@@ -45,7 +41,8 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
     return () => clearTimeout(timer);
   }, [text]);
 
-  const doubtOf = (one: Found) => (own.find(one) ? t('own_domain') : mayBeFile(one, found) && t('may_be_file'));
+  const doubtOf = (one: Found) =>
+    own.find(one) ? t('own_domain') : one.doubt && t(doubts[one.doubt] ?? 'may_be_no_domain');
   const ticked = (one: Found) => {
     const disposition = verdictOf(one).value?.disposition ?? '';
     const isHarmless = one.internal || ['clean', 'common'].includes(disposition);
@@ -70,9 +67,9 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
                 disabled={isIn(to, one)}
                 onChange={event => setChosen({ ...chosen, [one.value]: event.currentTarget.checked })}
               />
-              <VerdictMark of={one} brief />
-              <span title={one.stood === one.value ? undefined : one.stood}>
-                <Foreign text={one.value} short />
+              {!one.doubt || chosen[one.value] ? <VerdictMark of={one} brief /> : <span class="v" />}
+              <span title={one.stood === one.value ? undefined : one.doubt ? one.value : one.stood}>
+                <Foreign text={one.doubt ? one.stood : one.value} short />
               </span>
               <span class={doubtOf(one) ? 'tag' : 'dim'}>
                 {isIn(to, one) ? t('in_the_case') : doubtOf(one) || word('type', one.type)}

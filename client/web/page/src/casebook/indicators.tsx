@@ -1,6 +1,6 @@
 /*
  * A list of indicators, pasted or from a file, and those of them that the logs have. The node reads the list, a part
- * at a time: each begins with what it left of the one before.
+ * at a time: each begins with what it left of the one before. JSON cannot be cut, so each call has all of it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -24,6 +24,11 @@ const ROWS_MAX = 20_000;
 const SHOWN_MAX = 500;
 const UNREAD_MAX = 10;
 const FILE_SIZE_MAX = 64 << 20;
+const DOCUMENT_SIZE_MAX = 900 << 10;
+
+/* The bulky properties of STIX and MISP that say nothing about what is looked up. */
+const PROSE =
+  /^(description|comment|data|payload_bin|external_references|kill_chain_phases|extensions|object_marking_refs|created|created_by_ref|modified|valid_from|uuid|timestamp|category|distribution|\w+_id|x_\w+|Tag|Galaxy|RelatedEvent|Sighting|EventReport)$/;
 
 interface Lookup {
   rows: IndicatorRow[];
@@ -41,10 +46,36 @@ async function textOf(file: File): Promise<string> {
   const [first, second] = bytes;
   const encoding = first === 0xff || second === 0 ? 'utf-16le' : first === 0xfe || first === 0 ? 'utf-16be' : 'utf-8';
   const text = new TextDecoder(encoding).decode(bytes);
-  if (text.includes('\0') || text.startsWith('%PDF')) {
+  if (text.startsWith('%PDF-')) {
+    /* The node names the format by its beginning. */
+    return '%PDF-';
+  }
+  if (text.includes('\0')) {
     throw new CallError(code.invalid, t('indicators_no_text'));
   }
   return text;
+}
+
+const fits = (document: string) => new Blob([JSON.stringify(document)]).size <= DOCUMENT_SIZE_MAX;
+
+function withoutProse(document: string): string {
+  try {
+    return JSON.stringify(JSON.parse(document), (key, value) => (PROSE.test(key) ? undefined : value));
+  } catch {
+    return document;
+  }
+}
+
+/* Undefined unless the list is JSON. */
+function documentOf(list: string): string | undefined {
+  if (!/^[\s[]*\{\s*["}]/.test(list)) {
+    return undefined;
+  }
+  const document = fits(list) ? list : withoutProse(list);
+  if (!fits(document)) {
+    throw new CallError(code.invalid, t('indicators_too_large'));
+  }
+  return document;
 }
 
 /* `show` says whether the answer is still wanted. */
@@ -52,9 +83,11 @@ async function lookUp(list: string, range: Range | undefined, show: (found: Look
   const period = range && { since: range.from, until: new Date(Date.parse(range.until) - 1).toISOString() };
   const rows = new Map<string, IndicatorRow>();
   const found: Lookup = { rows: [], unreadCount: 0, unread: [], isDone: false };
+  const document = documentOf(list);
   for (let at = 0, layout = 0; show({ ...found }) && !found.isDone; ) {
     const text = list.slice(at, at + PART).replace(/[\ud800-\udbff]$/, '');
-    const answer = await read('report.indicators', { text, more: at + PART < list.length, layout, ...period });
+    const part = document ? { document } : { text, more: at + PART < list.length };
+    const answer = await read('report.indicators', { ...part, layout, ...period });
     const size = text.length - (answer.rest?.length ?? 0);
     for (const row of answer.rows ?? []) {
       rows.set(row.query, row);
@@ -67,7 +100,7 @@ async function lookUp(list: string, range: Range | undefined, show: (found: Look
     found.rows = [...rows.values()];
     found.unreadCount += answer.unread_count ?? 0;
     found.unread = [...found.unread, ...(answer.unread ?? [])].slice(0, UNREAD_MAX);
-    found.isDone = at >= list.length || !text;
+    found.isDone = document ? layout === 0 : at >= list.length || !text;
   }
 }
 
@@ -122,7 +155,7 @@ function Found({ of: { rows, unread, unreadCount, isDone }, range }: { of: Looku
       <div class="foot grid tighter">
         <p class="row" role="status">
           {isDone
-            ? t('indicators_seen', { hits: hits.length, n: rows.length })
+            ? t(rows.length > 0 ? 'indicators_seen' : 'indicators_none', { hits: hits.length, n: rows.length })
             : t('indicators_busy', { n: rows.length })}
           {isDone && observables.length > 0 && observables.length <= SHOWN_MAX && (
             <Button kind="link" does="case.add" onPress={() => add(observables)}>
