@@ -7,11 +7,15 @@
 
 #include <stdlib.h>
 
+#include "catalogue/indicators.h"
 #include "protocol/indicators.h"
-#include "reports/case_trend.h"
+#include "protocol/observable_table.h"
 
 /* Of a list's lines, with comments; and of its indicators, with repeated ones. */
 #define LINES_MAX ((size_t)2 * STORE_INDICATORS_MAX)
+
+/* Of a line that a refusal quotes. A status holds it twice, as a value and in its text. */
+#define REFUSED_SIZE_MAX 64
 
 struct watch_entry {
     /* A message that matches has this key, or an overflow of its kind. */
@@ -50,16 +54,6 @@ static struct status add_entry(struct watch_set *set, struct watch_entry entry, 
     return status;
 }
 
-/* A case holds no network, but a list may. */
-static size_t choices_of(const struct observable *observable,
-                         struct search_choice out[CASE_CHOICES_MAX])
-{
-    *out = (struct search_choice){RECORD_KEY_NETWORK, observable->value};
-    return slice_equal(observable->type, slice_of("network"))
-               ? 1
-               : case_choices_of(observable->type, observable->value, RECORD_KEYS_LEVEL_MAX, out);
-}
-
 static struct status add_entries(struct watch_set *set, size_t watch, struct arena *arena)
 {
     const struct codec_list *list = &set->watches[watch].observables;
@@ -67,8 +61,9 @@ static struct status add_entries(struct watch_set *set, size_t watch, struct are
     for (size_t i = 0; !failed(status) && i < list->count; i++) {
         const struct case_observable *one = (const struct case_observable *)list->items + i;
         struct watch_entry entry = {.watch = watch, .added_ms = one->at_ms};
-        struct search_choice choices[CASE_CHOICES_MAX];
-        const size_t count = choices_of(&one->observable, choices);
+        struct search_choice choices[OBSERVABLE_KEYS_MAX];
+        const size_t count = observable_choices(one->observable.type, one->observable.value,
+                                                RECORD_KEYS_LEVEL_MAX, choices);
         for (size_t k = 0; !failed(status) && k < count; k++) {
             entry.choice = choices[k];
             status = add_entry(set, entry, arena);
@@ -85,7 +80,7 @@ struct status watch_set_init(struct watch_set *set, struct codec_list watched, s
         count += set->watches[i].observables.count;
     }
     set->terms = arena_alloc(arena, set->count, sizeof *set->terms);
-    set->entries = arena_try_alloc(arena, CASE_CHOICES_MAX * count, sizeof *set->entries);
+    set->entries = arena_try_alloc(arena, OBSERVABLE_KEYS_MAX * count, sizeof *set->entries);
     if (set->entries == NULL) {
         return fail(STATUS_NO_MEMORY, "read a watch");
     }
@@ -190,14 +185,10 @@ struct status watch_set_match(const struct watch_set *set, const struct record_v
 void watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
                      struct buffer *out)
 {
-    const struct search_choice *indicator = &hit->indicator;
-    const bool is_address =
-        indicator->kind == RECORD_KEY_SENDER || indicator->kind == RECORD_KEY_FROM;
-    const char *key = is_address ? "from" : key_row_get(indicator->kind)->text_name;
     if (watch->search.size > 0) {
         buffer_append(out, watch->search.data, watch->search.size);
     } else {
-        search_value_print(out, slice_of(key), indicator->text);
+        observable_search_print(&hit->indicator, 1, out);
     }
     buffer_print(out, " class:%s", is_web ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL);
 }
@@ -214,16 +205,16 @@ struct status watch_check_search(struct slice text, struct arena *arena)
         return status;
     }
     if (terms.since.size > 0 || terms.until.size > 0) {
-        return fail(STATUS_INVALID, "a watch is about new messages\nLeave out since: and until:.");
+        return fail_as(STATUS_INVALID, CODED_WATCH_SEARCH_PERIOD());
     }
     if (terms.count == 0 || terms.count == SEARCH_TERMS_MAX) {
-        return fail(STATUS_INVALID, "a watched search has 1 to %d criteria", SEARCH_TERMS_MAX - 1);
+        return fail_as(STATUS_INVALID, CODED_WATCH_SEARCH_CRITERIA(SEARCH_TERMS_MAX - 1));
     }
     watch_hit_print(&(struct watch_view){.search = text}, &(struct watch_hit){0}, false, &search);
     status = search_terms_parse(buffer_slice(&search), arena, &narrowed);
     buffer_release(&search);
     if (!failed(status) && narrowed.count != terms.count + 1) {
-        return fail(STATUS_INVALID, "the search is not complete\nCheck its quotes and its end.");
+        return fail_as(STATUS_INVALID, CODED_WATCH_SEARCH_INCOMPLETE());
     }
     return status;
 }
@@ -250,8 +241,7 @@ static size_t sort_unique(struct observable *all, size_t count)
 
 static struct status too_long(void)
 {
-    return fail(STATUS_INVALID, "a list has at most %d indicators and %zu lines",
-                STORE_INDICATORS_MAX, LINES_MAX);
+    return fail_as(STATUS_INVALID, CODED_WATCH_LIST_TOO_LONG(STORE_INDICATORS_MAX, LINES_MAX));
 }
 
 /* `out` has room for LINES_MAX. */
@@ -275,10 +265,11 @@ static struct status keep_entry(const struct indicator_entry *entry, struct aren
 struct status watch_read_indicators(struct slice text, struct arena *arena, struct codec_list *out,
                                     struct watch_skipped *skipped)
 {
-    struct indicator_list list = {.text = text};
+    struct buffer table = {0};
+    struct status status = indicator_format_convert(text, false, &table);
+    struct indicator_list list = {.text = table.size > 0 ? buffer_slice(&table) : text};
     *out = (struct codec_list){.items = arena_alloc(arena, LINES_MAX, sizeof(struct observable))};
     *skipped = (struct watch_skipped){0};
-    struct status status = OK;
     for (size_t lines = 0; !failed(status) && list.text.size > 0;) {
         struct arena scratch = {0};
         struct indicator_entry entry = {0};
@@ -290,6 +281,7 @@ struct status watch_read_indicators(struct slice text, struct arena *arena, stru
         }
         arena_release(&scratch);
     }
+    buffer_release(&table);
     if (failed(status)) {
         return status;
     }
@@ -297,8 +289,9 @@ struct status watch_read_indicators(struct slice text, struct arena *arena, stru
     if (out->count > STORE_INDICATORS_MAX) {
         return too_long();
     }
-    return out->count > 0
-               ? OK
-               : fail(STATUS_INVALID, "the list has no indicator\nGive a domain, link, IP "
-                                      "address, mail address or SHA-256 on each line.");
+    if (out->count == 0 && skipped->count > 0) {
+        return fail_as(STATUS_INVALID,
+                       CODED_WATCH_LIST_UNREAD(slice_cut(skipped->first, REFUSED_SIZE_MAX)));
+    }
+    return out->count > 0 ? OK : fail_as(STATUS_INVALID, CODED_WATCH_LIST_EMPTY());
 }
