@@ -54,7 +54,7 @@ void feed_losses_report(void *context, const char *name, enum log_keep reason)
 void feed_losses_report_skip(void *context, const char *path, enum log_skip skip, const char *why)
 {
     struct feed_losses *losses = context;
-    losses->unreadable_parts += skip == LOG_SKIP_UNREADABLE;
+    losses->unreadable_parts += skip >= LOG_SKIP_FOREIGN;
     (void)fprintf(stderr, "muster-feed: %s%s%s: %s\n", feed_options_input_name(losses->options),
                   path[0] == '\0' ? "" : "/", path, why);
 }

@@ -14,7 +14,7 @@
 #include "feed_options.h"
 #include "tail/log_follow.h"
 
-#define FEED_WRAPPED_ADVICE "; export it as CSV or JSON, with the lines in a column _raw or message"
+#define FEED_WRAPPED_ADVICE "; export it as JSON, or as CSV with a header"
 
 /* Zero-initialised but for `options`. */
 struct feed_losses {

@@ -674,6 +674,7 @@ static struct status choose_files(struct feed *feed)
         .on_kept = feed_losses_report,
         .context = &feed->losses,
         .subfolder = feed->options.subfolder,
+        .date_order = feed->options.date_order,
         .is_followed = feed->options.follow,
         .stop = &stop,
         .on_skip = feed_losses_report_skip,

@@ -13,6 +13,7 @@
 #define FALLS_MIN 3
 #define FALLS_SPAN_MS UINT64_C(86400000)
 #define WHOLE_SIZE (UINT64_C(256) << 10) /* The beginning of the input is looked at whole. */
+#define TWIN_SPAN_MS 60000
 #define SAMPLE_SHARE 100
 #define MID_GAP_MAX 100 /* From one file of a gateway to its next. */
 
@@ -34,6 +35,7 @@ static struct feed_mixture_host *find_host(struct feed_mixture *mixture, struct 
 
 static void forget_numbers(struct feed_mixture_host *host)
 {
+    host->header_count++;
     host->mids.number = 0;
     host->icids.number = 0;
 }
@@ -68,12 +70,31 @@ static bool add_path(struct feed_mixture_host *host, struct slice line,
            (mid <= last_mid || mid - last_mid > MID_GAP_MAX);
 }
 
-static void warn(struct slice host)
+/* Whether a recent line has given this MID another connection or sender. ICID 0 is the gateway's own rewriting. */
+static bool add_fact(struct feed_mixture *mixture, const struct feed_mixture_host *host, const struct mail_event *event, uint64_t at_ms)
 {
+    if ((event->kind != MAIL_START && event->kind != MAIL_FROM) || !event->has_mid || event->icid == 0 || at_ms == 0) {
+        return false;
+    }
+    const uint64_t parts[] = {host->name_hash, host->header_count, event->mid, event->kind};
+    const struct feed_fact fact = {scan_hash((struct slice){parts, sizeof(parts)}),
+                                   event->kind == MAIL_START ? event->icid : scan_hash(event->text), at_ms};
+    struct feed_fact *slot = &mixture->facts[fact.key % FEED_MIXTURE_RECENT];
+    const bool differs = slot->key == fact.key && slot->value != fact.value && at_ms < slot->at_ms + TWIN_SPAN_MS && slot->at_ms < at_ms + TWIN_SPAN_MS;
+    *slot = fact;
+    return differs;
+}
+
+static void warn(struct feed_mixture_host *known, struct slice host)
+{
+    if (known->is_reported) {
+        return;
+    }
+    known->is_reported = true;
     const struct slice name = syslog_is_host(host) ? host : slice_of("one appliance");
     (void)fprintf(stderr,
                   "muster-feed: warning: the lines of %.*s seem to be those of several gateways: "
-                  "their MIDs or ICIDs are interleaved. They get one serial number, and messages "
+                  "their MIDs or ICIDs are interleaved or used twice. They get one serial number, and messages "
                   "with the same MID are merged. Read each gateway's lines by themselves, or with "
                   "its own host in front.\n",
                   SLICE_ARG(name));
@@ -93,6 +114,10 @@ static bool read_line(struct feed_mixture *mixture, struct slice line)
     if (event.kind == MAIL_VERSION) {
         forget_numbers(host);
     }
+    if (add_fact(mixture, host, &event, frame.time.ms)) {
+        warn(host, frame.host);
+        return true;
+    }
     if (!is_message && event.kind != MAIL_ICID_NEW) {
         return false;
     }
@@ -102,9 +127,8 @@ static bool read_line(struct feed_mixture *mixture, struct slice line)
     }
     const bool is_mixed = is_other_log || series->fall_count >= FALLS_MIN;
     mixture->is_suspect = true;
-    if (is_mixed && !host->is_reported) {
-        host->is_reported = true;
-        warn(frame.host);
+    if (is_mixed) {
+        warn(host, frame.host);
     }
     return is_mixed;
 }
@@ -114,17 +138,13 @@ bool feed_mixture_read(struct feed_mixture *mixture, struct slice chunk)
     struct slice line;
     bool is_mixed = false;
     mixture->size += chunk.size;
-    if (!mixture->is_suspect && mixture->sampled_size > WHOLE_SIZE + mixture->size / SAMPLE_SHARE) {
-        /* The chunk may have a header. */
-        for (size_t i = 0; i < mixture->host_count; i++) {
-            forget_numbers(&mixture->hosts[i]);
-        }
-        return false;
-    }
-    mixture->sampled_size += chunk.size;
+    const bool is_sample = mixture->is_suspect || mixture->sampled_size <= WHOLE_SIZE + mixture->size / SAMPLE_SHARE;
+    mixture->sampled_size += is_sample ? chunk.size : 0;
     mixture->is_suspect = false;
     while (scan_until(&chunk, "\n", &line)) {
-        is_mixed |= read_line(mixture, line);
+        if (is_sample || scan_contains(line, "Start MID ") || scan_contains(line, "Version: ")) {
+            is_mixed |= read_line(mixture, line);
+        }
     }
     return is_mixed;
 }

@@ -6,7 +6,10 @@
  * again. A reset does that once, and a header line between two numbers explains it. Wazuh's archives.log
  * names the file that a line came from: there it is enough that another file does not continue the MIDs.
  *
- * Of a large input only samples are looked at, so that reading is not slowed.
+ * One MID with two connections or two senders within a minute is a sign by itself: no reset is so quick.
+ *
+ * Each line that begins a message is looked at. Of the other lines of a large input only samples are, so
+ * that reading is not slowed.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -23,7 +26,17 @@ struct feed_series {
     uint64_t fall_ms;
 };
 
+#define FEED_MIXTURE_RECENT 4096
+
+/* A recent line that a message has only once. */
+struct feed_fact {
+    uint64_t key; /* A hash of the host, its header, the MID and the kind of line. */
+    uint64_t value;
+    uint64_t at_ms;
+};
+
 struct feed_mixture_host {
+    uint64_t header_count;
     uint64_t name_hash;
     uint64_t path_hash; /* Of the file that the last MID came from; 0: unknown. */
     struct feed_series mids;
@@ -35,6 +48,7 @@ struct feed_mixture_host {
 struct feed_mixture {
     struct feed_mixture_host hosts[MAIL_APPLIANCES_MAX];
     size_t host_count;
+    struct feed_fact facts[FEED_MIXTURE_RECENT];
     uint64_t size;
     uint64_t sampled_size;
     bool is_suspect; /* A number fell in the last chunk. */

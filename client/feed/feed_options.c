@@ -36,6 +36,7 @@ enum option_key {
     OPTION_SERIAL,
     OPTION_FLUSH_AFTER,
     OPTION_YEAR,
+    OPTION_DATE_ORDER,
     OPTION_GIVE_UP_AFTER,
     OPTION_DRY_RUN,
     OPTION_PRINT,
@@ -97,6 +98,7 @@ static const struct argp_option options[] = {
      "Submit a message as incomplete if the log does not mention it for this long (600)", 0},
     {"year", OPTION_YEAR, "YEAR", 0, "Year for dates that have none (the most recent that fits)",
      0},
+    {"date-order", OPTION_DATE_ORDER, "dmy|mdy", 0, "Whether 6/3/2025 in an export is 6 March (dmy) or June 3 (mdy)", 0},
     {"batch", OPTION_BATCH, "N", 0, "Records in one request, up to 1000 (500)", 0},
     {"give-up-after", OPTION_GIVE_UP_AFTER, "SECONDS", 0,
      "Stop retrying after this long; 0: never (60, never with --follow)", 0},
@@ -255,6 +257,14 @@ static void set_encoding(struct argp_state *state, const char *text, struct feed
     }
 }
 
+static void set_date_order(struct argp_state *state, const char *text, struct feed_options *out)
+{
+    if (strcmp(text, "dmy") != 0 && strcmp(text, "mdy") != 0) {
+        argp_error(state, "--date-order must be dmy or mdy, not '%s'", text);
+    }
+    out->date_order = text[0] == 'd' ? SIEM_DATE_DAY_FIRST : SIEM_DATE_MONTH_FIRST;
+}
+
 static void set_fields(struct argp_state *state, const char *text, struct feed_options *out)
 {
     if (!access_w3c_columns(slice_of(text), out->mail_logs.columns)) {
@@ -391,6 +401,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_FORCE_TIMEZONE: add_zones(state, text, MAIL_ZONE_FORCED, out); return 0;
     case OPTION_SUBFOLDER: set_subfolder(text, out); return 0;
     case OPTION_HOST_AS_SERIAL: out->mail_logs.names_unknown = true; return 0;
+    case OPTION_DATE_ORDER: set_date_order(state, text, out); return 0;
     case OPTION_ENCODING: set_encoding(state, text, out); return 0;
     case OPTION_FIELDS: set_fields(state, text, out); return 0;
     case OPTION_SKIP_ALLOWED: out->mail_logs.skip_allowed = true; return 0;

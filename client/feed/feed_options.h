@@ -11,6 +11,7 @@
 
 #include "assemble/input.h"
 #include "client/connection.h"
+#include "parse/siem_time.h"
 #include "syslog_server.h"
 
 #define FEED_BATCH_DEFAULT 500
@@ -23,6 +24,7 @@ struct feed_options {
     const char *path; /* "-": standard input. */
     const char *checkpoint_path;
     const char *subfolder; /* Of archives; NULL: all. */
+    enum siem_date_order date_order;
     bool follow;
     bool remove;         /* Files of a folder, when the cluster has what they say. */
     bool remove_unknown; /* Even logs with lines that were not understood. */

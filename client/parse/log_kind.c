@@ -12,6 +12,7 @@
 #include "siem_csv.h"
 #include "siem_json.h"
 #include "siem_line.h"
+#include "siem_text.h"
 #include "text_scan.h"
 
 #define UTF16_SAMPLE_SIZE 16
@@ -19,7 +20,6 @@
 #define TAR_MARK_AT 257
 #define FOOTER_LINES 2     /* "End Logfile" and "Logfile rolled over" stand in any log. */
 #define LINES_MAX 200      /* Looked at: a log may begin with lines of something else. */
-#define TITLE_LINES_MAX 10 /* Above the header of a table. */
 #define TABLE_ROWS_MIN 2
 #define EARLY_LINES_MIN 2 /* UDP may have swapped one pair. */
 #define EARLY_SHARE 4     /* One landmark in so many. */
@@ -42,6 +42,7 @@ static const struct {
     [LOG_KIND_TAR] = {"a tar archive", LOG_CLASS_ARCHIVE, NULL},
     [LOG_KIND_JSON] = {"an export in JSON", LOG_CLASS_EXPORT, NULL},
     [LOG_KIND_CSV] = {"an export in CSV", LOG_CLASS_EXPORT, NULL},
+    [LOG_KIND_TEXT] = {"an export of Loki or Grafana", LOG_CLASS_EXPORT, NULL},
     [LOG_KIND_RAW] = {"a mail log with the newest line first", LOG_CLASS_EXPORT, NULL},
     [LOG_KIND_WRAPPED] = {"a log whose lines are wrapped in quotes, XML or unknown columns",
                           LOG_CLASS_OTHER, NULL},
@@ -72,33 +73,12 @@ static bool has_zeros_at(struct slice head, size_t parity)
     return fits;
 }
 
-/* A title or a header: neither a line of a log nor one of syslog, into which a stranger may write anything. */
-static bool may_be_header(struct slice line)
-{
-    struct mail_time time;
-    struct line_kind what = line_kind_of(line);
-    return what.kind == LOG_KIND_UNKNOWN && !what.has_frame && !scan_begins(line, "<") &&
-           !mail_time_scan(&line, &time);
-}
-
-static bool has_csv_header(struct slice head)
-{
-    struct slice line;
-    for (size_t i = 0; i <= TITLE_LINES_MAX && scan_line(&head, &line) && may_be_header(line);
-         i++) {
-        if (siem_csv_is_header(line)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Whether a header has several columns, and each whole line below it has as many. */
 static bool is_table(struct slice head)
 {
     struct slice header;
     struct slice line;
-    if (!scan_line(&head, &header) || !may_be_header(header)) {
+    if (!scan_line(&head, &header) || !siem_csv_may_be_header(header)) {
         return false;
     }
     for (const char *delimiter = ",;\t"; *delimiter != '\0'; delimiter++) {
@@ -286,7 +266,10 @@ static enum log_kind kind_of_text(struct slice head)
     if (scan_begins(head, "__CURSOR=")) {
         return LOG_KIND_JOURNAL;
     }
-    if (has_csv_header(head)) {
+    if (siem_text_begins(head)) {
+        return LOG_KIND_TEXT;
+    }
+    if (siem_csv_find_header(head, &(struct siem_csv){0})) {
         return LOG_KIND_CSV;
     }
     const enum log_kind kind = kind_of_lines(head);
@@ -342,7 +325,7 @@ enum log_kind log_kind_within(struct slice head)
     struct buffer lines = {0};
     struct slice line;
     for (size_t i = 0; kind == LOG_KIND_JSON && i < LINES_MAX && scan_line(&head, &line); i++) {
-        if (!siem_line_unwrap(line, &lines) && i == 0) {
+        if (!siem_line_unwrap(line, &lines) && i == 0 && (!scan_begins(line, "{") || !scan_contains(line, "}"))) {
             break;
         }
     }

@@ -25,6 +25,7 @@ enum log_kind {
     LOG_KIND_TAR,
     LOG_KIND_JSON,    /* An export, see siem_json.h. */
     LOG_KIND_CSV,     /* An export, see siem_csv.h. */
+    LOG_KIND_TEXT,    /* An export, see siem_text.h. */
     LOG_KIND_RAW,     /* An export of bare lines: a mail log with the newest line first. */
     LOG_KIND_WRAPPED, /* Log lines within something else, which cannot be taken off. */
     LOG_KIND_JOURNAL, /* Of systemd, with one field on each line. */

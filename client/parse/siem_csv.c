@@ -7,7 +7,10 @@
 
 #include <ctype.h>
 
+#include "line_kind.h"
 #include "text_scan.h"
+
+#define TITLE_LINES_MAX 10 /* Above the header. */
 
 /* The last stands for a header of one column, whose rows are not divided. */
 static const char delimiters[] = {',', ';', '\t', '|', '\n'};
@@ -40,10 +43,21 @@ static bool scan_title(struct slice *rest, char delimiter, struct slice *out)
     return true;
 }
 
+/* Where there are no rows to judge by, a header is known by a title that ends with one of these words. */
 static bool is_line_title(struct slice title)
 {
-    struct siem_column column = siem_column_of(title);
-    return column.rank > 0 && column.field == SIEM_LINE;
+    static const char *const words[] = {"raw", "original", "log", "message", "msg", "rawmsg", "event"};
+    const struct siem_column column = siem_column_of(title);
+    struct slice word = siem_column_last_name(slice_of(column.name));
+    struct slice front;
+    while (scan_until(&word, "_", &front)) {
+    }
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        if (scan_is_caseless(word, words[i])) {
+            return strpbrk(column.name, " /,;|\t") == NULL;
+        }
+    }
+    return false;
 }
 
 /* 0 if the line is no header. */
@@ -97,35 +111,45 @@ size_t siem_csv_count(struct slice line, char delimiter)
     return count;
 }
 
+static void add_column(struct siem_csv *csv, struct buffer *columns, const struct siem_column *column)
+{
+    if (columns->size < SIEM_CSV_COLUMNS_MAX * sizeof(*column)) {
+        siem_rows_append(csv->rows, columns, column, sizeof(*column));
+    }
+}
+
 static void end_title_line(struct siem_csv *csv)
 {
     struct slice rest = bare(buffer_slice(&csv->text));
     struct slice title;
-    csv->delimiter = delimiter_of(rest);
-    while (csv->delimiter != 0 && scan_title(&rest, csv->delimiter, &title)) {
-        if (csv->column_count < SIEM_CSV_COLUMNS_MAX) {
-            csv->columns[csv->column_count] = siem_column_of(title);
-        }
+    const bool is_header = csv->delimiter != 0 && csv->title_line_count == 0;
+    csv->title_line_count -= csv->title_line_count > 0;
+    while (is_header && scan_title(&rest, csv->delimiter, &title)) {
+        const struct siem_column column = siem_column_of(title);
+        add_column(csv, &csv->columns, &column);
         csv->column_count++;
         csv->state = SIEM_CSV_CELL;
     }
     buffer_clear(&csv->text);
 }
 
-/* Exports that were joined repeat their header, perhaps with other columns. A row of data has a cell with a blank, as each
- * log line does, or one that begins with a digit. */
-static void note_title(struct siem_csv *csv, struct slice cell)
+static bool is_data(struct slice cell)
+{
+    return cell.size > 0 && (isdigit(*(const unsigned char *)cell.data) || siem_grade_of(cell) != SIEM_GRADE_NONE);
+}
+
+/* Exports that were joined repeat their header, perhaps with other columns. In a row of data, the column of the lines
+ * has a blank. */
+static void note_title(struct siem_csv *csv, struct slice cell, bool is_usual)
 {
     struct slice rest = bare(cell);
     struct slice title = {0};
     (void)scan_title(&rest, '\n', &title);
     const struct siem_column column = siem_column_of(title);
-    csv->is_data = column.rank == 0 && title.size > 0 &&
-                   (scan_contains(title, " ") || isdigit(*(const unsigned char *)title.data) != 0);
-    csv->names_line = csv->names_line || (column.rank > 0 && column.field == SIEM_LINE);
-    if (csv->index < SIEM_CSV_COLUMNS_MAX) {
-        csv->titles[csv->index] = column;
-    }
+    const bool names_line = column.hash == csv->rows->usual_hash || is_line_title(title);
+    csv->is_data = !names_line && ((is_usual && scan_contains(title, " ")) || is_data(title));
+    csv->names_line = csv->names_line || (names_line && title.size > 0);
+    add_column(csv, &csv->titles, &column);
 }
 
 static void end_cell(struct siem_csv *csv, bool is_last)
@@ -136,13 +160,18 @@ static void end_cell(struct siem_csv *csv, bool is_last)
     }
     value = scan_trim(value);
     csv->has_text = csv->has_text || value.size > 0;
+    struct siem_column column = {0};
+    const bool has_column = csv->index < csv->columns.size / sizeof(column);
+    if (has_column) {
+        memcpy(&column, csv->columns.data + csv->index * sizeof(column), sizeof(column));
+    }
     if (!csv->is_data) {
-        note_title(csv, value);
+        note_title(csv, value, column.hash == csv->rows->usual_hash);
     }
     if (csv->index >= csv->column_count) {
         csv->is_damaged = csv->is_damaged || value.size > 0;
-    } else if (csv->index < SIEM_CSV_COLUMNS_MAX) {
-        siem_rows_offer(csv->rows, csv->columns[csv->index], value);
+    } else if (has_column) {
+        siem_rows_offer(csv->rows, &column, value);
     }
     buffer_clear(&csv->text);
     csv->index++;
@@ -152,17 +181,20 @@ static void end_cell(struct siem_csv *csv, bool is_last)
 static void end_row(struct siem_csv *csv)
 {
     end_cell(csv, true);
-    if (csv->names_line && !csv->is_data && csv->index > 1) {
-        memcpy(csv->columns, csv->titles, sizeof(csv->columns));
+    if (csv->names_line && !csv->is_data && (csv->index > 1 || csv->column_count == 1)) {
+        const struct buffer former = csv->columns;
+        csv->columns = csv->titles;
+        csv->titles = former;
         csv->column_count = csv->index;
         siem_rows_clear(csv->rows);
-    } else if (!csv->has_text || is_line_title(buffer_slice(&csv->rows->values[SIEM_LINE]))) {
+    } else if (!csv->has_text) {
         siem_rows_clear(csv->rows);
     } else if (csv->is_damaged || csv->index < csv->column_count) {
         siem_rows_end_damaged(csv->rows);
     } else {
         siem_rows_end(csv->rows);
     }
+    buffer_clear(&csv->titles);
     csv->index = 0;
     csv->has_text = false;
     csv->is_damaged = false;
@@ -248,4 +280,71 @@ void siem_csv_finish(struct siem_csv *csv)
         siem_csv_read(csv, slice_of("\n"));
     }
     buffer_release(&csv->text);
+    buffer_release(&csv->columns);
+    buffer_release(&csv->titles);
+}
+
+bool siem_csv_may_be_header(struct slice line)
+{
+    struct mail_time time;
+    struct line_kind what = line_kind_of(line);
+    return what.kind == LOG_KIND_UNKNOWN && !what.has_frame && !scan_begins(line, "<") &&
+           !mail_time_scan(&line, &time);
+}
+
+/* The titles that are not empty; 0 if a cell is data. */
+static size_t count_titles(struct slice line, char delimiter)
+{
+    struct slice title;
+    size_t count = 0;
+    while (scan_title(&line, delimiter, &title)) {
+        if (is_data(title)) {
+            return 0;
+        }
+        count += title.size > 0;
+    }
+    return count;
+}
+
+/* Whether `table`, which begins with its header, has log lines, and most of its rows fit. The last may be cut. */
+static bool has_lines(struct slice table, char delimiter)
+{
+    struct siem_rows rows = {0};
+    struct siem_csv csv = {.rows = &rows, .delimiter = delimiter};
+    siem_csv_read(&csv, table);
+    siem_csv_finish(&csv);
+    siem_rows_release(&rows);
+    return rows.line_sizes[0] > 0 && rows.damaged <= rows.count;
+}
+
+/* How well `line` serves as the header of the `rest`; 0: not at all. One column without quotes is a plain log. */
+static size_t rate_header(struct slice line, struct slice rest, char delimiter)
+{
+    const struct slice table = {line.data, (size_t)((const char *)rest.data - (const char *)line.data) + rest.size};
+    if (delimiter == delimiter_of(line)) {
+        return 2 * siem_csv_count(line, delimiter) + 3;
+    }
+    const bool has_columns = delimiter == '\n' ? scan_contains(table, "\n\"") && count_titles(line, ',') == 1 && !scan_begins(line, "[") : siem_csv_count(line, delimiter) > 0;
+    const size_t count = has_columns ? count_titles(line, delimiter) : 0;
+    return count > 0 && has_lines(table, delimiter) ? 2 * count : 0;
+}
+
+bool siem_csv_find_header(struct slice head, struct siem_csv *out)
+{
+    struct slice line;
+    size_t best = 0;
+    for (size_t i = 0; i <= TITLE_LINES_MAX && scan_until(&head, "\n", &line) && siem_csv_may_be_header(bare(line)); i++) {
+        for (size_t k = 0; k < sizeof(delimiters); k++) {
+            const size_t rating = rate_header(bare(line), head, delimiters[k]);
+            if (rating > best) {
+                best = rating;
+                out->title_line_count = i;
+                out->delimiter = delimiters[k];
+            }
+        }
+        if (delimiter_of(bare(line)) != 0) {
+            break;
+        }
+    }
+    return best > 0;
 }

@@ -1,7 +1,7 @@
 /*
  * Decoding an export in CSV (RFC 4180), in chunks that may end anywhere.
  *
- * The header is the first line that names a column of log lines. It also shows the delimiter: a comma, a
+ * The header is the line of titles below which the rows fit and have log lines. The delimiter is a comma, a
  * semicolon, a tab or a bar. A row is damaged if it has text behind a closing quote, or other columns than the
  * header: its log line might have taken in a neighbour. A later header replaces the first.
  *
@@ -22,12 +22,13 @@ enum siem_csv_state {
     SIEM_CSV_QUOTE, /* Behind a quote within quotes. */
 };
 
-/* Zero-initialised but for `rows`. */
+/* Zero-initialised but for `rows`, and what siem_csv_find_header() sets. */
 struct siem_csv {
     struct siem_rows *rows;
     enum siem_csv_state state;
     char delimiter;
-    struct siem_column columns[SIEM_CSV_COLUMNS_MAX];
+    size_t title_line_count; /* Still to come before the header. */
+    struct buffer columns; /* struct siem_column */
     size_t column_count;
     size_t index; /* Of the cell being read. */
     bool has_text;
@@ -37,10 +38,16 @@ struct siem_csv {
     /* Whether the row so far is no header; whether it has the title of log lines; and its columns as a header. */
     bool is_data;
     bool names_line;
-    struct siem_column titles[SIEM_CSV_COLUMNS_MAX];
+    struct buffer titles;
 };
 
-/* Whether a line, without its end, is such a header. */
+/* Whether a text begins as such an export does. If so, `out` is prepared to decode it. */
+bool siem_csv_find_header(struct slice head, struct siem_csv *out);
+
+/* Neither a line of a log nor one of syslog, into which a stranger may write anything. */
+bool siem_csv_may_be_header(struct slice line);
+
+/* Whether a line, without its end, shows by itself that it is a header, by a title such as "message". */
 bool siem_csv_is_header(struct slice line);
 
 /* Of such a header with several columns; else 0. */

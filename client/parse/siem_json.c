@@ -1,5 +1,5 @@
 /*
- * The JSON decoder (RFC 8259): a state machine that keeps only keys, and the values of useful columns.
+ * The JSON decoder (RFC 8259): a state machine that keeps only the path and the current value.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,20 +11,14 @@
 #include "text_scan.h"
 
 #define FRONT_SIZE_MAX 512 /* Bytes in front of a row: a time and a tag. */
-#define TABLE_DEPTH 2      /* An array in the object at the top. */
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-/* Lists of rows in the answers of Elasticsearch, Kibana, Splunk and Graylog. */
-static const char *const lists[] = {"hits.hits", "rawResponse.hits.hits", "responses.hits.hits",
-                                    "results", "messages"};
+/* What an answer says of the search itself. It may quote a line. */
+static const char *const descriptions[] = {"query", "built_query", "used_indices", "highlight"};
 
-/* What those answers say of the search itself. It may quote a line. */
-static const char *const descriptions[] = {"query",        "built_query", "fields",
-                                           "used_indices", "schema",      "columns"};
-
-/* The tables of Splunk's json_rows, Graylog's scripting API, and Elasticsearch's SQL and ES|QL. */
-static const char *const titles[] = {"fields", "fields.name", "schema.name", "columns.name"};
-static const char *const tables[] = {"rows", "datarows", "values"};
+/* Lists of the titles of a table whose rows are arrays, and the keys of a title that is an object. */
+static const char *const title_lists[] = {"fields", "schema", "columns"};
+static const char *const title_keys[] = {"name", "columnname", "text"};
 
 static bool is_blank(char byte)
 {
@@ -91,7 +85,6 @@ static void give_up_row(struct siem_json *json, char byte)
     siem_rows_end_damaged(json->rows);
     buffer_clear(&json->text);
     buffer_clear(&json->bytes);
-    json->is_in_cells = false;
     json->depth = 0;
     json->path_size = 0;
     json->state = byte == '\n' ? SIEM_JSON_OUTSIDE : SIEM_JSON_SKIPPING;
@@ -105,93 +98,60 @@ static struct siem_json_level *innermost(struct siem_json *json)
 static struct slice path_in_row(struct siem_json *json)
 {
     size_t begin = innermost(json)->path_begin;
-    return (struct slice){json->path + begin, json->path_size - begin};
+    struct slice path = {json->path + begin, json->path_size - begin};
+    (void)scan_literal(&path, ".");
+    return path;
 }
 
-static bool is_at(const struct siem_json *json, const char *const *paths, size_t count)
+/* Whether the last key is one of these. */
+static bool is_at(const struct siem_json *json, const char *const *keys, size_t count)
 {
-    for (size_t i = 0; json->path_size > 0 && i < count; i++) {
-        if (json->path[0] == paths[i][0] &&
-            scan_is((struct slice){json->path, json->path_size}, paths[i])) {
+    const struct slice key = siem_column_last_name((struct slice){json->path, json->path_size});
+    for (size_t i = 0; i < count; i++) {
+        if (scan_is_caseless(key, keys[i])) {
             return true;
         }
     }
     return false;
 }
 
-static bool is_description(const struct siem_json *json)
-{
-    return is_at(json, descriptions, COUNT(descriptions));
-}
-
-static struct siem_column column_of_cell(const struct siem_json *json)
-{
-    struct siem_column column = {0};
-    if (json->cell_index < json->titles.size / sizeof column) {
-        memcpy(&column, json->titles.data + json->cell_index * sizeof column, sizeof column);
-    }
-    return column;
-}
-
-/* Whether an array that begins here is a row. */
-static bool begins_cells(struct siem_json *json)
-{
-    return json->depth == TABLE_DEPTH && innermost(json)->is_array && json->titles.size > 0 &&
-           json->rows->ranks[SIEM_LINE] == 0 && is_at(json, tables, COUNT(tables));
-}
-
 static struct siem_column column_here(struct siem_json *json)
 {
-    if (json->is_in_cells) {
-        return column_of_cell(json);
-    }
-    struct slice name = path_in_row(json);
-    struct slice front;
-    struct siem_column column = siem_column_of(name);
-    while (column.rank == 0 && innermost(json)->is_listed && scan_until(&name, ".", &front)) {
-        const struct siem_column inner = siem_column_of(name);
-        column.is_nested_line |= inner.rank > 0 && inner.field == SIEM_LINE;
+    const struct slice path = path_in_row(json);
+    const size_t index = innermost(json)->cell_index;
+    struct siem_column column = siem_column_of(path);
+    if (path.size == 0 && index < json->titles.size / sizeof column) {
+        memcpy(&column, json->titles.data + index * sizeof column, sizeof column);
+    } else if (path.size == 0) {
+        column.hash += index;
     }
     return column;
 }
 
-/* Whether an object that begins here is a row. */
-static bool begins_row(struct siem_json *json)
+static void offer(struct siem_json *json, struct slice value)
 {
-    if (json->depth == 0 || (json->depth == 1 && innermost(json)->is_array)) {
-        return true;
+    if (innermost(json)->part == SIEM_JSON_DATA && !is_at(json, descriptions, COUNT(descriptions))) {
+        const struct siem_column column = column_here(json);
+        siem_rows_offer(json->rows, &column, value);
     }
-    if (!innermost(json)->is_array || json->rows->ranks[SIEM_LINE] > 0) {
-        return false;
-    }
-    for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
-        if (scan_is(path_in_row(json), lists[i])) {
-            return true;
-        }
-    }
-    /* Graylog's views: "results.ID.search_types.ID.messages". */
-    struct slice rest = path_in_row(json);
-    struct slice id;
-    return scan_literal(&rest, "results.") && scan_until(&rest, ".search_types.", &id) &&
-           scan_until(&rest, ".", &id) && scan_is(rest, "messages");
 }
 
 static void nest_level(struct siem_json *json, struct siem_json_level *level)
 {
     const struct siem_json_level *outer = innermost(json);
+    if (outer->part != SIEM_JSON_DATA) {
+        level->part = outer->part;
+    } else if (is_at(json, descriptions, COUNT(descriptions))) {
+        level->part = SIEM_JSON_DESCRIPTION;
+    } else if (level->is_array && is_at(json, title_lists, COUNT(title_lists))) {
+        level->part = SIEM_JSON_TITLES;
+        buffer_clear(&json->titles);
+    } else {
+        level->is_row = outer->is_array && siem_rows_begin(json->rows);
+    }
     if (!level->is_row) {
         level->path_begin = outer->path_begin;
-        level->is_listed = outer->is_array || outer->is_listed;
-        json->rows->has_other_list |= outer->is_array && !is_description(json);
-        return;
-    }
-    if (level->is_array) {
-        json->is_in_cells = true;
-        json->cell_index = 0;
-    }
-    siem_rows_end_envelope(json->rows);
-    for (size_t i = 0; i < json->depth; i++) {
-        json->levels[i].has_rows = true;
+        level->cell_index = outer->cell_index;
     }
 }
 
@@ -203,9 +163,9 @@ static void open_level(struct siem_json *json, char bracket)
     }
     struct siem_json_level level = {
         .is_array = bracket == '[', .path_size = json->path_size, .path_begin = json->path_size};
-    level.is_row = level.is_array ? begins_cells(json) : begins_row(json);
     if (json->depth == 0) {
         buffer_clear(&json->titles);
+        level.is_row = !level.is_array && siem_rows_begin(json->rows);
     } else {
         nest_level(json, &level);
     }
@@ -222,16 +182,16 @@ static void close_level(struct siem_json *json, char bracket)
     }
     json->path_size = level.path_size;
     if (json->bytes.size > 0) {
-        siem_rows_offer(json->rows, siem_column_of(path_in_row(json)), buffer_slice(&json->bytes));
+        offer(json, buffer_slice(&json->bytes));
         buffer_clear(&json->bytes);
     }
-    if (level.is_row && !level.has_rows) {
+    if (level.is_row) {
         siem_rows_end(json->rows);
-    } else if (level.is_row || json->depth == 1) {
+    }
+    if (json->depth == 1) {
         siem_rows_end_envelope(json->rows);
     }
     json->depth--;
-    json->is_in_cells = json->is_in_cells && json->depth > TABLE_DEPTH;
     buffer_clear(&json->text);
     json->state = json->depth == 0 ? SIEM_JSON_OUTSIDE : SIEM_JSON_AFTER_VALUE;
 }
@@ -249,19 +209,17 @@ static void append_to_path(struct siem_json *json, struct slice text)
 static void end_string(struct siem_json *json)
 {
     if (!json->is_key) {
-        if (is_at(json, titles, COUNT(titles))) {
+        if (innermost(json)->part != SIEM_JSON_TITLES) {
+            offer(json, buffer_slice(&json->text));
+        } else if (is_at(json, title_lists, COUNT(title_lists)) || is_at(json, title_keys, COUNT(title_keys))) {
             const struct siem_column column = siem_column_of(buffer_slice(&json->text));
             siem_rows_append(json->rows, &json->titles, &column, sizeof column);
-        } else if (!is_description(json)) {
-            siem_rows_offer(json->rows, json->column, buffer_slice(&json->text));
         }
         json->state = SIEM_JSON_AFTER_VALUE;
         return;
     }
     json->path_size = innermost(json)->path_size;
-    if (!innermost(json)->is_row) {
-        append_to_path(json, slice_of("."));
-    }
+    append_to_path(json, slice_of("."));
     append_to_path(json, buffer_slice(&json->text));
     json->state = SIEM_JSON_COLON;
 }
@@ -273,15 +231,14 @@ static void end_word(struct siem_json *json)
     json->state = SIEM_JSON_AFTER_VALUE;
     /* Without --all, journalctl writes null for a field of more than 4096 bytes. */
     if (scan_is(word, "null") && scan_is(path_in_row(json), "MESSAGE")) {
-        json->rows->is_omitted = true;
+        json->rows->open[json->rows->depth].is_omitted = true;
     }
-    if (json->column.rank == 0 || word.size == 0 || !isdigit(*(const unsigned char *)word.data)) {
+    if (word.size == 0 || !isdigit(*(const unsigned char *)word.data)) {
         return;
     }
-    if (json->column.field == SIEM_TIME) {
-        siem_rows_offer(json->rows, json->column, word);
-    } else if (json->column.field == SIEM_LINE && innermost(json)->is_array &&
-               scan_number(&word, UINT8_MAX, &number)) {
+    if (word.size > strlen("255")) {
+        offer(json, word);
+    } else if (innermost(json)->is_array && !innermost(json)->is_row && scan_number(&word, UINT8_MAX, &number)) {
         const unsigned char byte = (unsigned char)number;
         siem_rows_append(json->rows, &json->bytes, &byte, 1);
     }
@@ -289,9 +246,7 @@ static void end_word(struct siem_json *json)
 
 static void keep(struct siem_json *json, const void *bytes, size_t size)
 {
-    if (json->is_key || siem_rows_want(json->rows, json->column)) {
-        siem_rows_append(json->rows, &json->text, bytes, size);
-    }
+    siem_rows_append(json->rows, &json->text, bytes, size);
 }
 
 static bool is_of_word(char byte)
@@ -303,7 +258,7 @@ static bool is_of_word(char byte)
 
 static void read_outside(struct siem_json *json, char byte)
 {
-    const struct siem_column in_front = {.field = SIEM_TIME, .rank = SIEM_RANK_FRONT};
+    const struct siem_column in_front = {.hash = 1, .time_rank = SIEM_TIME_FRONT};
     struct slice time;
     if (byte == '\0') { /* It ends a message of GELF. */
         byte = '\n';
@@ -318,8 +273,11 @@ static void read_outside(struct siem_json *json, char byte)
         return;
     }
     if (byte == '{' && scan_front(front, &time)) {
-        siem_rows_offer(json->rows, in_front, time);
-    } else if (front.size > 0) {
+        open_level(json, byte);
+        siem_rows_offer(json->rows, &in_front, time);
+        return;
+    }
+    if (front.size > 0) {
         give_up_row(json, byte);
         return;
     }
@@ -340,10 +298,8 @@ static void read_value(struct siem_json *json, char byte)
     } else if (byte == ']') {
         close_level(json, byte);
     } else if (byte == '"') {
-        json->column = column_here(json);
         json->state = SIEM_JSON_STRING;
     } else if (is_of_word(byte)) {
-        json->column = column_here(json);
         json->state = SIEM_JSON_WORD;
         keep(json, &byte, 1);
     } else {
@@ -374,7 +330,7 @@ static void read_colon(struct siem_json *json, char byte)
 static void read_after_value(struct siem_json *json, char byte)
 {
     if (byte == ',') {
-        json->cell_index += json->depth == TABLE_DEPTH + 1;
+        innermost(json)->cell_index += innermost(json)->is_row;
         json->state = innermost(json)->is_array ? SIEM_JSON_VALUE : SIEM_JSON_KEY;
     } else {
         close_level(json, byte);

@@ -1,7 +1,7 @@
 /*
  * Decoding an export in JSON, in chunks that may end anywhere.
  *
- * A row is an object at the top, in an array at the top, or in the list of results of a search interface:
+ * A row is an object at the top, or an element of a list at any depth:
  *
  *     {"_raw": ...}  {"_raw": ...}                 on one line each or on many
  *     [{"_raw": ...}, {"_raw": ...}]
@@ -25,7 +25,7 @@
 #include "utf16.h"
 
 #define SIEM_JSON_DEPTH_MAX 64      /* A deeper row is damaged. */
-#define SIEM_JSON_PATH_SIZE_MAX 256 /* Bytes. No column of use has a longer path. */
+#define SIEM_JSON_PATH_SIZE_MAX 256 /* Bytes. A longer path is cut. */
 
 enum siem_json_state {
     SIEM_JSON_OUTSIDE, /* Of any value. */
@@ -40,12 +40,14 @@ enum siem_json_state {
     SIEM_JSON_WORD, /* A number, true, false or null. */
 };
 
+enum siem_json_part { SIEM_JSON_DATA, SIEM_JSON_TITLES, SIEM_JSON_DESCRIPTION };
+
 /* An open object or array. */
 struct siem_json_level {
     bool is_array;
     bool is_row;
-    bool has_rows;     /* It is only their envelope. */
-    bool is_listed;    /* It lies in a list within the row. */
+    enum siem_json_part part;
+    size_t cell_index; /* In its row. */
     size_t path_size;  /* Of its own path. */
     size_t path_begin; /* Where the part of the path begins that lies within the row. */
 };
@@ -58,10 +60,7 @@ struct siem_json {
     size_t depth;
     char path[SIEM_JSON_PATH_SIZE_MAX];
     size_t path_size;
-    struct siem_column column; /* Of the value being read. */
     struct buffer titles;      /* struct siem_column, of a table. */
-    bool is_in_cells;          /* Within a row of that table. */
-    size_t cell_index;
     bool is_key;
     struct buffer text;  /* The key, the value, or what stands in front of a row. */
     struct buffer bytes; /* journald writes a line that is not UTF-8 as an array of numbers. */

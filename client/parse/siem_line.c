@@ -5,7 +5,6 @@
  */
 #include "siem_line.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -18,102 +17,10 @@
 #include "text_scan.h"
 
 #define TIME_TEXT_SIZE 64
-#define EPOCH_MIN_S 9e8  /* 1998: before it, a number is no time. */
-#define EPOCH_MAX_S 9e10 /* Larger numbers count smaller units. */
 #define YEAR_S (INT64_C(365) * 86400)
 #define LEAD_MAX_S (INT64_C(7) * 86400) /* Of a line before its row, by zones and wrong clocks. */
 
 /* ----------------------------------------------------------------------------------------- times */
-
-/* Seconds, milliseconds, microseconds or nanoseconds since 1970, told apart by their magnitude. */
-static bool read_epoch(const char *text, uint64_t *out_us)
-{
-    char *end = NULL;
-    double number = strtod(text, &end);
-    double us_per_unit = 1e6;
-    for (unsigned i = 0; i < 3 && number * us_per_unit >= EPOCH_MAX_S * 1e6; i++) {
-        us_per_unit /= 1000;
-    }
-    double us = number * us_per_unit;
-    const bool is_rounded = strstr(text, "E+") != NULL; /* By a spreadsheet: 1.74894E+09. */
-    if (*end != '\0' || is_rounded || !(us >= EPOCH_MIN_S * 1e6 && us < EPOCH_MAX_S * 1e6)) {
-        return false;
-    }
-    *out_us = (uint64_t)(us + 0.5); // NOLINT(bugprone-incorrect-roundings): it is positive.
-    return true;
-}
-
-/* Kibana's "Jun 3, 2025 @ 10:00:00.000" becomes "Jun 3 2025 10:00:00.000". */
-static void drop_kibana_marks(char *text)
-{
-    char *at = strstr(text, " @ ");
-    char *comma = strstr(text, ", ");
-    if (at != NULL && comma != NULL && comma < at) {
-        memmove(at, at + 2, strlen(at + 2) + 1);
-        memmove(comma, comma + 1, strlen(comma + 1) + 1);
-    }
-}
-
-/* "June 3rd 2025, 10:00:00.000", of older Kibanas, becomes "2025-06-03 10:00:00.000". */
-static void spell_ordinal_date(char text[TIME_TEXT_SIZE])
-{
-    struct tm parts = {0};
-    char date[sizeof "2025-06-03"];
-    const char *rest = isupper((unsigned char)text[0]) ? strptime(text, "%B %d", &parts) : NULL;
-    if (rest == NULL || strspn(rest, "stndrh") != strlen("th")) {
-        return;
-    }
-    rest = strptime(rest + strlen("th"), " %Y,", &parts);
-    const size_t size = strftime(date, sizeof date, "%F", &parts);
-    if (rest != NULL && size <= (size_t)(rest - text)) {
-        memmove(text + size, rest, strlen(rest) + 1);
-        memcpy(text, date, size);
-    }
-}
-
-/* " CEST", " GMT+02:00" and "+02" at the end become offsets as mail_time_scan() reads them. */
-static void spell_zone(char text[TIME_TEXT_SIZE])
-{
-    char *blank = strrchr(text, ' ');
-    if (blank != NULL && isupper((unsigned char)blank[1]) != 0) {
-        char *name = blank + 1;
-        const char *offset = mail_time_offset_of(slice_of(name));
-        if (offset != NULL) {
-            (void)snprintf(name, TIME_TEXT_SIZE - (size_t)(name - text), "%s", offset);
-        } else if ((strncmp(name, "GMT", 3) == 0 || strncmp(name, "UTC", 3) == 0) &&
-                   name[3] != '\0') {
-            memmove(name, name + 3, strlen(name + 3) + 1);
-        }
-    }
-    const size_t size = strlen(text);
-    if (size > 3 && (text[size - 3] == '+' || text[size - 3] == '-') && strchr(text, ':') != NULL) {
-        (void)snprintf(text + size, TIME_TEXT_SIZE - size, "00");
-    }
-}
-
-/* The kind is MAIL_TIME_NONE if the column cannot be read. */
-static struct mail_time read_column_time(struct slice column, uint64_t *out_us)
-{
-    char text[TIME_TEXT_SIZE];
-    struct mail_time time = {0};
-    *out_us = 0;
-    if (column.size == 0 || !slice_to_text(scan_trim(column), text, sizeof(text))) {
-        return time;
-    }
-    drop_kibana_marks(text);
-    spell_ordinal_date(text);
-    spell_zone(text);
-    struct slice rest = slice_of(text);
-    if (mail_time_scan(&rest, &time) && !scan_mentions(rest, "PM") && !scan_mentions(rest, "AM")) {
-        *out_us = time.ms * 1000;
-        return time;
-    }
-    if (read_epoch(text, out_us)) {
-        return (struct mail_time){
-            .kind = MAIL_TIME_UTC, .offset_s = MAIL_TIME_NO_OFFSET, .ms = *out_us / 1000};
-    }
-    return (struct mail_time){0};
-}
 
 static struct tm calendar_of(uint64_t ms)
 {
@@ -291,6 +198,21 @@ static enum siem_header header_of(const struct line_kind *what, struct slice tex
     return scan_begins(text, "#Fields: ") ? SIEM_HEADER_FIELDS : SIEM_HEADER_NONE;
 }
 
+/* A line that has a time takes only its year from a date such as 6/3/2025, and needs no order for that. */
+static struct mail_time read_column(const struct siem_row *row, bool needs_time, struct siem_line *out)
+{
+    struct siem_time column = siem_time_read(row->time, row->date_order);
+    if (column.is_local_form && !needs_time) {
+        return (struct mail_time){0};
+    }
+    if (row->is_utc && column.time.kind == MAIL_TIME_LOCAL) {
+        column.time = (struct mail_time){MAIL_TIME_UTC, MAIL_TIME_NO_OFFSET, column.time.ms};
+    }
+    out->column_us = column.us;
+    out->has_local_date = column.is_local_form;
+    return column.time;
+}
+
 static struct status complete(const struct siem_row *row, struct slice text, struct buffer *room,
                               struct siem_line *out)
 {
@@ -301,7 +223,9 @@ static struct status complete(const struct siem_row *row, struct slice text, str
     }
     const enum log_kind kind = out->what.kind;
     const bool has_own_time = parts.time.kind != MAIL_TIME_NONE;
-    parts.time = complete_time(parts.time, read_column_time(row->time, &out->column_us), row->time);
+    const bool needs_time = !has_own_time && (parts.level.size > 0 ||
+        (kind == LOG_KIND_CEF && !scan_contains(text, " start=") && !scan_contains(text, " end=")));
+    parts.time = complete_time(parts.time, read_column(row, needs_time, out), row->time);
     if (parts.host.size == 0) {
         parts.host = row->host;
     }
@@ -349,7 +273,7 @@ struct status siem_line_split(const struct siem_row *row, struct buffer *room, v
 
 static struct status append_line(void *context, const struct siem_line *line)
 {
-    bool is_appended = !line->lacks_time &&
+    bool is_appended = !line->lacks_time && !line->has_local_date &&
                        buffer_try_append(context, line->text.data, line->text.size) &&
                        buffer_try_append(context, "\n", 1);
     return is_appended ? OK : fail(STATUS_INVALID, "unwrap a row");
@@ -368,11 +292,15 @@ bool siem_line_unwrap(struct slice line, struct buffer *out)
     if (!siem_json_begins(line)) {
         return false;
     }
-    struct siem_rows rows = {.on_row = append_row, .context = out};
+    const size_t size = out->size;
+    struct siem_rows rows = {.on_row = append_row, .context = out, .row_depth = 1};
     struct siem_json json = {.rows = &rows};
     siem_json_read(&json, line);
     siem_json_finish(&json);
     siem_rows_release(&rows);
-    return !failed(rows.status) && rows.count == 1 && rows.damaged == 0 && rows.misplaced == 0 &&
-           rows.omitted == 0;
+    if (failed(rows.status) || rows.count != 1 || rows.damaged + rows.misplaced + rows.omitted > 0) {
+        out->size = size;
+        return false;
+    }
+    return true;
 }

@@ -28,6 +28,7 @@ struct siem_line {
     struct line_kind what;
     enum siem_header header;
     bool lacks_time; /* It needs one, and neither it nor its row has one that can be read. */
+    bool has_local_date; /* It depends on a date such as 6/3/2025 in its row. */
     /* Since 1970, each by its own clock. 0: unknown. */
     uint64_t own_us;
     uint64_t column_us;
@@ -41,8 +42,8 @@ typedef struct status (*siem_line_fn)(void *context, const struct siem_line *lin
 MUST_USE struct status siem_line_split(const struct siem_row *row, struct buffer *room,
                                        void *context, siem_line_fn on_line);
 
-/* If `line` is one whole row of JSON, append its lines to `out`, each with a line end. False if it is none, or
- * memory ran out. */
+/* If `line` is one whole row of JSON, append its lines to `out`, each with a line end. False if it is none,
+ * if only the whole export can tell its date, or if memory ran out. */
 bool siem_line_unwrap(struct slice line, struct buffer *out);
 
 #endif

@@ -1,115 +1,23 @@
 /*
- * The names of columns, and the choice among them.
+ * Choosing the line, the time and the host among the values of a row.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "siem_row.h"
 
+#include <stdio.h>
+
+#include "cef_line.h"
 #include "line_kind.h"
 #include "line_reader.h"
 #include "syslog.h"
 #include "text_scan.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-#define TITLE_SIZE_MAX 64
-
-/* Earlier names win. The line as it came stands before what a product has left of it. */
-static const struct {
-    const char *name;
-    enum siem_field field;
-} columns[] = {
-    {"_raw", SIEM_LINE},           /* Splunk */
-    {"event.original", SIEM_LINE}, /* Elastic */
-    {"log.original", SIEM_LINE},
-    {"full_log", SIEM_LINE},     /* Wazuh */
-    {"full_message", SIEM_LINE}, /* Graylog */
-    {"rawmsg", SIEM_LINE},       /* rsyslog */
-    {"message", SIEM_LINE},
-    {"short_message", SIEM_LINE}, /* GELF */
-    {"log", SIEM_LINE},           /* Fluent Bit */
-    {"msg", SIEM_LINE},
-    {"event", SIEM_LINE}, /* Splunk's event collector */
-    {"event.message", SIEM_LINE},
-    {"cisco_secure_email_gateway.log.message", SIEM_LINE}, /* Elastic's integration */
-
-    {"_time", SIEM_TIME},
-    {"_source_realtime_timestamp", SIEM_TIME}, /* journald */
-    {"__realtime_timestamp", SIEM_TIME},
-    {"@timestamp", SIEM_TIME},
-    {"timestamp", SIEM_TIME},
-    {"timereported", SIEM_TIME},
-    {"isodate", SIEM_TIME}, /* syslog-ng */
-    {"time", SIEM_TIME},
-    {"date", SIEM_TIME},
-
-    {"cisco_secure_email_gateway.log.host", SIEM_HOST},
-    {"log.syslog.hostname", SIEM_HOST},
-    {"observer.hostname", SIEM_HOST},
-    {"predecoder.hostname", SIEM_HOST},
-    {"_hostname", SIEM_HOST},
-    {"hostname", SIEM_HOST},
-    {"logsource", SIEM_HOST}, /* Logstash */
-    {"syslog_hostname", SIEM_HOST},
-    {"log.source.address", SIEM_HOST}, /* Filebeat, whose "host" is the machine that it runs on. */
-    {"host", SIEM_HOST},
-    {"host.hostname", SIEM_HOST}, /* Elastic's agents put their own name into the next. */
-    {"host.name", SIEM_HOST},
-    {"host.ip", SIEM_HOST},
-    {"source", SIEM_HOST},
-    {"gl2_remote_ip", SIEM_HOST},
-    {"location", SIEM_HOST},
-};
-
-/* The objects in which the interfaces of Splunk, Elasticsearch and Graylog put a row's columns, and what Graylog
- * puts before a title. */
-static const char *const containers[] = {"result.", "_source.", "fields.", "message.", "field: "};
+#define GRADED_LINES_MAX 8 /* Of a value that has several. */
 
 /* What programs write for a field that a row lacks. Kibana may put a quote before what looks like a formula. */
 static const char *const placeholders[] = {"-", "'-", "(empty)", "(blank)", "(null)", "null"};
-
-/* Elasticsearch's second index of a field has the same value. */
-static struct slice without_keyword(struct slice name)
-{
-    const size_t size = strlen(".keyword");
-    if (name.size > size &&
-        memcmp((const char *)name.data + name.size - size, ".keyword", size) == 0) {
-        name.size -= size;
-    }
-    return name;
-}
-
-/* OpenSearch Dashboards puts a backslash before the dots of a title. */
-static struct slice without_backslashes(struct slice name, char room[TITLE_SIZE_MAX])
-{
-    const char *bytes = name.data;
-    size_t size = 0;
-    if (name.size > TITLE_SIZE_MAX || !scan_contains(name, "\\")) {
-        return name;
-    }
-    for (size_t i = 0; i < name.size; i++) {
-        if (bytes[i] != '\\') {
-            room[size++] = bytes[i];
-        }
-    }
-    return (struct slice){room, size};
-}
-
-struct siem_column siem_column_of(struct slice name)
-{
-    char room[TITLE_SIZE_MAX] = "";
-    name = without_keyword(without_backslashes(name, room));
-    for (size_t i = 0; i < COUNT(containers); i++) {
-        (void)scan_literal(&name, containers[i]);
-    }
-    for (size_t i = 0; name.size > 0 && i < COUNT(columns); i++) {
-        bool may_fit = (*(const char *)name.data | ' ') == (columns[i].name[0] | ' ');
-        if (may_fit && scan_is_caseless(name, columns[i].name)) {
-            return (struct siem_column){.field = columns[i].field,
-                                        .rank = (unsigned)(COUNT(columns) - i)};
-        }
-    }
-    return (struct siem_column){0};
-}
 
 void siem_rows_append(struct siem_rows *rows, struct buffer *value, const void *bytes, size_t size)
 {
@@ -129,17 +37,6 @@ static bool is_placeholder(struct slice value)
     return value.size == 0;
 }
 
-/* Four digits in a row are a year, or a part of a count since 1970. */
-static bool may_have_year(struct slice time)
-{
-    const char *bytes = time.data;
-    size_t digits = 0;
-    for (size_t i = 0; i < time.size && digits < 4; i++) {
-        digits = bytes[i] >= '0' && bytes[i] <= '9' ? digits + 1 : 0;
-    }
-    return digits == 4;
-}
-
 /* "192.0.2.1:40312" and "[2001:db8::1]:40312": each connection of a host has another port. */
 static struct slice without_port(struct slice host)
 {
@@ -150,18 +47,6 @@ static struct slice without_port(struct slice host)
     }
     return scan_until(&rest, ":", &address) && !scan_contains(rest, ":") && rest.size > 0 ? address
                                                                                           : host;
-}
-
-/* A line of a W3C log is known only by its header, but has a URL among its words. */
-static bool is_log_text(struct slice value)
-{
-    struct slice line;
-    if (!scan_contains(value, " ") || !scan_line(&value, &line)) {
-        return false;
-    }
-    const struct line_kind what = line_kind_of(line);
-    return what.kind != LOG_KIND_UNKNOWN || what.has_frame ||
-           mail_event_parse(line).kind != MAIL_UNKNOWN || scan_contains(line, "://");
 }
 
 /* Pages put no-break spaces for blanks. The kind and the time of a line are found by its words. */
@@ -187,97 +72,299 @@ static bool includes(struct slice text, struct slice part)
            (text.size >= part.size && memmem(text.data, text.size, part.data, part.size) != NULL);
 }
 
-/* A column may have several values. Logstash adds what it has left of the line as a second one. */
-static bool is_second_line(const struct siem_rows *rows, struct siem_column column,
-                           struct slice value)
+/* A header line, or a URL and a word that begins like a date or a count since 1970. */
+static bool may_be_w3c(struct slice line)
 {
-    const bool is_repeated =
-        column.field == SIEM_LINE && column.rank > 0 && column.rank == rows->ranks[SIEM_LINE];
-    return (is_repeated || column.is_nested_line) &&
-           !includes(buffer_slice(&rows->values[SIEM_LINE]), value) && is_log_text(value);
+    struct slice word;
+    uint64_t number = 0;
+    if (!scan_contains(line, "://")) {
+        return scan_begins(line, "#System: ");
+    }
+    while (scan_word(&line, &word)) {
+        if (scan_number(&word, UINT32_MAX, &number) && (number > 900000000 || (number > 1997 && scan_begins(word, "-")))) {
+            return true;
+        }
+    }
+    return false;
 }
 
-void siem_rows_offer(struct siem_rows *rows, struct siem_column column, struct slice value)
+static enum siem_grade grade_of_line(struct slice line)
 {
-    rows->has_second_line = rows->has_second_line || is_second_line(rows, column, value);
-    if (column.rank == 0) {
-        rows->has_other_text =
-            rows->has_other_text || (siem_rows_want(rows, column) && is_log_text(value));
+    const struct line_kind what = line_kind_of(line);
+    if (what.kind != LOG_KIND_UNKNOWN) {
+        return what.kind == LOG_KIND_WRAPPED ? SIEM_GRADE_WRAPPED : SIEM_GRADE_LINE;
+    }
+    /* A collector may have taken off "Info:". Without it, "DNS ..." or "Status: ..." could be any text. */
+    const struct mail_event event = what.has_frame ? what.event : mail_event_parse(line);
+    if (event.has_mid || (event.kind != MAIL_UNKNOWN && event.kind != MAIL_ASIDE) ||
+        (what.has_frame && (event.kind == MAIL_ASIDE || what.frame.time.kind != MAIL_TIME_NONE))) {
+        return SIEM_GRADE_LINE;
+    }
+    return may_be_w3c(line) ? SIEM_GRADE_W3C : SIEM_GRADE_NONE;
+}
+
+enum siem_grade siem_grade_of(struct slice value)
+{
+    enum siem_grade best = SIEM_GRADE_NONE;
+    struct slice line;
+    if (!scan_contains(value, " ")) {
+        return best;
+    }
+    for (size_t i = 0; i < GRADED_LINES_MAX && best != SIEM_GRADE_LINE && scan_line(&value, &line); i++) {
+        const enum siem_grade grade = grade_of_line(scan_trim(text_without_written_end(line, false)));
+        best = grade > best ? grade : best;
+    }
+    return best;
+}
+
+/* The first line without its time and host, which two columns may spell differently. */
+static struct slice event_of(struct slice value)
+{
+    struct slice line = {0};
+    struct slice front;
+    struct mail_frame frame;
+    (void)scan_line(&value, &line);
+    if (cef_line_find(line, &front)) {
+        return (struct slice){(const char *)line.data + front.size, line.size - front.size};
+    }
+    return mail_frame_parse(line, &frame) ? frame.text : line;
+}
+
+static void choose(struct siem_rows *rows, struct siem_choice *choice, const struct siem_column *column, unsigned rank, struct slice value)
+{
+    choice->column = *column;
+    choice->rank = rank;
+    buffer_clear(&choice->value);
+    siem_rows_append(rows, &choice->value, value.data, value.size);
+}
+
+/* Whether `part` could be a field of the line in `whole`. The limit keeps a row of many values from taking quadratic time. */
+static bool has_part(struct siem_open_row *row, struct slice whole, struct slice part)
+{
+    row->compared_size += whole.size;
+    return row->compared_size <= 16 * SIEM_VALUE_SIZE_MAX && includes(whole, part);
+}
+
+static bool is_better_line(struct siem_open_row *row, const struct siem_column *column, enum siem_grade grade, struct slice value)
+{
+    const struct slice held = buffer_slice(&row->line.value);
+    if (grade == row->line.rank) {
+        const bool is_longer = value.size > held.size;
+        /* A subject may be called original, too. */
+        const bool is_by_size = column->is_original == row->line.column.is_original ||
+                                (is_longer ? has_part(row, value, held) : has_part(row, held, value));
+        return is_by_size ? is_longer : column->is_original;
+    }
+    if (grade <= SIEM_GRADE_WRAPPED || row->line.rank <= SIEM_GRADE_WRAPPED) {
+        return grade > row->line.rank;
+    }
+    return grade > row->line.rank ? !has_part(row, held, value) : has_part(row, value, held);
+}
+
+/* False if the value is no log text. */
+static bool offer_line(struct siem_rows *rows, const struct siem_column *column, struct slice value)
+{
+    struct siem_open_row *row = &rows->open[rows->depth];
+    const struct slice held = buffer_slice(&row->line.value);
+    enum siem_grade grade = siem_grade_of(value);
+    if (grade < SIEM_GRADE_USUAL && column->hash == rows->usual_hash) {
+        grade = SIEM_GRADE_USUAL;
+    }
+    if (grade == SIEM_GRADE_NONE) {
+        return false;
+    }
+    const bool is_better = is_better_line(row, column, grade, value);
+    if (grade == SIEM_GRADE_LINE && row->line.rank == grade && column->is_original == row->line.column.is_original) {
+        row->has_second_line |= is_better ? !has_part(row, value, event_of(held)) : !has_part(row, held, event_of(value));
+    }
+    if (is_better) {
+        choose(rows, &row->line, column, grade, value);
+    }
+    return grade != SIEM_GRADE_USUAL;
+}
+
+static void offer_time(struct siem_rows *rows, const struct siem_column *column, struct slice value)
+{
+    struct siem_choice *choice = &rows->open[rows->depth].time;
+    unsigned rank = column->time_rank;
+    if (rank <= choice->rank) {
         return;
     }
-    if (column.field == SIEM_TIME && !may_have_year(value)) {
-        column.rank = SIEM_RANK_YEARLESS;
+    const struct siem_time read = siem_time_read(value, SIEM_DATE_DAY_FIRST);
+    if (rank == SIEM_TIME_UNNAMED && (read.is_count || read.time.kind < MAIL_TIME_LOCAL)) {
+        return;
     }
-    if (column.field == SIEM_HOST) {
-        if (strcmp(columns[COUNT(columns) - column.rank].name, "location") == 0) {
-            rows->path_hash = scan_hash(value);
+    if (read.time.kind < MAIL_TIME_LOCAL) {
+        /* Splunk's "date_hour" is a mere number. */
+        rank = value.size >= strlen("6/3/2025") ? SIEM_TIME_PARTIAL : 0;
+    } else if (read.is_local_form) {
+        rank = SIEM_TIME_UNNAMED;
+    }
+    if (rank > choice->rank || (rank == SIEM_TIME_PARTIAL && choice->rank == rank && column->time_rank > choice->column.time_rank)) {
+        choose(rows, choice, column, rank, value);
+    }
+}
+
+static void offer_host(struct siem_rows *rows, const struct siem_column *column, struct slice value)
+{
+    struct siem_open_row *row = &rows->open[rows->depth];
+    struct slice type;
+    if (strcmp(column->name, "location") == 0) {
+        row->path_hash = scan_hash(value);
+    }
+    (void)scan_until(&value, " @ ", &type); /* QRadar: "IronPort @ esa1". */
+    value = without_port(value);
+    if (!syslog_is_host(value)) {
+        return;
+    }
+    if (column->host_rank > row->host.rank) {
+        choose(rows, &row->host, column, column->host_rank, value);
+    } else if (row->host.rank == 0 && row->words.size < SIEM_WORDS_MAX * sizeof(struct siem_word)) {
+        struct siem_word word = {0};
+        memcpy(word.column, column->name, sizeof(word.column));
+        (void)slice_to_text(slice_cut(value, sizeof(word.value) - 1), word.value, sizeof(word.value));
+        siem_rows_append(rows, &row->words, &word, sizeof(word));
+    }
+}
+
+static bool is_around_label(char byte)
+{
+    return byte == ' ' || byte == '"' || byte == '{' || byte == '}';
+}
+
+void siem_rows_offer_labels(struct siem_rows *rows, struct slice labels)
+{
+    while (labels.size > 0) {
+        struct slice label = labels;
+        struct slice name;
+        if (!scan_until(&labels, ",", &label)) {
+            labels.size = 0;
         }
-        value = without_port(value);
+        if (scan_until(&label, "\":", &name) || scan_until(&label, "=", &name)) {
+            const struct siem_column column = siem_column_of(slice_trim(name, is_around_label));
+            offer_host(rows, &column, slice_trim(label, is_around_label));
+        }
     }
-    if (column.rank <= rows->ranks[column.field] || is_placeholder(value) ||
-        (column.field == SIEM_HOST && !syslog_is_host(value))) {
-        return;
+}
+
+void siem_rows_offer(struct siem_rows *rows, const struct siem_column *column, struct slice value)
+{
+    struct buffer plain = {0};
+    if (scan_contains(value, NO_BREAK)) {
+        siem_rows_append(rows, &plain, value.data, value.size);
+        unbreak_blanks(&plain);
+        value = buffer_slice(&plain);
     }
-    rows->is_oversized = rows->is_oversized || value.size > SIEM_VALUE_SIZE_MAX;
-    rows->ranks[column.field] = column.rank;
-    buffer_clear(&rows->values[column.field]);
-    siem_rows_append(rows, &rows->values[column.field], value.data, value.size);
+    if (scan_begins(value, "{") && scan_is_caseless(slice_of(column->name), "labels")) {
+        siem_rows_offer_labels(rows, value);
+    } else if (!is_placeholder(value) && !offer_line(rows, column, value)) {
+        offer_time(rows, column, value);
+        offer_host(rows, column, value);
+    }
+    buffer_release(&plain);
+}
+
+bool siem_rows_begin(struct siem_rows *rows)
+{
+    if (rows->depth == (rows->row_depth != 0 ? rows->row_depth : SIEM_ROW_DEPTH_MAX)) {
+        return false;
+    }
+    rows->depth++;
+    return true;
+}
+
+static struct buffer emptied(struct buffer buffer)
+{
+    buffer_clear(&buffer);
+    return buffer;
+}
+
+static void leave_row(struct siem_rows *rows)
+{
+    struct siem_open_row *row = &rows->open[rows->depth];
+    if (rows->depth > 0) {
+        rows->depth--;
+        rows->open[rows->depth].has_rows |= row->has_rows || row->line.rank > 0;
+    }
+    *row = (struct siem_open_row){.line.value = emptied(row->line.value), .time.value = emptied(row->time.value),
+                                  .host.value = emptied(row->host.value), .words = emptied(row->words)};
 }
 
 void siem_rows_clear(struct siem_rows *rows)
 {
-    for (size_t i = 0; i < SIEM_FIELD_COUNT; i++) {
-        buffer_clear(&rows->values[i]);
-        rows->ranks[i] = 0;
+    while (rows->depth > 0) {
+        leave_row(rows);
     }
-    rows->path_hash = 0;
-    rows->is_oversized = false;
-    rows->has_other_text = false;
-    rows->has_second_line = false;
-    rows->is_omitted = false;
-    rows->has_other_list = false;
+    leave_row(rows);
 }
 
-/* Graylog's "source" is a host. Splunk's is a file or a port. */
-static bool has_splunk_source(const struct siem_rows *rows)
+/* Graylog's "source" is a host, but Splunk's is a file or a port. A likely host that the line names as a sender's
+ * or a website's was extracted from it. */
+static bool is_appliance(const struct siem_choice *host, const struct siem_choice *line)
 {
-    return rows->ranks[SIEM_LINE] == siem_column_of(slice_of("_raw")).rank &&
-           rows->ranks[SIEM_HOST] == siem_column_of(slice_of("source")).rank;
+    char word[SIEM_NAME_SIZE + sizeof " host "];
+    if (host->rank != SIEM_HOST_LIKELY) {
+        return host->rank > 0 && (strcmp(line->column.name, "_raw") != 0 || strcmp(host->column.name, "source") != 0);
+    }
+    static const char *const fronts[] = {"host ", "address ", "://"};
+    for (size_t i = 0; i < COUNT(fronts); i++) {
+        if (snprintf(word, sizeof(word), "%s%.*s", fronts[i], SLICE_ARG(buffer_slice(&host->value))) > 0 &&
+            scan_contains(buffer_slice(&line->value), word)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void hand_out(struct siem_rows *rows, const struct siem_open_row *open)
+{
+    struct siem_row row = {.line = buffer_slice(&open->line.value),
+                           .time = buffer_slice(&open->time.value),
+                           .is_utc = scan_mentions(slice_of(open->time.column.name), "UTC") && strpbrk(open->time.column.name, "+-") == NULL,
+                           .path_hash = open->path_hash};
+    for (size_t i = 0; i <= rows->depth; i++) {
+        if (is_appliance(&rows->open[i].host, &open->line)) {
+            row.host = buffer_slice(&rows->open[i].host.value);
+        }
+        if (rows->open[i].words.size > 0) {
+            row.words = buffer_slice(&rows->open[i].words);
+        }
+    }
+    if (open->line.rank == SIEM_GRADE_LINE) {
+        rows->usual_hash = open->line.column.hash;
+    }
+    rows->count++;
+    rows->misplaced += open->has_second_line;
+    if (rows->on_row != NULL) {
+        rows->status = rows->on_row(rows->context, &row);
+    }
 }
 
 void siem_rows_end(struct siem_rows *rows)
 {
-    unbreak_blanks(&rows->values[SIEM_LINE]);
-    struct siem_row row = {.line = buffer_slice(&rows->values[SIEM_LINE]),
-                           .time = buffer_slice(&rows->values[SIEM_TIME]),
-                           .path_hash = rows->path_hash};
-    if (!has_splunk_source(rows)) {
-        row.host = buffer_slice(&rows->values[SIEM_HOST]);
+    const struct siem_open_row *row = &rows->open[rows->depth];
+    if (row->line.rank > SIEM_GRADE_WRAPPED) {
+        rows->line_sizes[rows->depth] += row->line.value.size;
     }
-    if (rows->is_oversized) {
+    if (row->has_rows) {
+        siem_rows_end_envelope(rows);
+        return;
+    }
+    if (row->line.value.size > SIEM_VALUE_SIZE_MAX) {
         rows->damaged++;
-    } else if (row.line.size == 0 && rows->is_omitted) {
-        rows->omitted++;
-    } else if (row.line.size == 0) {
-        rows->without_line += !rows->has_other_text;
-        rows->misplaced += rows->has_other_text;
+    } else if (row->line.value.size == 0) {
+        rows->omitted += row->is_omitted;
+        rows->without_line += !row->is_omitted;
     } else if (!failed(rows->status)) {
-        rows->count++;
-        rows->misplaced += rows->has_second_line;
-        rows->status = rows->on_row(rows->context, &row);
+        hand_out(rows, row);
     }
-    siem_rows_clear(rows);
+    leave_row(rows);
 }
 
 void siem_rows_end_envelope(struct siem_rows *rows)
 {
-    if (rows->has_other_text || rows->has_second_line ||
-        (rows->ranks[SIEM_LINE] > 0 && is_log_text(buffer_slice(&rows->values[SIEM_LINE])))) {
-        rows->misplaced++;
-    } else if (rows->has_other_list || rows->ranks[SIEM_LINE] > 0) {
-        rows->without_line++;
-    }
-    siem_rows_clear(rows);
+    rows->misplaced += rows->open[rows->depth].line.rank == SIEM_GRADE_LINE;
+    leave_row(rows);
 }
 
 void siem_rows_end_damaged(struct siem_rows *rows)
@@ -286,9 +373,22 @@ void siem_rows_end_damaged(struct siem_rows *rows)
     siem_rows_clear(rows);
 }
 
+void siem_rows_learn(struct siem_rows *rows, const struct siem_rows *sample)
+{
+    rows->usual_hash = sample->usual_hash;
+    for (size_t i = 1; i <= SIEM_ROW_DEPTH_MAX; i++) {
+        if (sample->line_sizes[i] > sample->line_sizes[rows->row_depth]) {
+            rows->row_depth = i;
+        }
+    }
+}
+
 void siem_rows_release(struct siem_rows *rows)
 {
-    for (size_t i = 0; i < SIEM_FIELD_COUNT; i++) {
-        buffer_release(&rows->values[i]);
+    for (size_t i = 0; i <= SIEM_ROW_DEPTH_MAX; i++) {
+        buffer_release(&rows->open[i].line.value);
+        buffer_release(&rows->open[i].time.value);
+        buffer_release(&rows->open[i].host.value);
+        buffer_release(&rows->open[i].words);
     }
 }

@@ -1,8 +1,15 @@
 /*
- * The rows of an export from a SIEM or a log collector, whether it is CSV or JSON.
+ * The rows of an export from a SIEM or a log collector, whether it is CSV, JSON or text.
  *
- * Of all columns three matter: the log line, and the time and the host that the collector noted. Products name them
- * differently, and one row may have several candidates, so each name has a rank. One table has all names.
+ * Of all columns three matter: the log line, and the time and the host that the collector noted. The line is the value
+ * that the parsers of logs understand, whatever its column is called.
+ *
+ * A row also has the fields that a product has extracted, and a sender can make a subject look like a log line. Such a
+ * field is a part of the real line, so a value wins over those that it contains, and a longer one over a shorter.
+ *
+ * In JSON, any element of a list may be a row, or an envelope of rows, or a list of attachments within a row. So the
+ * beginning of an export is decoded twice: the first pass finds the depth that has the most log text (siem_rows_learn()).
+ * A row without a host gets that of its envelope.
  *
  * A decoder offers each value of a row and then ends the row. The first failure is remembered in `status`,
  * and later rows are ignored.
@@ -12,26 +19,30 @@
 #ifndef SIEM_ROW_H
 #define SIEM_ROW_H
 
-#include "base/slice.h"
+#include "siem_column.h"
+#include "siem_time.h"
 
-/* Bytes of a value. Splunk joins up to 256 lines into one event. A row with a longer one is damaged. */
+/* Bytes of a value. Splunk joins up to 256 lines into one event. A row with a longer line is damaged. */
 #define SIEM_VALUE_SIZE_MAX ((size_t)1 << 20)
+#define SIEM_ROW_DEPTH_MAX 6 /* Deeper lists belong to the row around them. */
+#define SIEM_WORDS_MAX 32    /* Of a row. Further ones are left out. */
 
-enum siem_field { SIEM_LINE, SIEM_TIME, SIEM_HOST, SIEM_FIELD_COUNT };
-
-struct siem_column {
-    enum siem_field field;
-    unsigned rank; /* The highest wins. 0: the column is of no use. */
-    bool
-        is_nested_line; /* Of no use, but named like a line, in a list of objects within the row. */
+/* How much a value looks like a log line. */
+enum siem_grade {
+    SIEM_GRADE_NONE,
+    SIEM_GRADE_WRAPPED,
+    SIEM_GRADE_W3C,   /* Only its header can tell. */
+    SIEM_GRADE_USUAL, /* Unknown text, in the column that had the last log line. */
+    SIEM_GRADE_LINE,
 };
 
-/* Ranks of times, below those of all names: one without a year, and one in front of a row. */
-#define SIEM_RANK_YEARLESS 1
-#define SIEM_RANK_FRONT 2
+enum siem_grade siem_grade_of(struct slice value);
 
-/* `name` is a column's title, or the path of a JSON value with dots: "_source.host.name". */
-struct siem_column siem_column_of(struct slice name);
+/* A value of an unused column that could be a host. */
+struct siem_word {
+    char column[SIEM_NAME_SIZE];
+    char value[SIEM_NAME_SIZE];
+};
 
 /* Values are empty if the row has none. The line is not. */
 struct siem_row {
@@ -39,47 +50,70 @@ struct siem_row {
     struct slice time;
     struct slice host;
     uint64_t path_hash; /* Of the file that Wazuh has read the line from; 0: unknown. */
+    bool is_utc;        /* The title of the time says so. */
+    enum siem_date_order date_order; /* For the caller to fill in. */
+    struct slice words; /* struct siem_word */
 };
 
 /* `row` is valid during the call only. */
 typedef struct status (*siem_row_fn)(void *context, const struct siem_row *row);
 
-/* Zero-initialised but for `on_row` and `context`. */
+/* The best value so far. */
+struct siem_choice {
+    struct buffer value;
+    struct siem_column column;
+    unsigned rank; /* 0: there is none. Of a line, its grade. */
+};
+
+/* A row or an envelope that has not ended. */
+struct siem_open_row {
+    struct siem_choice line;
+    struct siem_choice time;
+    struct siem_choice host;
+    struct buffer words;
+    uint64_t path_hash;
+    uint64_t compared_size;
+    bool has_second_line;
+    bool has_rows;
+    bool is_omitted; /* Set by the decoder. */
+};
+
+/* Zero-initialised but for `on_row` and `context`. Without those, rows are only counted. */
 struct siem_rows {
     siem_row_fn on_row;
     void *context;
     struct status status;
-    uint64_t count;        /* Rows that had a line. */
-    uint64_t without_line; /* And without other log text. */
-    uint64_t misplaced;    /* Rows and envelopes with log text that was not read. */
-    uint64_t omitted;      /* Rows whose line journalctl has left out for its size. */
+    uint64_t count; /* Rows that had a line. */
+    uint64_t without_line;
+    uint64_t misplaced; /* Rows and envelopes with a log line that was not read. */
+    uint64_t omitted;   /* Rows whose line journalctl has left out for its size. */
     uint64_t damaged;
 
-    struct buffer values[SIEM_FIELD_COUNT];
-    unsigned ranks[SIEM_FIELD_COUNT];
-    uint64_t path_hash;
-    bool is_oversized;
-    bool has_other_text;
-    bool has_second_line;
-    bool is_omitted;     /* Set by the decoder. */
-    bool has_other_list; /* Set by the decoder: a list of objects or lists that are no rows. */
+    uint64_t usual_hash; /* Of the column that had the last log line; 0: none yet. */
+    size_t row_depth;    /* 0: not known. */
+    uint64_t line_sizes[1 + SIEM_ROW_DEPTH_MAX]; /* Bytes of log lines at each depth. */
+    struct siem_open_row open[1 + SIEM_ROW_DEPTH_MAX];
+    size_t depth;
 };
 
-/* Whether siem_rows_offer() has a use for the values of this column. */
-static inline bool siem_rows_want(const struct siem_rows *rows, struct siem_column column)
-{
-    return column.rank > 0 || column.is_nested_line || rows->ranks[SIEM_LINE] == 0;
-}
+/* Take the column and the depth of the lines from a pass over the beginning of the same export. */
+void siem_rows_learn(struct siem_rows *rows, const struct siem_rows *sample);
 
 /* Append to a value that is being decoded, up to one byte beyond SIEM_VALUE_SIZE_MAX. */
 void siem_rows_append(struct siem_rows *rows, struct buffer *value, const void *bytes, size_t size);
 
-void siem_rows_offer(struct siem_rows *rows, struct siem_column column, struct slice value);
+/* Begin a row within the open one. False if rows do not lie so deep. Flat exports need not call this. */
+bool siem_rows_begin(struct siem_rows *rows);
 
-/* Each of these forgets the values that were offered. */
+void siem_rows_offer(struct siem_rows *rows, const struct siem_column *column, struct slice value);
+
+/* Loki's labels: {host="esa1", job="mail"}, or the same in JSON. */
+void siem_rows_offer_labels(struct siem_rows *rows, struct slice labels);
+
+/* Each of these forgets the values that were offered. The last two leave all envelopes, too. */
 void siem_rows_end(struct siem_rows *rows);
-void siem_rows_end_damaged(struct siem_rows *rows);
 void siem_rows_end_envelope(struct siem_rows *rows); /* The values stood around the rows. */
+void siem_rows_end_damaged(struct siem_rows *rows);
 void siem_rows_clear(struct siem_rows *rows);
 
 void siem_rows_release(struct siem_rows *rows);

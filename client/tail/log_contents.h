@@ -13,11 +13,13 @@
 
 #define LOG_SUBFOLDER_TOP "."
 
-/* Each but the first keeps the file from being removed. Only the last is a failure. */
+/* Each but the first keeps the file from being removed. Only the last two are failures. */
 enum log_skip {
     LOG_SKIP_ASIDE, /* Nothing of the file is unread: a repeated line, a guessed order. */
+    LOG_SKIP_GUESS, /* All is read, but the user may have to read it again in another way. */
     LOG_SKIP_NO_LOG, /* Unread, and not taken for a log: .DS_Store, a link, a row without log text. */
     LOG_SKIP_OTHER_FORMAT, /* Another run can read it. */
+    LOG_SKIP_FOREIGN, /* A file that has nothing of a log, such as a README. */
     LOG_SKIP_UNREADABLE,
 };
 
@@ -28,6 +30,7 @@ typedef void (*log_skip_fn)(void *context, const char *path, enum log_skip skip,
 struct log_contents_visitor {
     const char *subfolder;             /* Only its members are visited; NULL: all. */
     const volatile sig_atomic_t *stop; /* May be NULL. */
+    enum siem_date_order date_order;
     void *context;
 
     /* A log, which the callback may read. Of LOG_KIND_UNKNOWN if it begins with an appliance's header lines only. */

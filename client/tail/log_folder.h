@@ -77,6 +77,7 @@ struct log_folder_options {
     /* These also hold for a log that is a single file. */
     const char *
         subfolder; /* Of archives; NULL: all. If it is given, a folder's own subfolders are not named. */
+    enum siem_date_order date_order;
     bool is_followed; /* A single file of JSON lines may grow for ever, and is read as it comes. */
     const volatile sig_atomic_t *stop; /* Ends the unpacking of an archive. May be NULL. */
     log_skip_fn on_skip;               /* Its path is relative to the log's. May be NULL. */

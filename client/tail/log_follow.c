@@ -177,7 +177,7 @@ static struct status stage_if_needed(struct log_follow *follow)
         .subfolder = follow->options.subfolder,
         .has_one_serial = follow->options.has_one_serial,
         .follows_serial = folder != NULL && (folder->serial_hash != 0 || folder->follows_stage),
-        .stop = follow->options.stop,
+        .stop = follow->options.stop, .date_order = follow->options.date_order,
         .on_skip = on_skip,
         .context = follow,
     };

@@ -7,6 +7,8 @@
 
 #include "log_ends.h"
 
+#define ANY_ORDER SIEM_DATE_DAY_FIRST /* The kind of a line does not depend on its date. */
+
 /* ------------------------------------------------------------------------------------------ parts */
 
 struct survey {
@@ -96,7 +98,7 @@ static void survey_skip(void *context, const char *path, enum log_skip skip, con
     struct survey *survey = context;
     const struct log_part part = {.subfolder = log_contents_subfolder(path)};
     (void)why;
-    if (skip == LOG_SKIP_UNREADABLE && !failed(survey->status)) {
+    if (skip >= LOG_SKIP_FOREIGN && !failed(survey->status)) {
         survey->status = survey->on_part(survey->context, &part);
     }
 }
@@ -104,7 +106,7 @@ static void survey_skip(void *context, const char *path, enum log_skip skip, con
 struct status log_survey_parts(int file, void *context, log_part_fn on_part)
 {
     struct survey survey = {.context = context, .on_part = on_part};
-    const struct log_contents_visitor visitor = {.context = &survey,
+    const struct log_contents_visitor visitor = {.date_order = ANY_ORDER, .context = &survey,
                                                  .on_log = survey_log,
                                                  .on_line = survey_line,
                                                  .on_export_end = survey_export,
@@ -166,7 +168,7 @@ enum log_kind log_survey_kind(int file, const char *subfolder)
     struct tally tally = {.winner = LOG_KIND_UNKNOWN};
     const struct log_contents_visitor visitor = {.subfolder = subfolder,
                                                  .stop = &tally.has_mail,
-                                                 .context = &tally,
+                                                 .date_order = ANY_ORDER, .context = &tally,
                                                  .on_log = tally_log,
                                                  .on_line = tally_line,
                                                  .on_export_end = ignore_end,

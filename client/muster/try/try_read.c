@@ -81,6 +81,7 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
         {"--default-timezone", cli_text(cli, "--timezone")},
         {"--force-timezone", cli_text(cli, "--force-timezone")},
         {"--year", cli_text(cli, "--year")},
+        {"--date-order", cli_text(cli, "--date-order")},
         {"--format", source->format},
         {"--subfolder", source->subfolder},
         {"--batch", "1000"},

@@ -1,0 +1,65 @@
+/*
+ * Counting the values of the columns that the first row has.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "siem_hosts.h"
+
+#include "parse/line_reader.h"
+#include "parse/text_scan.h"
+
+/* Columns such as "_index" and "_bkt" are a product's own bookkeeping. */
+static bool may_be_host(const struct siem_word *word, struct slice line)
+{
+    return word->column[0] != '_' && text_is_clean(slice_of(word->column)) && !scan_contains(line, word->value) &&
+           strchr(word->value, ':') == NULL && strpbrk(word->value, "0123456789.-") != NULL;
+}
+
+static void add_value(struct siem_hosts_column *column, const struct siem_word *word)
+{
+    const uint64_t hash = scan_hash(slice_of(word->value));
+    size_t at = 0;
+    while (at < column->value_count && column->hashes[at] != hash) {
+        at++;
+    }
+    if (at == MAIL_APPLIANCES_MAX) {
+        return;
+    }
+    if (at == 1) {
+        memcpy(column->second, word->value, sizeof(column->second));
+    }
+    column->hashes[at] = hash;
+    column->value_count += at == column->value_count;
+    column->row_count++;
+}
+
+void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row)
+{
+    const struct siem_word *words = row->words.data;
+    for (size_t i = 0; i < row->words.size / sizeof(*words); i++) {
+        if (!may_be_host(&words[i], row->line)) {
+            continue;
+        }
+        if (hosts->row_count == 0) {
+            hosts->columns[hosts->column_count++].first = words[i];
+        }
+        for (size_t k = 0; k < hosts->column_count; k++) {
+            if (strcmp(hosts->columns[k].first.column, words[i].column) == 0) {
+                add_value(&hosts->columns[k], &words[i]);
+            }
+        }
+    }
+    hosts->row_count++;
+}
+
+const struct siem_hosts_column *siem_hosts_find(const struct siem_hosts *hosts)
+{
+    for (size_t i = 0; i < hosts->column_count; i++) {
+        const struct siem_hosts_column *column = &hosts->columns[i];
+        /* A message has two such rows, so a value that comes only once is the number of a row. */
+        if (column->row_count == hosts->row_count && column->value_count > 1 && 2 * column->value_count <= column->row_count) {
+            return column;
+        }
+    }
+    return NULL;
+}

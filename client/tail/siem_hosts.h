@@ -1,0 +1,36 @@
+/*
+ * Finding a column that seems to tell gateways apart, in an export whose lines have no host.
+ *
+ * Each row that begins a message has a value in such a column. The values are few, look like hosts, and are no part of
+ * the lines. The indexers of a SIEM look the same, so the column is only named to the user.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SIEM_HOSTS_H
+#define SIEM_HOSTS_H
+
+#include "parse/mail_appliances.h"
+#include "parse/siem_row.h"
+
+struct siem_hosts_column {
+    struct siem_word first;
+    char second[SIEM_NAME_SIZE]; /* Another value. */
+    uint64_t hashes[MAIL_APPLIANCES_MAX];
+    size_t value_count;
+    uint64_t row_count;
+};
+
+/* Zero-initialised is the beginning of an export. */
+struct siem_hosts {
+    struct siem_hosts_column columns[SIEM_WORDS_MAX];
+    size_t column_count;
+    uint64_t row_count;
+};
+
+/* A row without a host, with the first line of a message or that of its sender. */
+void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row);
+
+/* NULL if there is no such column. */
+const struct siem_hosts_column *siem_hosts_find(const struct siem_hosts *hosts);
+
+#endif
