@@ -649,7 +649,7 @@ static void survey(struct feed *feed)
     enum log_kind kind = LOG_KIND_UNKNOWN;
     enum input_format format = INPUT_MAIL_LOGS;
     bool is_folder = log_follow_is_folder(feed->follow);
-    while (!log_follow_survey(feed->follow, feed->options.subfolder, &kind) &&
+    while (!log_follow_survey(feed->follow, feed->options.subfolder, feed->options.charset, &kind) &&
            feed->options.follow && stop == 0) {
         wait_for_more(feed);
     }
@@ -674,6 +674,7 @@ static struct status choose_files(struct feed *feed)
         .on_kept = feed_losses_report,
         .context = &feed->losses,
         .subfolder = feed->options.subfolder,
+        .charset = feed->options.charset,
         .date_order = feed->options.date_order,
         .is_followed = feed->options.follow,
         .stop = &stop,

@@ -249,6 +249,7 @@ static void set_encoding(struct argp_state *state, const char *text, struct feed
 {
     out->mail_logs.charset = text_charset(text, strlen(text));
     out->mail_logs.charset_is_guess = false;
+    out->charset = out->mail_logs.charset;
     if (out->mail_logs.charset == NULL) {
         argp_error(state,
                    "--encoding must be a name such as utf-8, windows-1250, iso-8859-2, shift_jis "

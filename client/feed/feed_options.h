@@ -24,6 +24,7 @@ struct feed_options {
     const char *path; /* "-": standard input. */
     const char *checkpoint_path;
     const char *subfolder; /* Of archives; NULL: all. */
+    const char *charset; /* Of --encoding; NULL: it is not given. */
     enum siem_date_order date_order;
     bool follow;
     bool remove;         /* Files of a folder, when the cluster has what they say. */

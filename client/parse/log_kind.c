@@ -57,6 +57,11 @@ const char *log_kind_name(enum log_kind kind)
     return kinds[kind].name;
 }
 
+const char *log_kind_mark(enum log_kind kind)
+{
+    return kinds[kind].mark;
+}
+
 enum log_kind_class log_kind_class(enum log_kind kind)
 {
     return kinds[kind].class;

@@ -51,6 +51,9 @@ enum log_kind log_kind_of_marks(struct slice head);
 /* As log_kind_of(), but JSON with one row on each line has the kind of the log in its rows. */
 enum log_kind log_kind_within(struct slice head);
 
+/* The first bytes of such a file, or NULL. */
+const char *log_kind_mark(enum log_kind kind);
+
 enum log_kind_class log_kind_class(enum log_kind kind);
 
 /* Whether it is an archive or an export, and may hold logs of several kinds. */

@@ -148,7 +148,7 @@ static struct status find_date_orders(struct walk *walk)
 {
     struct log_layers *layers = NULL;
     struct log_member member;
-    struct status status = log_layers_open(walk->file, true, &layers);
+    struct status status = log_layers_open(walk->file, true, NULL, &layers);
     while (!failed(status) && !is_stopped(walk) && log_layers_next(layers, &member)) {
         const enum log_kind kind = log_kind_of(member.head);
         if (kind == LOG_KIND_CSV || kind == LOG_KIND_JSON) {
@@ -425,7 +425,7 @@ struct status log_contents_walk(int file, const struct log_contents_visitor *vis
     }
     walk->file = file;
     walk->visitor = visitor;
-    struct status status = log_layers_open(file, true, &walk->layers);
+    struct status status = log_layers_open(file, true, visitor->charset, &walk->layers);
     while (!failed(status) && !is_stopped(walk) && log_layers_next(walk->layers, &walk->member)) {
         status = visit_member(walk);
     }

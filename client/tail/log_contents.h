@@ -30,6 +30,7 @@ typedef void (*log_skip_fn)(void *context, const char *path, enum log_skip skip,
 struct log_contents_visitor {
     const char *subfolder;             /* Only its members are visited; NULL: all. */
     const volatile sig_atomic_t *stop; /* May be NULL. */
+    const char *charset; /* Of names in archives; NULL: it is guessed. */
     enum siem_date_order date_order;
     void *context;
 

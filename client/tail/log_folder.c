@@ -522,7 +522,7 @@ void log_folder_list_ignored(const struct log_files *files, bool names_subfolder
     buffer_release(&name);
 }
 
-bool log_folder_survey(const struct log_files *files, const char *subfolder, enum log_kind *out)
+bool log_folder_survey(const struct log_files *files, const char *subfolder, const char *charset, enum log_kind *out)
 {
     size_t counts[LOG_KIND_COUNT] = {0};
     DIR *listing = opendir(files->folder);
@@ -539,7 +539,7 @@ bool log_folder_survey(const struct log_files *files, const char *subfolder, enu
         }
         int file =
             openat(dirfd(listing), entry->d_name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
-        enum log_kind kind = file < 0 ? LOG_KIND_UNKNOWN : log_survey_kind(file, subfolder);
+        enum log_kind kind = file < 0 ? LOG_KIND_UNKNOWN : log_survey_kind(file, subfolder, charset);
         has_file = has_file || is_log(kind) || !is_being_written(&info);
         if (is_log(kind) && (++counts[kind] > counts[*out] || kind == LOG_KIND_MAIL)) {
             *out = kind;

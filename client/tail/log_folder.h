@@ -77,6 +77,7 @@ struct log_folder_options {
     /* These also hold for a log that is a single file. */
     const char *
         subfolder; /* Of archives; NULL: all. If it is given, a folder's own subfolders are not named. */
+    const char *charset; /* Of names in archives; NULL: it is guessed. */
     enum siem_date_order date_order;
     bool is_followed; /* A single file of JSON lines may grow for ever, and is read as it comes. */
     const volatile sig_atomic_t *stop; /* Ends the unpacking of an archive. May be NULL. */
@@ -133,7 +134,7 @@ MUST_USE struct status log_folder_read_head(struct log_folder *folder, int file,
  * The kind of log to read in a folder: mail logs if there is one, else the most common kind, else
  * LOG_KIND_UNKNOWN. False if there is no file to judge by yet.
  */
-bool log_folder_survey(const struct log_files *files, const char *subfolder, enum log_kind *out);
+bool log_folder_survey(const struct log_files *files, const char *subfolder, const char *charset, enum log_kind *out);
 
 /* Name the entries of the folder that are never read. */
 void log_folder_list_ignored(const struct log_files *files, bool names_subfolders, void *context,

@@ -1,14 +1,11 @@
 /*
  * A stack of layers. Each has one chunk, which it fills from the chunks of the layer below.
  *
- * libarchive reads zip, tar, bzip2, xz and zstd, one of them in each layer. gzip is left to zlib, because libarchive
- * does not check its checksum.
+ * libarchive reads zip and tar, one of them in each layer. Compression is left to log_codec.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "log_layers.h"
-
-#define ZLIB_CONST
 
 #include <archive.h>
 #include <archive_entry.h>
@@ -19,16 +16,16 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <zlib.h>
 
 #include "base/alloc.h"
+#include "log_codec.h"
+#include "member_name.h"
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
 #include "parse/utf16.h"
 #include "zip_end.h"
 
-#define GZIP_ONLY 16 /* Added to the size of zlib's window. */
-#define GZIP_FIRST_BYTE 0x1f
+#define TAR_BLOCK_SIZE 512
 
 struct layer {
     struct log_layers *all;
@@ -52,8 +49,7 @@ struct layer {
     struct buffer tail; /* The last bytes of a zip file. */
     bool has_entry;
     bool is_fatal; /* The archive has no further member. */
-    z_stream gzip;
-    bool is_between_streams;
+    struct log_codec *codec; /* NULL: between streams. */
     struct utf16_reader utf16;
 };
 
@@ -61,6 +57,7 @@ struct log_layers {
     int file;
     uint64_t file_size;
     bool enters_archives;
+    const char *charset;
     bool is_begun;
     bool is_exhausted; /* A limit was reached: nothing more is read. */
     struct layer stack[1 + LOG_LAYERS_DEPTH_MAX];
@@ -125,7 +122,7 @@ static bool has_input(struct layer *layer)
     return !layer->is_input_over;
 }
 
-/* ------------------------------------------------------------------------------- file, UTF-16, gzip */
+/* ------------------------------------------------------------------------ file, UTF-16, compression */
 
 static size_t produce_file(struct layer *layer, char *out, size_t size)
 {
@@ -163,38 +160,40 @@ static bool has_next_stream(struct layer *layer)
     while (has_input(layer) && *(const char *)layer->input.data == '\0') {
         layer->input = (struct slice){(const char *)layer->input.data + 1, layer->input.size - 1};
     }
-    if (layer->input.size > 0 && *(const char *)layer->input.data != GZIP_FIRST_BYTE) {
+    if (layer->input.size > 0 && !log_codec_may_begin(layer->kind, *(const unsigned char *)layer->input.data)) {
         refuse_rest(layer);
     }
     return !layer->is_input_over;
 }
 
 /* Like gzip itself, this reads streams that were joined. */
-static size_t produce_gzip(struct layer *layer, char *out, size_t size)
+static size_t produce_decoded(struct layer *layer, char *out, size_t size)
 {
-    z_stream *gzip = &layer->gzip;
-    gzip->next_out = (unsigned char *)out;
-    gzip->avail_out = (unsigned)size;
-    while (gzip->avail_out == size && !failed(layer->problem)) {
-        if (layer->is_between_streams && !has_next_stream(layer)) {
-            break;
+    size_t got = 0;
+    while (got == 0 && !failed(layer->problem) && (layer->codec != NULL || has_next_stream(layer))) {
+        enum log_codec_outcome outcome = LOG_CODEC_NO_MEMORY;
+        const bool has_more = has_input(layer);
+        if (layer->codec == NULL) {
+            layer->codec = log_codec_create(layer->kind);
         }
-        bool has_more = has_input(layer);
-        gzip->next_in = layer->input.data;
-        gzip->avail_in = (unsigned)layer->input.size;
-        int outcome = inflate(gzip, Z_NO_FLUSH);
-        layer->input = (struct slice){gzip->next_in, gzip->avail_in};
-        layer->is_between_streams = outcome == Z_STREAM_END;
-        if (outcome == Z_STREAM_END) {
-            (void)inflateReset(gzip);
-        } else if (outcome == Z_MEM_ERROR) {
+        if (layer->codec != NULL) {
+            got = size;
+            outcome = log_codec_run(layer->codec, &layer->input, out, &got);
+        }
+        const char *name = log_kind_name(layer->kind);
+        if (outcome == LOG_CODEC_END) {
+            log_codec_destroy(layer->codec);
+            layer->codec = NULL;
+        } else if (outcome == LOG_CODEC_NO_MEMORY) {
             layer->problem = fail(STATUS_NO_MEMORY, "unpack a log");
-        } else if (outcome != Z_OK) {
-            layer->problem = fail(STATUS_CORRUPT, "it is compressed by gzip, and %s",
-                                  has_more ? "damaged" : "truncated");
+        } else if (outcome == LOG_CODEC_DAMAGED) {
+            layer->problem = fail(STATUS_CORRUPT, "it is %s, and damaged", name);
+            layer->is_input_over = false;
+        } else if (got == 0 && !has_more) {
+            layer->problem = fail(STATUS_CORRUPT, "it is %s, and truncated", name);
         }
     }
-    return size - gzip->avail_out;
+    return got;
 }
 
 /* -------------------------------------------------------------------------------------- libarchive */
@@ -259,9 +258,6 @@ static size_t produce_archive(struct layer *layer, char *out, size_t size)
     if (got < 0) {
         layer->problem = problem_of(layer);
         layer->is_fatal = got == ARCHIVE_FATAL;
-    } else if (got == 0 && layer->kind == LOG_KIND_BZIP2 &&
-               (uint64_t)archive_filter_bytes(layer->archive, -1) < layer->offset) {
-        refuse_rest(layer); /* The decoders of xz and zstd fail by themselves. */
     }
     return got < 0 ? 0 : (size_t)got;
 }
@@ -321,23 +317,22 @@ static struct status finish_zip(struct layer *layer)
     return got < 0 ? fail(STATUS_NO_MEMORY, "unpack a log") : check_zip_end(layer, layer->offset);
 }
 
-/* Anything but ARCHIVE_OK means that libarchive would start another program. */
 static int choose_decoder(struct archive *archive, enum log_kind kind)
 {
     if (kind == LOG_KIND_ZIP) {
         return archive_read_support_format_zip(archive);
     }
-    if (kind == LOG_KIND_TAR) {
-        (void)archive_read_support_format_tar(archive);
-        return archive_read_set_format_option(archive, "tar", "read_concatenated_archives", "1");
+    (void)archive_read_support_format_tar(archive);
+    return archive_read_set_format_option(archive, "tar", "read_concatenated_archives", "1");
+}
+
+/* A tar file ends with blocks of zeros. libarchive does not miss them. */
+static struct status finish_tar(struct layer *layer)
+{
+    if ((uint64_t)archive_read_header_position(layer->archive) + TAR_BLOCK_SIZE > layer->offset) {
+        return fail(STATUS_CORRUPT, "it is a tar archive, and truncated: it has no end mark, so files may be missing");
     }
-    (void)archive_read_support_format_raw(archive);
-    (void)archive_read_support_format_empty(archive);
-    if (kind == LOG_KIND_BZIP2) {
-        return archive_read_support_filter_bzip2(archive);
-    }
-    return kind == LOG_KIND_XZ ? archive_read_support_filter_xz(archive)
-                               : archive_read_support_filter_zstd(archive);
+    return OK;
 }
 
 /* NULL at the end of the archive, or with a problem. */
@@ -353,8 +348,8 @@ static struct archive_entry *next_entry(struct layer *layer)
     layer->is_held = false;
     layer->is_reported = false;
     layer->problem = layer->is_over && outcome != ARCHIVE_EOF ? problem_of(layer) : OK;
-    if (outcome == ARCHIVE_EOF && layer->kind == LOG_KIND_ZIP) {
-        layer->problem = finish_zip(layer);
+    if (outcome == ARCHIVE_EOF) {
+        layer->problem = layer->kind == LOG_KIND_ZIP ? finish_zip(layer) : finish_tar(layer);
     }
     return layer->is_over ? NULL : entry;
 }
@@ -376,9 +371,6 @@ static void open_archive(struct layer *layer)
         layer->problem = problem_of(layer);
     }
     layer->is_fatal = failed(layer->problem);
-    if (log_kind_class(layer->kind) != LOG_CLASS_ARCHIVE) {
-        (void)next_entry(layer); /* Its only one. */
-    }
 }
 
 /* ------------------------------------------------------------------------------------------- stack */
@@ -396,12 +388,10 @@ static void push(struct log_layers *layers, enum log_kind kind)
     if (kind == LOG_KIND_UTF16_LE || kind == LOG_KIND_UTF16_BE) {
         layer->produce = produce_utf16;
         layer->utf16.is_big = kind == LOG_KIND_UTF16_BE;
-    } else if (kind != LOG_KIND_GZIP) {
+    } else if (log_kind_class(kind) == LOG_CLASS_ARCHIVE) {
         open_archive(layer);
-    } else if (inflateInit2(&layer->gzip, MAX_WBITS + GZIP_ONLY) == Z_OK) {
-        layer->produce = produce_gzip;
     } else {
-        layer->problem = fail(STATUS_NO_MEMORY, "unpack a log");
+        layer->produce = produce_decoded;
     }
     layer->is_over = layer->is_over || failed(layer->problem);
 }
@@ -413,9 +403,7 @@ static void pop(struct log_layers *layers)
         (void)archive_read_free(layer->archive);
     }
     buffer_release(&layer->tail);
-    if (layer->produce == produce_gzip) {
-        (void)inflateEnd(&layer->gzip);
-    }
+    log_codec_destroy(layer->codec);
     layers->depth--;
 }
 
@@ -454,7 +442,7 @@ static void name_member(struct log_layers *layers, struct archive_entry *entry)
     while (scan_literal(&rest, "./") || scan_literal(&rest, "/")) {
     }
     (void)buffer_try_append(&clean, "/", size > 0); /* A part of the name serves, too. */
-    (void)text_append_clean(&clean, slice_cut(rest, LOG_LAYERS_PATH_SIZE));
+    (void)member_name_append(&clean, slice_cut(rest, LOG_LAYERS_PATH_SIZE), layers->charset);
     (void)slice_to_text(slice_cut(buffer_slice(&clean), sizeof(layers->path) - size - 1),
                         layers->path + size, sizeof(layers->path) - size);
     buffer_release(&clean);
@@ -595,7 +583,7 @@ struct status log_layers_problem(struct log_layers *layers, bool *is_truncated)
     return status;
 }
 
-struct status log_layers_open(int file, bool enters_archives, struct log_layers **out)
+struct status log_layers_open(int file, bool enters_archives, const char *charset, struct log_layers **out)
 {
     struct stat info;
     if (fstat(file, &info) != 0) {
@@ -607,6 +595,7 @@ struct status log_layers_open(int file, bool enters_archives, struct log_layers 
     }
     memset(layers, 0, offsetof(struct log_layers, chunks));
     layers->file = file;
+    layers->charset = charset;
     layers->file_size = (uint64_t)info.st_size;
     layers->enters_archives = enters_archives;
     layers->stack[0] =

@@ -5,7 +5,7 @@
  *                          +-> xz -> text                       member "esa1/mail.1.xz"
  *                          +-> zip -> UTF-16 -> text            member "more.zip/export.csv"
  *
- *     status = log_layers_open(file, true, &layers);
+ *     status = log_layers_open(file, true, NULL, &layers);
  *     while (log_layers_next(layers, &member)) {
  *         while ((chunk = log_layers_read(layers)).size > 0) ...      as far as it is wanted
  *         status = log_layers_problem(layers, &is_truncated);
@@ -48,8 +48,8 @@ struct log_member {
 struct log_layers;
 
 /* The file stays the caller's, and its offset is not used. Unless `enters_archives`, the text of an archive is its
- * bytes. Fails with STATUS_NO_MEMORY, or as fail_errno() says. */
-MUST_USE struct status log_layers_open(int file, bool enters_archives, struct log_layers **out);
+ * bytes. For `charset`, see member_name.h. Fails with STATUS_NO_MEMORY, or as fail_errno() says. */
+MUST_USE struct status log_layers_open(int file, bool enters_archives, const char *charset, struct log_layers **out);
 void log_layers_close(struct log_layers *layers); /* Takes NULL. */
 
 bool log_layers_next(struct log_layers *layers, struct log_member *out);

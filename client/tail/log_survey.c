@@ -162,11 +162,11 @@ static void ignore_skip(void *context, const char *path, enum log_skip skip, con
     (void)why;
 }
 
-enum log_kind log_survey_kind(int file, const char *subfolder)
+enum log_kind log_survey_kind(int file, const char *subfolder, const char *charset)
 {
     const enum log_kind kind = log_ends_kind(file);
     struct tally tally = {.winner = LOG_KIND_UNKNOWN};
-    const struct log_contents_visitor visitor = {.subfolder = subfolder,
+    const struct log_contents_visitor visitor = {.subfolder = subfolder, .charset = charset,
                                                  .stop = &tally.has_mail,
                                                  .date_order = ANY_ORDER, .context = &tally,
                                                  .on_log = tally_log,

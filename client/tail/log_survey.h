@@ -24,6 +24,6 @@ MUST_USE struct status log_survey_parts(int file, void *context, log_part_fn on_
 
 /* The kind of a file. An archive or an export is a mail log if it has one in `subfolder` (NULL: anywhere), else of
  * its most common kind; LOG_KIND_UNKNOWN if it has no log or cannot be read. */
-enum log_kind log_survey_kind(int file, const char *subfolder);
+enum log_kind log_survey_kind(int file, const char *subfolder, const char *charset);
 
 #endif

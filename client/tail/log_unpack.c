@@ -18,6 +18,7 @@ struct log_unpack {
     int file;
     off_t file_size;           /* When `layers` was opened. */
     struct log_layers *layers; /* NULL: not begun. */
+    struct buffer text; /* The chunk, and the beginning of the next line. */
     struct slice chunk;
     uint64_t chunk_offset;
     bool is_over;
@@ -50,6 +51,7 @@ void log_unpack_close(struct log_unpack *unpack)
 {
     if (unpack != NULL) {
         log_layers_close(unpack->layers);
+buffer_release(&unpack->text);
         free(unpack);
     }
 }
@@ -66,22 +68,41 @@ static struct status begin_if_needed(struct log_unpack *unpack)
         return OK;
     }
     log_layers_close(unpack->layers);
+buffer_release(&unpack->text);
     *unpack = (struct log_unpack){.file = unpack->file, .file_size = info.st_size};
-    struct status status = log_layers_open(unpack->file, false, &unpack->layers);
+    struct status status = log_layers_open(unpack->file, false, NULL, &unpack->layers);
     if (!failed(status)) {
         (void)log_layers_next(unpack->layers, &member); /* There is always one. */
     }
     return status;
 }
 
+/* A line is held back until it ends: cut short, "MID 4711" would be another message. */
 static struct status read_chunk(struct log_unpack *unpack)
 {
     bool is_truncated = false;
+    const struct slice more = log_layers_read(unpack->layers);
+    if (unpack->chunk.size > 0) {
+        buffer_consume(&unpack->text, unpack->chunk.size);
+    }
     unpack->chunk_offset += unpack->chunk.size;
-    unpack->chunk = log_layers_read(unpack->layers);
-    unpack->is_over = unpack->chunk.size == 0;
-    struct status status = unpack->is_over ? log_layers_problem(unpack->layers, &is_truncated) : OK;
+    unpack->chunk.size = 0;
+    if (!buffer_try_append(&unpack->text, more.data, more.size)) {
+        return fail(STATUS_NO_MEMORY, "unpack a log");
+    }
+    unpack->chunk = buffer_slice(&unpack->text);
+    if (more.size > 0) {
+        const char *end = memrchr(unpack->text.data, '\n', unpack->text.size);
+        if (end != NULL) {
+            unpack->chunk.size = (size_t)(end + 1 - unpack->text.data);
+        } else if (unpack->chunk_offset > 0 && unpack->text.size < LOG_LAYERS_CHUNK_SIZE) {
+            unpack->chunk.size = 0;
+        }
+        return OK;
+    }
+    const struct status status = log_layers_problem(unpack->layers, &is_truncated);
     unpack->is_cut = status.code == STATUS_CORRUPT;
+    unpack->is_over = unpack->is_cut || unpack->chunk.size == 0;
     return unpack->is_cut ? OK : status;
 }
 

@@ -40,7 +40,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (file < 0 || write(file, data, size) != (ssize_t)size) {
         abort();
     }
-    (void)log_survey_kind(file, NULL);
+    (void)log_survey_kind(file, NULL, NULL);
     if (failed(log_survey_parts(file, NULL, on_part)) ||
         failed(log_stage_create(file, &options, &stage)) ||
         failed(log_stage_read(stage, log_stage_size(stage) - 1, &last, 1, &got)) || last != '\n') {

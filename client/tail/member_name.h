@@ -1,0 +1,15 @@
+/*
+ * The name of a file in an archive. Windows writes it in the machine's code page, and does not say which.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef MEMBER_NAME_H
+#define MEMBER_NAME_H
+
+#include "base/slice.h"
+
+/* Append a path as printable UTF-8. Without a `charset`, a part that is not UTF-8 is taken for Japanese if it can be, and
+ * else for Western. False when memory runs out. */
+bool member_name_append(struct buffer *out, struct slice path, const char *charset);
+
+#endif
