@@ -42,6 +42,9 @@ void feed_losses_report(void *context, const char *name, enum log_keep reason)
                                       LOG_KEEP_MIXED;
     struct feed_losses *losses = context;
     bool removes = losses->options->remove;
+    if (reason == LOG_KEEP_OTHER_FORMAT && losses->options->ignore >= FEED_IGNORE_FORMATS) {
+        return;
+    }
     losses->no_logs += reason == LOG_KEEP_NO_LOG || reason == LOG_KEEP_WRAPPED;
     losses->ambiguous += reason == LOG_KEEP_AMBIGUOUS;
     losses->unreadable += reason == LOG_KEEP_UNREADABLE;
@@ -54,6 +57,10 @@ void feed_losses_report(void *context, const char *name, enum log_keep reason)
 void feed_losses_report_skip(void *context, const char *path, enum log_skip skip, const char *why)
 {
     struct feed_losses *losses = context;
+    const enum feed_ignore ignore = losses->options->ignore;
+    if ((skip == LOG_SKIP_OTHER_FORMAT && ignore >= FEED_IGNORE_FORMATS) || (skip == LOG_SKIP_FOREIGN && ignore == FEED_IGNORE_FILES)) {
+        return;
+    }
     losses->unreadable_parts += skip >= LOG_SKIP_FOREIGN;
     (void)fprintf(stderr, "muster-feed: %s%s%s: %s\n", feed_options_input_name(losses->options),
                   path[0] == '\0' ? "" : "/", path, why);

@@ -311,6 +311,7 @@ static struct feed_summary summary_of(struct feed *feed, struct status outcome)
         .files = feed->follow != NULL ? log_follow_counts(feed->follow) : NULL,
         .link = feed->options.dry_run ? NULL : &feed->link,
         .syslog = feed->syslog_counts,
+        .ignores_others = feed->options.ignore >= FEED_IGNORE_FORMATS,
         .outcome = outcome,
         .took_ms = clock_monotonic_ms() - feed->start_ms,
         .zone = is_zone_guessed ? time_zone_name() : NULL,
@@ -668,6 +669,7 @@ static struct status choose_files(struct feed *feed)
         .removes = feed->options.remove && !feed->options.dry_run,
         .is_live = is_spool,
         .ignores_unknown_lines = feed->options.remove_unknown,
+        .ignores_foreign_files = feed->options.ignore == FEED_IGNORE_FILES,
         .has_one_serial = feed->options.mail_logs.serial != NULL,
         .has_serials =
             feed->options.mail_logs.serial != NULL || feed->options.mail_logs.serial_count > 0,

@@ -36,6 +36,8 @@ enum option_key {
     OPTION_SERIAL,
     OPTION_FLUSH_AFTER,
     OPTION_YEAR,
+    OPTION_IGNORE_FORMATS,
+    OPTION_IGNORE_FILES,
     OPTION_DATE_ORDER,
     OPTION_GIVE_UP_AFTER,
     OPTION_DRY_RUN,
@@ -80,6 +82,8 @@ static const struct argp_option options[] = {
      "Use an appliance's host name while its serial number is not known", 0},
     {"subfolder", OPTION_SUBFOLDER, "PATH", 0,
      "Of a zip or tar archive, read only the files directly in this folder; . is its top", 0},
+    {"ignore-other-formats", OPTION_IGNORE_FORMATS, NULL, 0, "Do not report logs of other formats, as when another feed reads them", 0},
+    {"ignore-other-files", OPTION_IGNORE_FILES, NULL, 0, "The same, and also ignore files beside the logs that are no logs", 0},
     {"timezone", OPTION_TIMEZONE, "[HOST=]NAME", 0,
      "Zone for times that have none, whatever the log's header says: Asia/Tokyo, +09:00. Add "
      "HOST= or SERIAL= for one appliance; can be repeated",
@@ -403,6 +407,8 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_SUBFOLDER: set_subfolder(text, out); return 0;
     case OPTION_HOST_AS_SERIAL: out->mail_logs.names_unknown = true; return 0;
     case OPTION_DATE_ORDER: set_date_order(state, text, out); return 0;
+    case OPTION_IGNORE_FORMATS: out->ignore = FEED_IGNORE_FORMATS; return 0;
+    case OPTION_IGNORE_FILES: out->ignore = FEED_IGNORE_FILES; return 0;
     case OPTION_ENCODING: set_encoding(state, text, out); return 0;
     case OPTION_FIELDS: set_fields(state, text, out); return 0;
     case OPTION_SKIP_ALLOWED: out->mail_logs.skip_allowed = true; return 0;

@@ -20,12 +20,16 @@
 #define FEED_SPOOL_DEFAULT_MB 1024
 #define FEED_ADDRESSES_MAX 8
 
+/* What is left out without a word. Each includes the one before it. */
+enum feed_ignore { FEED_IGNORE_NOTHING, FEED_IGNORE_FORMATS, FEED_IGNORE_FILES };
+
 struct feed_options {
     const char *path; /* "-": standard input. */
     const char *checkpoint_path;
     const char *subfolder; /* Of archives; NULL: all. */
     const char *charset; /* Of --encoding; NULL: it is not given. */
     enum siem_date_order date_order;
+    enum feed_ignore ignore;
     bool follow;
     bool remove;         /* Files of a folder, when the cluster has what they say. */
     bool remove_unknown; /* Even logs with lines that were not understood. */

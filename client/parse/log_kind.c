@@ -13,6 +13,7 @@
 #include "siem_json.h"
 #include "siem_line.h"
 #include "siem_text.h"
+#include "syslog.h"
 #include "text_scan.h"
 
 #define UTF16_SAMPLE_SIZE 16
@@ -322,6 +323,24 @@ enum log_kind log_kind_of(struct slice head)
 {
     const enum log_kind kind = log_kind_of_marks(head);
     return kind != LOG_KIND_UNKNOWN ? kind : kind_of_text(head);
+}
+
+bool log_kind_is_foreign(struct slice head)
+{
+    const enum log_kind kind = log_kind_of(head);
+    struct slice line;
+    if (kind != LOG_KIND_UNKNOWN || head.size == 0) {
+        return kind == LOG_KIND_BINARY;
+    }
+    for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
+        struct slice rest = line;
+        struct mail_time time;
+        /* Among the lines of other programs in syslog, an appliance's may come much later. */
+        if (mail_time_scan(&rest, &time) || syslog_line_host(line).size > 0 || siem_grade_of(line) > SIEM_GRADE_WRAPPED) {
+            return false;
+        }
+    }
+    return true;
 }
 
 enum log_kind log_kind_within(struct slice head)

@@ -51,6 +51,9 @@ enum log_kind log_kind_of_marks(struct slice head);
 /* As log_kind_of(), but JSON with one row on each line has the kind of the log in its rows. */
 enum log_kind log_kind_within(struct slice head);
 
+/* Whether a file has nothing of a log, not even lines that begin with a time: a README, a picture. */
+bool log_kind_is_foreign(struct slice head);
+
 /* The first bytes of such a file, or NULL. */
 const char *log_kind_mark(enum log_kind kind);
 

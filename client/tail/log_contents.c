@@ -369,7 +369,7 @@ static struct status visit_file(struct walk *walk)
     if (head.size > 0) {
         (void)snprintf(why, sizeof(why), "it is %s, which muster does not read",
                        log_kind_name(kind));
-        skip(walk, LOG_SKIP_UNREADABLE, why);
+        skip(walk, log_kind_is_foreign(head) ? LOG_SKIP_FOREIGN : LOG_SKIP_UNREADABLE, why);
     }
     return OK;
 }

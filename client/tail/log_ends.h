@@ -32,6 +32,7 @@ bool log_ends_texts_differ(struct slice tail, struct slice head);
 /* What the first lines of a file say. */
 struct log_head {
     enum log_kind kind;
+    bool is_foreign; /* See log_kind_is_foreign(). Set only for a folder that ignores such files. */
     bool names_appliance;  /* By a serial number, or by a host in front of its lines. */
     bool has_header;       /* With a serial number, or that of a W3C log. */
     uint64_t serial_hash;  /* 0: it has no serial number. */

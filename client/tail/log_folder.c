@@ -106,7 +106,7 @@ void log_folder_reset(struct log_folder *folder, const struct log_file_identity 
 
 /* Hidden files and those with such an end are being sent by programs that rename them at last. No
  * appliance gives names with control bytes. */
-static bool is_partial(const char *name)
+bool log_folder_is_partial(const char *name)
 {
     static const char *const ends[] = {".part", ".filepart", ".partial", ".tmp"};
     size_t size = strlen(name);
@@ -209,7 +209,7 @@ static void report_kept(const struct log_folder_options *options, const char *na
 static bool may_be_log(const struct log_files *files, int folder, const char *name,
                        struct stat *info)
 {
-    return !is_partial(name) && !log_files_is_own(files, name) &&
+    return !log_folder_is_partial(name) && !log_files_is_own(files, name) &&
            fstatat(folder, name, info, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(info->st_mode) &&
            info->st_size > 0;
 }
@@ -327,6 +327,7 @@ struct status log_folder_read_head(struct log_folder *folder, int file, struct l
     struct buffer text = {0};
     struct status status = log_ends_head(file, &text);
     *out = log_ends_read_head(buffer_slice(&text));
+    out->is_foreign = folder->options.ignores_foreign_files && log_kind_is_foreign(buffer_slice(&text));
     buffer_release(&text);
     if (log_kind_has_parts(out->kind)) {
         *out = (struct log_head){.kind = out->kind, .has_header = true};
@@ -356,6 +357,9 @@ static bool is_ambiguous(const struct look *look, int file, enum log_kind kind)
 static unsigned reason_to_skip(const struct look *look, int file, const struct log_head *head)
 {
     const struct log_folder *folder = look->folder;
+    if (head->is_foreign) {
+        return LOG_KEEP_OTHER_FORMAT;
+    }
     if (head->kind == LOG_KIND_UNKNOWN || log_kind_has_parts(head->kind)) {
         return 0;
     }
@@ -499,7 +503,7 @@ static const char *why_ignored(const struct log_files *files, int folder, const 
     if (!S_ISREG(info.st_mode)) {
         return "it is a link or a special file, which is not read";
     }
-    return is_partial(name) ? "it is hidden or has a temporary name, and is not read" : NULL;
+    return log_folder_is_partial(name) ? "it is hidden or has a temporary name, and is not read" : NULL;
 }
 
 void log_folder_list_ignored(const struct log_files *files, bool names_subfolders, void *context,

@@ -67,6 +67,7 @@ struct log_folder_options {
     bool removes;       /* Files that nobody needs any more. */
     bool is_live; /* Files are only ever appended to, and one after the other: nothing waits. */
     bool ignores_unknown_lines; /* They are no reason to keep a log. */
+    bool ignores_foreign_files; /* They are left out like logs of another format. */
     bool has_one_serial;        /* It is given for all files, whatever their headers say. */
     bool has_serials;           /* Files that were kept for lack of one are read again. */
 
@@ -135,6 +136,9 @@ MUST_USE struct status log_folder_read_head(struct log_folder *folder, int file,
  * LOG_KIND_UNKNOWN. False if there is no file to judge by yet.
  */
 bool log_folder_survey(const struct log_files *files, const char *subfolder, const char *charset, enum log_kind *out);
+
+/* Whether a file is not read because of its name. */
+bool log_folder_is_partial(const char *name);
 
 /* Name the entries of the folder that are never read. */
 void log_folder_list_ignored(const struct log_files *files, bool names_subfolders, void *context,

@@ -26,7 +26,7 @@ static struct status survey_log(void *context, const struct log_member *member, 
                                 struct log_layers *layers)
 {
     struct survey *survey = context;
-    const struct log_part part = {log_contents_subfolder(member->path), kind, member->head, false};
+    const struct log_part part = {.path = member->path, .subfolder = log_contents_subfolder(member->path), .kind = kind, .sample = member->head};
     (void)layers;
     return kind == LOG_KIND_UNKNOWN ? OK : survey->on_part(survey->context, &part);
 }
@@ -82,7 +82,7 @@ static struct status survey_export(void *context, const struct log_member *membe
         lines[LOG_KIND_UNKNOWN] = (struct buffer){0};
     }
     for (unsigned kind = 0; kind < LOG_KIND_COUNT && !failed(status); kind++) {
-        struct log_part part = {.subfolder = log_contents_subfolder(member->path),
+        struct log_part part = {.path = member->path, .subfolder = log_contents_subfolder(member->path),
                                 .kind = (enum log_kind)kind,
                                 .has_hosts = survey->has_hosts[kind]};
         if (lines[kind].size > 0) {
@@ -96,7 +96,7 @@ static struct status survey_export(void *context, const struct log_member *membe
 static void survey_skip(void *context, const char *path, enum log_skip skip, const char *why)
 {
     struct survey *survey = context;
-    const struct log_part part = {.subfolder = log_contents_subfolder(path)};
+    const struct log_part part = {.path = path, .subfolder = log_contents_subfolder(path), .is_foreign = skip == LOG_SKIP_FOREIGN};
     (void)why;
     if (skip >= LOG_SKIP_FOREIGN && !failed(survey->status)) {
         survey->status = survey->on_part(survey->context, &part);

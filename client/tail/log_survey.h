@@ -10,10 +10,12 @@
 
 /* A member, or the lines of one kind in an export. */
 struct log_part {
+    const char *path; /* Of its member; empty for the file itself. */
     struct slice subfolder;
     enum log_kind kind;  /* LOG_KIND_UNKNOWN: it cannot be read. */
     struct slice sample; /* Its first lines; of an export, its headers and one line. */
     bool has_hosts;      /* It is an export whose lines name their hosts. */
+    bool is_foreign; /* See LOG_SKIP_FOREIGN. */
 };
 
 /* A failure ends the survey, and is passed on. */

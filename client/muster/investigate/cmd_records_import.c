@@ -14,7 +14,7 @@ static int run_import(struct cli *cli)
     struct status status = try_read_arguments(cli, &sources);
     if (!failed(status)) {
         try_catch_signals();
-        status = try_read(cli, &sources, false, &exit_code);
+        status = try_read(cli, &sources, NULL, &exit_code);
     }
     if (!failed(status) && try_is_interrupted()) {
         status = fail(STATUS_IO, "interrupted; it is safe to import the same logs again");

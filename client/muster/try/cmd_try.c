@@ -38,6 +38,7 @@
 struct trial {
     struct cli *cli;
     struct try_sources sources;
+    struct try_summary summary;
     char folder[FOLDER_SIZE];
     char socket[PATH_SIZE];
     char log[PATH_SIZE];
@@ -184,7 +185,8 @@ static struct status start_node(struct trial *trial)
     if (kept != NULL && mkdir(kept, 0700) != 0 && errno != EEXIST) {
         return fail_errno(errno, "make %s", kept);
     }
-    if (access(data, F_OK) != 0 && is_too_small(kept != NULL ? kept : trial->folder)) {
+    trial->summary.is_added = access(data, F_OK) == 0;
+    if (!trial->summary.is_added && is_too_small(kept != NULL ? kept : trial->folder)) {
         return fail_for_space();
     }
     (void)snprintf(rpc, sizeof rpc, "127.0.0.1:%u", try_free_port());
@@ -247,12 +249,22 @@ static struct status find_period(struct trial *trial)
             trial->from_ms = flow.oldest_ms / HOUR_MS * HOUR_MS;
         }
     }
-    if (trial->until_ms - trial->from_ms > DAYS_MAX * HOUR_MS * 24) {
-        trial->from_ms = trial->until_ms - DAYS_MAX * HOUR_MS * 24;
-        (void)fprintf(stderr, "\nThe report opens on the last %d days; the logs begin earlier.\n",
-                      DAYS_MAX);
+    if (failed(status)) {
+        return status;
     }
-    return status;
+    if (failed(cli_try(trial->cli, RPC_REPORT_COUNT, &search, &trial->summary.stored, &error))) {
+        trial->summary.stored.count = UINT64_MAX; /* The page is of use all the same. */
+    }
+    return OK;
+}
+
+/* A report cannot show logs that lie years apart, but the list can. */
+static const char *first_view(const struct trial *trial)
+{
+    if (trial->until_ms - trial->from_ms > DAYS_MAX * HOUR_MS * 24) {
+        return "messages";
+    }
+    return trial->has_mail ? "reports" : "reports/web";
 }
 
 static struct status print_link(struct trial *trial)
@@ -265,8 +277,8 @@ static struct status print_link(struct trial *trial)
     struct status status = cli_try(trial->cli, RPC_SESSION_INVITE, &user, &invitation, &error);
     if (!failed(status)) {
         (void)printf(
-            "https://localhost:%u/#/reports%s?from=%s&until=%s&user=" USER "&invitation=%.*s\n",
-            trial->page_port, trial->has_mail ? "" : "/web", clock_format(trial->from_ms, from),
+            "https://localhost:%u/#/%s?from=%s&until=%s&user=" USER "&invitation=%.*s\n",
+            trial->page_port, first_view(trial), clock_format(trial->from_ms, from),
             clock_format(trial->until_ms, until), SLICE_ARG(invitation.code));
         (void)fflush(stdout);
     }
@@ -312,7 +324,7 @@ static struct status read_logs(struct trial *trial)
 {
     struct status status = start_node(trial);
     if (!failed(status)) {
-        status = try_read(trial->cli, &trial->sources, true, &trial->feed_exit_code);
+        status = try_read(trial->cli, &trial->sources, &trial->summary, &trial->feed_exit_code);
     }
     return failed(status) || try_is_interrupted() ? status : find_period(trial);
 }
@@ -326,10 +338,7 @@ static struct status run_trial(struct trial *trial)
     if (failed(status) || try_is_interrupted()) {
         return status;
     }
-    if (trial->feed_exit_code != 0) {
-        (void)fprintf(stderr, "\nWarning: not everything could be read; see above.\n");
-    }
-    (void)fputc('\n', stderr);
+    try_summary_print(&trial->summary, &trial->sources, trial->feed_exit_code != 0);
     status = print_link(trial);
     explain(trial);
     return failed(status) ? status : serve(trial);

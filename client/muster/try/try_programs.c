@@ -90,14 +90,14 @@ static void drop_own_variables(void)
 
 /* In a session of its own, so that Ctrl-C reaches only us, and we stop one after the other. */
 static _Noreturn void become(const char *path, const char *const argv[], const char *log,
-                             pid_t parent)
+                             FILE *results, pid_t parent)
 {
     int input = open("/dev/null", O_RDONLY | O_CLOEXEC);
     int output =
         log == NULL ? STDERR_FILENO : open(log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (setsid() >= 0 && prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent &&
         input >= 0 && output >= 0 && dup2(input, STDIN_FILENO) >= 0 &&
-        dup2(output, STDOUT_FILENO) >= 0 && dup2(output, STDERR_FILENO) >= 0) {
+        dup2(results != NULL ? fileno(results) : output, STDOUT_FILENO) >= 0 && dup2(output, STDERR_FILENO) >= 0) {
         drop_own_variables();
         (void)sigprocmask(SIG_SETMASK, &usual_mask, NULL);
         (void)execv(path, (char *const *)(uintptr_t)argv); /* It changes none of them. */
@@ -115,7 +115,7 @@ struct status try_start(struct try_program *program, const char *const argv[], c
     pid_t parent = getpid();
     pid_t pid = fork();
     if (pid == 0) {
-        become(path, argv, log, parent);
+        become(path, argv, log, program->output, parent);
     }
     *program = (struct try_program){.pid = pid < 0 ? 0 : pid};
     return pid < 0 ? fail_errno(errno, "start %s", argv[0]) : OK;

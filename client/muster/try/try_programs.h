@@ -8,12 +8,14 @@
 
 #include <limits.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <sys/types.h>
 
 #include "base/status.h"
 
 /* Zero-initialised is not running. */
 struct try_program {
+    FILE *output; /* If it is set before the start, it gets the standard output. */
     pid_t pid;
     int exit_code; /* Once it has ended; 128 + N after signal N. */
 };

@@ -5,8 +5,10 @@
  */
 #include "try_read.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #include "tail/log_contents.h"
 #include "try_programs.h"
@@ -70,7 +72,7 @@ static void name_appliances(const struct cli *cli, const struct try_source *sour
 }
 
 static struct status start_feed(const struct cli *cli, const struct try_source *source,
-                                const struct naming *naming, struct try_program *out)
+                                const struct naming *naming, bool ignores_files, struct try_program *out)
 {
     const char *const options[][2] = {
         {"--socket", cli->connect.socket_path},
@@ -84,13 +86,14 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
         {"--date-order", cli_text(cli, "--date-order")},
         {"--format", source->format},
         {"--subfolder", source->subfolder},
+        {"--output", out->output != NULL ? "json" : NULL},
         {"--batch", "1000"},
         {"--", source->path},
     };
-    const char *argv[2 + (sizeof options + sizeof naming->arguments) / sizeof(char *)] = {
-        "muster-feed"};
-    size_t count = 1 + naming->count;
-    memcpy(argv + 1, naming->arguments, naming->count * sizeof(*argv));
+    const char *argv[3 + (sizeof options + sizeof naming->arguments) / sizeof(char *)] = {
+        "muster-feed", ignores_files ? "--ignore-other-files" : "--ignore-other-formats"};
+    size_t count = 2 + naming->count;
+    memcpy(argv + 2, naming->arguments, naming->count * sizeof(*argv));
     for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
         if (options[i][1] != NULL) {
             argv[count++] = options[i][0];
@@ -123,28 +126,56 @@ static size_t order_sources(const struct try_sources *sources,
     return count;
 }
 
-struct status try_read(const struct cli *cli, const struct try_sources *sources,
-                       bool makes_up_serials, int *exit_code)
+static void announce(const struct try_source *source)
+{
+    const bool is_inside = source->subfolder != NULL && strcmp(source->subfolder, LOG_SUBFOLDER_TOP) != 0;
+    (void)fprintf(stderr, "Reading %s%s%s", source->path, is_inside ? "/" : "", is_inside ? source->subfolder : "");
+    if (source->format != NULL) {
+        (void)fprintf(stderr, " (%s)", source->format);
+    }
+    (void)fputc('\n', stderr);
+}
+
+static struct status run_feed(const struct cli *cli, const struct try_source *source, bool ignores_files, struct try_summary *trial, int *exit_code)
+{
+    FILE *output = trial != NULL ? fdopen(memfd_create("summary", MFD_CLOEXEC), "r") : NULL;
+    struct try_program feed = {.output = output};
+    struct naming naming = {0};
+    if (trial != NULL && output == NULL) {
+        return fail_errno(errno, "start muster-feed");
+    }
+    announce(source);
+    name_appliances(cli, source, trial != NULL, &naming);
+    const struct status status = start_feed(cli, source, &naming, ignores_files, &feed);
+    while (try_is_running(&feed) && !try_is_interrupted()) {
+        (void)try_pause(1000, -1);
+    }
+    try_stop(&feed);
+    if (*exit_code == 0) {
+        *exit_code = feed.exit_code;
+    }
+    if (output != NULL) {
+        try_summary_add(trial, output);
+        (void)fclose(output);
+    }
+    return status;
+}
+
+struct status try_read(const struct cli *cli, const struct try_sources *sources, struct try_summary *trial, int *exit_code)
 {
     struct status status = OK;
     const struct try_source *ordered[TRY_SOURCES_MAX];
     const size_t count = order_sources(sources, ordered);
+    /* If there is no log at all, the user wants to know why each file is none. */
+    const bool ignores_files = trial != NULL && sources->log_count > 0;
     *exit_code = 0;
     for (size_t i = 0; i < count && !failed(status) && !try_is_interrupted(); i++) {
-        const struct try_source *source = ordered[i];
-        struct try_program feed = {0};
-        struct naming naming = {0};
-        const bool is_inside =
-            source->subfolder != NULL && strcmp(source->subfolder, LOG_SUBFOLDER_TOP) != 0;
-        (void)fprintf(stderr, "%sReading %s%s%s\n", i == 0 ? "" : "\n", source->path,
-                      is_inside ? "/" : "", is_inside ? source->subfolder : "");
-        name_appliances(cli, source, makes_up_serials, &naming);
-        status = start_feed(cli, source, &naming, &feed);
-        while (try_is_running(&feed) && !try_is_interrupted()) {
-            (void)try_pause(1000, -1);
+        if (i > 0 && trial == NULL) {
+            (void)fputc('\n', stderr);
         }
-        try_stop(&feed);
-        *exit_code = *exit_code != 0 ? *exit_code : feed.exit_code;
+        if (!ignores_files || !ordered[i]->is_foreign) {
+            status = run_feed(cli, ordered[i], ignores_files, trial, exit_code);
+        }
     }
     return status;
 }

@@ -7,7 +7,7 @@
 #define TRY_READ_H
 
 #include "cli/cli.h"
-#include "try_sources.h"
+#include "try_summary.h"
 
 #define TRY_READ_OPTIONS                                                                           \
     CLI_PAIRS("--serial", "SERIAL", "Serial number for logs that do not name their appliance"),    \
@@ -21,8 +21,10 @@
 /* The sources that the arguments name. */
 MUST_USE struct status try_read_arguments(struct cli *cli, struct try_sources *out);
 
-/* `*exit_code` is that of the first run that failed, which has said why; the others are still made. */
+/* `*exit_code` is that of the first run that failed, which has said why; the others are still made.
+ * For a `trial`, serial numbers are made up, files that are no logs are ignored, and the runs are added up. With NULL,
+ * each run prints its own summary. */
 MUST_USE struct status try_read(const struct cli *cli, const struct try_sources *sources,
-                                bool makes_up_serials, int *exit_code);
+                                struct try_summary *trial, int *exit_code);
 
 #endif

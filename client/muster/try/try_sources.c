@@ -21,6 +21,7 @@
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
 #include "tail/log_ends.h"
+#include "tail/log_folder.h"
 #include "tail/log_survey.h"
 
 #define DEPTH_MAX 8
@@ -39,6 +40,7 @@ struct group {
     const char *path;
     const char *subfolder;
     bool has_file;
+    bool may_have_log;
     bool has_format[INPUT_FORMAT_COUNT];
     bool has_serial[INPUT_FORMAT_COUNT];
     bool has_hosts[INPUT_FORMAT_COUNT];
@@ -48,6 +50,8 @@ struct group {
 /* Of a file or of a folder, without its subfolders. */
 struct survey {
     struct arena *arena;
+    struct try_sources *sources;
+    uint64_t counted_hash; /* Of the member that was last counted as a log; 0: none in this file. */
     const char *file; /* The one being looked at. */
     bool has_log;     /* Even one that cannot be read. */
     /* The first is the file or the folder itself; the others are folders in archives. */
@@ -134,6 +138,17 @@ static void add_part(struct group *group, enum input_format format, const struct
         part->has_hosts || (lacks && head.names_appliance && !head.has_header);
 }
 
+static void count_foreign(struct try_sources *sources, const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    struct buffer name = {0};
+    if (sources->foreign_count < TRY_NAMES_MAX && text_append_clean(&name, slice_of(slash == NULL ? path : slash + 1))) {
+        (void)slice_to_text(slice_cut(buffer_slice(&name), TRY_NAME_SIZE - 1), sources->foreign_names[sources->foreign_count], TRY_NAME_SIZE);
+    }
+    buffer_release(&name);
+    sources->foreign_count++;
+}
+
 static struct status on_part(void *context, const struct log_part *part)
 {
     struct survey *survey = context;
@@ -149,7 +164,13 @@ static struct status on_part(void *context, const struct log_part *part)
     }
     struct group *group = &survey->groups[index];
     group->has_file = true;
-    if (input_format_of(part->kind, &format)) {
+    group->may_have_log |= !part->is_foreign;
+    if (part->is_foreign) {
+        count_foreign(survey->sources, part->path[0] != '\0' ? part->path : survey->file);
+    } else if (input_format_of(part->kind, &format)) {
+        const uint64_t hash = scan_hash(slice_of(part->path));
+        survey->sources->log_count += hash != survey->counted_hash;
+        survey->counted_hash = hash;
         add_part(group, format, part);
     }
     return OK;
@@ -159,13 +180,15 @@ static struct status on_part(void *context, const struct log_part *part)
 static struct status survey_file(struct survey *survey, const char *path)
 {
     struct buffer head = {0};
-    struct log_part part = {.subfolder = slice_of(LOG_SUBFOLDER_TOP)};
+    struct log_part part = {.path = "", .subfolder = slice_of(LOG_SUBFOLDER_TOP)};
     int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (file >= 0 && !failed(log_ends_head(file, &head))) {
         part.sample = buffer_slice(&head);
         part.kind = log_kind_of(part.sample);
+        part.is_foreign = log_kind_is_foreign(part.sample) || lseek(file, 0, SEEK_END) == 0;
     }
     survey->file = path;
+    survey->counted_hash = 0;
     survey->has_log |= log_kind_class(part.kind) != LOG_CLASS_OTHER ||
                        part.kind == LOG_KIND_WRAPPED || part.kind == LOG_KIND_JOURNAL;
     struct status status = log_kind_has_parts(part.kind) ? log_survey_parts(file, survey, on_part)
@@ -177,18 +200,34 @@ static struct status survey_file(struct survey *survey, const char *path)
     return status;
 }
 
-/* Logs in one folder are taken to be of one appliance, so that their messages come together. */
-static void make_up_serial(const struct group *group, char out[TRY_SERIAL_SIZE])
+/* Folders of one name, such as a/logs and b/logs, are two appliances. */
+static void make_distinct(const struct try_sources *sources, struct try_source *source)
 {
+    const size_t size = strlen(source->serial);
+    unsigned number = 1;
+    for (size_t i = 0; i < sources->count;) {
+        const struct try_source *other = &sources->all[i++];
+        if (other->folder_hash != source->folder_hash && strcasecmp(other->serial, source->serial) == 0) {
+            (void)snprintf(source->serial + size, TRY_SERIAL_SIZE - size, "-%u", ++number);
+            i = 0;
+        }
+    }
+}
+
+/* Logs in one folder are taken to be of one appliance, so that their messages come together. */
+static void make_up_serial(const struct group *group, struct try_source *source)
+{
+    char *out = source->serial;
     char whole[PATH_MAX] = "";
     struct stat info;
     char *folder = whole;
     if (strcmp(group->subfolder, LOG_SUBFOLDER_TOP) != 0) {
-        (void)snprintf(whole, sizeof(whole), "%s", group->subfolder);
+        (void)snprintf(whole, sizeof(whole), "%s/%s", group->path, group->subfolder);
     } else if (realpath(group->path, whole) != NULL && stat(whole, &info) == 0 &&
                !S_ISDIR(info.st_mode)) {
         folder = dirname(whole);
     }
+    source->folder_hash = scan_hash(slice_of(folder));
     (void)snprintf(out, TRY_SERIAL_SIZE, "UNKNOWN-%.32s", basename(folder));
     for (char *at = out; *at != '\0'; at++) {
         *at = isascii(*at) && isalnum(*at) ? *at : '-';
@@ -206,7 +245,7 @@ static struct status add(struct try_sources *sources, const struct try_source *s
 
 static struct status add_sources_of(struct try_sources *sources, const struct group *group)
 {
-    const struct try_source unknown = {.path = group->path, .subfolder = group->subfolder};
+    const struct try_source unknown = {.path = group->path, .subfolder = group->subfolder, .is_foreign = !group->may_have_log};
     const size_t before = sources->count;
     struct status status = OK;
     for (int format = 0; format < INPUT_FORMAT_COUNT && !failed(status); format++) {
@@ -220,7 +259,8 @@ static struct status add_sources_of(struct try_sources *sources, const struct gr
                                group->beginnings[format].lacks_serial &&
                                !group->beginnings[format].has_several_serials;
         if (!group->has_serial[format]) {
-            make_up_serial(group, source.serial);
+            make_up_serial(group, &source);
+            make_distinct(sources, &source);
         }
         status = add(sources, &source);
     }
@@ -246,11 +286,12 @@ static struct status add_folder(struct try_sources *sources, FTS *walk, const FT
     struct status status = add_group(survey, folder->fts_path, slice_of(LOG_SUBFOLDER_TOP));
     for (const FTSENT *entry = fts_children(walk, 0); entry != NULL && !failed(status);
          entry = entry->fts_link) {
-        if (entry->fts_info == FTS_F && entry->fts_name[0] != '.') {
+        if (entry->fts_info == FTS_F && !log_folder_is_partial(entry->fts_name)) {
             (void)snprintf(path, sizeof path, "%s/%.255s", survey->groups[0].path, entry->fts_name);
             status = survey_file(survey, path);
         } else if (entry->fts_info != FTS_D) {
             survey->groups[0].has_file = true;
+            count_foreign(sources, entry->fts_name);
         }
     }
     return failed(status) ? status : add_surveyed(sources, survey);
@@ -302,7 +343,7 @@ static struct status add_tree(struct try_sources *sources, const char *path, str
 struct status try_sources_add(struct try_sources *sources, const char *path, struct arena *arena)
 {
     struct stat info;
-    struct survey survey = {.arena = arena};
+    struct survey survey = {.arena = arena, .sources = sources};
     size_t before = sources->count;
     if (stat(path, &info) != 0) {
         return fail_errno(errno, "open %s", path);

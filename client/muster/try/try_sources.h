@@ -10,6 +10,8 @@
 #include "base/arena.h"
 
 #define TRY_SOURCES_MAX 256
+#define TRY_NAMES_MAX 3
+#define TRY_NAME_SIZE 64
 #define TRY_SERIAL_SIZE 48
 
 /* A file, or the files of one format in a folder or in a folder of an archive. */
@@ -21,12 +23,18 @@ struct try_source {
         [TRY_SERIAL_SIZE]; /* Made up from the folder's name if the logs have none; else empty. */
     /* The oldest log has no serial number, and the later ones name one appliance. */
     bool is_named_late;
+    bool is_foreign; /* It has only files that are no logs. */
+    uint64_t folder_hash; /* Of the folder that `serial` stands for. */
     bool has_hosts; /* It is an export, or syslog, that names the hosts of its lines. */
 };
 
 struct try_sources {
     struct try_source all[TRY_SOURCES_MAX];
     size_t count;
+    /* Of files, also within archives. One that may be a log, but cannot be read, is neither. */
+    uint64_t log_count;
+    uint64_t foreign_count;
+    char foreign_names[TRY_NAMES_MAX][TRY_NAME_SIZE]; /* The first ones, printable. */
 };
 
 /* Add a file, or a folder with its subfolders. Fails if it does not exist, or is a folder without logs.
