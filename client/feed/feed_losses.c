@@ -58,7 +58,8 @@ void feed_losses_report_skip(void *context, const char *path, enum log_skip skip
 {
     struct feed_losses *losses = context;
     const enum feed_ignore ignore = losses->options->ignore;
-    if ((skip == LOG_SKIP_OTHER_FORMAT && ignore >= FEED_IGNORE_FORMATS) || (skip == LOG_SKIP_FOREIGN && ignore == FEED_IGNORE_FILES)) {
+    if ((skip == LOG_SKIP_OTHER_FORMAT && ignore >= FEED_IGNORE_FORMATS) ||
+        (skip == LOG_SKIP_FOREIGN && ignore == FEED_IGNORE_FILES)) {
         return;
     }
     losses->unreadable_parts += skip >= LOG_SKIP_FOREIGN;

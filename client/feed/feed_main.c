@@ -650,8 +650,9 @@ static void survey(struct feed *feed)
     enum log_kind kind = LOG_KIND_UNKNOWN;
     enum input_format format = INPUT_MAIL_LOGS;
     bool is_folder = log_follow_is_folder(feed->follow);
-    while (!log_follow_survey(feed->follow, feed->options.subfolder, feed->options.charset, &kind) &&
-           feed->options.follow && stop == 0) {
+    while (
+        !log_follow_survey(feed->follow, feed->options.subfolder, feed->options.charset, &kind) &&
+        feed->options.follow && stop == 0) {
         wait_for_more(feed);
     }
     bool is_known = input_format_of(kind, &format);
@@ -782,6 +783,7 @@ int main(int argc, char **argv)
     (void)mallopt(M_MMAP_THRESHOLD, KEPT_MEMORY_SIZE);
     (void)mallopt(M_TRIM_THRESHOLD, KEPT_MEMORY_SIZE);
 
+    feed.mixture.offsets.is_overridden = feed.options.overrides_headers;
     feed.losses.options = &feed.options;
     feed.options.mail_logs.on_line = feed.options.dry_run ? NULL : feed_report_on_line;
     feed.options.mail_logs.line_context = &feed.report;

@@ -71,16 +71,20 @@ static bool add_path(struct feed_mixture_host *host, struct slice line,
 }
 
 /* Whether a recent line has given this MID another connection or sender. ICID 0 is the gateway's own rewriting. */
-static bool add_fact(struct feed_mixture *mixture, const struct feed_mixture_host *host, const struct mail_event *event, uint64_t at_ms)
+static bool add_fact(struct feed_mixture *mixture, const struct feed_mixture_host *host,
+                     const struct mail_event *event, uint64_t at_ms)
 {
-    if ((event->kind != MAIL_START && event->kind != MAIL_FROM) || !event->has_mid || event->icid == 0 || at_ms == 0) {
+    if ((event->kind != MAIL_START && event->kind != MAIL_FROM) || !event->has_mid ||
+        event->icid == 0 || at_ms == 0) {
         return false;
     }
     const uint64_t parts[] = {host->name_hash, host->header_count, event->mid, event->kind};
     const struct feed_fact fact = {scan_hash((struct slice){parts, sizeof(parts)}),
-                                   event->kind == MAIL_START ? event->icid : scan_hash(event->text), at_ms};
+                                   event->kind == MAIL_START ? event->icid : scan_hash(event->text),
+                                   at_ms};
     struct feed_fact *slot = &mixture->facts[fact.key % FEED_MIXTURE_RECENT];
-    const bool differs = slot->key == fact.key && slot->value != fact.value && at_ms < slot->at_ms + TWIN_SPAN_MS && slot->at_ms < at_ms + TWIN_SPAN_MS;
+    const bool differs = slot->key == fact.key && slot->value != fact.value &&
+                         at_ms < slot->at_ms + TWIN_SPAN_MS && slot->at_ms < at_ms + TWIN_SPAN_MS;
     *slot = fact;
     return differs;
 }
@@ -94,7 +98,8 @@ static void warn(struct feed_mixture_host *known, struct slice host)
     const struct slice name = syslog_is_host(host) ? host : slice_of("one appliance");
     (void)fprintf(stderr,
                   "muster-feed: warning: the lines of %.*s seem to be those of several gateways: "
-                  "their MIDs or ICIDs are interleaved or used twice. They get one serial number, and messages "
+                  "their MIDs or ICIDs are interleaved or used twice. They get one serial number, "
+                  "and messages "
                   "with the same MID are merged. Read each gateway's lines by themselves, or with "
                   "its own host in front.\n",
                   SLICE_ARG(name));
@@ -111,6 +116,7 @@ static bool read_line(struct feed_mixture *mixture, struct slice line)
     const struct mail_event event = mail_event_parse(frame.text);
     const bool is_message = event.kind == MAIL_START;
     struct feed_series *series = is_message ? &host->mids : &host->icids;
+    feed_offsets_read(&mixture->offsets, &host->appliance, &frame, &event);
     if (event.kind == MAIL_VERSION) {
         forget_numbers(host);
     }
@@ -138,11 +144,13 @@ bool feed_mixture_read(struct feed_mixture *mixture, struct slice chunk)
     struct slice line;
     bool is_mixed = false;
     mixture->size += chunk.size;
-    const bool is_sample = mixture->is_suspect || mixture->sampled_size <= WHOLE_SIZE + mixture->size / SAMPLE_SHARE;
+    const bool is_sample =
+        mixture->is_suspect || mixture->sampled_size <= WHOLE_SIZE + mixture->size / SAMPLE_SHARE;
     mixture->sampled_size += is_sample ? chunk.size : 0;
     mixture->is_suspect = false;
     while (scan_until(&chunk, "\n", &line)) {
-        if (is_sample || scan_contains(line, "Start MID ") || scan_contains(line, "Version: ")) {
+        if (is_sample || scan_contains(line, "Start MID ") || scan_contains(line, "Version: ") ||
+            scan_contains(line, "UTC: ")) {
             is_mixed |= read_line(mixture, line);
         }
     }

@@ -16,7 +16,7 @@
 #ifndef FEED_MIXTURE_H
 #define FEED_MIXTURE_H
 
-#include "parse/mail_appliances.h"
+#include "feed_offsets.h"
 
 /* The MIDs or the ICIDs of one host. */
 struct feed_series {
@@ -36,6 +36,7 @@ struct feed_fact {
 };
 
 struct feed_mixture_host {
+    struct feed_offset *appliance;
     uint64_t header_count;
     uint64_t name_hash;
     uint64_t path_hash; /* Of the file that the last MID came from; 0: unknown. */
@@ -48,6 +49,7 @@ struct feed_mixture_host {
 struct feed_mixture {
     struct feed_mixture_host hosts[MAIL_APPLIANCES_MAX];
     size_t host_count;
+    struct feed_offsets offsets; /* It needs the same lines. */
     struct feed_fact facts[FEED_MIXTURE_RECENT];
     uint64_t size;
     uint64_t sampled_size;

@@ -82,8 +82,10 @@ static const struct argp_option options[] = {
      "Use an appliance's host name while its serial number is not known", 0},
     {"subfolder", OPTION_SUBFOLDER, "PATH", 0,
      "Of a zip or tar archive, read only the files directly in this folder; . is its top", 0},
-    {"ignore-other-formats", OPTION_IGNORE_FORMATS, NULL, 0, "Do not report logs of other formats, as when another feed reads them", 0},
-    {"ignore-other-files", OPTION_IGNORE_FILES, NULL, 0, "The same, and also ignore files beside the logs that are no logs", 0},
+    {"ignore-other-formats", OPTION_IGNORE_FORMATS, NULL, 0,
+     "Do not report logs of other formats, as when another feed reads them", 0},
+    {"ignore-other-files", OPTION_IGNORE_FILES, NULL, 0,
+     "The same, and also ignore files beside the logs that are no logs", 0},
     {"timezone", OPTION_TIMEZONE, "[HOST=]NAME", 0,
      "Zone for times that have none, whatever the log's header says: Asia/Tokyo, +09:00. Add "
      "HOST= or SERIAL= for one appliance; can be repeated",
@@ -102,7 +104,8 @@ static const struct argp_option options[] = {
      "Submit a message as incomplete if the log does not mention it for this long (600)", 0},
     {"year", OPTION_YEAR, "YEAR", 0, "Year for dates that have none (the most recent that fits)",
      0},
-    {"date-order", OPTION_DATE_ORDER, "dmy|mdy", 0, "Whether 6/3/2025 in an export is 6 March (dmy) or June 3 (mdy)", 0},
+    {"date-order", OPTION_DATE_ORDER, "dmy|mdy", 0,
+     "Whether 6/3/2025 in an export is 6 March (dmy) or June 3 (mdy)", 0},
     {"batch", OPTION_BATCH, "N", 0, "Records in one request, up to 1000 (500)", 0},
     {"give-up-after", OPTION_GIVE_UP_AFTER, "SECONDS", 0,
      "Stop retrying after this long; 0: never (60, never with --follow)", 0},
@@ -201,6 +204,7 @@ static struct status add_zone(struct slice text, enum mail_zone_rank rank, struc
     struct mail_zones *zones = &out->mail_logs.zones;
     struct mail_zone zone = {.rank = rank};
     char name[ZONE_NAME_SIZE_MAX + 1];
+    out->overrides_headers |= rank != MAIL_ZONE_DEFAULT;
     const bool is_for_one = scan_until(&text, "=", &zone.appliance);
     (void)slice_to_text(slice_cut(text, ZONE_NAME_SIZE_MAX), name, sizeof name);
     if (!is_for_one) {

@@ -27,9 +27,10 @@ struct feed_options {
     const char *path; /* "-": standard input. */
     const char *checkpoint_path;
     const char *subfolder; /* Of archives; NULL: all. */
-    const char *charset; /* Of --encoding; NULL: it is not given. */
+    const char *charset;   /* Of --encoding; NULL: it is not given. */
     enum siem_date_order date_order;
     enum feed_ignore ignore;
+    bool overrides_headers; /* A zone is given that does. */
     bool follow;
     bool remove;         /* Files of a folder, when the cluster has what they say. */
     bool remove_unknown; /* Even logs with lines that were not understood. */

@@ -60,7 +60,8 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
         {"truncations", "Truncations of the file", files->truncations, true},
         {"gaps", "Files missing since the last run", files->gaps, true},
         {"cuts", "Damaged compressed files", files->cuts, true},
-        {"others", "Files of other formats, skipped", summary->ignores_others ? 0 : files->others, true},
+        {"others", "Files of other formats, skipped", summary->ignores_others ? 0 : files->others,
+         true},
     };
     _Static_assert(sizeof(all) / sizeof(all[0]) <= ROWS_MAX, "each row has room");
     size_t count = sizeof(all) / sizeof(all[0]);

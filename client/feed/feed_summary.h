@@ -18,7 +18,7 @@ struct feed_summary {
     const struct log_follow_counts *files; /* NULL: standard input. */
     struct syslog_counts syslog;
     const struct feed_link *link; /* NULL: nothing was to be submitted. */
-    bool ignores_others; /* Files of other formats are not counted. */
+    bool ignores_others;          /* Files of other formats are not counted. */
     struct status outcome;
     uint64_t took_ms;
     const char *zone; /* Of times that did not say theirs; NULL: there were none. */

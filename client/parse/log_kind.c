@@ -19,8 +19,9 @@
 #define UTF16_SAMPLE_SIZE 16
 #define TAR_HEADER_SIZE 512
 #define TAR_MARK_AT 257
-#define FOOTER_LINES 2     /* "End Logfile" and "Logfile rolled over" stand in any log. */
-#define LINES_MAX 200      /* Looked at: a log may begin with lines of something else. */
+#define FOOTER_LINES 2 /* "End Logfile" and "Logfile rolled over" stand in any log. */
+#define LINES_MAX 200  /* Looked at: a log may begin with lines of something else. */
+#define QUOTES_MAX 3   /* A text that is about logs quotes so many lines, and a tenth at most. */
 #define TABLE_ROWS_MIN 2
 #define EARLY_LINES_MIN 2 /* UDP may have swapped one pair. */
 #define EARLY_SHARE 4     /* One landmark in so many. */
@@ -329,18 +330,23 @@ bool log_kind_is_foreign(struct slice head)
 {
     const enum log_kind kind = log_kind_of(head);
     struct slice line;
-    if (kind != LOG_KIND_UNKNOWN || head.size == 0) {
+    size_t count = 0;
+    size_t quotes = 0;
+    if ((kind != LOG_KIND_UNKNOWN && kind != LOG_KIND_WRAPPED) || head.size == 0) {
         return kind == LOG_KIND_BINARY;
     }
-    for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
+    for (; count < LINES_MAX && scan_line(&head, &line); count++) {
+        const enum siem_grade grade = siem_grade_of(line);
         struct slice rest = line;
         struct mail_time time;
         /* Among the lines of other programs in syslog, an appliance's may come much later. */
-        if (mail_time_scan(&rest, &time) || syslog_line_host(line).size > 0 || siem_grade_of(line) > SIEM_GRADE_WRAPPED) {
+        if (mail_time_scan(&rest, &time) || syslog_line_host(line).size > 0 ||
+            grade > SIEM_GRADE_WRAPPED) {
             return false;
         }
+        quotes += grade == SIEM_GRADE_WRAPPED;
     }
-    return true;
+    return quotes <= QUOTES_MAX && quotes * 10 <= count;
 }
 
 enum log_kind log_kind_within(struct slice head)
@@ -349,7 +355,8 @@ enum log_kind log_kind_within(struct slice head)
     struct buffer lines = {0};
     struct slice line;
     for (size_t i = 0; kind == LOG_KIND_JSON && i < LINES_MAX && scan_line(&head, &line); i++) {
-        if (!siem_line_unwrap(line, &lines) && i == 0 && (!scan_begins(line, "{") || !scan_contains(line, "}"))) {
+        if (!siem_line_unwrap(line, &lines) && i == 0 &&
+            (!scan_begins(line, "{") || !scan_contains(line, "}"))) {
             break;
         }
     }

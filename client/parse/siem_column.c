@@ -45,8 +45,10 @@ static const char *const hosts[] = {
 };
 
 /* The letters of a last name, as in "labels.host", "_sourceHost" and "Log Source". */
-static const char *const likely_hosts[] = {"host", "hostname", "hostip", "sourcehost", "fromhost", "sysloghost", "computer", "computername",
-    "logsource", "logsourcename", "device", "devicename", "dvc", "dvchost", "appliance", "gateway"};
+static const char *const likely_hosts[] = {
+    "host",     "hostname",     "hostip",    "sourcehost",    "fromhost", "sysloghost",
+    "computer", "computername", "logsource", "logsourcename", "device",   "devicename",
+    "dvc",      "dvchost",      "appliance", "gateway"};
 
 /* The objects in which the interfaces of Splunk, Elasticsearch and Graylog put a row's columns, and what Graylog
  * puts before a title. */
@@ -101,10 +103,12 @@ static unsigned time_rank_of(const char *name, const char *letters)
     if (rank > 0) {
         return SIEM_TIME_FRONT + rank;
     }
-    if (name[0] != '\0' && !has(letters, "time") && !has(letters, "date") && strcmp(letters, "ts") != 0) {
+    if (name[0] != '\0' && !has(letters, "time") && !has(letters, "date") &&
+        strcmp(letters, "ts") != 0) {
         return SIEM_TIME_UNNAMED;
     }
-    const bool is_arrival = has(letters, "recei") || has(letters, "ingest") || has(letters, "index") || has(letters, "observed");
+    const bool is_arrival = has(letters, "recei") || has(letters, "ingest") ||
+                            has(letters, "index") || has(letters, "observed");
     return is_arrival ? SIEM_TIME_OF_ARRIVAL : SIEM_TIME_NAMED;
 }
 
@@ -114,7 +118,8 @@ static unsigned host_rank_of(const char *name, const char *letters)
     if (rank > 0) {
         return SIEM_HOST_LIKELY + rank;
     }
-    const bool is_likely = rank_in(letters, likely_hosts, COUNT(likely_hosts)) > 0 || has(name, ".host.name");
+    const bool is_likely =
+        rank_in(letters, likely_hosts, COUNT(likely_hosts)) > 0 || has(name, ".host.name");
     return is_likely && !has(name, "agent.") && !has(name, "beat.") ? SIEM_HOST_LIKELY : 0;
 }
 
@@ -136,7 +141,7 @@ struct siem_column siem_column_of(struct slice name)
     for (size_t i = 0; i < COUNT(containers); i++) {
         (void)scan_literal(&name, containers[i]);
     }
-    struct siem_column column = {.hash = scan_hash(name)};
+    struct siem_column column = {.hash = scan_hash(name) | UINT64_C(1) << 63};
     (void)slice_to_text(slice_cut(name, SIEM_NAME_SIZE - 1), column.name, SIEM_NAME_SIZE);
     for (size_t i = 0; column.name[i] != '\0'; i++) {
         lower[i] = (char)tolower((unsigned char)column.name[i]);

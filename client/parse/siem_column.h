@@ -27,7 +27,7 @@ enum siem_time_rank {
 
 struct siem_column {
     char name[SIEM_NAME_SIZE]; /* Its beginning, without containers such as "_source.". */
-    uint64_t hash;
+    uint64_t hash;             /* Of the name; never 0. */
     unsigned time_rank;
     unsigned host_rank; /* 0: it is no host. */
     bool is_original;   /* As "_raw" and "event.original": what a product has not changed. */

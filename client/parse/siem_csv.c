@@ -46,7 +46,8 @@ static bool scan_title(struct slice *rest, char delimiter, struct slice *out)
 /* Where there are no rows to judge by, a header is known by a title that ends with one of these words. */
 static bool is_line_title(struct slice title)
 {
-    static const char *const words[] = {"raw", "original", "log", "message", "msg", "rawmsg", "event"};
+    static const char *const words[] = {"raw", "original", "log",  "message",
+                                        "msg", "rawmsg",   "event"};
     const struct siem_column column = siem_column_of(title);
     struct slice word = siem_column_last_name(slice_of(column.name));
     struct slice front;
@@ -111,7 +112,8 @@ size_t siem_csv_count(struct slice line, char delimiter)
     return count;
 }
 
-static void add_column(struct siem_csv *csv, struct buffer *columns, const struct siem_column *column)
+static void add_column(struct siem_csv *csv, struct buffer *columns,
+                       const struct siem_column *column)
 {
     if (columns->size < SIEM_CSV_COLUMNS_MAX * sizeof(*column)) {
         siem_rows_append(csv->rows, columns, column, sizeof(*column));
@@ -135,7 +137,8 @@ static void end_title_line(struct siem_csv *csv)
 
 static bool is_data(struct slice cell)
 {
-    return cell.size > 0 && (isdigit(*(const unsigned char *)cell.data) || siem_grade_of(cell) != SIEM_GRADE_NONE);
+    return cell.size > 0 &&
+           (isdigit(*(const unsigned char *)cell.data) || siem_grade_of(cell) != SIEM_GRADE_NONE);
 }
 
 /* Exports that were joined repeat their header, perhaps with other columns. In a row of data, the column of the lines
@@ -320,11 +323,15 @@ static bool has_lines(struct slice table, char delimiter)
 /* How well `line` serves as the header of the `rest`; 0: not at all. One column without quotes is a plain log. */
 static size_t rate_header(struct slice line, struct slice rest, char delimiter)
 {
-    const struct slice table = {line.data, (size_t)((const char *)rest.data - (const char *)line.data) + rest.size};
+    const struct slice table = {
+        line.data, (size_t)((const char *)rest.data - (const char *)line.data) + rest.size};
     if (delimiter == delimiter_of(line)) {
         return 2 * siem_csv_count(line, delimiter) + 3;
     }
-    const bool has_columns = delimiter == '\n' ? scan_contains(table, "\n\"") && count_titles(line, ',') == 1 && !scan_begins(line, "[") : siem_csv_count(line, delimiter) > 0;
+    const bool has_columns = delimiter == '\n'
+                                 ? scan_contains(table, "\n\"") && count_titles(line, ',') == 1 &&
+                                       !scan_begins(line, "[")
+                                 : siem_csv_count(line, delimiter) > 0;
     const size_t count = has_columns ? count_titles(line, delimiter) : 0;
     return count > 0 && has_lines(table, delimiter) ? 2 * count : 0;
 }
@@ -333,7 +340,9 @@ bool siem_csv_find_header(struct slice head, struct siem_csv *out)
 {
     struct slice line;
     size_t best = 0;
-    for (size_t i = 0; i <= TITLE_LINES_MAX && scan_until(&head, "\n", &line) && siem_csv_may_be_header(bare(line)); i++) {
+    for (size_t i = 0; i <= TITLE_LINES_MAX && scan_until(&head, "\n", &line) &&
+                       siem_csv_may_be_header(bare(line));
+         i++) {
         for (size_t k = 0; k < sizeof(delimiters); k++) {
             const size_t rating = rate_header(bare(line), head, delimiters[k]);
             if (rating > best) {

@@ -28,7 +28,7 @@ struct siem_csv {
     enum siem_csv_state state;
     char delimiter;
     size_t title_line_count; /* Still to come before the header. */
-    struct buffer columns; /* struct siem_column */
+    struct buffer columns;   /* struct siem_column */
     size_t column_count;
     size_t index; /* Of the cell being read. */
     bool has_text;

@@ -130,7 +130,8 @@ static struct siem_column column_here(struct siem_json *json)
 
 static void offer(struct siem_json *json, struct slice value)
 {
-    if (innermost(json)->part == SIEM_JSON_DATA && !is_at(json, descriptions, COUNT(descriptions))) {
+    if (innermost(json)->part == SIEM_JSON_DATA &&
+        !is_at(json, descriptions, COUNT(descriptions))) {
         const struct siem_column column = column_here(json);
         siem_rows_offer(json->rows, &column, value);
     }
@@ -211,7 +212,8 @@ static void end_string(struct siem_json *json)
     if (!json->is_key) {
         if (innermost(json)->part != SIEM_JSON_TITLES) {
             offer(json, buffer_slice(&json->text));
-        } else if (is_at(json, title_lists, COUNT(title_lists)) || is_at(json, title_keys, COUNT(title_keys))) {
+        } else if (is_at(json, title_lists, COUNT(title_lists)) ||
+                   is_at(json, title_keys, COUNT(title_keys))) {
             const struct siem_column column = siem_column_of(buffer_slice(&json->text));
             siem_rows_append(json->rows, &json->titles, &column, sizeof column);
         }
@@ -238,7 +240,8 @@ static void end_word(struct siem_json *json)
     }
     if (word.size > strlen("255")) {
         offer(json, word);
-    } else if (innermost(json)->is_array && !innermost(json)->is_row && scan_number(&word, UINT8_MAX, &number)) {
+    } else if (innermost(json)->is_array && !innermost(json)->is_row &&
+               scan_number(&word, UINT8_MAX, &number)) {
         const unsigned char byte = (unsigned char)number;
         siem_rows_append(json->rows, &json->bytes, &byte, 1);
     }

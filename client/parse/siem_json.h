@@ -60,7 +60,7 @@ struct siem_json {
     size_t depth;
     char path[SIEM_JSON_PATH_SIZE_MAX];
     size_t path_size;
-    struct buffer titles;      /* struct siem_column, of a table. */
+    struct buffer titles; /* struct siem_column, of a table. */
     bool is_key;
     struct buffer text;  /* The key, the value, or what stands in front of a row. */
     struct buffer bytes; /* journald writes a line that is not UTF-8 as an array of numbers. */

@@ -199,7 +199,8 @@ static enum siem_header header_of(const struct line_kind *what, struct slice tex
 }
 
 /* A line that has a time takes only its year from a date such as 6/3/2025, and needs no order for that. */
-static struct mail_time read_column(const struct siem_row *row, bool needs_time, struct siem_line *out)
+static struct mail_time read_column(const struct siem_row *row, bool needs_time,
+                                    struct siem_line *out)
 {
     struct siem_time column = siem_time_read(row->time, row->date_order);
     if (column.is_local_form && !needs_time) {
@@ -223,8 +224,10 @@ static struct status complete(const struct siem_row *row, struct slice text, str
     }
     const enum log_kind kind = out->what.kind;
     const bool has_own_time = parts.time.kind != MAIL_TIME_NONE;
-    const bool needs_time = !has_own_time && (parts.level.size > 0 ||
-        (kind == LOG_KIND_CEF && !scan_contains(text, " start=") && !scan_contains(text, " end=")));
+    const bool needs_time =
+        !has_own_time &&
+        (parts.level.size > 0 || (kind == LOG_KIND_CEF && !scan_contains(text, " start=") &&
+                                  !scan_contains(text, " end=")));
     parts.time = complete_time(parts.time, read_column(row, needs_time, out), row->time);
     if (parts.host.size == 0) {
         parts.host = row->host;
@@ -298,7 +301,8 @@ bool siem_line_unwrap(struct slice line, struct buffer *out)
     siem_json_read(&json, line);
     siem_json_finish(&json);
     siem_rows_release(&rows);
-    if (failed(rows.status) || rows.count != 1 || rows.damaged + rows.misplaced + rows.omitted > 0) {
+    if (failed(rows.status) || rows.count != 1 ||
+        rows.damaged + rows.misplaced + rows.omitted > 0) {
         out->size = size;
         return false;
     }

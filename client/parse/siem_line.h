@@ -27,7 +27,7 @@ struct siem_line {
     struct slice host;
     struct line_kind what;
     enum siem_header header;
-    bool lacks_time; /* It needs one, and neither it nor its row has one that can be read. */
+    bool lacks_time;     /* It needs one, and neither it nor its row has one that can be read. */
     bool has_local_date; /* It depends on a date such as 6/3/2025 in its row. */
     /* Since 1970, each by its own clock. 0: unknown. */
     uint64_t own_us;

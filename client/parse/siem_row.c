@@ -81,7 +81,8 @@ static bool may_be_w3c(struct slice line)
         return scan_begins(line, "#System: ");
     }
     while (scan_word(&line, &word)) {
-        if (scan_number(&word, UINT32_MAX, &number) && (number > 900000000 || (number > 1997 && scan_begins(word, "-")))) {
+        if (scan_number(&word, UINT32_MAX, &number) &&
+            (number > 900000000 || (number > 1997 && scan_begins(word, "-")))) {
             return true;
         }
     }
@@ -110,8 +111,10 @@ enum siem_grade siem_grade_of(struct slice value)
     if (!scan_contains(value, " ")) {
         return best;
     }
-    for (size_t i = 0; i < GRADED_LINES_MAX && best != SIEM_GRADE_LINE && scan_line(&value, &line); i++) {
-        const enum siem_grade grade = grade_of_line(scan_trim(text_without_written_end(line, false)));
+    for (size_t i = 0; i < GRADED_LINES_MAX && best != SIEM_GRADE_LINE && scan_line(&value, &line);
+         i++) {
+        const enum siem_grade grade =
+            grade_of_line(scan_trim(text_without_written_end(line, false)));
         best = grade > best ? grade : best;
     }
     return best;
@@ -130,7 +133,8 @@ static struct slice event_of(struct slice value)
     return mail_frame_parse(line, &frame) ? frame.text : line;
 }
 
-static void choose(struct siem_rows *rows, struct siem_choice *choice, const struct siem_column *column, unsigned rank, struct slice value)
+static void choose(struct siem_rows *rows, struct siem_choice *choice,
+                   const struct siem_column *column, unsigned rank, struct slice value)
 {
     choice->column = *column;
     choice->rank = rank;
@@ -145,14 +149,16 @@ static bool has_part(struct siem_open_row *row, struct slice whole, struct slice
     return row->compared_size <= 16 * SIEM_VALUE_SIZE_MAX && includes(whole, part);
 }
 
-static bool is_better_line(struct siem_open_row *row, const struct siem_column *column, enum siem_grade grade, struct slice value)
+static bool is_better_line(struct siem_open_row *row, const struct siem_column *column,
+                           enum siem_grade grade, struct slice value)
 {
     const struct slice held = buffer_slice(&row->line.value);
     if (grade == row->line.rank) {
         const bool is_longer = value.size > held.size;
         /* A subject may be called original, too. */
-        const bool is_by_size = column->is_original == row->line.column.is_original ||
-                                (is_longer ? has_part(row, value, held) : has_part(row, held, value));
+        const bool is_by_size =
+            column->is_original == row->line.column.is_original ||
+            (is_longer ? has_part(row, value, held) : has_part(row, held, value));
         return is_by_size ? is_longer : column->is_original;
     }
     if (grade <= SIEM_GRADE_WRAPPED || row->line.rank <= SIEM_GRADE_WRAPPED) {
@@ -174,8 +180,10 @@ static bool offer_line(struct siem_rows *rows, const struct siem_column *column,
         return false;
     }
     const bool is_better = is_better_line(row, column, grade, value);
-    if (grade == SIEM_GRADE_LINE && row->line.rank == grade && column->is_original == row->line.column.is_original) {
-        row->has_second_line |= is_better ? !has_part(row, value, event_of(held)) : !has_part(row, held, event_of(value));
+    if (grade == SIEM_GRADE_LINE && row->line.rank == grade &&
+        column->is_original == row->line.column.is_original) {
+        row->has_second_line |= is_better ? !has_part(row, value, event_of(held))
+                                          : !has_part(row, held, event_of(value));
     }
     if (is_better) {
         choose(rows, &row->line, column, grade, value);
@@ -197,10 +205,11 @@ static void offer_time(struct siem_rows *rows, const struct siem_column *column,
     if (read.time.kind < MAIL_TIME_LOCAL) {
         /* Splunk's "date_hour" is a mere number. */
         rank = value.size >= strlen("6/3/2025") ? SIEM_TIME_PARTIAL : 0;
-    } else if (read.is_local_form) {
-        rank = SIEM_TIME_UNNAMED;
+    } else if (read.is_local_form && rank > SIEM_TIME_OF_ARRIVAL) {
+        rank = SIEM_TIME_OF_ARRIVAL; /* Another column may have the same time beyond doubt. */
     }
-    if (rank > choice->rank || (rank == SIEM_TIME_PARTIAL && choice->rank == rank && column->time_rank > choice->column.time_rank)) {
+    if (rank > choice->rank ||
+        (rank > 0 && choice->rank == rank && column->time_rank > choice->column.time_rank)) {
         choose(rows, choice, column, rank, value);
     }
 }
@@ -222,7 +231,8 @@ static void offer_host(struct siem_rows *rows, const struct siem_column *column,
     } else if (row->host.rank == 0 && row->words.size < SIEM_WORDS_MAX * sizeof(struct siem_word)) {
         struct siem_word word = {0};
         memcpy(word.column, column->name, sizeof(word.column));
-        (void)slice_to_text(slice_cut(value, sizeof(word.value) - 1), word.value, sizeof(word.value));
+        (void)slice_to_text(slice_cut(value, sizeof(word.value) - 1), word.value,
+                            sizeof(word.value));
         siem_rows_append(rows, &row->words, &word, sizeof(word));
     }
 }
@@ -286,8 +296,10 @@ static void leave_row(struct siem_rows *rows)
         rows->depth--;
         rows->open[rows->depth].has_rows |= row->has_rows || row->line.rank > 0;
     }
-    *row = (struct siem_open_row){.line.value = emptied(row->line.value), .time.value = emptied(row->time.value),
-                                  .host.value = emptied(row->host.value), .words = emptied(row->words)};
+    *row = (struct siem_open_row){.line.value = emptied(row->line.value),
+                                  .time.value = emptied(row->time.value),
+                                  .host.value = emptied(row->host.value),
+                                  .words = emptied(row->words)};
 }
 
 void siem_rows_clear(struct siem_rows *rows)
@@ -304,11 +316,13 @@ static bool is_appliance(const struct siem_choice *host, const struct siem_choic
 {
     char word[SIEM_NAME_SIZE + sizeof " host "];
     if (host->rank != SIEM_HOST_LIKELY) {
-        return host->rank > 0 && (strcmp(line->column.name, "_raw") != 0 || strcmp(host->column.name, "source") != 0);
+        return host->rank > 0 &&
+               (strcmp(line->column.name, "_raw") != 0 || strcmp(host->column.name, "source") != 0);
     }
     static const char *const fronts[] = {"host ", "address ", "://"};
     for (size_t i = 0; i < COUNT(fronts); i++) {
-        if (snprintf(word, sizeof(word), "%s%.*s", fronts[i], SLICE_ARG(buffer_slice(&host->value))) > 0 &&
+        if (snprintf(word, sizeof(word), "%s%.*s", fronts[i],
+                     SLICE_ARG(buffer_slice(&host->value))) > 0 &&
             scan_contains(buffer_slice(&line->value), word)) {
             return false;
         }
@@ -320,7 +334,8 @@ static void hand_out(struct siem_rows *rows, const struct siem_open_row *open)
 {
     struct siem_row row = {.line = buffer_slice(&open->line.value),
                            .time = buffer_slice(&open->time.value),
-                           .is_utc = scan_mentions(slice_of(open->time.column.name), "UTC") && strpbrk(open->time.column.name, "+-") == NULL,
+                           .is_utc = scan_mentions(slice_of(open->time.column.name), "UTC") &&
+                                     strpbrk(open->time.column.name, "+-") == NULL,
                            .path_hash = open->path_hash};
     for (size_t i = 0; i <= rows->depth; i++) {
         if (is_appliance(&rows->open[i].host, &open->line)) {
@@ -363,7 +378,13 @@ void siem_rows_end(struct siem_rows *rows)
 
 void siem_rows_end_envelope(struct siem_rows *rows)
 {
-    rows->misplaced += rows->open[rows->depth].line.rank == SIEM_GRADE_LINE;
+    const struct siem_open_row *envelope = &rows->open[rows->depth];
+    if (envelope->host.rank > 0) {
+        const uint64_t hash = scan_hash(buffer_slice(&envelope->host.value));
+        rows->has_several_groups |= rows->group_hash != 0 && rows->group_hash != hash;
+        rows->group_hash = hash;
+    }
+    rows->misplaced += envelope->line.rank == SIEM_GRADE_LINE;
     leave_row(rows);
 }
 

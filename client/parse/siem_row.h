@@ -52,7 +52,7 @@ struct siem_row {
     uint64_t path_hash; /* Of the file that Wazuh has read the line from; 0: unknown. */
     bool is_utc;        /* The title of the time says so. */
     enum siem_date_order date_order; /* For the caller to fill in. */
-    struct slice words; /* struct siem_word */
+    struct slice words;              /* struct siem_word */
 };
 
 /* `row` is valid during the call only. */
@@ -88,6 +88,8 @@ struct siem_rows {
     uint64_t misplaced; /* Rows and envelopes with a log line that was not read. */
     uint64_t omitted;   /* Rows whose line journalctl has left out for its size. */
     uint64_t damaged;
+    uint64_t group_hash;     /* Of the host of the last envelope that had one. */
+    bool has_several_groups; /* Envelopes have named different hosts. */
 
     uint64_t usual_hash; /* Of the column that had the last log line; 0: none yet. */
     size_t row_depth;    /* 0: not known. */

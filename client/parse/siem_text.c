@@ -24,7 +24,8 @@ static bool scan_time(struct slice *line, const char *end, struct slice *out)
         return false;
     }
     struct slice of_day = time;
-    if (scan_until(&of_day, " ", &date) && (scan_contains(date, ":") || scan_contains(of_day, " "))) {
+    if (scan_until(&of_day, " ", &date) &&
+        (scan_contains(date, ":") || scan_contains(of_day, " "))) {
         return false;
     }
     *line = rest;

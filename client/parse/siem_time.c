@@ -70,7 +70,8 @@ static bool scan_named_date(struct slice *rest, struct tm *out)
     return true;
 }
 
-static bool is_day_first(const uint64_t numbers[3], enum siem_date_order order, struct siem_time *out)
+static bool is_day_first(const uint64_t numbers[3], enum siem_date_order order,
+                         struct siem_time *out)
 {
     out->is_local_form = true;
     if (numbers[0] > 12 || numbers[1] > 12) {
@@ -82,13 +83,15 @@ static bool is_day_first(const uint64_t numbers[3], enum siem_date_order order, 
 }
 
 /* With dots, the month never comes first. A year of two digits could stand at either end, and is not read. */
-static bool scan_numeric_date(struct slice *rest, enum siem_date_order order, struct tm *date, struct siem_time *out)
+static bool scan_numeric_date(struct slice *rest, enum siem_date_order order, struct tm *date,
+                              struct siem_time *out)
 {
     uint64_t numbers[3] = {0};
     bool has_dots = false;
     for (size_t i = 0; i < 3; i++) {
         has_dots = i > 0 && scan_literal(rest, ".");
-        const bool is_apart = i == 0 || has_dots || scan_literal(rest, "/") || scan_literal(rest, "-");
+        const bool is_apart =
+            i == 0 || has_dots || scan_literal(rest, "/") || scan_literal(rest, "-");
         if (!is_apart || !scan_number(rest, 9999, &numbers[i])) {
             return false;
         }
@@ -115,7 +118,8 @@ static bool scan_meridiem(struct slice *rest, uint64_t *hour)
 {
     static const char *const names[] = {"AM", "PM", "am", "pm", "a.m.", "p.m."};
     struct slice at = *rest;
-    (void)(scan_literal(&at, " ") || scan_literal(&at, NO_BREAK) || scan_literal(&at, NARROW_NO_BREAK));
+    (void)(scan_literal(&at, " ") || scan_literal(&at, NO_BREAK) ||
+           scan_literal(&at, NARROW_NO_BREAK));
     for (size_t i = 0; *hour <= 12 && i < sizeof(names) / sizeof(names[0]); i++) {
         if (scan_literal(&at, names[i])) {
             *hour = *hour % 12 + 12 * (i % 2);
@@ -133,14 +137,17 @@ static void spell_date(char text[TIME_TEXT_SIZE], enum siem_date_order order, st
     struct slice rest = slice_of(text);
     struct tm date = {0};
     uint64_t hour = 0;
-    const bool has_date = isalpha((unsigned char)text[0]) ? scan_named_date(&rest, &date) : scan_numeric_date(&rest, order, &date, out);
+    const bool has_date = isalpha((unsigned char)text[0])
+                              ? scan_named_date(&rest, &date)
+                              : scan_numeric_date(&rest, order, &date, out);
     if (!has_date || scan_span(&rest, " ,@").size == 0 || !scan_number(&rest, 23, &hour)) {
         return;
     }
     const struct slice minutes = scan_span(&rest, "0123456789:.,");
     out->has_meridiem = scan_meridiem(&rest, &hour);
-    if (snprintf(spelled, sizeof(spelled), "%d-%d-%d %02u%.*s%.*s", date.tm_year + 1900, date.tm_mon + 1, date.tm_mday,
-                 (unsigned)hour, SLICE_ARG(minutes), SLICE_ARG(rest)) < TIME_TEXT_SIZE) {
+    if (snprintf(spelled, sizeof(spelled), "%d-%d-%d %02u%.*s%.*s", date.tm_year + 1900,
+                 date.tm_mon + 1, date.tm_mday, (unsigned)hour, SLICE_ARG(minutes),
+                 SLICE_ARG(rest)) < TIME_TEXT_SIZE) {
         memcpy(text, spelled, strlen(spelled) + 1);
     }
 }

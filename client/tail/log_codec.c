@@ -16,7 +16,7 @@
 
 #include "base/alloc.h"
 
-#define GZIP_ONLY 16 /* Added to the size of zlib's window. */
+#define GZIP_ONLY 16                      /* Added to the size of zlib's window. */
 #define XZ_MEMORY_MAX (UINT64_C(2) << 30) /* xz allows a dictionary of 1.5 GiB. */
 
 struct log_codec {
@@ -35,7 +35,8 @@ static enum log_codec_outcome outcome_of(bool is_sound, bool is_end, bool lacks_
     return lacks_memory ? LOG_CODEC_NO_MEMORY : LOG_CODEC_DAMAGED;
 }
 
-static enum log_codec_outcome run_gzip(z_stream *stream, struct slice *input, void *out, size_t *size)
+static enum log_codec_outcome run_gzip(z_stream *stream, struct slice *input, void *out,
+                                       size_t *size)
 {
     stream->next_in = input->data;
     stream->avail_in = (unsigned)input->size;
@@ -44,10 +45,12 @@ static enum log_codec_outcome run_gzip(z_stream *stream, struct slice *input, vo
     const int code = inflate(stream, Z_NO_FLUSH);
     *input = (struct slice){stream->next_in, stream->avail_in};
     *size -= stream->avail_out;
-    return outcome_of(code == Z_OK || code == Z_BUF_ERROR, code == Z_STREAM_END, code == Z_MEM_ERROR);
+    return outcome_of(code == Z_OK || code == Z_BUF_ERROR, code == Z_STREAM_END,
+                      code == Z_MEM_ERROR);
 }
 
-static enum log_codec_outcome run_bzip2(bz_stream *stream, struct slice *input, void *out, size_t *size)
+static enum log_codec_outcome run_bzip2(bz_stream *stream, struct slice *input, void *out,
+                                        size_t *size)
 {
     stream->next_in = (char *)(uintptr_t)input->data; /* It is only read. */
     stream->avail_in = (unsigned)input->size;
@@ -59,7 +62,8 @@ static enum log_codec_outcome run_bzip2(bz_stream *stream, struct slice *input, 
     return outcome_of(code == BZ_OK, code == BZ_STREAM_END, code == BZ_MEM_ERROR);
 }
 
-static enum log_codec_outcome run_xz(lzma_stream *stream, struct slice *input, void *out, size_t *size)
+static enum log_codec_outcome run_xz(lzma_stream *stream, struct slice *input, void *out,
+                                     size_t *size)
 {
     stream->next_in = input->data;
     stream->avail_in = (unsigned)input->size;
@@ -71,17 +75,20 @@ static enum log_codec_outcome run_xz(lzma_stream *stream, struct slice *input, v
     return outcome_of(code == LZMA_OK, code == LZMA_STREAM_END, code == LZMA_MEM_ERROR);
 }
 
-static enum log_codec_outcome run_zstd(ZSTD_DStream *stream, struct slice *input, void *out, size_t *size)
+static enum log_codec_outcome run_zstd(ZSTD_DStream *stream, struct slice *input, void *out,
+                                       size_t *size)
 {
     ZSTD_inBuffer from = {input->data, input->size, 0};
     ZSTD_outBuffer to = {out, *size, 0};
     const size_t code = ZSTD_decompressStream(stream, &to, &from);
     *input = (struct slice){(const char *)input->data + from.pos, input->size - from.pos};
     *size = to.pos;
-    return outcome_of(!ZSTD_isError(code), code == 0, ZSTD_getErrorCode(code) == ZSTD_error_memory_allocation);
+    return outcome_of(!ZSTD_isError(code), code == 0,
+                      ZSTD_getErrorCode(code) == ZSTD_error_memory_allocation);
 }
 
-enum log_codec_outcome log_codec_run(struct log_codec *codec, struct slice *input, void *out, size_t *size)
+enum log_codec_outcome log_codec_run(struct log_codec *codec, struct slice *input, void *out,
+                                     size_t *size)
 {
     if (codec->kind == LOG_KIND_GZIP) {
         return run_gzip(&codec->gzip, input, out, size);
@@ -89,13 +96,15 @@ enum log_codec_outcome log_codec_run(struct log_codec *codec, struct slice *inpu
     if (codec->kind == LOG_KIND_BZIP2) {
         return run_bzip2(&codec->bzip2, input, out, size);
     }
-    return codec->kind == LOG_KIND_XZ ? run_xz(&codec->xz, input, out, size) : run_zstd(codec->zstd, input, out, size);
+    return codec->kind == LOG_KIND_XZ ? run_xz(&codec->xz, input, out, size)
+                                      : run_zstd(codec->zstd, input, out, size);
 }
 
 bool log_codec_may_begin(enum log_kind kind, unsigned char byte)
 {
     /* zstd has sixteen kinds of skippable frames (RFC 8878, 3.1.2). */
-    return byte == (unsigned char)log_kind_mark(kind)[0] || (kind == LOG_KIND_ZSTD && byte >> 4 == 5);
+    return byte == (unsigned char)log_kind_mark(kind)[0] ||
+           (kind == LOG_KIND_ZSTD && byte >> 4 == 5);
 }
 
 static bool begin(struct log_codec *codec)

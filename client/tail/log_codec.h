@@ -28,6 +28,7 @@ void log_codec_destroy(struct log_codec *codec); /* Takes NULL. */
 bool log_codec_may_begin(enum log_kind kind, unsigned char byte);
 
 /* Take bytes off `input`, which may be empty. `*size` is the room at `out`, and becomes the number of bytes written. */
-enum log_codec_outcome log_codec_run(struct log_codec *codec, struct slice *input, void *out, size_t *size);
+enum log_codec_outcome log_codec_run(struct log_codec *codec, struct slice *input, void *out,
+                                     size_t *size);
 
 #endif

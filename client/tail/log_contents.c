@@ -38,9 +38,9 @@ struct walk {
     const struct siem_row *row; /* NULL: it is a raw export. */
     bool is_row_counted;        /* In `hosts`. */
     struct siem_hosts hosts;
-    bool is_date_open;          /* Nothing tells the order of the row's date. */
+    bool is_date_open;                   /* Nothing tells the order of the row's date. */
     char open_date[sizeof "06/03/2025"]; /* The last such date that a line needed. */
-    uint64_t undated_count;     /* Lines that are left out for it. */
+    uint64_t undated_count;              /* Lines that are left out for it. */
     uint64_t timeless_count;
     uint64_t wrapped_count;
     /* Of a raw export. */
@@ -84,7 +84,7 @@ static void note_hostless(struct walk *walk, enum mail_event_kind event)
     }
     if (!walk->is_row_counted && (event == MAIL_START || event == MAIL_FROM)) {
         walk->is_row_counted = true;
-        siem_hosts_add(&walk->hosts, walk->row);
+        siem_hosts_add(&walk->hosts, walk->row, event == MAIL_START);
     }
 }
 
@@ -93,7 +93,8 @@ static struct status on_line(void *context, const struct siem_line *line)
     struct walk *walk = context;
     if (walk->row != NULL && line->has_local_date && walk->is_date_open) {
         char *date = walk->open_date;
-        (void)slice_to_text(slice_cut(scan_trim(walk->row->time), sizeof(walk->open_date) - 1), date, sizeof(walk->open_date));
+        (void)slice_to_text(slice_cut(scan_trim(walk->row->time), sizeof(walk->open_date) - 1),
+                            date, sizeof(walk->open_date));
         date[strspn(date, "0123456789/-.")] = '\0';
         if (walk->row->date_order == SIEM_DATE_UNKNOWN) {
             walk->undated_count++;
@@ -112,7 +113,8 @@ static struct status on_line(void *context, const struct siem_line *line)
 }
 
 /* Decode CSV or JSON: the member that `layers` is at, or without them only its `head`. Releases `rows`. */
-static void decode(const struct walk *walk, struct slice head, struct log_layers *layers, struct siem_rows *rows)
+static void decode(const struct walk *walk, struct slice head, struct log_layers *layers,
+                   struct siem_rows *rows)
 {
     struct siem_json json = {.rows = rows};
     struct siem_csv csv = {.rows = rows};
@@ -251,18 +253,32 @@ static void tell_doubts(const struct walk *walk)
     char why[WHY_SIZE];
     const struct siem_hosts_column *column = siem_hosts_find(&walk->hosts);
     if (walk->undated_count > 0) {
-        (void)snprintf(why, sizeof(why), "lines with a date such as %s, in which the day or the month may come first "
-                       "(give --date-order dmy or mdy)", walk->open_date);
+        (void)snprintf(why, sizeof(why),
+                       "lines with a date such as %s, in which the day or the month may come first "
+                       "(give --date-order dmy or mdy)",
+                       walk->open_date);
         skip_some(walk, LOG_SKIP_UNREADABLE, why, walk->undated_count);
     } else if (walk->open_date[0] != '\0') {
-        (void)snprintf(why, sizeof(why), "warning: %s was read with the month first, as its AM or PM suggests. If the day "
-                       "comes first, give --date-order dmy", walk->open_date);
+        (void)snprintf(
+            why, sizeof(why),
+            "warning: %s was read with the month first, as its AM or PM suggests. If the day "
+            "comes first, give --date-order dmy",
+            walk->open_date);
         skip(walk, LOG_SKIP_GUESS, why);
     }
+    if (walk->hosts.row_count > 0 && walk->rows.has_several_groups) {
+        skip(walk, LOG_SKIP_GUESS,
+             "warning: the lines of several hosts count as one gateway's, because each host is "
+             "named only "
+             "behind its rows; export the host in each row");
+    }
     if (column != NULL) {
-        (void)snprintf(why, sizeof(why), "warning: the lines name no host, and count as one gateway's, but the column \"%s\" has "
-                       "values such as %s and %s. If those are gateways, rename the column to \"host\"",
-                       column->first.column, column->first.value, column->second);
+        (void)snprintf(
+            why, sizeof(why),
+            "warning: the lines name no host, and count as one gateway's, but the column \"%s\" "
+            "has "
+            "values such as %s and %s. If those are gateways, rename the column to \"host\"",
+            column->first.column, column->first.value, column->second);
         skip(walk, LOG_SKIP_GUESS, why);
     }
 }
@@ -288,14 +304,20 @@ static struct status visit_export(struct walk *walk, enum log_kind kind)
     if (failed(rows->status) || is_stopped(walk)) {
         return rows->status;
     }
-    if (rows->without_line > 0 && rows->count + rows->misplaced + rows->omitted + rows->damaged == 0) {
-        skip(walk, LOG_SKIP_FOREIGN, kind == LOG_KIND_JSON ? "it is JSON, but no field has log lines; export the raw events"
-                                   : "it is CSV, but no column has log lines; export the raw events");
+    if (rows->without_line > 0 &&
+        rows->count + rows->misplaced + rows->omitted + rows->damaged == 0) {
+        skip(walk, LOG_SKIP_FOREIGN,
+             kind == LOG_KIND_JSON
+                 ? "it is JSON, but no field has log lines; export the raw events"
+                 : "it is CSV, but no column has log lines; export the raw events");
         return OK;
     }
     tell_doubts(walk);
-    skip_some(walk, rows->count > 0 ? LOG_SKIP_NO_LOG : LOG_SKIP_UNREADABLE, "rows without a log line", rows->without_line);
-    skip_some(walk, LOG_SKIP_UNREADABLE, "rows with a further log line, which is not read (export one line a row)", rows->misplaced);
+    skip_some(walk, rows->count > 0 ? LOG_SKIP_NO_LOG : LOG_SKIP_UNREADABLE,
+              "rows without a log line", rows->without_line);
+    skip_some(walk, LOG_SKIP_UNREADABLE,
+              "rows with a further log line, which is not read (export one line a row)",
+              rows->misplaced);
     skip_some(walk, LOG_SKIP_UNREADABLE,
               kind == LOG_KIND_JSON ? "rows that are not valid JSON"
                                     : "rows of CSV that do not fit its header",

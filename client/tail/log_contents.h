@@ -19,7 +19,7 @@ enum log_skip {
     LOG_SKIP_GUESS, /* All is read, but the user may have to read it again in another way. */
     LOG_SKIP_NO_LOG, /* Unread, and not taken for a log: .DS_Store, a link, a row without log text. */
     LOG_SKIP_OTHER_FORMAT, /* Another run can read it. */
-    LOG_SKIP_FOREIGN, /* A file that has nothing of a log, such as a README. */
+    LOG_SKIP_FOREIGN,      /* A file that has nothing of a log, such as a README. */
     LOG_SKIP_UNREADABLE,
 };
 
@@ -30,7 +30,7 @@ typedef void (*log_skip_fn)(void *context, const char *path, enum log_skip skip,
 struct log_contents_visitor {
     const char *subfolder;             /* Only its members are visited; NULL: all. */
     const volatile sig_atomic_t *stop; /* May be NULL. */
-    const char *charset; /* Of names in archives; NULL: it is guessed. */
+    const char *charset;               /* Of names in archives; NULL: it is guessed. */
     enum siem_date_order date_order;
     void *context;
 

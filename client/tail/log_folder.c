@@ -327,7 +327,8 @@ struct status log_folder_read_head(struct log_folder *folder, int file, struct l
     struct buffer text = {0};
     struct status status = log_ends_head(file, &text);
     *out = log_ends_read_head(buffer_slice(&text));
-    out->is_foreign = folder->options.ignores_foreign_files && log_kind_is_foreign(buffer_slice(&text));
+    out->is_foreign =
+        folder->options.ignores_foreign_files && log_kind_is_foreign(buffer_slice(&text));
     buffer_release(&text);
     if (log_kind_has_parts(out->kind)) {
         *out = (struct log_head){.kind = out->kind, .has_header = true};
@@ -503,7 +504,8 @@ static const char *why_ignored(const struct log_files *files, int folder, const 
     if (!S_ISREG(info.st_mode)) {
         return "it is a link or a special file, which is not read";
     }
-    return log_folder_is_partial(name) ? "it is hidden or has a temporary name, and is not read" : NULL;
+    return log_folder_is_partial(name) ? "it is hidden or has a temporary name, and is not read"
+                                       : NULL;
 }
 
 void log_folder_list_ignored(const struct log_files *files, bool names_subfolders, void *context,
@@ -526,7 +528,8 @@ void log_folder_list_ignored(const struct log_files *files, bool names_subfolder
     buffer_release(&name);
 }
 
-bool log_folder_survey(const struct log_files *files, const char *subfolder, const char *charset, enum log_kind *out)
+bool log_folder_survey(const struct log_files *files, const char *subfolder, const char *charset,
+                       enum log_kind *out)
 {
     size_t counts[LOG_KIND_COUNT] = {0};
     DIR *listing = opendir(files->folder);
@@ -543,7 +546,8 @@ bool log_folder_survey(const struct log_files *files, const char *subfolder, con
         }
         int file =
             openat(dirfd(listing), entry->d_name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
-        enum log_kind kind = file < 0 ? LOG_KIND_UNKNOWN : log_survey_kind(file, subfolder, charset);
+        enum log_kind kind =
+            file < 0 ? LOG_KIND_UNKNOWN : log_survey_kind(file, subfolder, charset);
         has_file = has_file || is_log(kind) || !is_being_written(&info);
         if (is_log(kind) && (++counts[kind] > counts[*out] || kind == LOG_KIND_MAIL)) {
             *out = kind;

@@ -135,7 +135,8 @@ MUST_USE struct status log_folder_read_head(struct log_folder *folder, int file,
  * The kind of log to read in a folder: mail logs if there is one, else the most common kind, else
  * LOG_KIND_UNKNOWN. False if there is no file to judge by yet.
  */
-bool log_folder_survey(const struct log_files *files, const char *subfolder, const char *charset, enum log_kind *out);
+bool log_folder_survey(const struct log_files *files, const char *subfolder, const char *charset,
+                       enum log_kind *out);
 
 /* Whether a file is not read because of its name. */
 bool log_folder_is_partial(const char *name);

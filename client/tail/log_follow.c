@@ -177,7 +177,9 @@ static struct status stage_if_needed(struct log_follow *follow)
         .subfolder = follow->options.subfolder,
         .has_one_serial = follow->options.has_one_serial,
         .follows_serial = folder != NULL && (folder->serial_hash != 0 || folder->follows_stage),
-        .stop = follow->options.stop, .charset = follow->options.charset, .date_order = follow->options.date_order,
+        .stop = follow->options.stop,
+        .charset = follow->options.charset,
+        .date_order = follow->options.date_order,
         .on_skip = on_skip,
         .context = follow,
     };
@@ -758,7 +760,8 @@ bool log_follow_is_folder(const struct log_follow *follow)
     return follow->folder != NULL;
 }
 
-bool log_follow_survey(const struct log_follow *follow, const char *subfolder, const char *charset, enum log_kind *out)
+bool log_follow_survey(const struct log_follow *follow, const char *subfolder, const char *charset,
+                       enum log_kind *out)
 {
     /* A folder that is resumed keeps its kind, whatever else has come since. */
     *out = log_survey_kind(follow->file, subfolder, charset);

@@ -66,7 +66,8 @@ bool log_follow_is_folder(const struct log_follow *follow);
 
 /* The kind of the file at which reading begins, or log_folder_survey() of a folder. To be called
  * before the first read. */
-bool log_follow_survey(const struct log_follow *follow, const char *subfolder, const char *charset, enum log_kind *out);
+bool log_follow_survey(const struct log_follow *follow, const char *subfolder, const char *charset,
+                       enum log_kind *out);
 
 /* Whether the first file is an archive or an export. */
 bool log_follow_has_parts(const struct log_follow *follow);

@@ -48,7 +48,7 @@ struct layer {
     struct archive *archive;
     struct buffer tail; /* The last bytes of a zip file. */
     bool has_entry;
-    bool is_fatal; /* The archive has no further member. */
+    bool is_fatal;           /* The archive has no further member. */
     struct log_codec *codec; /* NULL: between streams. */
     struct utf16_reader utf16;
 };
@@ -160,7 +160,8 @@ static bool has_next_stream(struct layer *layer)
     while (has_input(layer) && *(const char *)layer->input.data == '\0') {
         layer->input = (struct slice){(const char *)layer->input.data + 1, layer->input.size - 1};
     }
-    if (layer->input.size > 0 && !log_codec_may_begin(layer->kind, *(const unsigned char *)layer->input.data)) {
+    if (layer->input.size > 0 &&
+        !log_codec_may_begin(layer->kind, *(const unsigned char *)layer->input.data)) {
         refuse_rest(layer);
     }
     return !layer->is_input_over;
@@ -170,7 +171,8 @@ static bool has_next_stream(struct layer *layer)
 static size_t produce_decoded(struct layer *layer, char *out, size_t size)
 {
     size_t got = 0;
-    while (got == 0 && !failed(layer->problem) && (layer->codec != NULL || has_next_stream(layer))) {
+    while (got == 0 && !failed(layer->problem) &&
+           (layer->codec != NULL || has_next_stream(layer))) {
         enum log_codec_outcome outcome = LOG_CODEC_NO_MEMORY;
         const bool has_more = has_input(layer);
         if (layer->codec == NULL) {
@@ -330,7 +332,9 @@ static int choose_decoder(struct archive *archive, enum log_kind kind)
 static struct status finish_tar(struct layer *layer)
 {
     if ((uint64_t)archive_read_header_position(layer->archive) + TAR_BLOCK_SIZE > layer->offset) {
-        return fail(STATUS_CORRUPT, "it is a tar archive, and truncated: it has no end mark, so files may be missing");
+        return fail(
+            STATUS_CORRUPT,
+            "it is a tar archive, and truncated: it has no end mark, so files may be missing");
     }
     return OK;
 }
@@ -583,7 +587,8 @@ struct status log_layers_problem(struct log_layers *layers, bool *is_truncated)
     return status;
 }
 
-struct status log_layers_open(int file, bool enters_archives, const char *charset, struct log_layers **out)
+struct status log_layers_open(int file, bool enters_archives, const char *charset,
+                              struct log_layers **out)
 {
     struct stat info;
     if (fstat(file, &info) != 0) {

@@ -311,7 +311,9 @@ struct status log_stage_create(int file, const struct log_stage_options *options
     }
     stage->options = *options;
     const struct log_contents_visitor visitor = {.subfolder = options->subfolder,
-                                                 .stop = options->stop, .charset = options->charset, .date_order = options->date_order,
+                                                 .stop = options->stop,
+                                                 .charset = options->charset,
+                                                 .date_order = options->date_order,
                                                  .context = stage,
                                                  .on_log = on_log,
                                                  .on_line = on_line,

@@ -21,7 +21,7 @@ struct log_stage_options {
     bool has_one_serial;               /* It is given for all files, whatever their headers say. */
     bool follows_serial;               /* The reader knows a serial number from an earlier file. */
     const volatile sig_atomic_t *stop; /* May be NULL. */
-    const char *charset; /* Of names in archives; NULL: it is guessed. */
+    const char *charset;               /* Of names in archives; NULL: it is guessed. */
     enum siem_date_order date_order;
     log_skip_fn on_skip;
     void *context;

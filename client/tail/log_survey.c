@@ -26,7 +26,10 @@ static struct status survey_log(void *context, const struct log_member *member, 
                                 struct log_layers *layers)
 {
     struct survey *survey = context;
-    const struct log_part part = {.path = member->path, .subfolder = log_contents_subfolder(member->path), .kind = kind, .sample = member->head};
+    const struct log_part part = {.path = member->path,
+                                  .subfolder = log_contents_subfolder(member->path),
+                                  .kind = kind,
+                                  .sample = member->head};
     (void)layers;
     return kind == LOG_KIND_UNKNOWN ? OK : survey->on_part(survey->context, &part);
 }
@@ -82,7 +85,8 @@ static struct status survey_export(void *context, const struct log_member *membe
         lines[LOG_KIND_UNKNOWN] = (struct buffer){0};
     }
     for (unsigned kind = 0; kind < LOG_KIND_COUNT && !failed(status); kind++) {
-        struct log_part part = {.path = member->path, .subfolder = log_contents_subfolder(member->path),
+        struct log_part part = {.path = member->path,
+                                .subfolder = log_contents_subfolder(member->path),
                                 .kind = (enum log_kind)kind,
                                 .has_hosts = survey->has_hosts[kind]};
         if (lines[kind].size > 0) {
@@ -96,7 +100,9 @@ static struct status survey_export(void *context, const struct log_member *membe
 static void survey_skip(void *context, const char *path, enum log_skip skip, const char *why)
 {
     struct survey *survey = context;
-    const struct log_part part = {.path = path, .subfolder = log_contents_subfolder(path), .is_foreign = skip == LOG_SKIP_FOREIGN};
+    const struct log_part part = {.path = path,
+                                  .subfolder = log_contents_subfolder(path),
+                                  .is_foreign = skip == LOG_SKIP_FOREIGN};
     (void)why;
     if (skip >= LOG_SKIP_FOREIGN && !failed(survey->status)) {
         survey->status = survey->on_part(survey->context, &part);
@@ -106,7 +112,8 @@ static void survey_skip(void *context, const char *path, enum log_skip skip, con
 struct status log_survey_parts(int file, void *context, log_part_fn on_part)
 {
     struct survey survey = {.context = context, .on_part = on_part};
-    const struct log_contents_visitor visitor = {.date_order = ANY_ORDER, .context = &survey,
+    const struct log_contents_visitor visitor = {.date_order = ANY_ORDER,
+                                                 .context = &survey,
                                                  .on_log = survey_log,
                                                  .on_line = survey_line,
                                                  .on_export_end = survey_export,
@@ -166,9 +173,11 @@ enum log_kind log_survey_kind(int file, const char *subfolder, const char *chars
 {
     const enum log_kind kind = log_ends_kind(file);
     struct tally tally = {.winner = LOG_KIND_UNKNOWN};
-    const struct log_contents_visitor visitor = {.subfolder = subfolder, .charset = charset,
+    const struct log_contents_visitor visitor = {.subfolder = subfolder,
+                                                 .charset = charset,
                                                  .stop = &tally.has_mail,
-                                                 .date_order = ANY_ORDER, .context = &tally,
+                                                 .date_order = ANY_ORDER,
+                                                 .context = &tally,
                                                  .on_log = tally_log,
                                                  .on_line = tally_line,
                                                  .on_export_end = ignore_end,

@@ -15,7 +15,7 @@ struct log_part {
     enum log_kind kind;  /* LOG_KIND_UNKNOWN: it cannot be read. */
     struct slice sample; /* Its first lines; of an export, its headers and one line. */
     bool has_hosts;      /* It is an export whose lines name their hosts. */
-    bool is_foreign; /* See LOG_SKIP_FOREIGN. */
+    bool is_foreign;     /* See LOG_SKIP_FOREIGN. */
 };
 
 /* A failure ends the survey, and is passed on. */

@@ -18,7 +18,7 @@ struct log_unpack {
     int file;
     off_t file_size;           /* When `layers` was opened. */
     struct log_layers *layers; /* NULL: not begun. */
-    struct buffer text; /* The chunk, and the beginning of the next line. */
+    struct buffer text;        /* The chunk, and the beginning of the next line. */
     struct slice chunk;
     uint64_t chunk_offset;
     bool is_over;
@@ -51,7 +51,7 @@ void log_unpack_close(struct log_unpack *unpack)
 {
     if (unpack != NULL) {
         log_layers_close(unpack->layers);
-buffer_release(&unpack->text);
+        buffer_release(&unpack->text);
         free(unpack);
     }
 }
@@ -68,7 +68,7 @@ static struct status begin_if_needed(struct log_unpack *unpack)
         return OK;
     }
     log_layers_close(unpack->layers);
-buffer_release(&unpack->text);
+    buffer_release(&unpack->text);
     *unpack = (struct log_unpack){.file = unpack->file, .file_size = info.st_size};
     struct status status = log_layers_open(unpack->file, false, NULL, &unpack->layers);
     if (!failed(status)) {

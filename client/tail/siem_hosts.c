@@ -8,14 +8,15 @@
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
 
-/* Columns such as "_index" and "_bkt" are a product's own bookkeeping. */
+/* Elasticsearch begins a new index each day. A value with colons is a time. */
 static bool may_be_host(const struct siem_word *word, struct slice line)
 {
-    return word->column[0] != '_' && text_is_clean(slice_of(word->column)) && !scan_contains(line, word->value) &&
-           strchr(word->value, ':') == NULL && strpbrk(word->value, "0123456789.-") != NULL;
+    return strcmp(word->column, "_index") != 0 && strstr(word->column, "date") == NULL &&
+           text_is_clean(slice_of(word->column)) && strchr(word->value, ':') == NULL &&
+           (strlen(word->value) < 3 || !scan_contains(line, word->value));
 }
 
-static void add_value(struct siem_hosts_column *column, const struct siem_word *word)
+static void add_value(struct siem_hosts_column *column, const struct siem_word *word, bool is_start)
 {
     const uint64_t hash = scan_hash(slice_of(word->value));
     size_t at = 0;
@@ -31,9 +32,10 @@ static void add_value(struct siem_hosts_column *column, const struct siem_word *
     column->hashes[at] = hash;
     column->value_count += at == column->value_count;
     column->row_count++;
+    column->has_start[at > 0] |= is_start;
 }
 
-void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row)
+void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row, bool is_start)
 {
     const struct siem_word *words = row->words.data;
     for (size_t i = 0; i < row->words.size / sizeof(*words); i++) {
@@ -45,7 +47,7 @@ void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row)
         }
         for (size_t k = 0; k < hosts->column_count; k++) {
             if (strcmp(hosts->columns[k].first.column, words[i].column) == 0) {
-                add_value(&hosts->columns[k], &words[i]);
+                add_value(&hosts->columns[k], &words[i], is_start);
             }
         }
     }
@@ -57,7 +59,8 @@ const struct siem_hosts_column *siem_hosts_find(const struct siem_hosts *hosts)
     for (size_t i = 0; i < hosts->column_count; i++) {
         const struct siem_hosts_column *column = &hosts->columns[i];
         /* A message has two such rows, so a value that comes only once is the number of a row. */
-        if (column->row_count == hosts->row_count && column->value_count > 1 && 2 * column->value_count <= column->row_count) {
+        if (column->row_count == hosts->row_count && column->has_start[0] && column->has_start[1] &&
+            2 * column->value_count <= column->row_count) {
             return column;
         }
     }

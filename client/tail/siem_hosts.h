@@ -17,6 +17,7 @@ struct siem_hosts_column {
     char second[SIEM_NAME_SIZE]; /* Another value. */
     uint64_t hashes[MAIL_APPLIANCES_MAX];
     size_t value_count;
+    bool has_start[2]; /* A message has begun with the first value; with another. */
     uint64_t row_count;
 };
 
@@ -28,7 +29,7 @@ struct siem_hosts {
 };
 
 /* A row without a host, with the first line of a message or that of its sender. */
-void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row);
+void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row, bool is_start);
 
 /* NULL if there is no such column. */
 const struct siem_hosts_column *siem_hosts_find(const struct siem_hosts *hosts);

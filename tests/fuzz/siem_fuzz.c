@@ -15,6 +15,7 @@
 #include "siem_csv.h"
 #include "siem_json.h"
 #include "siem_line.h"
+#include "siem_text.h"
 #include "text_scan.h"
 
 struct outcome {
@@ -47,9 +48,11 @@ static struct status on_row(void *context, const struct siem_row *row)
 static struct outcome decode(struct slice text, size_t chunk_size, bool is_json)
 {
     struct outcome outcome = {0};
-    struct siem_rows rows = {.on_row = on_row, .context = &outcome};
+    struct siem_rows rows = {
+        .on_row = on_row, .context = &outcome, .usual_hash = siem_column_of(slice_of("_raw")).hash};
     struct siem_json json = {.rows = &rows};
     struct siem_csv csv = {.rows = &rows};
+    (void)(is_json || siem_csv_find_header(text, &csv));
     for (size_t at = 0; at < text.size; at += chunk_size) {
         const struct slice chunk = {(const char *)text.data + at,
                                     text.size - at < chunk_size ? text.size - at : chunk_size};
@@ -65,6 +68,17 @@ static struct outcome decode(struct slice text, size_t chunk_size, bool is_json)
     outcome.rows = rows.count;
     outcome.damaged = rows.damaged;
     return outcome;
+}
+
+static void decode_lines(struct slice text)
+{
+    struct outcome outcome = {0};
+    struct siem_rows rows = {.on_row = on_row, .context = &outcome};
+    struct slice line;
+    while (scan_line(&text, &line)) {
+        siem_text_read_line(&rows, line);
+    }
+    siem_rows_release(&rows);
 }
 
 static size_t count_brackets(struct slice text)
@@ -100,6 +114,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     const struct slice text = {data + 1, size - 1};
     (void)log_kind_within(text);
+    decode_lines(text);
     for (int is_json = 0; is_json < 2; is_json++) {
         const struct outcome whole = decode(text, size, is_json);
         const struct outcome cut = decode(text, 1U + data[0] % 32U, is_json);

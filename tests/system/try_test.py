@@ -68,6 +68,34 @@ def test_folder(world: World, logs: pathlib.Path) -> None:
         trial.check_end(0)
 
 
+def test_summary(world: World, logs: pathlib.Path) -> None:
+    """Two folders of one name are two proxies. A report could not show both years."""
+    (logs / "notes.json").write_text('{"message": "Call the vendor", "on": [["ip", "192.0.2.1"]]}')
+    with zipfile.ZipFile(logs / "more.zip", "w") as packed:
+        packed.writestr("logs/aclog", request("http://example.net/", at_s=1600000000))
+        packed.writestr("pictures/a.png", b"\x89PNG\0")
+    for path in logs.iterdir():
+        os.utime(path, (0, 0))
+    with Trial(world, logs) as trial:
+        link, said = trial.process.stdout.readline(), trial.said.read_text()
+        check("#/messages?from=2020-09-13T12:00:00.000Z&until=2026-09-02T13:00:00.000Z&" in link, link + said)
+        check("\nRead 4 logs: 2 messages, 2 web requests. Ignored 3 other files.\n" in said, said)
+        check("UNKNOWN-logs-2" in said and "muster-feed" not in said and "Warning" not in said, said)
+        trial.process.terminate()
+        trial.check_end(0)
+
+
+def test_a_damaged_log_is_not_ignored(world: World, logs: pathlib.Path) -> None:
+    (logs / "cut.gz").write_bytes(gzip.compress(mail(3).encode())[:12])
+    with Trial(world, logs / "mail.current", logs / "cut.gz", logs / "NOTES.txt") as trial:
+        trial.link()
+        said = trial.said.read_text()
+        check("cut.gz: compressed data is truncated" in said and "not everything could be read" in said, said)
+        check("1 message, 0 web requests. Ignored 1 other file." in said, said)
+        trial.process.terminate()
+        trial.check_end(0)
+
+
 def test_only_web(world: World) -> None:
     log = pathlib.Path(world.directory) / "two-days"
     log.write_text(ACCESS + ACCESS.replace("1788352200", "1788438600"))

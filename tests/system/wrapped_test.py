@@ -147,6 +147,26 @@ EXPORTS: dict[str, Callable[[list], str]] = {
         delimiter=";"),
     "copied from a page": lambda rows: table([" time ", " host ", " message "], (
         [iso(at), "esa1", text.replace(" ", "\xa0")] for at, text in rows), quoting=csv.QUOTE_ALL),
+    "Sentinel, CSV": lambda rows: table(["TimeGenerated [UTC]", "Computer", "SyslogMessage"], (
+        [f"6/3/2025, 10:00:0{at}.000\u202fAM", "esa1", f"Info: {text}"] for at, text in rows)),
+    "Sentinel, API": lambda rows: json.dumps({"tables": [{"name": "PrimaryResult", "columns": [
+        {"name": name, "type": "string"} for name in ("TimeGenerated", "Computer", "SyslogMessage")],
+        "rows": [[iso(at), "esa1", text] for at, text in rows]}]}),
+    "QRadar": lambda rows: table(["Start Time", "Log Source", "Payload as UTF"], (
+        [f"Jun 3, 2025, 10:00:0{at} AM", "IronPort @ esa1", f"Info: {text}"] for at, text in rows)),
+    "Sumo Logic": lambda rows: json.dumps({"messages": [{"map": {
+        "_receipttime": f"{SECOND + 99}000", "_messagetime": f"{SECOND + at}000", "_raw": text, "_sourceHost": "esa1"}}
+        for at, text in rows]}),
+    "Loki, API": lambda rows: json.dumps({"data": {"result": [{"stream": {"host": "esa1"}, "values": [
+        [f"{SECOND + at}000000000", f"Info: {text}"] for at, text in rows]}]}}),
+    "logcli": lambda rows: "".join(f'{iso(at)} {{job="a b", host="esa1"}}   Info: {text}\n' for at, text in rows),
+    "Grafana, text": lambda rows: 'Common labels: {"host":"esa1"}\nLine limit: 50\n\n' + "".join(
+        f"{SECOND + at}000\t{iso(at)}\tInfo: {text}\n" for at, text in rows),
+    "Grafana, CSV": lambda rows: table(["labels", "Time", "Line"], (
+        ['{"host":"esa1","job":"a"}', iso(at), f"Info: {text}"] for at, text in rows)),
+    "titles in Japanese": lambda rows: "検索結果;\n" + table(["日時", "内容"], (
+        [f"2025/6/3 10:00:0{at}", f"esa1 mail: Info: {text}"] for at, text in rows), delimiter=";"),
+    "one column": lambda rows: table(["Payload"], ([f"{iso(at)} esa1 mail: Info: {text}"] for at, text in rows)),
     "tabs": lambda rows: table(["_time", "_raw", "host"], ([iso(at), full(at, text), "esa1"] for at, text in rows),
                                delimiter="\t"),
 }
@@ -260,12 +280,10 @@ def test_refused(world: World) -> None:
             ("XML", "<results>\n" + "".join(f"<v k='_raw'>{line}</v>\n" for line in whole), wrapped),
             ("a list of texts", json.dumps(whole, indent=1), wrapped),
             ("logfmt", "".join(f"level=info msg={json.dumps(line)} host=esa1\n" for line in whole), wrapped),
-            ("unknown columns", table(["line", "box"], ([line, "esa1"] for line in whole)), wrapped),
             ("no header", table([whole[0], "esa1"], ([line, "esa1"] for line in whole[1:]), delimiter="\t"), wrapped),
             ("tabs around", "".join(f"{iso(at)}\tesa1\tInfo: {text}\tmail\n" for at, text in TEXTS), wrapped),
             ("tabs around CEF", f"{iso(0)}\tesa1\t{CEF}\tmail\n" * 3, wrapped),
             ("fields behind", "".join(f"{line} 6 mail\n" for line in whole), wrapped),
-            ("CEF in unknown columns", table(["line", "box"], [[CEF, "esa1"]] * 3), wrapped),
             ("JSON by syslog", "".join(f"Jun  3 10:00:00 a b: {lines([{'x': line}])}" for line in (CEF, ACCESS)),
              wrapped),
             ("journalctl -o export", "".join(f"__CURSOR=s=1\nMESSAGE={line}\n\n" for line in whole), "-o json"),
@@ -274,7 +292,7 @@ def test_refused(world: World) -> None:
             ("HTML twice", html.escape(html.escape("\n".join(whole))), wrapped),
             ("escapes of JSON", "\n".join(whole).replace("<", "\\u003c").replace(">", "\\u003e"), wrapped),
             ("two values", table(["message"], ([f"{full(*row)}, {row[1]}"] for row in TEXTS)), "further values"),
-            ("an unknown field", lines({"payload": line} for line in whole), "no log line in a field such as _raw"),
+            ("parsed fields", lines([{"mid": 51, "message": "delivered"}]), "no field has log lines"),
             ("twice", lines({"_raw": json.dumps({"log": line})} for line in whole), "wrapped once more"),
             ("no time", table(["time", "message"], (["6/3/2025 10:00", f"Info: {text}"] for _, text in TEXTS)),
              "lines without a time"),
@@ -292,25 +310,70 @@ def test_unread_parts(world: World) -> None:
     export = EXPORTS["Splunk, JSON"](TEXTS)
     Printed(world, EXPORTS["journald"](TEXTS) + lines([{"_HOSTNAME": "esa1", "MESSAGE": None}])).check(
         "a long line of a journal", 7, good, "--all): 1")
-    for text in full(2, "Start MID 53 ICID 7"), "MID 53 queued for delivery", CEF, ACCESS:
-        Printed(world, export + lines([{"line": text}])).check(
-            text, 7, good, "in an unknown field (rename it to _raw): 1")
+    more = [*good, ("esa1", 53)]
+    for text in full(2, "Start MID 53 ICID 7"), "MID 53 antivirus negative":
+        Printed(world, export + lines([{"line": text, "host": "esa1", "at": iso(2)}])).check(text, 0, more)
     Printed(world, export + lines([{"text": "Your search has ended"}])).check("no log text", 0, good)
     known, unread = [{"_raw": full(*row), "host": "esa1"} for row in TEXTS], {"_raw": full(2, "Start MID 53 ICID 7")}
-    for values in ([{"results": known, "more": [unread]}], [{"more": [unread], "results": known}],
-                   [{"results": known, **unread}], [known, [[unread]]], [known, [unread["_raw"]]],
+    for values in [{"results": known, "more": [unread]}], [{"more": [unread], "results": known}], [known, [[unread]]]:
+        Printed(world, lines(values)).check(f"{values}", 0, more)
+    for values in ([{"results": known, **unread}], [known, [unread["_raw"]]],
                    [*known[1:], {**known[0], "more": [unread]}],
                    [*known[1:], {**known[0], "_raw": [known[0]["_raw"], unread["_raw"]]}]):
-        Printed(world, lines(values)).check(f"{values}", 7, good, "unknown list")
+        Printed(world, lines(values)).check(f"{values}", 7, good, "a further log line")
     Printed(world, json.dumps({"query": "Start MID 51 ICID 7", "results": known})).check("a query", 0, good)
     rows = [*([full(*row), "esa1", ""] for row in TEXTS), ["", "", CEF]]
-    Printed(world, table(["_raw", "host", "line"], rows)).check("another column", 7, good, "unknown field")
+    Printed(world, table(["_raw", "host", "line"], rows)).check("another column", 0, good, "(CEF): 1")
     hidden = zipped({"a": plain(1, "A"), ".old/b": plain(2, "A")})
     Printed(world, hidden).check("a hidden folder", 7, [("A", 1)], "hidden files")
     Printed(world, hidden, "--subfolder=.old").check("when it is named", 0, [("A", 2)])
     Printed(world, zipped({"a": plain(1, "A"), "__MACOSX/._a": b"\0", ".DS_Store": b"\0", ".keep": b""})).check(
         "no logs", 0, [("A", 1)])
     Printed(world, hidden, "--subfolder=.", "--remove").check("removing other subfolders", 2, [], "unread")
+
+
+def test_extracted_fields_are_no_lines(world: World) -> None:
+    forged = full(0, "Start MID 666 ICID 6")
+    line = full(0, f"MID 51 Subject '{forged}'")
+    for fields in {"subject": forged}, {"original_subject": forged}, {"files": [{"name": forged}]}:
+        for row in {**fields, "x": line}, {"x": line, **fields}:
+            Printed(world, lines([row]), "--serial=A").check(f"{row}", 0, [("A", 51)])
+
+
+@pytest.mark.parametrize("times, options, code, days, said", [
+    (["6/3/2025 10:00:00"], [], 7, [], "such as 6/3/2025, in which"),
+    (["6/3/2025 10:00:00"], ["--date-order=dmy"], 0, ["03-06"], ""),
+    (["6/3/2025 10:00:00"], ["--date-order=mdy"], 0, ["06-03"], ""),
+    (["6/6/2025 10:00:00"], [], 0, ["06-06"], ""),
+    (["6/3/2025 10:00:00 AM"], [], 0, ["06-03"], "6/3/2025 was read with the month first"),
+    (["6/3/2025 10:00:00 AM", "13/3/2025 10:00:00 AM"], [], 0, ["03-06", "03-13"], ""),
+    (["6/3/2025 10:00:00", "6/13/2025 10:00:00"], [], 0, ["06-03", "06-13"], ""),
+    (["6/3/2025 10:00:00", "6/13/2025 10:00:00", "14/6/2025 10:00:00"], [], 7, ["06-13", "06-14"], "--date-order")])
+def test_date_orders(world: World, times: list[str], options: list[str], code: int, days: list[str], said: str) -> None:
+    """Each date is on a page of its own."""
+    printed = Printed(world, zipped({f"{mid}.csv": table(["When", "What"], [[time, f"Start MID {mid} ICID 0"]]).encode()
+                                     for mid, time in enumerate(times, 1)}), *options)
+    check_equal(printed.said, (printed.code, printed.fields("start"), said in printed.said, bool(printed.said)),
+                (code, [(f"2025-{day}T10:00:00.000Z",) for day in days], True, bool(said)))
+
+
+def test_zone_in_a_title(world: World) -> None:
+    Printed(world, EXPORTS["Sentinel, CSV"](TEXTS), "--timezone=Asia/Tokyo").check_message("UTC")
+
+
+def test_unknown_hosts(world: World) -> None:
+    other = [(at, text.replace("MID 5", "MID 6").replace("ICID 7", "ICID 8")) for at, text in TEXTS]
+    for box, warns in ("mx2", True), ("mx1", False):
+        rows = [*(["mx1", full(*row)] for row in TEXTS), *([box, full(*row)] for row in other)]
+        said = Printed(world, table(["id", "box", "text"], ([f"r{i}", *row] for i, row in enumerate(rows)))).said
+        check_equal(said, ('"box" has values such as mx1 and mx2' in said, bool(said)), (warns, warns))
+    groups = [{"events": [{"x": full(*row)} for row in rows], "host": host}
+              for host, rows in (("a", TEXTS), ("b", other))]
+    check("only behind its rows" in Printed(world, json.dumps(groups)).said, "hosts behind their rows")
+    twins = lines({"x": full(at, text.replace("ann@", name))} for name in ("ann@", "joe@") for at, text in TEXTS)
+    late = stamped(SECOND, ["MID 9 antivirus negative"] * 12000 + ["Start MID 1 ICID 1", "Start MID 1 ICID 2"])
+    for log in twins, late:
+        check("seem to be those of several gateways" in Printed(world, log).said, log[-200:])
 
 
 def test_plain_forms(world: World) -> None:
@@ -450,6 +513,16 @@ def test_mixtures(world: World) -> None:
         check_equal(f"Wazuh's JSON from {places}", "from several files" in Printed(world, log).said, is_mixed)
 
 
+def test_summer_time_within_a_file(world: World) -> None:
+    """If the clock jumps at the header, the file was rolled over in time."""
+    def file(at: int, offset: int) -> str:
+        return stamped(SECOND + at, ["Version: 15.0.0-104 SN: A", f"Time offset from UTC: {offset} seconds",
+                                     f"Start MID {offset} ICID 0"])
+    for at, options, warns in (60, [], True), (3660, [], False), (60, ["--timezone=Europe/Berlin"], False):
+        log = write(pathlib.Path(world.directory, "summer"), file(0, 3600) + file(at, 7200))
+        check_equal(f"{at} {options}", "hour off" in run(world, "muster-feed", "--print", *options, log).stderr, warns)
+
+
 def test_epochs(world: World) -> None:
     for name in "journald", "Graylog, GELF", "Fluent Bit":
         Printed(world, EXPORTS[name](TEXTS), "--force-timezone=esa1=Asia/Tokyo").check_message(name)
@@ -507,7 +580,7 @@ def test_bad_archives(world: World) -> None:
     whole = gzip.compress(tarred({**first, "noise": noise, "c": plain(2, "A")}))
     Printed(world, whole[:150000]).check("truncated", 7, [("A", 1)], "truncated")
     Printed(world, whole[:-8] + bytes(8)).check("the checksum behind a tar file", 7, [("A", 1)], "gzip, and damaged")
-    Printed(world, lzma.compress(plain(1, "A"))[:-30]).check("a truncated xz file", 7, [], "truncated")
+    Printed(world, lzma.compress(plain(1, "A"))[:40]).check("a truncated xz file", 7, [], "truncated")
     for pack in gzip.compress, bz2.compress:
         joined = pack(plain(1, "A")) + plain(2)
         Printed(world, joined).check("text behind the data", 7, [("A", 1)], "the rest was not read")
@@ -519,6 +592,28 @@ def test_bad_archives(world: World) -> None:
     bomb = zipped({"mail": plain(2, "A") + b"\n" * (12 << 20)})
     Printed(world, zipped({**first, "b.zip": bomb, "c.zip": bomb.replace(b"mail", b"more")})).check(
         "expansion", 7, [("A", 1), ("A", 2)], "c.zip/more: it unpacks to more than 250 times")
+
+
+def test_truncated(world: World) -> None:
+    log = plain(1, "A") + b"".join(map(plain, range(2, 901)))
+    whole = [("A", mid) for mid in range(1, 901)]
+    for name, data in {"gzip": gzip.compress(log)[:-3], "bzip2": bz2.compress(log)[:-3], "xz": lzma.compress(log)[:-3],
+                       "zstd": zstd(log) + zstd(b"more")[:6],
+                       "half a line": gzip.compress(log + full(0, "MID 9876 antivirus neg").encode())[:-8]}.items():
+        for packed in data, tarred({"log": data}):
+            Printed(world, packed).check(name, 7, whole, "truncated")
+    cut = tarred({"a": plain(1, "A"), "b": plain(2, "A")})[:1024]
+    for packed in cut, gzip.compress(cut):
+        Printed(world, packed).check("between two members", 7, [("A", 1)], "no end mark")
+
+
+def test_names_in_a_code_page(world: World) -> None:
+    for name, page, options in [("東京", "cp932", []), ("東京", "cp932", ["--encoding=shift_jis"]), ("表示", "cp932", []),
+                                ("Zürich", "cp850", []), ("北京", "gbk", ["--encoding=gbk"])]:
+        room = "@" * len(name.encode(page))
+        data = zipped({f"{room}/mail": plain(1, "A"), "b/mail": plain(2, "B")})
+        Printed(world, data.replace(room.encode(), name.encode(page)), f"--subfolder={name}", *options).check(
+            name, 0, [("A", 1)])
 
 
 def test_joined_zips(world: World) -> None:
@@ -668,7 +763,7 @@ def test_service(world: World, cluster: Cluster) -> None:
     write(folder / "mixed.zip", zipped({"mail": plain(13, "F"), "cef": CEF.encode()}), 3)
     write(folder / "whole.zip", zipped({"mail": plain(14, "F")}), 4)
     write(folder / "hidden.zip", zipped({"mail": plain(14, "F"), ".old/mail": plain(16, "F")}), 4)
-    write(folder / "part.json", rows(14) + lines([{"line": full(0, "Start MID 17 ICID 7")}]), 4)
+    write(folder / "part.json", rows(14) + lines([{"line": "Start MID 17 ICID 7"}]), 4)
     known = [json.loads(row) for row in rows(14).splitlines()]
     write(folder / "lists.json", json.dumps({"results": known, "more": [{"mid": 18}]}), 4)
     write(folder / "parsed.json", lines([*known, {"mid": 18}]), 4)

@@ -276,10 +276,9 @@ static struct status print_link(struct trial *trial)
     struct connection_error error;
     struct status status = cli_try(trial->cli, RPC_SESSION_INVITE, &user, &invitation, &error);
     if (!failed(status)) {
-        (void)printf(
-            "https://localhost:%u/#/%s?from=%s&until=%s&user=" USER "&invitation=%.*s\n",
-            trial->page_port, first_view(trial), clock_format(trial->from_ms, from),
-            clock_format(trial->until_ms, until), SLICE_ARG(invitation.code));
+        (void)printf("https://localhost:%u/#/%s?from=%s&until=%s&user=" USER "&invitation=%.*s\n",
+                     trial->page_port, first_view(trial), clock_format(trial->from_ms, from),
+                     clock_format(trial->until_ms, until), SLICE_ARG(invitation.code));
         (void)fflush(stdout);
     }
     return status;

@@ -97,7 +97,8 @@ static _Noreturn void become(const char *path, const char *const argv[], const c
         log == NULL ? STDERR_FILENO : open(log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (setsid() >= 0 && prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent &&
         input >= 0 && output >= 0 && dup2(input, STDIN_FILENO) >= 0 &&
-        dup2(results != NULL ? fileno(results) : output, STDOUT_FILENO) >= 0 && dup2(output, STDERR_FILENO) >= 0) {
+        dup2(results != NULL ? fileno(results) : output, STDOUT_FILENO) >= 0 &&
+        dup2(output, STDERR_FILENO) >= 0) {
         drop_own_variables();
         (void)sigprocmask(SIG_SETMASK, &usual_mask, NULL);
         (void)execv(path, (char *const *)(uintptr_t)argv); /* It changes none of them. */

@@ -72,7 +72,8 @@ static void name_appliances(const struct cli *cli, const struct try_source *sour
 }
 
 static struct status start_feed(const struct cli *cli, const struct try_source *source,
-                                const struct naming *naming, bool ignores_files, struct try_program *out)
+                                const struct naming *naming, bool ignores_files,
+                                struct try_program *out)
 {
     const char *const options[][2] = {
         {"--socket", cli->connect.socket_path},
@@ -128,15 +129,18 @@ static size_t order_sources(const struct try_sources *sources,
 
 static void announce(const struct try_source *source)
 {
-    const bool is_inside = source->subfolder != NULL && strcmp(source->subfolder, LOG_SUBFOLDER_TOP) != 0;
-    (void)fprintf(stderr, "Reading %s%s%s", source->path, is_inside ? "/" : "", is_inside ? source->subfolder : "");
+    const bool is_inside =
+        source->subfolder != NULL && strcmp(source->subfolder, LOG_SUBFOLDER_TOP) != 0;
+    (void)fprintf(stderr, "Reading %s%s%s", source->path, is_inside ? "/" : "",
+                  is_inside ? source->subfolder : "");
     if (source->format != NULL) {
         (void)fprintf(stderr, " (%s)", source->format);
     }
     (void)fputc('\n', stderr);
 }
 
-static struct status run_feed(const struct cli *cli, const struct try_source *source, bool ignores_files, struct try_summary *trial, int *exit_code)
+static struct status run_feed(const struct cli *cli, const struct try_source *source,
+                              bool ignores_files, struct try_summary *trial, int *exit_code)
 {
     FILE *output = trial != NULL ? fdopen(memfd_create("summary", MFD_CLOEXEC), "r") : NULL;
     struct try_program feed = {.output = output};
@@ -161,7 +165,8 @@ static struct status run_feed(const struct cli *cli, const struct try_source *so
     return status;
 }
 
-struct status try_read(const struct cli *cli, const struct try_sources *sources, struct try_summary *trial, int *exit_code)
+struct status try_read(const struct cli *cli, const struct try_sources *sources,
+                       struct try_summary *trial, int *exit_code)
 {
     struct status status = OK;
     const struct try_source *ordered[TRY_SOURCES_MAX];

@@ -15,7 +15,7 @@
                  "Zone for times that have none: +09:00, or esa1=Asia/Tokyo,esa2=UTC"),            \
         CLI_LIST("--force-timezone", "NAME",                                                       \
                  "As --timezone, but it overrides the log's header and a syslog relay"),           \
-        CLI_OPTION("--date-order", "ORDER", "Whether 6/3/2025 in an export is dmy or mdy"), \
+        CLI_OPTION("--date-order", "ORDER", "Whether 6/3/2025 in an export is dmy or mdy"),        \
         CLI_OPTION("--year", "YEAR", "Year for dates that have none (the most recent that fits)")
 
 /* The sources that the arguments name. */

@@ -52,8 +52,8 @@ struct survey {
     struct arena *arena;
     struct try_sources *sources;
     uint64_t counted_hash; /* Of the member that was last counted as a log; 0: none in this file. */
-    const char *file; /* The one being looked at. */
-    bool has_log;     /* Even one that cannot be read. */
+    const char *file;      /* The one being looked at. */
+    bool has_log;          /* Even one that cannot be read. */
     /* The first is the file or the folder itself; the others are folders in archives. */
     struct group groups[TRY_SOURCES_MAX];
     size_t group_count;
@@ -142,8 +142,10 @@ static void count_foreign(struct try_sources *sources, const char *path)
 {
     const char *slash = strrchr(path, '/');
     struct buffer name = {0};
-    if (sources->foreign_count < TRY_NAMES_MAX && text_append_clean(&name, slice_of(slash == NULL ? path : slash + 1))) {
-        (void)slice_to_text(slice_cut(buffer_slice(&name), TRY_NAME_SIZE - 1), sources->foreign_names[sources->foreign_count], TRY_NAME_SIZE);
+    if (sources->foreign_count < TRY_NAMES_MAX &&
+        text_append_clean(&name, slice_of(slash == NULL ? path : slash + 1))) {
+        (void)slice_to_text(slice_cut(buffer_slice(&name), TRY_NAME_SIZE - 1),
+                            sources->foreign_names[sources->foreign_count], TRY_NAME_SIZE);
     }
     buffer_release(&name);
     sources->foreign_count++;
@@ -168,7 +170,7 @@ static struct status on_part(void *context, const struct log_part *part)
     if (part->is_foreign) {
         count_foreign(survey->sources, part->path[0] != '\0' ? part->path : survey->file);
     } else if (input_format_of(part->kind, &format)) {
-        const uint64_t hash = scan_hash(slice_of(part->path));
+        const uint64_t hash = ~scan_hash(slice_of(part->path));
         survey->sources->log_count += hash != survey->counted_hash;
         survey->counted_hash = hash;
         add_part(group, format, part);
@@ -207,7 +209,8 @@ static void make_distinct(const struct try_sources *sources, struct try_source *
     unsigned number = 1;
     for (size_t i = 0; i < sources->count;) {
         const struct try_source *other = &sources->all[i++];
-        if (other->folder_hash != source->folder_hash && strcasecmp(other->serial, source->serial) == 0) {
+        if (other->folder_hash != source->folder_hash &&
+            strcasecmp(other->serial, source->serial) == 0) {
             (void)snprintf(source->serial + size, TRY_SERIAL_SIZE - size, "-%u", ++number);
             i = 0;
         }
@@ -245,7 +248,8 @@ static struct status add(struct try_sources *sources, const struct try_source *s
 
 static struct status add_sources_of(struct try_sources *sources, const struct group *group)
 {
-    const struct try_source unknown = {.path = group->path, .subfolder = group->subfolder, .is_foreign = !group->may_have_log};
+    const struct try_source unknown = {
+        .path = group->path, .subfolder = group->subfolder, .is_foreign = !group->may_have_log};
     const size_t before = sources->count;
     struct status status = OK;
     for (int format = 0; format < INPUT_FORMAT_COUNT && !failed(status); format++) {

@@ -23,9 +23,9 @@ struct try_source {
         [TRY_SERIAL_SIZE]; /* Made up from the folder's name if the logs have none; else empty. */
     /* The oldest log has no serial number, and the later ones name one appliance. */
     bool is_named_late;
-    bool is_foreign; /* It has only files that are no logs. */
+    bool is_foreign;      /* It has only files that are no logs. */
     uint64_t folder_hash; /* Of the folder that `serial` stands for. */
-    bool has_hosts; /* It is an export, or syslog, that names the hosts of its lines. */
+    bool has_hosts;       /* It is an export, or syslog, that names the hosts of its lines. */
 };
 
 struct try_sources {

@@ -29,7 +29,8 @@ void try_summary_add(struct try_summary *summary, FILE *output)
 
 static void print_count(const char *before, uint64_t count, const char *noun, const char *after)
 {
-    (void)fprintf(stderr, "%s%llu %s%s%s", before, (unsigned long long)count, noun, count == 1 ? "" : "s", after);
+    (void)fprintf(stderr, "%s%llu %s%s%s", before, (unsigned long long)count, noun,
+                  count == 1 ? "" : "s", after);
 }
 
 static void print_notes(const struct try_summary *summary, const struct try_sources *sources)
@@ -42,7 +43,8 @@ static void print_notes(const struct try_summary *summary, const struct try_sour
     }
     if (summary->unknown_count > 0) {
         (void)fprintf(stderr, "Not understood: %llu", (unsigned long long)summary->unknown_count);
-        print_count(" of ", summary->line_count, "line", ". `muster-feed --dry-run LOG` shows which.\n");
+        print_count(" of ", summary->line_count, "line",
+                    ". `muster-feed --dry-run LOG` shows which.\n");
     }
     if (summary->cut_count > 0) {
         print_count("Too long, and read only in part: ", summary->cut_count, "line", ".\n");
@@ -51,19 +53,23 @@ static void print_notes(const struct try_summary *summary, const struct try_sour
         print_count("With an implausible date: ", summary->misdated_count, "line", ".\n");
     }
     if (summary->guessed_zone[0] != '\0') {
-        (void)fprintf(stderr, "Times without a zone were read as %s; --timezone names another.\n", summary->guessed_zone);
+        (void)fprintf(stderr, "Times without a zone were read as %s; --timezone names another.\n",
+                      summary->guessed_zone);
     }
 }
 
-void try_summary_print(const struct try_summary *summary, const struct try_sources *sources, bool has_failed)
+void try_summary_print(const struct try_summary *summary, const struct try_sources *sources,
+                       bool has_failed)
 {
     const struct rpc_count *stored = &summary->stored;
     (void)fputc('\n', stderr);
     print_notes(summary, sources);
-    print_count(has_failed ? "Warning: not everything could be read; see above.\nFound " : "Read ", sources->log_count, "log", "");
+    print_count(has_failed ? "Warning: not everything could be read; see above.\nFound " : "Read ",
+                sources->log_count, "log", "");
     if (stored->count != UINT64_MAX) {
         print_count(summary->is_added ? "; with those read before: " : ": ",
-                    rpc_count_messages(stored->count, stored->requests, stored->uncounted), "message", "");
+                    rpc_count_messages(stored->count, stored->requests, stored->uncounted),
+                    "message", "");
         print_count(", ", stored->requests, "web request", "");
     }
     if (sources->foreign_count > 0) {

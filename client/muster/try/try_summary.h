@@ -26,6 +26,7 @@ struct try_summary {
 void try_summary_add(struct try_summary *summary, FILE *output);
 
 /* To standard error. */
-void try_summary_print(const struct try_summary *summary, const struct try_sources *sources, bool has_failed);
+void try_summary_print(const struct try_summary *summary, const struct try_sources *sources,
+                       bool has_failed);
 
 #endif

@@ -23,12 +23,15 @@ static struct status print_row(void *context, const struct siem_row *row)
     return OK;
 }
 
-/* Returns the number of damaged rows. */
+/* Returns the number of damaged rows. Any text counts as a line in the column "log" of JSON, and "_raw" of CSV. */
 static uint64_t decode(struct slice text, size_t chunk_size, struct buffer *out)
 {
-    struct siem_rows rows = {.on_row = print_row, .context = out};
+    const struct siem_column usual =
+        siem_column_of(slice_of(siem_json_begins(text) ? "log" : "_raw"));
+    struct siem_rows rows = {.on_row = print_row, .context = out, .usual_hash = usual.hash};
     struct siem_json json = {.rows = &rows};
     struct siem_csv csv = {.rows = &rows};
+    CHECK(siem_json_begins(text) || siem_csv_find_header(text, &csv));
     for (size_t at = 0; at < text.size; at += chunk_size) {
         const struct slice chunk = {(const char *)text.data + at,
                                     text.size - at < chunk_size ? text.size - at : chunk_size};
@@ -55,25 +58,26 @@ static void test_decoding(void **state)
     } cases[] = {
         {"{\"log\":\"\\u003ca\\u003e \\\"\\\\\\/ \\ud83d\\ude00 \\ud83d. \xE9\"}",
          "<a> \"\\/ \xF0\x9F\x98\x80 \xEF\xBF\xBD. \xE9||;", 0},
-        {"{\"message\":\"b\",\"_raw\":\"a\",\"log\":\"c\",\"_time\":1.5e9,\"host\":null}",
-         "a|1.5e9|;", 0},
-        {"{\"_raw\":\"a\",\"source\":\"udp:514\"}{\"message\":\"b\",\"source\":\"esa1\"}",
-         "a||;b||esa1;", 0},
-        {"{\"data\":{\"message\":\"no\"},\"x\":[{\"_raw\":\"no\"},[],{}],\"msg\":\"a\"}", "a||;",
-         0},
-        {"{\"host\":\"envelope\",\"results\":[{\"_raw\":\"a\"},{\"_raw\":\"b\"}],\"message\":"
+        {"{\"message\":\"b\",\"x\":\"ICID 7 close\",\"log\":\"d\",\"_time\":1.5e9,\"host\":null}",
+         "ICID 7 close|1.5e9|;", 0},
+        {"{\"_raw\":\"ICID 7 close\",\"source\":\"udp:514\"}{\"m\":\"ICID 8 "
+         "close\",\"source\":\"esa1\"}",
+         "ICID 7 close||;ICID 8 close||esa1;", 0},
+        {"{\"data\":{\"log\":\"no\"},\"x\":[{\"_raw\":\"no\"},[],{}],\"log\":\"a\"}", "a||;", 0},
+        {"{\"host\":\"h\",\"results\":[{\"log\":\"a\"},{\"log\":\"b\",\"host\":\"i\"}],\"log\":"
          "\"ok\"}",
-         "a||;b||;", 0},
-        {"\xEF\xBB\xBF[ {\"MESSAGE\":[97, 98]} ]\r\n", "ab||;", 0},
+         "a||h;b||i;", 0},
+        {"{\"id\":1748944800,\"log\":\"a\"}", "a||;", 0},
+        {"\xEF\xBB\xBF[ {\"log\":[97, 98]} ]\r\n", "ab||;", 0},
         {"{\"log\":\"a\"]\n{\"log\":\"\\q\"}\nnoise "
          "{\"log\":\"no\"}\n{\"log\":\"b\"}\n{\"log\":\"c\"",
          "b||;", 4},
         {"[{\"log\":\"a\"},{\"log\":\"b", "a||;", 1},
         {"host,_raw\r\nh,\"a,\"\"b\"\"\r\nc\"\r\n\r\nhost,_raw\r\nh,d \"e\"",
          "a,\"b\"\r\nc||h;d \"e\"||h;", 0},
-        {"host, message\n  \n h , \"a, b\" \n", "a, b||h;", 0},
+        {"host, _raw\n  \n h , \"a, b\" \n", "a, b||h;", 0},
         {"host,_raw\nh,a b\n\xEF\xBB\xBF\"_raw\",type,host\nc d,log,i\n", "a b||h;c d||i;", 0},
-        {"message\na, b\n", "a, b||;", 0},
+        {"_raw\na, b\n", "a, b||;", 0},
         {"_raw|host\na|h||\nb\nc|h|x\n\"d\\\"e\"|h\n\"f", "a||h;", 4},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
@@ -128,7 +132,18 @@ static void test_completing(void **state)
          "2025-06-03T06:30:00.000-03:30 h -: Info: ICID 7 close"},
         {"Info: ICID 7 close", "Jun 3, 2025 @ 10:00:00.250",
          "2025-06-03T10:00:00.250 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "2025-06-03 10:00:00 PM", "h -: Info: ICID 7 close"},
+        {"Info: ICID 7 close", "2025-06-03 10:00:00 PM",
+         "2025-06-03T22:00:00.000 h -: Info: ICID 7 close"},
+        {"Info: ICID 7 close", "6/13/2025, 12:00:01.250 AM",
+         "2025-06-13T00:00:01.250 h -: Info: ICID 7 close"},
+        {"Info: ICID 7 close", "13/6/2025 12:00:01 pm",
+         "2025-06-13T12:00:01.000 h -: Info: ICID 7 close"},
+        {"Info: ICID 7 close", "03.06.2025 10:00:00",
+         "2025-06-03T10:00:00.000 h -: Info: ICID 7 close"},
+        {"Info: ICID 7 close", "Jun 3, 2025, 1:00:00 PM",
+         "2025-06-03T13:00:00.000 h -: Info: ICID 7 close"},
+        {"Info: ICID 7 close", "6/3/2025 10:00:00", "h -: Info: ICID 7 close"},
+        {"Info: ICID 7 close", "13/6/25 10:00:00", "h -: Info: ICID 7 close"},
         {"Mon Jun  2 09:00:00 2025 Info: ICID 7 close", "1748944800",
          "2025-06-02T09:00:00.000 h -: Info: ICID 7 close"},
         {"<22>Dec 31 23:59:59 esa1 log: Info: ICID 7 close", "2021-01-01T04:59:59Z",
@@ -157,8 +172,9 @@ static void test_completing(void **state)
         {"0|Cisco|C1", "1748944800", "2025-06-03T10:00:00.000-00:00 h -: 0|Cisco|C1"},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
-        const struct siem_row row = {slice_of(cases[i].line), slice_of(cases[i].time),
-                                     slice_of("h"), 0};
+        const struct siem_row row = {.line = slice_of(cases[i].line),
+                                     .time = slice_of(cases[i].time),
+                                     .host = slice_of("h")};
         struct buffer room = {0};
         struct buffer line = {0};
         check_row(cases[i].completed);
