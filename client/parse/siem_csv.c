@@ -295,13 +295,13 @@ bool siem_csv_may_be_header(struct slice line)
            !mail_time_scan(&line, &time);
 }
 
-/* The titles that are not empty; 0 if a cell is data. */
+/* The titles that are not empty; 0 if a cell is data, as in the rest of an access or CEF line that was cut. */
 static size_t count_titles(struct slice line, char delimiter)
 {
     struct slice title;
     size_t count = 0;
     while (scan_title(&line, delimiter, &title)) {
-        if (is_data(title)) {
+        if (is_data(title) || scan_is(title, "-") || scan_contains(title, "=")) {
             return 0;
         }
         count += title.size > 0;
@@ -336,6 +336,20 @@ static size_t rate_header(struct slice line, struct slice rest, char delimiter)
     return count > 0 && has_lines(table, delimiter) ? 2 * count : 0;
 }
 
+/* True if the line is a better header than the `*best` so far. */
+static bool try_delimiters(struct slice line, struct slice rest, size_t *best, struct siem_csv *out)
+{
+    const size_t before = *best;
+    for (size_t k = 0; k < sizeof(delimiters); k++) {
+        const size_t rating = rate_header(line, rest, delimiters[k]);
+        if (rating > *best) {
+            *best = rating;
+            out->delimiter = delimiters[k];
+        }
+    }
+    return *best > before;
+}
+
 bool siem_csv_find_header(struct slice head, struct siem_csv *out)
 {
     struct slice line;
@@ -343,13 +357,8 @@ bool siem_csv_find_header(struct slice head, struct siem_csv *out)
     for (size_t i = 0; i <= TITLE_LINES_MAX && scan_until(&head, "\n", &line) &&
                        siem_csv_may_be_header(bare(line));
          i++) {
-        for (size_t k = 0; k < sizeof(delimiters); k++) {
-            const size_t rating = rate_header(bare(line), head, delimiters[k]);
-            if (rating > best) {
-                best = rating;
-                out->title_line_count = i;
-                out->delimiter = delimiters[k];
-            }
+        if (try_delimiters(bare(line), head, &best, out)) {
+            out->title_line_count = i;
         }
         if (delimiter_of(bare(line)) != 0) {
             break;

@@ -45,10 +45,13 @@ void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row, bool i
         if (hosts->row_count == 0) {
             hosts->columns[hosts->column_count++].first = words[i];
         }
-        for (size_t k = 0; k < hosts->column_count; k++) {
-            if (strcmp(hosts->columns[k].first.column, words[i].column) == 0) {
-                add_value(&hosts->columns[k], &words[i], is_start);
-            }
+        size_t k = 0;
+        while (k < hosts->column_count &&
+               strcmp(hosts->columns[k].first.column, words[i].column) != 0) {
+            k++;
+        }
+        if (k < hosts->column_count) {
+            add_value(&hosts->columns[k], &words[i], is_start);
         }
     }
     hosts->row_count++;

@@ -114,72 +114,72 @@ static struct status print_line(void *context, const struct siem_line *line)
     return OK;
 }
 
+static const struct {
+    const char *line;
+    const char *time;
+    const char *completed;
+} completions[] = {
+    {"Info: ICID 7 close", "1748944800", "2025-06-03T10:00:00.000-00:00 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "1748944800250",
+     "2025-06-03T10:00:00.250-00:00 h -: Info: ICID 7 close"},
+    {"ICID 7 close", "1748944800250000000",
+     "2025-06-03T10:00:00.250-00:00 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "2025-06-03 06:30:00 -0330",
+     "2025-06-03T06:30:00.000-03:30 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "Jun 3, 2025 @ 10:00:00.250",
+     "2025-06-03T10:00:00.250 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "2025-06-03 10:00:00 PM",
+     "2025-06-03T22:00:00.000 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "6/13/2025, 12:00:01.250 AM",
+     "2025-06-13T00:00:01.250 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "13/6/2025 12:00:01 pm",
+     "2025-06-13T12:00:01.000 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "03.06.2025 10:00:00",
+     "2025-06-03T10:00:00.000 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "Jun 3, 2025, 1:00:00 PM",
+     "2025-06-03T13:00:00.000 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "6/3/2025 10:00:00", "h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "13/6/25 10:00:00", "h -: Info: ICID 7 close"},
+    {"Mon Jun  2 09:00:00 2025 Info: ICID 7 close", "1748944800",
+     "2025-06-02T09:00:00.000 h -: Info: ICID 7 close"},
+    {"<22>Dec 31 23:59:59 esa1 log: Info: ICID 7 close", "2021-01-01T04:59:59Z",
+     "2020-12-31T23:59:59.000 esa1 -: Info: ICID 7 close"},
+    {"Dec 31 23:59:59 log: Info: ICID 7 close", "", "Dec 31 23:59:59 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "2025-06-03 12:00:00.000 CEST",
+     "2025-06-03T12:00:00.000+02:00 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "2025-06-03 12:00:00 GMT-03:30",
+     "2025-06-03T12:00:00.000-03:30 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "2025-06-03 12:00:00+02",
+     "2025-06-03T12:00:00.000+02:00 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "2025-06-03 12:00:00 CST",
+     "2025-06-03T12:00:00.000 h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "1.74894E+09", "h -: Info: ICID 7 close"},
+    {"Info: ICID 7 close", "6/3/2025 10:00", "h -: Info: ICID 7 close"},
+    {"Dec  1 10:00:00 Info: ICID 7 close", "1/12/2021 10:00",
+     "2021-12-01T10:00:00.000 h -: Info: ICID 7 close"},
+    {"Dec  1 10:00:00 Info: ICID 7 close", "12/1/2021 10:00 AM",
+     "2021-12-01T10:00:00.000 h -: Info: ICID 7 close"},
+    {"Jan  1 00:30:00 Info: ICID 7 close", "31.12.2020 23:30",
+     "2021-01-01T00:30:00.000 h -: Info: ICID 7 close"},
+    {"Dec 31 23:30:00 Info: ICID 7 close", "2021-01-01",
+     "2020-12-31T23:30:00.000 h -: Info: ICID 7 close"},
+    {"Feb  3 10:00:00 Info: ICID 7 close", "2021-12-20T10:00:00Z",
+     "2021-02-03T10:00:00.000 h -: Info: ICID 7 close"},
+    {"0|Cisco|C1", "1748944800", "2025-06-03T10:00:00.000-00:00 h -: 0|Cisco|C1"},
+};
+
 static void test_completing(void **state)
 {
     (void)state;
-    static const struct {
-        const char *line;
-        const char *time;
-        const char *completed;
-    } cases[] = {
-        {"Info: ICID 7 close", "1748944800",
-         "2025-06-03T10:00:00.000-00:00 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "1748944800250",
-         "2025-06-03T10:00:00.250-00:00 h -: Info: ICID 7 close"},
-        {"ICID 7 close", "1748944800250000000",
-         "2025-06-03T10:00:00.250-00:00 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "2025-06-03 06:30:00 -0330",
-         "2025-06-03T06:30:00.000-03:30 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "Jun 3, 2025 @ 10:00:00.250",
-         "2025-06-03T10:00:00.250 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "2025-06-03 10:00:00 PM",
-         "2025-06-03T22:00:00.000 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "6/13/2025, 12:00:01.250 AM",
-         "2025-06-13T00:00:01.250 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "13/6/2025 12:00:01 pm",
-         "2025-06-13T12:00:01.000 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "03.06.2025 10:00:00",
-         "2025-06-03T10:00:00.000 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "Jun 3, 2025, 1:00:00 PM",
-         "2025-06-03T13:00:00.000 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "6/3/2025 10:00:00", "h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "13/6/25 10:00:00", "h -: Info: ICID 7 close"},
-        {"Mon Jun  2 09:00:00 2025 Info: ICID 7 close", "1748944800",
-         "2025-06-02T09:00:00.000 h -: Info: ICID 7 close"},
-        {"<22>Dec 31 23:59:59 esa1 log: Info: ICID 7 close", "2021-01-01T04:59:59Z",
-         "2020-12-31T23:59:59.000 esa1 -: Info: ICID 7 close"},
-        {"Dec 31 23:59:59 log: Info: ICID 7 close", "", "Dec 31 23:59:59 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "2025-06-03 12:00:00.000 CEST",
-         "2025-06-03T12:00:00.000+02:00 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "2025-06-03 12:00:00 GMT-03:30",
-         "2025-06-03T12:00:00.000-03:30 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "2025-06-03 12:00:00+02",
-         "2025-06-03T12:00:00.000+02:00 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "2025-06-03 12:00:00 CST",
-         "2025-06-03T12:00:00.000 h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "1.74894E+09", "h -: Info: ICID 7 close"},
-        {"Info: ICID 7 close", "6/3/2025 10:00", "h -: Info: ICID 7 close"},
-        {"Dec  1 10:00:00 Info: ICID 7 close", "1/12/2021 10:00",
-         "2021-12-01T10:00:00.000 h -: Info: ICID 7 close"},
-        {"Dec  1 10:00:00 Info: ICID 7 close", "12/1/2021 10:00 AM",
-         "2021-12-01T10:00:00.000 h -: Info: ICID 7 close"},
-        {"Jan  1 00:30:00 Info: ICID 7 close", "31.12.2020 23:30",
-         "2021-01-01T00:30:00.000 h -: Info: ICID 7 close"},
-        {"Dec 31 23:30:00 Info: ICID 7 close", "2021-01-01",
-         "2020-12-31T23:30:00.000 h -: Info: ICID 7 close"},
-        {"Feb  3 10:00:00 Info: ICID 7 close", "2021-12-20T10:00:00Z",
-         "2021-02-03T10:00:00.000 h -: Info: ICID 7 close"},
-        {"0|Cisco|C1", "1748944800", "2025-06-03T10:00:00.000-00:00 h -: 0|Cisco|C1"},
-    };
-    for (size_t i = 0; i < COUNT(cases); i++) {
-        const struct siem_row row = {.line = slice_of(cases[i].line),
-                                     .time = slice_of(cases[i].time),
+    for (size_t i = 0; i < COUNT(completions); i++) {
+        const struct siem_row row = {.line = slice_of(completions[i].line),
+                                     .time = slice_of(completions[i].time),
                                      .host = slice_of("h")};
         struct buffer room = {0};
         struct buffer line = {0};
-        check_row(cases[i].completed);
+        check_row(completions[i].completed);
         CHECK_OK(siem_line_split(&row, &room, &line, print_line));
-        CHECK_SLICE(buffer_slice(&line), slice_of(cases[i].completed));
+        CHECK_SLICE(buffer_slice(&line), slice_of(completions[i].completed));
         buffer_release(&room);
         buffer_release(&line);
     }
