@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { clock, stepName, weekday } from '../show/time';
+import { axisDay, clock, stepName } from '../show/time';
 import type { FlowStep } from '../wire/types';
 import type { MailClass } from '../wire/unions';
 import { number, t, word } from '../words/words';
@@ -117,10 +117,11 @@ export function FlowChart({ steps, daily, label, open }: FlowProps) {
   const { box, width } = useWidth();
   const each = (width - LEFT) / Math.max(steps.length, 1);
   const tops = {
-    flow: roundUp(Math.max(...steps.map(step => sumOf(step) - step.threat), 1)),
+    flow: roundUp(Math.max(...steps.map(step => sumOf(step) - step.threat), 2)),
     threats: roundUp(Math.max(...steps.map(step => step.threat), 1)),
   };
-  const every = Math.max(1, Math.ceil(60 / Math.max(each, 1)));
+  const labelWidth = daily && steps.length > 14 ? 96 : 60;
+  const every = Math.max(1, Math.ceil(labelWidth / Math.max(each, 0.1)));
   return (
     <svg ref={box} class="chart" height={222} viewBox={`0 0 ${width || 1} 222`} role="img" aria-label={label}>
       {width > 0 && (
@@ -143,9 +144,10 @@ export function FlowChart({ steps, daily, label, open }: FlowProps) {
           ))}
           {steps.map(
             (step, i) =>
-              i % every === Math.floor(every / 2) && (
+              i % every === Math.floor(every / 2) &&
+              i + every / 3 < steps.length && (
                 <text x={LEFT + (i + 0.5) * each} y={217} text-anchor="middle">
-                  {daily ? weekday(step.at ?? '') : clock(step.at ?? '')}
+                  {daily ? axisDay(step.at ?? '', steps.length) : clock(step.at ?? '')}
                 </text>
               ),
           )}

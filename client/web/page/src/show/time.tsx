@@ -43,7 +43,13 @@ export function day(at: Date | string): string {
 export const fullDay = (at: Date | string) =>
   formatted(new Date(at), { day: 'numeric', month: 'long', year: 'numeric' });
 
-export const weekday = (at: Date | string) => formatted(new Date(at), { weekday: 'short', day: 'numeric' });
+/* A day on the axis of a chart of so many days: "Sat 20", "20 Jul" or "20 Jul 2024". */
+export function axisDay(at: string, days: number): string {
+  if (days <= 14) {
+    return formatted(new Date(at), { weekday: 'short', day: 'numeric' });
+  }
+  return formatted(new Date(at), days <= 180 ? dayStyle : { ...dayStyle, year: 'numeric' });
+}
 
 export function isToday(at: Date | string): boolean {
   return new Date(at).setHours(0, 0, 0, 0) === today.value;
