@@ -24,10 +24,13 @@ add_room(client
         parse/mail_logs_frame.c
         parse/mail_logs_link.c
         parse/mail_logs_message.c
+        parse/siem_column.c
         parse/siem_csv.c
         parse/siem_json.c
         parse/siem_line.c
         parse/siem_row.c
+        parse/siem_text.c
+        parse/siem_time.c
         parse/syslog.c
         parse/text_scan.c
         parse/time_zone.c
@@ -54,6 +57,7 @@ add_room(client
         assemble/number_map.c
         assemble/scanner.c
         tail/log_checkpoint.c
+        tail/log_codec.c
         tail/log_contents.c
         tail/log_ends.c
         tail/log_files.c
@@ -64,6 +68,8 @@ add_room(client
         tail/log_stage.c
         tail/log_survey.c
         tail/log_unpack.c
+        tail/member_name.c
+        tail/siem_hosts.c
         tail/siem_sort.c
         tail/zip_end.c
         feed/feed_batch.c
@@ -71,7 +77,7 @@ add_room(client
         feed/feed_old.c
     DOOR connection.h json_params.h json_view.h mail_reader.h
     USES base protocol
-    NEEDS OpenSSL::SSL PkgConfig::ARCHIVE PkgConfig::JANSSON PkgConfig::ZLIB)
+    NEEDS OpenSSL::SSL PkgConfig::ARCHIVE PkgConfig::JANSSON PkgConfig::ZLIB PkgConfig::LZMA PkgConfig::ZSTD BZip2::BZip2)
 
 # All of `muster` but its main(), so that a test can read command lines.
 add_library(tool STATIC
@@ -95,6 +101,7 @@ add_library(tool STATIC
     muster/try/try_programs.c
     muster/try/try_read.c
     muster/try/try_sources.c
+    muster/try/try_summary.c
     muster/site/cmd_appliance.c
     muster/site/cmd_appliance_login.c
     muster/site/cmd_archive.c
@@ -169,7 +176,7 @@ add_library(tool STATIC
     muster/doctor/doctor_cluster.c
     muster/doctor/doctor_host.c
     muster/doctor/doctor_outside.c)
-target_link_libraries(tool PUBLIC client PRIVATE room_flags PkgConfig::SMARTCOLS ${CMAKE_DL_LIBS})
+target_link_libraries(tool PUBLIC client PRIVATE room_flags PkgConfig::JANSSON PkgConfig::SMARTCOLS ${CMAKE_DL_LIBS})
 target_include_directories(tool PUBLIC muster PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 
 add_program(muster SOURCES muster/muster_main.c USES tool)
@@ -191,6 +198,7 @@ add_program(muster-feed
         feed/feed_losses.c
         feed/feed_mixture.c
         feed/feed_main.c
+        feed/feed_offsets.c
         feed/feed_options.c
         feed/feed_report.c
         feed/feed_stdin.c
