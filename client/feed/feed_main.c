@@ -311,6 +311,7 @@ static struct feed_summary summary_of(struct feed *feed, struct status outcome)
         .files = feed->follow != NULL ? log_follow_counts(feed->follow) : NULL,
         .link = feed->options.dry_run ? NULL : &feed->link,
         .syslog = feed->syslog_counts,
+        .ignores_others = feed->options.ignore >= FEED_IGNORE_FORMATS,
         .outcome = outcome,
         .took_ms = clock_monotonic_ms() - feed->start_ms,
         .zone = is_zone_guessed ? time_zone_name() : NULL,
@@ -649,8 +650,9 @@ static void survey(struct feed *feed)
     enum log_kind kind = LOG_KIND_UNKNOWN;
     enum input_format format = INPUT_MAIL_LOGS;
     bool is_folder = log_follow_is_folder(feed->follow);
-    while (!log_follow_survey(feed->follow, feed->options.subfolder, &kind) &&
-           feed->options.follow && stop == 0) {
+    while (
+        !log_follow_survey(feed->follow, feed->options.subfolder, feed->options.charset, &kind) &&
+        feed->options.follow && stop == 0) {
         wait_for_more(feed);
     }
     bool is_known = input_format_of(kind, &format);
@@ -668,12 +670,15 @@ static struct status choose_files(struct feed *feed)
         .removes = feed->options.remove && !feed->options.dry_run,
         .is_live = is_spool,
         .ignores_unknown_lines = feed->options.remove_unknown,
+        .ignores_foreign_files = feed->options.ignore == FEED_IGNORE_FILES,
         .has_one_serial = feed->options.mail_logs.serial != NULL,
         .has_serials =
             feed->options.mail_logs.serial != NULL || feed->options.mail_logs.serial_count > 0,
         .on_kept = feed_losses_report,
         .context = &feed->losses,
         .subfolder = feed->options.subfolder,
+        .charset = feed->options.charset,
+        .date_order = feed->options.date_order,
         .is_followed = feed->options.follow,
         .stop = &stop,
         .on_skip = feed_losses_report_skip,
@@ -778,6 +783,7 @@ int main(int argc, char **argv)
     (void)mallopt(M_MMAP_THRESHOLD, KEPT_MEMORY_SIZE);
     (void)mallopt(M_TRIM_THRESHOLD, KEPT_MEMORY_SIZE);
 
+    feed.mixture.offsets.is_overridden = feed.options.overrides_headers;
     feed.losses.options = &feed.options;
     feed.options.mail_logs.on_line = feed.options.dry_run ? NULL : feed_report_on_line;
     feed.options.mail_logs.line_context = &feed.report;

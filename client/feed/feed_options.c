@@ -36,6 +36,9 @@ enum option_key {
     OPTION_SERIAL,
     OPTION_FLUSH_AFTER,
     OPTION_YEAR,
+    OPTION_IGNORE_FORMATS,
+    OPTION_IGNORE_FILES,
+    OPTION_DATE_ORDER,
     OPTION_GIVE_UP_AFTER,
     OPTION_DRY_RUN,
     OPTION_PRINT,
@@ -79,6 +82,10 @@ static const struct argp_option options[] = {
      "Use an appliance's host name while its serial number is not known", 0},
     {"subfolder", OPTION_SUBFOLDER, "PATH", 0,
      "Of a zip or tar archive, read only the files directly in this folder; . is its top", 0},
+    {"ignore-other-formats", OPTION_IGNORE_FORMATS, NULL, 0,
+     "Do not report logs of other formats, as when another feed reads them", 0},
+    {"ignore-other-files", OPTION_IGNORE_FILES, NULL, 0,
+     "The same, and also ignore files beside the logs that are no logs", 0},
     {"timezone", OPTION_TIMEZONE, "[HOST=]NAME", 0,
      "Zone for times that have none, whatever the log's header says: Asia/Tokyo, +09:00. Add "
      "HOST= or SERIAL= for one appliance; can be repeated",
@@ -97,6 +104,8 @@ static const struct argp_option options[] = {
      "Submit a message as incomplete if the log does not mention it for this long (600)", 0},
     {"year", OPTION_YEAR, "YEAR", 0, "Year for dates that have none (the most recent that fits)",
      0},
+    {"date-order", OPTION_DATE_ORDER, "dmy|mdy", 0,
+     "Whether 6/3/2025 in an export is 6 March (dmy) or June 3 (mdy)", 0},
     {"batch", OPTION_BATCH, "N", 0, "Records in one request, up to 1000 (500)", 0},
     {"give-up-after", OPTION_GIVE_UP_AFTER, "SECONDS", 0,
      "Stop retrying after this long; 0: never (60, never with --follow)", 0},
@@ -195,6 +204,7 @@ static struct status add_zone(struct slice text, enum mail_zone_rank rank, struc
     struct mail_zones *zones = &out->mail_logs.zones;
     struct mail_zone zone = {.rank = rank};
     char name[ZONE_NAME_SIZE_MAX + 1];
+    out->overrides_headers |= rank != MAIL_ZONE_DEFAULT;
     const bool is_for_one = scan_until(&text, "=", &zone.appliance);
     (void)slice_to_text(slice_cut(text, ZONE_NAME_SIZE_MAX), name, sizeof name);
     if (!is_for_one) {
@@ -247,12 +257,21 @@ static void set_encoding(struct argp_state *state, const char *text, struct feed
 {
     out->mail_logs.charset = text_charset(text, strlen(text));
     out->mail_logs.charset_is_guess = false;
+    out->charset = out->mail_logs.charset;
     if (out->mail_logs.charset == NULL) {
         argp_error(state,
                    "--encoding must be a name such as utf-8, windows-1250, iso-8859-2, shift_jis "
                    "or gbk, not '%s'",
                    text);
     }
+}
+
+static void set_date_order(struct argp_state *state, const char *text, struct feed_options *out)
+{
+    if (strcmp(text, "dmy") != 0 && strcmp(text, "mdy") != 0) {
+        argp_error(state, "--date-order must be dmy or mdy, not '%s'", text);
+    }
+    out->date_order = text[0] == 'd' ? SIEM_DATE_DAY_FIRST : SIEM_DATE_MONTH_FIRST;
 }
 
 static void set_fields(struct argp_state *state, const char *text, struct feed_options *out)
@@ -391,6 +410,9 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_FORCE_TIMEZONE: add_zones(state, text, MAIL_ZONE_FORCED, out); return 0;
     case OPTION_SUBFOLDER: set_subfolder(text, out); return 0;
     case OPTION_HOST_AS_SERIAL: out->mail_logs.names_unknown = true; return 0;
+    case OPTION_DATE_ORDER: set_date_order(state, text, out); return 0;
+    case OPTION_IGNORE_FORMATS: out->ignore = FEED_IGNORE_FORMATS; return 0;
+    case OPTION_IGNORE_FILES: out->ignore = FEED_IGNORE_FILES; return 0;
     case OPTION_ENCODING: set_encoding(state, text, out); return 0;
     case OPTION_FIELDS: set_fields(state, text, out); return 0;
     case OPTION_SKIP_ALLOWED: out->mail_logs.skip_allowed = true; return 0;

@@ -11,6 +11,7 @@
 
 #include "assemble/input.h"
 #include "client/connection.h"
+#include "parse/siem_time.h"
 #include "syslog_server.h"
 
 #define FEED_BATCH_DEFAULT 500
@@ -19,10 +20,17 @@
 #define FEED_SPOOL_DEFAULT_MB 1024
 #define FEED_ADDRESSES_MAX 8
 
+/* What is left out without a word. Each includes the one before it. */
+enum feed_ignore { FEED_IGNORE_NOTHING, FEED_IGNORE_FORMATS, FEED_IGNORE_FILES };
+
 struct feed_options {
     const char *path; /* "-": standard input. */
     const char *checkpoint_path;
     const char *subfolder; /* Of archives; NULL: all. */
+    const char *charset;   /* Of --encoding; NULL: it is not given. */
+    enum siem_date_order date_order;
+    enum feed_ignore ignore;
+    bool overrides_headers; /* A zone is given that does. */
     bool follow;
     bool remove;         /* Files of a folder, when the cluster has what they say. */
     bool remove_unknown; /* Even logs with lines that were not understood. */

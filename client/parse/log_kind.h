@@ -25,6 +25,7 @@ enum log_kind {
     LOG_KIND_TAR,
     LOG_KIND_JSON,    /* An export, see siem_json.h. */
     LOG_KIND_CSV,     /* An export, see siem_csv.h. */
+    LOG_KIND_TEXT,    /* An export, see siem_text.h. */
     LOG_KIND_RAW,     /* An export of bare lines: a mail log with the newest line first. */
     LOG_KIND_WRAPPED, /* Log lines within something else, which cannot be taken off. */
     LOG_KIND_JOURNAL, /* Of systemd, with one field on each line. */
@@ -49,6 +50,12 @@ enum log_kind log_kind_of_marks(struct slice head);
 
 /* As log_kind_of(), but JSON with one row on each line has the kind of the log in its rows. */
 enum log_kind log_kind_within(struct slice head);
+
+/* Whether a file has nothing of a log, not even lines that begin with a time: a README, a picture. */
+bool log_kind_is_foreign(struct slice head);
+
+/* The first bytes of such a file, or NULL. */
+const char *log_kind_mark(enum log_kind kind);
 
 enum log_kind_class log_kind_class(enum log_kind kind);
 

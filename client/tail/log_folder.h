@@ -67,6 +67,7 @@ struct log_folder_options {
     bool removes;       /* Files that nobody needs any more. */
     bool is_live; /* Files are only ever appended to, and one after the other: nothing waits. */
     bool ignores_unknown_lines; /* They are no reason to keep a log. */
+    bool ignores_foreign_files; /* They are left out like logs of another format. */
     bool has_one_serial;        /* It is given for all files, whatever their headers say. */
     bool has_serials;           /* Files that were kept for lack of one are read again. */
 
@@ -77,6 +78,8 @@ struct log_folder_options {
     /* These also hold for a log that is a single file. */
     const char *
         subfolder; /* Of archives; NULL: all. If it is given, a folder's own subfolders are not named. */
+    const char *charset; /* Of names in archives; NULL: it is guessed. */
+    enum siem_date_order date_order;
     bool is_followed; /* A single file of JSON lines may grow for ever, and is read as it comes. */
     const volatile sig_atomic_t *stop; /* Ends the unpacking of an archive. May be NULL. */
     log_skip_fn on_skip;               /* Its path is relative to the log's. May be NULL. */
@@ -132,7 +135,11 @@ MUST_USE struct status log_folder_read_head(struct log_folder *folder, int file,
  * The kind of log to read in a folder: mail logs if there is one, else the most common kind, else
  * LOG_KIND_UNKNOWN. False if there is no file to judge by yet.
  */
-bool log_folder_survey(const struct log_files *files, const char *subfolder, enum log_kind *out);
+bool log_folder_survey(const struct log_files *files, const char *subfolder, const char *charset,
+                       enum log_kind *out);
+
+/* Whether a file is not read because of its name. */
+bool log_folder_is_partial(const char *name);
 
 /* Name the entries of the folder that are never read. */
 void log_folder_list_ignored(const struct log_files *files, bool names_subfolders, void *context,

@@ -10,10 +10,12 @@
 
 /* A member, or the lines of one kind in an export. */
 struct log_part {
+    const char *path; /* Of its member; empty for the file itself. */
     struct slice subfolder;
     enum log_kind kind;  /* LOG_KIND_UNKNOWN: it cannot be read. */
     struct slice sample; /* Its first lines; of an export, its headers and one line. */
     bool has_hosts;      /* It is an export whose lines name their hosts. */
+    bool is_foreign;     /* See LOG_SKIP_FOREIGN. */
 };
 
 /* A failure ends the survey, and is passed on. */
@@ -24,6 +26,6 @@ MUST_USE struct status log_survey_parts(int file, void *context, log_part_fn on_
 
 /* The kind of a file. An archive or an export is a mail log if it has one in `subfolder` (NULL: anywhere), else of
  * its most common kind; LOG_KIND_UNKNOWN if it has no log or cannot be read. */
-enum log_kind log_survey_kind(int file, const char *subfolder);
+enum log_kind log_survey_kind(int file, const char *subfolder, const char *charset);
 
 #endif

@@ -1,0 +1,71 @@
+/*
+ * Counting the values of the columns that the first row has.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "siem_hosts.h"
+
+#include "parse/line_reader.h"
+#include "parse/text_scan.h"
+
+/* Elasticsearch begins a new index each day. A value with colons is a time. */
+static bool may_be_host(const struct siem_word *word, struct slice line)
+{
+    return strcmp(word->column, "_index") != 0 && strstr(word->column, "date") == NULL &&
+           text_is_clean(slice_of(word->column)) && strchr(word->value, ':') == NULL &&
+           (strlen(word->value) < 3 || !scan_contains(line, word->value));
+}
+
+static void add_value(struct siem_hosts_column *column, const struct siem_word *word, bool is_start)
+{
+    const uint64_t hash = scan_hash(slice_of(word->value));
+    size_t at = 0;
+    while (at < column->value_count && column->hashes[at] != hash) {
+        at++;
+    }
+    if (at == MAIL_APPLIANCES_MAX) {
+        return;
+    }
+    if (at == 1) {
+        memcpy(column->second, word->value, sizeof(column->second));
+    }
+    column->hashes[at] = hash;
+    column->value_count += at == column->value_count;
+    column->row_count++;
+    column->has_start[at > 0] |= is_start;
+}
+
+void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row, bool is_start)
+{
+    const struct siem_word *words = row->words.data;
+    for (size_t i = 0; i < row->words.size / sizeof(*words); i++) {
+        if (!may_be_host(&words[i], row->line)) {
+            continue;
+        }
+        if (hosts->row_count == 0) {
+            hosts->columns[hosts->column_count++].first = words[i];
+        }
+        size_t k = 0;
+        while (k < hosts->column_count &&
+               strcmp(hosts->columns[k].first.column, words[i].column) != 0) {
+            k++;
+        }
+        if (k < hosts->column_count) {
+            add_value(&hosts->columns[k], &words[i], is_start);
+        }
+    }
+    hosts->row_count++;
+}
+
+const struct siem_hosts_column *siem_hosts_find(const struct siem_hosts *hosts)
+{
+    for (size_t i = 0; i < hosts->column_count; i++) {
+        const struct siem_hosts_column *column = &hosts->columns[i];
+        /* A message has two such rows, so a value that comes only once is the number of a row. */
+        if (column->row_count == hosts->row_count && column->has_start[0] && column->has_start[1] &&
+            2 * column->value_count <= column->row_count) {
+            return column;
+        }
+    }
+    return NULL;
+}
