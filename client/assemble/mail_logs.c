@@ -255,9 +255,23 @@ static bool is_of_another(const struct message *known, const struct mail_event *
         kind == MAIL_GENERATED) {
         return known->last_ms + BEGINNING_MAX_MS < now_ms;
     }
+    const uint64_t silence_max_ms =
+        known->is_finished ? MESSAGE_ENDING_MAX_MS : MESSAGE_QUEUED_MAX_MS;
     return (kind == MAIL_DELIVERED || kind == MAIL_RESPONSE || kind == MAIL_BOUNCED ||
             kind == MAIL_FINISHED) &&
-           known->is_finished && !known->is_held && known->last_ms + MESSAGE_ENDING_MAX_MS < now_ms;
+           !known->is_held && known->last_ms + silence_max_ms < now_ms;
+}
+
+/* A message that has left without being held is not the one that a quarantine releases. */
+static struct status forget_unheld(struct mail_memory *memory, const struct mail_event *event)
+{
+    struct message *known =
+        mail_event_is_release(event) ? mail_memory_find(memory, event->mid) : NULL;
+    if (known == NULL || !known->is_finished || known->was_held ||
+        known->last_ms + MESSAGE_SKEW_MAX_MS >= memory->now_ms) {
+        return OK;
+    }
+    return mail_memory_forget(memory, known);
 }
 
 /* An appliance that was reset gives its numbers out anew. A copy has no "Start" line, and a file may
@@ -267,6 +281,10 @@ static struct status begin_anew(struct mail_logs *logs, const struct mail_event 
     const bool makes_copy = event->kind == MAIL_SPLIT || event->kind == MAIL_REWRITTEN;
     if (event->kind == MAIL_START) {
         note_start(logs, event);
+    }
+    const struct status status = forget_unheld(&logs->memory, event);
+    if (failed(status)) {
+        return status;
     }
     struct message *known =
         mail_memory_find(&logs->memory, makes_copy ? event->other_mid : event->mid);

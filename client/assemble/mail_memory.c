@@ -376,6 +376,7 @@ static void follow_state(const struct mail_memory *memory, struct message *messa
     message->started_ms = event->kind == MAIL_START ? memory->now_ms : message->started_ms;
     message->is_held = (message->is_held && !has_left) || event->kind == MAIL_QUARANTINED ||
                        (event->kind == MAIL_DELIVERED && event->flag);
+    message->was_held = message->was_held || message->is_held || mail_event_is_release(event);
     if (event->kind == MAIL_RELEASED_TO) {
         const struct mail_facts *facts = &message->facts;
         message->is_held =

@@ -51,6 +51,7 @@ struct message {
     bool is_copy;     /* It was split or rewritten from another. */
     bool is_finished;
     bool is_held; /* By a quarantine: it will go on, perhaps in weeks. */
+    bool was_held;
     struct mail_facts facts;
 };
 

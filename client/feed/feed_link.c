@@ -106,6 +106,17 @@ static void note_other_year(struct feed_link *link, uint64_t count)
     link->in_other_year += count;
 }
 
+static void note_mixed(struct feed_link *link, uint64_t count)
+{
+    if (count > 0 && link->mixed == 0) {
+        (void)fputs("muster-feed: warning: the appliance has used MIDs again, and a later file was "
+                    "read before this one. Some messages are now mixed with an older message of "
+                    "the same MID. Read the remaining files oldest first\n",
+                    stderr);
+    }
+    link->mixed += count;
+}
+
 static struct status try_once(struct feed_link *link, const struct feed_batch *batch, size_t from,
                               size_t to)
 {
@@ -122,6 +133,7 @@ static struct status try_once(struct feed_link *link, const struct feed_batch *b
         link->duplicates += submitted.duplicates;
         note_shifted(link, submitted.shifted);
         note_other_year(link, submitted.in_other_year);
+        note_mixed(link, submitted.mixed);
         feed_old_note_answer(&link->old, &submitted, &batch->records[from], to - from);
     }
     if (submitted.at_limit && submitted.accepted > 0 && !link->has_told_limit) {

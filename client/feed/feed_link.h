@@ -42,6 +42,7 @@ struct feed_link {
     uint64_t duplicates;
     uint64_t shifted; /* Of both, into the time zone of their stored message. */
     uint64_t in_other_year;
+    uint64_t mixed;
     uint64_t rejected; /* Refused by the node as invalid. */
     struct feed_old old;
     uint64_t retries;

@@ -52,6 +52,7 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
         {"duplicates", "Already stored", link->duplicates, false},
         {"shifted", "Known in another time zone", link->shifted, true},
         {"in_other_year", "Also stored in another year", link->in_other_year, true},
+        {"mixed", "Mixed with an older use of the MID", link->mixed, true},
         {"rejected", "Refused as invalid", link->rejected, true},
         {"too_old", "Refused as too old, at a limit", link->old.refused.count, true},
         {"expired", "Older than the retention", link->old.expired.count, true},

@@ -174,6 +174,12 @@ bool mail_rewrite_is_release(struct slice reason)
     return scan_is(reason, MAIL_SPAM_RELEASE) || scan_is(reason, MAIL_CENTRAL_RELEASE);
 }
 
+bool mail_event_is_release(const struct mail_event *event)
+{
+    return event->kind == MAIL_RELEASED || event->kind == MAIL_DELETED ||
+           (event->kind == MAIL_REWRITTEN && mail_rewrite_is_release(event->text));
+}
+
 static bool parse_begin(struct slice rest, struct mail_event *out)
 {
     (void)rest;

@@ -189,6 +189,9 @@ enum mail_event_kind mail_failure_kind(struct slice reason);
 /* Whether this text of a MAIL_REWRITTEN says that the message left a quarantine as a new one. */
 bool mail_rewrite_is_release(struct slice reason);
 
+/* Whether the message `mid` leaves a quarantine, also by being deleted. */
+bool mail_event_is_release(const struct mail_event *event);
+
 /* What the text of a frame says. Slices borrow from `text`; those called "unquoted" above still
  * hold the escapes of a Python string, see mail_unescape(). */
 struct mail_event mail_event_parse(struct slice text);

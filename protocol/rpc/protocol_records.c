@@ -25,6 +25,7 @@ static const struct codec_field submitted_fields[] = {
     CODEC_OPTIONAL(struct rpc_submitted, 6, grace_days, CODEC_U64, UINT32_MAX),
     CODEC_OPTIONAL(struct rpc_submitted, 7, shifted, CODEC_U64, RPC_RECORDS_MAX),
     CODEC_OPTIONAL(struct rpc_submitted, 8, in_other_year, CODEC_U64, RPC_RECORDS_MAX),
+    CODEC_OPTIONAL(struct rpc_submitted, 9, mixed, CODEC_U64, RPC_RECORDS_MAX),
 };
 const struct codec rpc_submitted_codec = CODEC(struct rpc_submitted, "submitted", submitted_fields);
 

@@ -118,6 +118,7 @@ static void reply(void *context, struct status status, size_t accepted)
                                              .duplicates = duplicates,
                                              .shifted = ingest->shifted_count,
                                              .in_other_year = ingest->other_year_count,
+                                             .mixed = ingest->mixed_count,
                                              .at_limit = submission->is_at_limit,
                                              .expired = ingest->expired.count,
                                              .retention_days = days,

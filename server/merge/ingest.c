@@ -222,6 +222,7 @@ void ingest_on_applied(struct ingest *ingest, size_t new_count)
         ingest->accepted += new_count;
         for (size_t i = 0; i < ingest->batch.count; i++) {
             ingest->other_year_count += ingest->batch.found[i].is_in_other_year;
+            ingest->mixed_count += ingest->batch.found[i].is_mixed;
         }
     } else if (ingest->state == INGEST_RAISING) {
         count_raised(ingest);

@@ -142,7 +142,7 @@ enum ingest_state {
 };
 
 /* One submission. The caller allocates it, does not move it, and reads nothing but `request`, `expired`,
- * `shifted_count` and `other_year_count`; and `batch`, while it proposes that. */
+ * and the counts after it; and `batch`, while it proposes that. */
 struct ingest {
     struct ingest_request request;
     enum ingest_state state;
@@ -173,6 +173,7 @@ struct ingest {
     struct expired_tally expired;
     size_t shifted_count;
     size_t other_year_count;
+    size_t mixed_count;
 };
 
 /* On the leader's loop. OK: `done` is called exactly once, later. On failure it is never called and

@@ -90,19 +90,74 @@ bool message_part_is_of_next(const struct message_record *part,
            (lead_ms <= MESSAGE_SKEW_MAX_MS || message->last_ms + lead_ms < part->start_ms);
 }
 
+static bool has_release(const struct message_record *record)
+{
+    const struct message_relation *relations = record->relations.items;
+    bool found = record->quarantine_events.count > 0;
+    for (size_t i = 0; !found && i < record->relations.count; i++) {
+        found = message_relation_is_to_copy(&relations[i]) &&
+                slice_equal(slice_cut(relations[i].reason, strlen(MESSAGE_RELEASE)),
+                            slice_of(MESSAGE_RELEASE));
+    }
+    return found;
+}
+
+/* An unknown result may be a quarantine whose line was not read. */
+static bool is_final(struct slice name)
+{
+    const enum message_disposition disposition = disposition_of_name(name);
+    return disposition != MESSAGE_PENDING && disposition != MESSAGE_QUARANTINED &&
+           disposition != MESSAGE_FINISHED;
+}
+
+bool message_left_unheld_before(const struct message_record *message, uint64_t at_ms)
+{
+    const struct message_outcome *outcomes = message->outcomes.items;
+    bool has_left = was_finished(message) && message->last_ms + MESSAGE_SKEW_MAX_MS < at_ms &&
+                    is_final(message->disposition) && !has_release(message);
+    if (disposition_of_name(message->disposition) != MESSAGE_PARTIAL) {
+        return has_left;
+    }
+    for (size_t i = 0; has_left && i < message->outcomes.count; i++) {
+        has_left = is_final(outcomes[i].disposition);
+    }
+    return has_left && message->outcomes.count >= message->recipient_count;
+}
+
+/* How long after the message's last line this part can still be its own. */
+static uint64_t silence_max_ms(const struct message_record *message,
+                               const struct message_record *part)
+{
+    const bool ends = part->finished || part->deliveries.count > 0;
+    if (has_release(part) && message_left_unheld_before(message, part->start_ms)) {
+        return 0;
+    }
+    if (may_be_held(disposition_of_name(message->disposition))) {
+        return MESSAGE_SILENCE_MAX_MS;
+    }
+    if (was_finished(message) && (part->supplement || ends)) {
+        return part->supplement ? 0 : MESSAGE_ENDING_MAX_MS;
+    }
+    const bool was_queued = !message->supplement && !has_release(message) && !has_release(part);
+    return ends && was_queued ? MESSAGE_QUEUED_MAX_MS : MESSAGE_SILENCE_MAX_MS;
+}
+
+bool message_hides_beginning(const struct message_record *stored, const struct message_record *part)
+{
+    return was_started(stored) && was_started(part) && stored->icid != 0 && part->icid != 0 &&
+           stored->start_ms + STORE_SCAN_REACH_MS < part->start_ms &&
+           part->start_ms <= stored->last_ms &&
+           (stored->icid != part->icid || !slice_equal(stored->sender, part->sender));
+}
+
 bool message_continues(const struct message_record *earlier, const struct message_record *later)
 {
     const uint64_t reach_ms = earlier->any_zone || later->any_zone ? STORE_SCAN_REACH_MS : 0;
     if (later->start_ms <= earlier->last_ms + reach_ms || is_stamped_twice(earlier, later)) {
         return true;
     }
-    const bool ends_again = (later->finished || later->deliveries.count > 0) &&
-                            later->start_ms - earlier->last_ms > MESSAGE_ENDING_MAX_MS;
-    if ((later->supplement || ends_again) && was_finished(earlier) &&
-        !may_be_held(disposition_of_name(earlier->disposition))) {
-        return false;
-    }
-    return !was_started(later) && later->start_ms - earlier->last_ms <= MESSAGE_SILENCE_MAX_MS;
+    return !was_started(later) &&
+           later->start_ms - earlier->last_ms <= silence_max_ms(earlier, later);
 }
 
 /* ---- Scalars ---- */

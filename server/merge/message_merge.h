@@ -26,11 +26,26 @@ bool message_dates_scan(const struct message_record *message, const struct messa
 bool message_part_is_of_next(const struct message_record *part,
                              const struct message_record *message, uint64_t next_start_ms);
 
+/* Whether the message had left the appliance before this time, and no quarantine ever held it. Such a
+ * message is neither released nor copied afterwards. */
+bool message_left_unheld_before(const struct message_record *message, uint64_t at_ms);
+
+/* Whether `part` begins another message in the middle of `stored`. Lines of that other message were then
+ * read first, and are mixed into `stored`. */
+bool message_hides_beginning(const struct message_record *stored,
+                             const struct message_record *part);
+
 /*
  * Whether two records with the same serial and MID are parts of one message. Appliances reuse MIDs
  * after a reset. `later` is another message if it was seen to start after the last line of
- * `earlier`, if more than MESSAGE_SILENCE_MAX_MS lie between them, or if it is a scan that does not
- * reach back to when `earlier` left the appliance.
+ * `earlier`, or if what it tells can no longer happen to `earlier`:
+ *
+ *     earlier                later                   is another message after
+ *     has left, never held   a release               its end
+ *     has left               a scan                  the scan's reach
+ *     has left               a delivery or an end    MESSAGE_ENDING_MAX_MS
+ *     waits in the queue     a delivery or an end    MESSAGE_QUEUED_MAX_MS
+ *     any                    anything                MESSAGE_SILENCE_MAX_MS
  */
 bool message_continues(const struct message_record *earlier, const struct message_record *later);
 

@@ -93,6 +93,7 @@ static void merge_part(struct record_lookup *lookup, size_t index,
     if (!is_of_message(part, found)) {
         return;
     }
+    found->is_mixed |= message_hides_beginning(part, &lookup->batch->records[index]);
     struct message_record *both = new_record(lookup);
     found->merged = both;
     found->top_revision = top_revision > found->top_revision ? top_revision : found->top_revision;
@@ -392,7 +393,7 @@ static struct status merge_original(struct record_lookup *lookup, size_t index, 
     const struct message_record *known = lookup->batch->found[index].merged;
     struct message_record original;
     struct status status = find_original(lookup, record, mid, copy_mid, &original);
-    if (failed(status)) {
+    if (failed(status) || message_left_unheld_before(&original, record->start_ms)) {
         return status;
     }
     struct message_record *merged = new_record(lookup);

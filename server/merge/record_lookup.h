@@ -25,6 +25,8 @@ struct lookup_result {
     bool has_shift;
     int64_t shift_ms;
     bool is_in_other_year;
+    /* See message_hides_beginning(). */
+    bool is_mixed;
 };
 
 /* The body that a record is stored with: a late part and a supplement keep their own. */

@@ -697,6 +697,8 @@ struct rpc_submitted {
     uint64_t shifted;
     /* Records whose message is also stored in another year, and so counts twice. */
     uint64_t in_other_year;
+    /* Records whose later lines were read first, and had joined an older message with the same MID. */
+    uint64_t mixed;
 };
 extern const struct codec rpc_submitted_codec;
 

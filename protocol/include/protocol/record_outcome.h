@@ -28,6 +28,13 @@ bool message_outcome_is_schedule(const struct message_outcome *outcome,
 /* The reason of the one rewrite that may leave recipients with the original. */
 #define MESSAGE_SPAM_RELEASE "released from the spam quarantine"
 
+/* How the reason of every copy begins that a release has made. */
+#define MESSAGE_RELEASE "released from "
+
+/* A message in the delivery queue has a line at least this often: gateways retry within hours, and
+ * give up after a few days. */
+#define MESSAGE_QUEUED_MAX_MS (UINT64_C(7) * 86400000)
+
 /* Whether the other message of the relation is a split or rewritten copy of this one. */
 bool message_relation_is_to_copy(const struct message_relation *relation);
 
