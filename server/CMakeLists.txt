@@ -132,6 +132,7 @@ add_room(server
         merge/copy_scans.c
         merge/file_sweep.c
         merge/file_verdicts.c
+        merge/file_withdrawal.c
         merge/ingest.c
         merge/message_inherit.c
         merge/message_merge.c

@@ -152,8 +152,21 @@ static struct slice threat_name(struct slice text)
     return scan_is(name, "None") ? (struct slice){0} : name;
 }
 
-/* Only a verdict that condemns the file is an event. File analysis writes that as disposition 3. */
-static bool parse_late_verdict(struct slice rest, const char *source, struct mail_event *out)
+/* Whether the text begins with one of AMP's words for a file that is not malicious. */
+static bool is_harmless(struct slice result)
+{
+    static const char *const words[] = {"CLEAN", "UNKNOWN", "FILE UNKNOWN", "VERDICT UNKNOWN", "LOWRISK", "LOW RISK"};
+    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+        if (scan_is_caseless(slice_cut(result, strlen(words[i])), words[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A retrospective verdict replaces the file's earlier one. A file analysis is an event only if it condemns
+ * the file, which it writes as disposition 3: a sandbox that finds nothing withdraws nothing. */
+static bool parse_late_verdict(struct slice rest, bool is_retrospective, struct mail_event *out)
 {
     struct slice after_verdict = after_last(rest, "Verdict");
     struct slice result = after_last(rest, "Disposition");
@@ -162,12 +175,13 @@ static bool parse_late_verdict(struct slice rest, const char *source, struct mai
     }
     struct slice verdict = first_value(result);
     (void)mail_file_aside_parse(rest, out);
-    if (scan_is_caseless(verdict, "MALICIOUS") || scan_is_caseless(verdict, "MALWARE") ||
+    out->flag = is_retrospective && is_harmless(result);
+    if (out->flag || scan_is_caseless(verdict, "MALICIOUS") || scan_is_caseless(verdict, "MALWARE") ||
         scan_is(verdict, "3")) {
         out->kind = MAIL_FILE_VERDICT;
         out->text = file_name(rest);
         out->more = file_digest(rest);
-        out->third = slice_of(source);
+        out->third = slice_of(is_retrospective ? "(retrospective verdict)" : "(file analysis)");
         out->fourth = threat_name(out->text.size > 0 ? result : rest);
     }
     return true;
@@ -176,14 +190,14 @@ static bool parse_late_verdict(struct slice rest, const char *source, struct mai
 /* "verdict received. SHA256: 0a..., Timestamp: 1.2, Verdict: MALICIOUS, Spyname: W32.A" */
 bool mail_retrospective_parse(struct slice rest, struct mail_event *out)
 {
-    return parse_late_verdict(rest, "(retrospective verdict)", out);
+    return parse_late_verdict(rest, true, out);
 }
 
 /* "complete. SHA256: 0a..., ... Disposition: 3 Score: 100, ... Spyname:[W32.A]" */
 bool mail_analysis_parse(struct slice rest, struct mail_event *out)
 {
     return scan_begins(rest, "complete") || scan_begins(rest, "Complete")
-               ? parse_late_verdict(rest, "(file analysis)", out)
+               ? parse_late_verdict(rest, false, out)
                : mail_file_aside_parse(rest, out);
 }
 

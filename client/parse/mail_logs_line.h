@@ -96,7 +96,7 @@ enum mail_event_kind {
     MAIL_CONNECTION_NOTE, /* Known, nothing to keep. */
 
     /* About a file, long after its scan. text: its name; more: SHA-256; third: what gave the
-     * verdict; fourth: the threat's name. */
+     * verdict; fourth: the threat's name; flag: it is not malicious. */
     MAIL_FILE_VERDICT,
 
     /* About a message: mid is set or, if the line names only the connection, icid. Where

@@ -5,8 +5,10 @@
  */
 #include "convicted_files.h"
 
+#include "merge/file_withdrawal.h"
 #include "protocol/record_names.h"
 #include "protocol/search_terms.h"
+#include "reports/malware.h"
 
 /* Read for each file, the newest first. */
 #define VERDICTS_MAX 16
@@ -26,6 +28,17 @@ static bool has_verdict(const struct message_record *message, const struct messa
         found |= slice_equal(all[i], *(const struct slice *)verdict->verdicts.items);
     }
     return found;
+}
+
+static void remove_verdict(struct codec_list *verdicts, struct slice verdict)
+{
+    struct slice *all = verdicts->items;
+    for (size_t i = 0; i < verdicts->count; i++) {
+        if (slice_equal(all[i], verdict)) {
+            all[i] = all[--verdicts->count];
+            return;
+        }
+    }
 }
 
 static bool has_file(const struct convicted_files *files, struct slice sha256)
@@ -57,9 +70,10 @@ bool convicted_files_include(const struct convicted_files *earlier,
            (has_file(earlier, one->file.sha256) || has_file(earlier, (struct slice){0}));
 }
 
+/* The file's withdrawn verdicts are taken out of `standing`. */
 static struct status examine_file(struct store *store, const struct message_record *message,
                                   struct message_attachment file, struct arena *arena,
-                                  struct convicted_files *out)
+                                  struct codec_list *standing, struct convicted_files *out)
 {
     const struct record_query query = {
         .keys = {{RECORD_KEY_SHA256, file.sha256},
@@ -71,11 +85,19 @@ static struct status examine_file(struct store *store, const struct message_reco
     struct codec_list page = {0};
     struct record_position position = {0};
     struct status status = store_find_newest(store, arena, &query, VERDICTS_MAX, &page, &position);
+    struct file_withdrawal withdrawal = {0};
+    if (!failed(status) && page.count > 0) {
+        status = file_withdrawal_find(store, arena, file.sha256, &withdrawal);
+    }
     for (size_t i = 0; !failed(status) && i < page.count; i++) {
         struct message_record record;
         status = codec_decode(&message_record_codec, CODEC_SHORT,
                               ((const struct record_view *)page.items)[i].body, arena, &record);
         if (failed(status) || !record_is_file_verdict(&record)) {
+            continue;
+        }
+        if (file_withdrawal_holds(withdrawal) && record.verdicts.count > 0) {
+            remove_verdict(standing, *(const struct slice *)record.verdicts.items);
             continue;
         }
         out->newest_ms = record.last_ms > out->newest_ms ? record.last_ms : out->newest_ms;
@@ -94,15 +116,21 @@ struct status convicted_files_find(struct store *store, const struct message_rec
     const size_t count = message->attachments.count;
     struct message_attachment likeliest = count == 1 ? files[0] : (struct message_attachment){0};
     struct status status = OK;
+    struct slice verdicts[MESSAGE_VERDICTS_MAX];
+    struct message_record standing = *message;
+    standing.verdicts.items = verdicts;
+    for (size_t i = 0; i < message->verdicts.count; i++) {
+        verdicts[i] = ((const struct slice *)message->verdicts.items)[i];
+    }
     *out = (struct convicted_files){0};
     for (size_t i = 0; i < count && i < MESSAGE_ATTACHMENTS_MAX && !failed(status); i++) {
         const uint64_t newest_ms = out->newest_ms;
-        status = files[i].sha256.size > 0 ? examine_file(store, message, files[i], arena, out) : OK;
+        status = files[i].sha256.size > 0 ? examine_file(store, message, files[i], arena, &standing.verdicts, out) : OK;
         likeliest = out->newest_ms > newest_ms ? files[i] : likeliest;
     }
-    if (out->count == 0) {
+    if (out->count == 0 && malware_finding_of(&standing) != NULL) {
         out->is_guess = count > 1;
-        out->items[out->count++] = (struct convicted_file){likeliest, first_threat(message)};
+        out->items[out->count++] = (struct convicted_file){likeliest, first_threat(&standing)};
     }
     return status;
 }

@@ -19,7 +19,7 @@ struct convicted_file {
 
 struct convicted_files {
     struct convicted_file items[MESSAGE_ATTACHMENTS_MAX];
-    /* At least 1. */
+    /* 0 if every verdict that found malware was withdrawn. */
     size_t count;
     /* The message has several files, and no verdict that tells which is meant. */
     bool is_guess;

@@ -105,7 +105,7 @@ static bool add_recipients(struct file_sweep *sweep, const struct message_record
 static void note_delivery(struct file_sweep *sweep, const struct message_story *story)
 {
     const struct message_attachment *files = story->whole.attachments.items;
-    if (!add_recipients(sweep, &story->whole)) {
+    if (file_withdrawal_holds(sweep->withdrawal) || !add_recipients(sweep, &story->whole)) {
         return;
     }
     sweep->delivered_count++;
@@ -148,14 +148,34 @@ static bool has_text(const struct codec_list *texts, struct slice text)
     return false;
 }
 
-static bool lacks_verdict(const struct file_sweep *sweep, const struct message_record *record)
+/* The verdicts that the message is to have. While a withdrawal holds, only a message that was
+ * called malicious gets one. */
+static struct codec_list due_verdicts(const struct file_sweep *sweep, struct arena *arena,
+                                      const struct message_record *message)
+{
+    struct slice *due = arena_alloc(arena, FILE_VERDICTS_MAX + 1, sizeof *due);
+    const bool is_withdrawn = file_withdrawal_holds(sweep->withdrawal);
+    size_t count = 0;
+    for (size_t i = 0; i < sweep->verdict_count; i++) {
+        if (!is_withdrawn || has_text(&message->verdicts, sweep->verdicts[i])) {
+            due[count++] = sweep->verdicts[i];
+        }
+    }
+    if (count > 0 && sweep->withdrawal.withdrawn_ms != 0) {
+        char room[MESSAGE_TEXT_SIZE_MAX];
+        due[count++] = arena_copy(arena, file_withdrawal_verdict(sweep->withdrawal, sweep->sha256, room));
+    }
+    return (struct codec_list){.items = due, .count = count};
+}
+
+static bool lacks_verdict(struct codec_list due, const struct message_record *record)
 {
     /* A full list keeps one verdict of each class, which need not be ours. */
     if (record->verdicts.count == MESSAGE_VERDICTS_MAX) {
         return !record_verdicts_have(record->verdicts.items, record->verdicts.count, FILE_FINDING);
     }
-    for (size_t i = 0; i < sweep->verdict_count; i++) {
-        if (!has_text(&record->verdicts, sweep->verdicts[i])) {
+    for (size_t i = 0; i < due.count; i++) {
+        if (!has_text(&record->verdicts, ((const struct slice *)due.items)[i])) {
             return true;
         }
     }
@@ -171,7 +191,7 @@ struct part_lists {
 
 /* The part has the message's own times: it stays where it is in lists and reports. */
 static void add_part(struct file_sweep *sweep, struct file_step *step,
-                     const struct message_story *story)
+                     const struct message_story *story, struct codec_list verdicts)
 {
     const struct message_record *message = &story->whole;
     struct part_lists *lists = arena_alloc(&step->arena, 1, sizeof *lists);
@@ -188,7 +208,7 @@ static void add_part(struct file_sweep *sweep, struct file_step *step,
         .last_ms = message->last_ms,
         .disposition = slice_of(message_disposition_name(MESSAGE_PENDING)),
         .supplement = message->supplement,
-        .verdicts = {.items = sweep->verdicts, .count = sweep->verdict_count},
+        .verdicts = verdicts,
         .attachments = {.items = &lists->attachment, .count = 1},
         .observables = {.items = &lists->observable, .count = 1},
         /* The copies get the verdict, too, so reports go on counting them instead. */
@@ -203,7 +223,7 @@ void file_sweep_recall(struct file_sweep *sweep, struct file_step *step,
     if (story->newest.revision > RECORD_NUMBER_MAX - REVISION_STEP) {
         return;
     }
-    add_part(sweep, step, story);
+    add_part(sweep, step, story, due_verdicts(sweep, &step->arena, &story->whole));
     struct message_record *whole = &step->parts[step->part_count - 1];
     const struct message_record part = *whole;
     message_merge(&story->whole, &part, &step->arena, whole);
@@ -233,8 +253,9 @@ static struct status check_message(struct file_sweep *sweep, struct file_step *s
     /* A scan in another zone stays above the part that is added. */
     const struct message_record *told =
         message_dates_scan(&story->whole, &newest) ? &story->whole : &newest;
-    if (lacks_note || lacks_verdict(sweep, told)) {
-        add_part(sweep, step, story);
+    const struct codec_list due = due_verdicts(sweep, &step->arena, &story->whole);
+    if (due.count > 0 && (lacks_note || lacks_verdict(due, told))) {
+        add_part(sweep, step, story, due);
     }
     return OK;
 }

@@ -7,6 +7,7 @@
 #ifndef SERVER_FILE_SWEEP_H
 #define SERVER_FILE_SWEEP_H
 
+#include "file_withdrawal.h"
 #include "message_story.h"
 #include "protocol/protocol.h"
 #include "protocol/record.h"
@@ -20,9 +21,6 @@
 #define FILE_STEP_SIZE_MAX ((size_t)512 << 10U)
 #define FILE_QUERY_SIZE (FILE_STEP_SIZE_MAX / 32)
 
-/* The record_verdict_class() of every verdict on a file. */
-#define FILE_FINDING "malware"
-
 /* The work of one tick. */
 struct file_step {
     struct store *store;
@@ -34,11 +32,12 @@ struct file_step {
     size_t part_count;
 };
 
-/* The caller sets the first three members and zeroes the rest. */
+/* The caller sets the first four members and zeroes the rest. */
 struct file_sweep {
     struct slice sha256;
     struct slice verdicts[FILE_VERDICTS_MAX];
     size_t verdict_count;
+    struct file_withdrawal withdrawal;
 
     /* Where the search goes on; 0 at the beginning. */
     uint64_t before_sequence;

@@ -35,6 +35,9 @@ struct malicious_file {
     uint64_t sequence;
     struct buffer verdicts[FILE_VERDICTS_MAX];
     size_t verdict_count;
+    /* Looked up before the first sweep that follows a verdict record. */
+    struct file_withdrawal withdrawal;
+    bool is_withdrawal_known;
 
     bool is_queued;
     struct malicious_file *next_queued;
@@ -232,6 +235,7 @@ static struct status load_record(struct file_verdicts *worker, const struct reco
     add_verdict(file, *(const struct slice *)record.verdicts.items);
     file->sequence = view->sequence > file->sequence ? view->sequence : file->sequence;
     file->is_unasked = true;
+    file->is_withdrawal_known = false;
     enqueue(&worker->table, file, 0);
     return OK;
 }
@@ -271,21 +275,42 @@ static struct status load_page(struct file_verdicts *worker)
 
 static void prepare_sweep(const struct malicious_file *file, struct file_sweep *out)
 {
-    *out = (struct file_sweep){.sha256 = digest_of(file), .verdict_count = file->verdict_count};
+    *out = (struct file_sweep){.sha256 = digest_of(file), .verdict_count = file->verdict_count, .withdrawal = file->withdrawal};
     for (size_t i = 0; i < file->verdict_count; i++) {
         out->verdicts[i] = buffer_slice(&file->verdicts[i]);
     }
 }
 
-static void start_sweep(struct file_verdicts *worker)
+static struct status find_withdrawal(struct file_step *step, struct malicious_file *file)
+{
+    const struct record_query of_file = {.keys = {{RECORD_KEY_SHA256, digest_of(file)}}, .key_count = 1};
+    struct status status = store_flush_for(step->store, &of_file);
+    if (!failed(status)) {
+        status = file_withdrawal_find(step->store, &step->arena, digest_of(file), &file->withdrawal);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    step->read_size += FILE_QUERY_SIZE;
+    file->is_withdrawal_known = true;
+    file->is_unasked = file->is_unasked && !file_withdrawal_holds(file->withdrawal);
+    return OK;
+}
+
+static struct status start_sweep(struct file_verdicts *worker)
 {
     struct file_table *table = &worker->table;
     struct malicious_file *file = table->first_queued;
+    const struct status status = file->is_withdrawal_known ? OK : find_withdrawal(&worker->step, file);
+    if (failed(status)) {
+        return status;
+    }
     table->first_queued = file->next_queued;
     table->queued_count--;
     table->swept = file;
     file->is_queued = false;
     prepare_sweep(file, &worker->sweep);
+    return OK;
 }
 
 /* A sweep that changed messages is repeated: the next one confirms them, and finds their copies. */
@@ -329,7 +354,7 @@ static struct status work(struct file_verdicts *worker)
             worker->submitted = NULL;
             status = load_page(worker);
         } else {
-            start_sweep(worker);
+            status = start_sweep(worker);
         }
     }
     return status;
@@ -415,13 +440,15 @@ static struct status submit(struct file_verdicts *worker)
 static void on_record(struct file_table *table, const struct message_record *record)
 {
     const struct record_observable *observables = record->observables.items;
-    table->needs_loading = table->needs_loading || record_is_file_verdict(record);
-    for (size_t i = 0; record->mid != 0 && table->count > 0 && i < record->observables.count; i++) {
+    const bool is_verdict = record_is_file_verdict(record);
+    table->needs_loading = table->needs_loading || is_verdict;
+    for (size_t i = 0; (is_verdict || record->mid != 0) && table->count > 0 && i < record->observables.count; i++) {
         size_t position = 0;
         struct malicious_file *file = observables[i].value.size == FILE_DIGEST_SIZE
                                           ? table_find(table, observables[i].value, &position)
                                           : NULL;
-        if (file != NULL) {
+        if (file != NULL && (is_verdict || !file_withdrawal_holds(file->withdrawal))) {
+            file->is_withdrawal_known = file->is_withdrawal_known && !is_verdict;
             enqueue(table, file, 0);
         }
     }
@@ -496,7 +523,7 @@ void file_verdicts_ask(const struct file_verdicts *worker, struct file_question 
 {
     out->count = 0;
     for (size_t i = 0; i < worker->table.count && out->count < FILE_QUESTION_MAX; i++) {
-        if (worker->table.files[i]->is_unasked) {
+        if (worker->table.files[i]->is_unasked && worker->table.files[i]->is_withdrawal_known) {
             memcpy(out->digests[out->count++], worker->table.files[i]->sha256, FILE_DIGEST_SIZE);
         }
     }
@@ -528,7 +555,9 @@ static void recall_message(struct file_verdicts *worker, const struct message_st
     for (size_t i = 0; story->whole.mid != 0 && i < story->whole.observables.count; i++) {
         size_t position = 0;
         struct malicious_file *file = table_find(&worker->table, observables[i].value, &position);
-        first = first == NULL ? file : first;
+        if (first == NULL && file != NULL && !file_withdrawal_holds(file->withdrawal)) {
+ first = file;
+}
     }
     if (first == NULL) {
         return;

@@ -24,6 +24,9 @@
  *   3. The next sweep finds the message. Had it been stored before the verdict was loaded, the
  *      sweep of step 1 would have found it.
  *
+ * AMP can withdraw a verdict (file_withdrawal.h). From then on no further message gets it. Messages
+ * that have it keep it, because people may have acted on it, and get the withdrawal as one more verdict.
+ *
  * A sweep also notes who has received the file. For a day after the last such message changed, that
  * is an alert, which `cluster status` lists and `muster notify` sends.
  *

@@ -56,9 +56,9 @@ def scan_lines(sha256: str) -> str:
             f"sha256 = {sha256}, upload_action = 1\n")
 
 
-def verdict_line(sha256: str, at_s: int) -> str:
-    """A file that has passed is convicted later."""
-    return (f"Retrospective verdict received. SHA256: {sha256}, Timestamp: {at_s}.1, Verdict: MALICIOUS, "
+def verdict_line(sha256: str, at_s: int, verdict: str = "MALICIOUS") -> str:
+    """A file that has passed is convicted later, or cleared again."""
+    return (f"Retrospective verdict received. SHA256: {sha256}, Timestamp: {at_s}.1, Verdict: {verdict}, "
             "Reputation Score: 1, Spyname: W32.Late")
 
 

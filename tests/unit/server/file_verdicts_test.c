@@ -477,6 +477,50 @@ static void test_more_files_than_the_table_holds(void **state)
     check_threat("A", 3, 2);
 }
 
+static struct message_record verdict_at(uint64_t minute, const char *words)
+{
+    const struct slice text = slice_of(words);
+    struct message_record record = verdict(1);
+    record.icid += text.size;
+    record.revision = record.start_ms = record.last_ms = AT_MS + minute * 60000;
+    record.verdicts = list_of(&text, sizeof text);
+    return record;
+}
+
+static void test_newest_verdict_decides(void **state)
+{
+    struct file_question question;
+    (void)state;
+    submit(delivered("A", 1, "ann@example.com"));
+    submit(verdict_at(1, VERDICT));
+    (void)settle();
+    check_count("threat", 1);
+
+    check_row("withdrawn");
+    submit(verdict_at(3, "NO THREAT (retrospective verdict)"));
+    submit(delivered("A", 2, "bob@example.com"));
+    (void)settle();
+    check_count("threat", 1);
+    check_alert(NULL);
+    CHECK_U64(highest("A", 1, 3).verdicts.count, 2);
+
+    check_row("an older verdict is read last, and the leader changes");
+    submit(verdict_at(2, VERDICT));
+    node.term++;
+    (void)settle();
+    CHECK_U64(highest("A", 2, 1).verdicts.count, 0);
+    file_verdicts_ask(node.worker, &question);
+    CHECK_U64(question.count, 0);
+
+    check_row("malicious again");
+    submit(verdict_at(4, VERDICT));
+    (void)settle();
+    check_count("threat", 2);
+    CHECK_U64(highest("A", 1, 4).verdicts.count, 3);
+    file_verdicts_ask(node.worker, &question);
+    CHECK_U64(question.count, 1);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_node, close_node)
@@ -486,6 +530,7 @@ int main(void)
         TEST(test_mid_used_again),         TEST(test_campaign),
         TEST(test_newest_alerts_first),    TEST(test_refused_and_retried),
         TEST(test_full_list_of_verdicts),  TEST(test_more_files_than_the_table_holds),
+TEST(test_newest_verdict_decides),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,36 @@
+/*
+ * Whether AMP has withdrawn its verdict on a file. Of the verdict records of one file, the newest decides,
+ * by the time in the log and not by the order of reading. See file_verdicts.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_FILE_WITHDRAWAL_H
+#define SERVER_FILE_WITHDRAWAL_H
+
+#include "protocol/record.h"
+#include "store/store.h"
+
+/* The record_verdict_class() of every verdict that calls a file malicious. */
+#define FILE_FINDING "malware"
+
+struct file_withdrawal {
+    /* When the newest verdict of each kind was logged; 0 if there is none. */
+    uint64_t malicious_ms;
+    uint64_t withdrawn_ms;
+};
+
+/* Of two verdicts of the same second, the malicious one holds. */
+static inline bool file_withdrawal_holds(struct file_withdrawal withdrawal)
+{
+    return withdrawal.withdrawn_ms > withdrawal.malicious_ms;
+}
+
+/* Reads what was flushed. `malicious_ms` is looked up only if there is a withdrawal. */
+MUST_USE struct status file_withdrawal_find(struct store *store, struct arena *arena,
+                                            struct slice sha256, struct file_withdrawal *out);
+
+/* The verdict by which messages show the latest change: the withdrawal, or that it no longer holds. */
+struct slice file_withdrawal_verdict(struct file_withdrawal withdrawal, struct slice sha256,
+                                     char room[MESSAGE_TEXT_SIZE_MAX]);
+
+#endif

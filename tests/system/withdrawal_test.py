@@ -1,0 +1,38 @@
+"""AMP calls a file malicious, and later withdraws that.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import time
+
+from testenv.cluster import Node
+from testenv.feed import Feed
+from testenv.log_lines import DELIVERED, HELD, digest, lines, scan_lines, verdict_line
+from testenv.wait import wait_for
+
+LOGO, WORM = digest(1), digest(2)
+
+
+def verdicts(node: Node, mid: int) -> str:
+    (row,) = json.loads(node.muster("records", "search", f"mid:{mid}", "-o", "json"))["records"]
+    return "\n".join(row["record"]["verdicts"])
+
+
+def test_a_withdrawn_verdict_raises_no_alert(node: Node, feed: Feed) -> None:
+    began_s = int(time.time()) - 3600
+    feed.mail("MX", lines(1, "ann", scan_lines(LOGO) + HELD) + verdict_line(LOGO, began_s), began_s)
+    wait_for("the verdict", lambda: "MALICIOUS" in verdicts(node, 1))
+    feed.mail("MX", verdict_line(LOGO, began_s + 60, "CLEAN"), began_s + 60)
+    withdrawn = time.strftime(f"Verdict withdrawn at %Y-%m-%dT%H:%M:%SZ for {LOGO}", time.gmtime(began_s + 60))
+    wait_for("the withdrawal", lambda: withdrawn in verdicts(node, 1))
+
+    feed.mail("MX", ["MID 1 released from all quarantines", *DELIVERED.format(mid=1).splitlines(),
+                     "Message finished MID 1 done"], began_s + 120)
+    feed.mail("MX", lines(2, "bob", scan_lines(LOGO) + DELIVERED), began_s + 180)
+
+    # The alert of later mail shows that the leader has looked at all before it.
+    feed.mail("MX", lines(3, "cleo", scan_lines(WORM) + DELIVERED) + verdict_line(WORM, began_s + 240), began_s + 240)
+    wait_for("the other file's alert", lambda: "cleo@" in node.muster("alert", "list", "-o", "json"))
+    alerts = json.loads(node.muster("alert", "list", "-o", "json"))["alerts"]
+    assert [alert["people"] for alert in alerts] == [["cleo@corp.example"]]
+    assert "MALICIOUS" not in verdicts(node, 2)
