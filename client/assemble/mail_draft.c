@@ -780,7 +780,8 @@ bool mail_draft_file_verdict(struct mail_draft *draft, const struct mail_event *
     if (!mail_draft_build(draft, &(struct mail_facts){0})) {
         return false;
     }
-    struct slice name = event->flag ? (struct slice){0} : slice_cut(event->fourth, RECORD_VERDICT_WORD_SIZE_MAX);
+    struct slice name =
+        event->flag ? (struct slice){0} : slice_cut(event->fourth, RECORD_VERDICT_WORD_SIZE_MAX);
     const struct mail_fact file = {.kind = MAIL_FILE,
                                    .text = slice_cut(event->text, MESSAGE_TEXT_SIZE_MAX),
                                    .more = event->more,

@@ -155,7 +155,8 @@ static struct slice threat_name(struct slice text)
 /* Whether the text begins with one of AMP's words for a file that is not malicious. */
 static bool is_harmless(struct slice result)
 {
-    static const char *const words[] = {"CLEAN", "UNKNOWN", "FILE UNKNOWN", "VERDICT UNKNOWN", "LOWRISK", "LOW RISK"};
+    static const char *const words[] = {"CLEAN",           "UNKNOWN", "FILE UNKNOWN",
+                                        "VERDICT UNKNOWN", "LOWRISK", "LOW RISK"};
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         if (scan_is_caseless(slice_cut(result, strlen(words[i])), words[i])) {
             return true;
@@ -176,8 +177,8 @@ static bool parse_late_verdict(struct slice rest, bool is_retrospective, struct 
     struct slice verdict = first_value(result);
     (void)mail_file_aside_parse(rest, out);
     out->flag = is_retrospective && is_harmless(result);
-    if (out->flag || scan_is_caseless(verdict, "MALICIOUS") || scan_is_caseless(verdict, "MALWARE") ||
-        scan_is(verdict, "3")) {
+    if (out->flag || scan_is_caseless(verdict, "MALICIOUS") ||
+        scan_is_caseless(verdict, "MALWARE") || scan_is(verdict, "3")) {
         out->kind = MAIL_FILE_VERDICT;
         out->text = file_name(rest);
         out->more = file_digest(rest);

@@ -273,8 +273,7 @@ static bool has_malware(const struct message_record *record)
 static void put_event(struct writer *writer, const struct message_record *record, bool is_web)
 {
     const bool is_allowed = is(record->disposition, "delivered");
-    const bool is_alert =
-        record_is_threat(record);
+    const bool is_alert = record_is_threat(record);
     const char *mail_category = record_is_file_verdict(record) ? "malware" : "email";
     const char *web_action = is(record->disposition, "dropped") ? "blocked" : "denied";
     put_text(writer, FIELD_EVENT_ACTION,

@@ -163,7 +163,8 @@ static struct codec_list due_verdicts(const struct file_sweep *sweep, struct are
     }
     if (count > 0 && sweep->withdrawal.withdrawn_ms != 0) {
         char room[MESSAGE_TEXT_SIZE_MAX];
-        due[count++] = arena_copy(arena, file_withdrawal_verdict(sweep->withdrawal, sweep->sha256, room));
+        due[count++] =
+            arena_copy(arena, file_withdrawal_verdict(sweep->withdrawal, sweep->sha256, room));
     }
     return (struct codec_list){.items = due, .count = count};
 }

@@ -275,7 +275,9 @@ static struct status load_page(struct file_verdicts *worker)
 
 static void prepare_sweep(const struct malicious_file *file, struct file_sweep *out)
 {
-    *out = (struct file_sweep){.sha256 = digest_of(file), .verdict_count = file->verdict_count, .withdrawal = file->withdrawal};
+    *out = (struct file_sweep){.sha256 = digest_of(file),
+                               .verdict_count = file->verdict_count,
+                               .withdrawal = file->withdrawal};
     for (size_t i = 0; i < file->verdict_count; i++) {
         out->verdicts[i] = buffer_slice(&file->verdicts[i]);
     }
@@ -283,10 +285,12 @@ static void prepare_sweep(const struct malicious_file *file, struct file_sweep *
 
 static struct status find_withdrawal(struct file_step *step, struct malicious_file *file)
 {
-    const struct record_query of_file = {.keys = {{RECORD_KEY_SHA256, digest_of(file)}}, .key_count = 1};
+    const struct record_query of_file = {.keys = {{RECORD_KEY_SHA256, digest_of(file)}},
+                                         .key_count = 1};
     struct status status = store_flush_for(step->store, &of_file);
     if (!failed(status)) {
-        status = file_withdrawal_find(step->store, &step->arena, digest_of(file), &file->withdrawal);
+        status =
+            file_withdrawal_find(step->store, &step->arena, digest_of(file), &file->withdrawal);
     }
     if (failed(status)) {
         return status;
@@ -301,7 +305,8 @@ static struct status start_sweep(struct file_verdicts *worker)
 {
     struct file_table *table = &worker->table;
     struct malicious_file *file = table->first_queued;
-    const struct status status = file->is_withdrawal_known ? OK : find_withdrawal(&worker->step, file);
+    const struct status status =
+        file->is_withdrawal_known ? OK : find_withdrawal(&worker->step, file);
     if (failed(status)) {
         return status;
     }
@@ -442,7 +447,9 @@ static void on_record(struct file_table *table, const struct message_record *rec
     const struct record_observable *observables = record->observables.items;
     const bool is_verdict = record_is_file_verdict(record);
     table->needs_loading = table->needs_loading || is_verdict;
-    for (size_t i = 0; (is_verdict || record->mid != 0) && table->count > 0 && i < record->observables.count; i++) {
+    for (size_t i = 0;
+         (is_verdict || record->mid != 0) && table->count > 0 && i < record->observables.count;
+         i++) {
         size_t position = 0;
         struct malicious_file *file = observables[i].value.size == FILE_DIGEST_SIZE
                                           ? table_find(table, observables[i].value, &position)
@@ -556,8 +563,8 @@ static void recall_message(struct file_verdicts *worker, const struct message_st
         size_t position = 0;
         struct malicious_file *file = table_find(&worker->table, observables[i].value, &position);
         if (first == NULL && file != NULL && !file_withdrawal_holds(file->withdrawal)) {
- first = file;
-}
+            first = file;
+        }
     }
     if (first == NULL) {
         return;

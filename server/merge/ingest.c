@@ -149,7 +149,8 @@ static struct status collect_raised(struct ingest *ingest)
         size_t index = ingest->next++;
         struct message_record record = records[index];
         struct revision_choice choice;
-        struct status status = record_revision_choose(&check, &record, &choice);
+        struct status status =
+            record_revision_choose(&check, &record, ingest->has_inherited[index], &choice);
         if (failed(status)) {
             return status;
         }
@@ -215,15 +216,22 @@ static void count_raised(struct ingest *ingest)
     }
 }
 
+static void note_lookups(struct ingest *ingest)
+{
+    for (size_t i = 0; i < ingest->batch.count; i++) {
+        const struct lookup_result *found = &ingest->batch.found[i];
+        ingest->other_year_count += found->is_in_other_year;
+        ingest->mixed_count += found->is_mixed;
+        ingest->has_inherited[ingest->round_applied + i] = found->has_inherited;
+    }
+}
+
 void ingest_on_applied(struct ingest *ingest, size_t new_count)
 {
     unlink_batch(ingest);
     if (ingest->state == INGEST_STORING) {
         ingest->accepted += new_count;
-        for (size_t i = 0; i < ingest->batch.count; i++) {
-            ingest->other_year_count += ingest->batch.found[i].is_in_other_year;
-            ingest->mixed_count += ingest->batch.found[i].is_mixed;
-        }
+        note_lookups(ingest);
     } else if (ingest->state == INGEST_RAISING) {
         count_raised(ingest);
     }

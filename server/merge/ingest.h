@@ -169,6 +169,8 @@ struct ingest {
     unsigned repeat_count;
     size_t accepted;
     bool is_accepted[STORE_RECORDS_MAX];
+    /* As in struct lookup_result. */
+    bool has_inherited[STORE_RECORDS_MAX];
     /* Of the request's records, new or not. */
     struct expired_tally expired;
     size_t shifted_count;

@@ -400,6 +400,8 @@ static struct status merge_original(struct record_lookup *lookup, size_t index, 
     lookup->batch->found[index].merged = merged;
     if (record->mid != mid) {
         message_inherit(known, &original, lookup->reader.arena, merged);
+        lookup->batch->found[index].has_inherited =
+            known->sender_ip.size == 0 && merged->sender_ip.size > 0;
     } else {
         message_pass_on(known, &original, lookup->reader.arena, merged);
     }

@@ -27,6 +27,8 @@ struct lookup_result {
     bool is_in_other_year;
     /* See message_hides_beginning(). */
     bool is_mixed;
+    /* The original gave this copy the sending address that none of its own parts has. */
+    bool has_inherited;
 };
 
 /* The body that a record is stored with: a late part and a supplement keep their own. */

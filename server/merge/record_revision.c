@@ -174,7 +174,8 @@ static bool may_be_raised(const struct message_record *record)
 }
 
 static struct status choose(struct revision_reader *reader, uint64_t sequence_before,
-                            const struct message_record *record, struct revision_choice *out)
+                            const struct message_record *record, bool has_inherited,
+                            struct revision_choice *out)
 {
     struct highest highest;
     struct status status = find_highest(reader, record, &highest);
@@ -188,6 +189,8 @@ static struct status choose(struct revision_reader *reader, uint64_t sequence_be
     }
     /* Records are exported in the order of their sequences, and the last must not be a late one. */
     bool is_raised = own_sequence > highest.sequence;
+    /* A copy that was stored before its original inherits when its log is read again. */
+    is_raised = is_raised || (has_inherited && highest.record.sender_ip.size == 0);
     if (!failed(status) && !is_raised) {
         /* If a mere part has taken the record's identity, the rest of its log may be new, even
          * though another log has settled the message. */
@@ -209,7 +212,7 @@ static struct status choose(struct revision_reader *reader, uint64_t sequence_be
 }
 
 struct status record_revision_choose(struct revision_check *check,
-                                     const struct message_record *record,
+                                     const struct message_record *record, bool has_inherited,
                                      struct revision_choice *out)
 {
     *out = (struct revision_choice){.revision = record->revision};
@@ -219,7 +222,7 @@ struct status record_revision_choose(struct revision_check *check,
     struct arena arena = {0};
     struct revision_reader reader = {
         .store = check->store, .arena = &arena, .read_size_max = SIZE_MAX};
-    struct status status = choose(&reader, check->sequence_before, record, out);
+    struct status status = choose(&reader, check->sequence_before, record, has_inherited, out);
     check->work_size += reader.read_size;
     arena_release(&arena);
     return status.code == STATUS_NOT_FOUND ? OK : status;

@@ -29,10 +29,11 @@ struct revision_choice {
     bool was_stored;
 };
 
-/* For a checked record, after its command was applied. On the thread that applies. */
+/* For a checked record, after its command was applied; `has_inherited` is from its lookup. On the
+ * thread that applies. */
 MUST_USE struct status record_revision_choose(struct revision_check *check,
                                               const struct message_record *record,
-                                              struct revision_choice *out);
+                                              bool has_inherited, struct revision_choice *out);
 
 /* The revision to propose a late part with: its own, or that of the highest stored revision if the
  * part has no result and adds nothing to that one. The store then drops it as a duplicate. */

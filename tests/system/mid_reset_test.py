@@ -57,6 +57,14 @@ def test_a_late_beginning_gets_its_release(node: Node, feed: Feed) -> None:
     assert found(node, "mid:7") == [(7, ["bob@corp.example"], "delivered"), (7, ["ann@corp.example"], "delivered")]
 
 
+def test_a_copy_inherits_when_its_log_is_read_again(node: Node, feed: Feed) -> None:
+    connection = "New SMTP ICID 7 interface Data (192.0.2.1) address 192.0.2.77 reverse dns host unknown verified no"
+    copy = stamped(START_S, SPAM_RELEASE + DELIVERY.replace("7", "8"))
+    for log in copy, stamped(START_S - 60, connection) + second(START_S - 60), copy:
+        feed.read("MX", log)
+    assert found(node, "mid:8 ip:192.0.2.77") == [(8, ["bob@corp.example"], "delivered")]
+
+
 def test_the_feed_warns_only_of_mixed_messages(feed: Feed) -> None:
     def warnings(serial: str, *logs: str) -> list[bool]:
         runs = [feed.run("--serial", serial, "--timezone", "UTC", "-", text=log) for log in logs]

@@ -530,7 +530,7 @@ int main(void)
         TEST(test_mid_used_again),         TEST(test_campaign),
         TEST(test_newest_alerts_first),    TEST(test_refused_and_retried),
         TEST(test_full_list_of_verdicts),  TEST(test_more_files_than_the_table_holds),
-TEST(test_newest_verdict_decides),
+        TEST(test_newest_verdict_decides),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
