@@ -96,7 +96,7 @@ enum mail_event_kind {
     MAIL_CONNECTION_NOTE, /* Known, nothing to keep. */
 
     /* About a file, long after its scan. text: its name; more: SHA-256; third: what gave the
-     * verdict; fourth: the threat's name. */
+     * verdict; fourth: the threat's name; flag: it is not malicious. */
     MAIL_FILE_VERDICT,
 
     /* About a message: mid is set or, if the line names only the connection, icid. Where
@@ -188,6 +188,9 @@ enum mail_event_kind mail_failure_kind(struct slice reason);
 
 /* Whether this text of a MAIL_REWRITTEN says that the message left a quarantine as a new one. */
 bool mail_rewrite_is_release(struct slice reason);
+
+/* Whether the message `mid` leaves a quarantine, also by being deleted. */
+bool mail_event_is_release(const struct mail_event *event);
 
 /* What the text of a frame says. Slices borrow from `text`; those called "unquoted" above still
  * hold the escapes of a Python string, see mail_unescape(). */

@@ -142,7 +142,7 @@ enum ingest_state {
 };
 
 /* One submission. The caller allocates it, does not move it, and reads nothing but `request`, `expired`,
- * `shifted_count` and `other_year_count`; and `batch`, while it proposes that. */
+ * and the counts after it; and `batch`, while it proposes that. */
 struct ingest {
     struct ingest_request request;
     enum ingest_state state;
@@ -169,10 +169,13 @@ struct ingest {
     unsigned repeat_count;
     size_t accepted;
     bool is_accepted[STORE_RECORDS_MAX];
+    /* As in struct lookup_result. */
+    bool has_inherited[STORE_RECORDS_MAX];
     /* Of the request's records, new or not. */
     struct expired_tally expired;
     size_t shifted_count;
     size_t other_year_count;
+    size_t mixed_count;
 };
 
 /* On the leader's loop. OK: `done` is called exactly once, later. On failure it is never called and
