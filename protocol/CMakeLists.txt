@@ -75,6 +75,7 @@ add_room(protocol
         extract/indicator_list.c
         extract/mail_parts.c
         extract/pasted.c
+        extract/search_results.c
         extract/search_terms.c
         extract/search_text.c
         extract/search_value.c
@@ -127,6 +128,7 @@ add_room(protocol
         rpc_frame.h
         rpc_level.h
         search_answers.h
+        search_results.h
         search_terms.h
         sender_tag.h
         sighting.h

@@ -203,6 +203,7 @@ add_room(server
         reports/triage_others.c
         reports/triage_identify.c
         reports/triage_wave.c
+        reports/row_tally.c
         reports/search_count.c
         reports/search_gaps.c
         reports/search_offers.c

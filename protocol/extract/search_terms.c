@@ -109,6 +109,16 @@ bool search_needs_level_4(const struct rpc_search *search)
     return found;
 }
 
+bool search_term_asks_for(const struct search_term *term,
+                          bool (*is_meant)(enum record_key_kind kind))
+{
+    bool found = false;
+    for (size_t i = 0; i < term->count; i++) {
+        found = found || is_meant(term->choices[i].kind);
+    }
+    return found;
+}
+
 bool search_term_matches(const struct search_term *term, const struct message_record *message)
 {
     bool found = false;
@@ -125,13 +135,4 @@ bool search_terms_exclude(const struct search_terms *terms, const struct message
         found = terms->items[i].excludes && !search_term_matches(&terms->items[i], message);
     }
     return found;
-}
-
-bool search_terms_match(const struct search_terms *terms, const struct message_record *message)
-{
-    bool matches = true;
-    for (size_t i = 0; i < terms->count && matches; i++) {
-        matches = search_term_matches(&terms->items[i], message);
-    }
-    return matches;
 }

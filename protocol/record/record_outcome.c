@@ -174,6 +174,17 @@ bool message_was_rewritten(const struct message_record *record)
     return has_relation(record, "rewritten_as") && !has_relation(record, "split_into");
 }
 
+bool message_has_disposition(const struct message_record *record,
+                             enum message_disposition disposition)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    bool found = message_disposition_is(record->disposition, disposition);
+    for (size_t i = 0; !found && i < record->outcomes.count; i++) {
+        found = message_disposition_is(outcomes[i].disposition, disposition);
+    }
+    return found;
+}
+
 bool message_rewrite_redirects(struct slice reason)
 {
     static const char action[] = "alt-rcpt-to";

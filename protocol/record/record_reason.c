@@ -117,3 +117,19 @@ const char *record_reason(struct slice disposition, struct slice response)
     }
     return by_code != NULL ? by_code : "other";
 }
+
+bool record_reason_is_lost(const struct message_record *record, struct slice disposition,
+                           struct slice response)
+{
+    return record->roster.size > 0 && response.size == 0 &&
+           message_disposition_is(disposition, MESSAGE_BOUNCED) &&
+           !message_disposition_is(record->overall.disposition, MESSAGE_BOUNCED);
+}
+
+const char *message_outcome_reason(const struct message_record *record,
+                                   const struct message_outcome *outcome)
+{
+    return record_reason_is_lost(record, outcome->disposition, outcome->response)
+               ? NULL
+               : record_reason(outcome->disposition, outcome->response);
+}

@@ -469,8 +469,8 @@ static struct status add_copies(struct gathering *gathering, const struct messag
         if (!message_relation_is_to_copy(&relations[i])) {
             continue;
         }
-        status =
-            message_copies_find(&gathering->finder, story, relations[i].mid, &family->arena, &copy);
+        status = message_copies_find(gathering->finder.store, gathering->finder.reach, story,
+                                     relations[i].mid, &family->arena, &copy);
         if (copy != NULL && family->count == MESSAGE_FAMILY_MAX) {
             gathering->is_complete = false;
         } else if (copy != NULL && !search_terms_exclude(&gathering->plan->terms, &copy->whole)) {

@@ -97,10 +97,7 @@ static void try_offer(struct offering *offering, const char *change, struct rpc_
     const bool misleads = slice_equal(about.key, slice_of("subject")) &&
                           found.requests == found.count &&
                           (!offering->is_empty || offering->offers->count > 0);
-    /* That nothing is left without the originals is an answer, too, but released clients cannot show it. */
-    const bool tells_zero =
-        strcmp(change, "counted") == 0 && found.is_exact && search.hide_browsing;
-    if ((found.count > 0 || tells_zero) && !misleads) {
+    if (found.count > 0 && !misleads) {
         ((struct rpc_offer *)offering->offers->items)[offering->offers->count++] =
             (struct rpc_offer){.change = slice_of(change),
                                .key = about.key,
@@ -216,50 +213,6 @@ static void try_browsing(struct offering *offering)
     }
     buffer_print(&text, "class:" RECORD_DIRECTION_WEB);
     try_offer(offering, "browsing", words, with_text(offering, &text));
-}
-
-/* Whether the search excludes an outcome, and no class says whether it means originals. */
-static bool lets_originals_pass(const struct search_terms *terms)
-{
-    bool excludes_outcome = false;
-    bool has_class = false;
-    for (size_t i = 0; i < terms->count; i++) {
-        const struct search_term *term = &terms->items[i];
-        for (size_t k = 0; k < term->count; k++) {
-            const struct search_choice *choice = &term->choices[k];
-            excludes_outcome |= term->excludes && key_row_get(choice->kind)->is_outcome;
-            has_class |=
-                choice->kind == RECORD_KEY_CLASS &&
-                (!term->excludes || slice_equal(choice->text, slice_of(RECORD_CLASS_MAIL)));
-        }
-    }
-    return excludes_outcome && !has_class;
-}
-
-/* An original passes "-result:delivered" although its copy was delivered. It is listed all the same:
- * it may be the only record with the subject, recipient or quarantine that was asked for. */
-static void try_counted(struct offering *offering, struct search_count own)
-{
-    struct search_terms all = {0};
-    struct rpc_search search = *offering->asked;
-    struct buffer text = {0};
-    if (own.uncounted == 0 ||
-        failed(search_terms_of(offering->asked, &offering->report->arena, &all)) ||
-        all.count == SEARCH_TERMS_MAX || !lets_originals_pass(&all)) {
-        return;
-    }
-    const char *classes = own.requests > 0 ? "(" RECORD_CLASS_MAIL " or " RECORD_DIRECTION_WEB ")"
-                                           : RECORD_CLASS_MAIL;
-    /* The period comes first, since the last term may lack its closing quote. */
-    buffer_print(&text, "class:%s", classes);
-    add_period(offering, &text);
-    for (size_t i = 0; i < offering->terms.count; i++) {
-        buffer_print(&text, " %.*s", SLICE_ARG(offering->terms.items[i].typed));
-    }
-    search.value = report_keep_text(offering->report, &text);
-    if (search.value.size <= RECORD_KEY_SIZE_MAX) {
-        try_offer(offering, "counted", (struct rpc_search_key){0}, search);
-    }
 }
 
 /* What follows the "@", or all of it. */
@@ -384,10 +337,8 @@ static bool hides_requests(const struct rpc_search *search)
 static void make_offers(struct offering *offering, const struct rpc_term *terms)
 {
     const size_t term_count = offering->terms.count;
-    const struct search_count own = count(offering->report, offering->asked);
-    const bool is_empty = own.count == 0;
+    const bool is_empty = count(offering->report, offering->asked).count == 0;
     offering->is_empty = is_empty;
-    try_counted(offering, own);
     /* A pasted subject may have what looks like a key, a domain or an exclusion. */
     if (is_empty && term_count > 1) {
         try_reading(offering, 0, term_count,

@@ -9,6 +9,7 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "search/message_copies.h"
 #include "search/search_archive.h"
 
 /* So many messages are read while the report has time: a stall of the machine must not empty a small answer. */
@@ -290,40 +291,135 @@ static void apply_term(struct selecting *selecting, const struct search_term *te
     add_set(selection, &selecting->doubtful, sets.possible);
 }
 
-/* ---- Reading ---- */
+/* ---- Recipients and originals: see protocol/search_results.h ---- */
 
-/* A record that was deleted meanwhile does not match. */
-static struct status read_message(const struct selecting *selecting, uint64_t sequence,
-                                  struct arena *arena, bool *matches)
+static void subtract(const struct selection *selection, uint64_t *set, const uint64_t *other)
+{
+    for (size_t i = 0; !failed(selection->status) && i < selection->word_count; i++) {
+        set[i] &= ~other[i];
+    }
+}
+
+static void make_doubtful(struct selecting *selecting, uint64_t *set)
+{
+    subtract(selecting->selection, selecting->sure, set);
+    add_set(selecting->selection, &selecting->doubtful, set);
+}
+
+uint64_t *search_select_mixed(struct selection *selection, const uint64_t *set,
+                              enum record_key_kind kind)
+{
+    struct slice values[1 + SEARCH_RESULT_VALUES_MAX] = {slice_of(RECORD_KEY_OVERFLOW)};
+    const size_t count = 1 + search_results_values(kind, values + 1);
+    uint64_t *mixed = selection_new_set(selection);
+    uint64_t *seen = selection_new_set(selection);
+    uint64_t *found = selection_new_set(selection);
+    for (size_t value = 0; value < count; value++) {
+        const struct index_key key = {.kind = kind, .value = values[value]};
+        const bool has_any = selection_narrow(selection, set, &key, found) > 0;
+        for (size_t i = 0; has_any && i < selection->word_count; i++) {
+            mixed[i] |= seen[i] & found[i];
+            seen[i] |= found[i];
+        }
+    }
+    return mixed;
+}
+
+/* Most originals have left everything to their copies. Those that count or have a rejected recipient are read. */
+static void apply_to_originals(struct selecting *selecting, struct result_rules rules)
+{
+    struct selection *selection = selecting->selection;
+    uint64_t *split = report_disposition(selection, selecting->sure, MESSAGE_SPLIT);
+    if (selection_count(selection, split) == 0) {
+        return;
+    }
+    if (rules.may_repeat_rejection) {
+        make_doubtful(selecting, report_disposition(selection, split, MESSAGE_REJECTED));
+    }
+    if (rules.excludes_result || rules.excludes_finding) {
+        uint64_t *counted = report_class(selection, split, RECORD_CLASS_MAIL);
+        subtract(selection, split, counted);
+        subtract(selection, selecting->sure, split);
+        if (rules.excludes_result) {
+            make_doubtful(selecting, counted);
+        }
+    }
+}
+
+static void apply_terms(struct selecting *selecting, bool excluding_results)
 {
     const struct search_plan *plan = selecting->plan;
-    struct store *store = selecting->selection->store;
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        if (plan->branches[0].chosen[i] == NULL &&
+            search_term_excludes_result(&plan->terms.items[i]) == excluding_results) {
+            apply_term(selecting, &plan->terms.items[i]);
+        }
+    }
+}
+
+/* Mixed messages are set aside before an excluded result can remove them: it may be another recipient's. */
+static void apply_terms_and_rules(struct selecting *selecting)
+{
+    struct selection *selection = selecting->selection;
+    const struct result_rules rules = search_plan_rules(selecting->plan);
+    apply_terms(selecting, false);
+    if (rules.names_recipient && rules.names_result) {
+        make_doubtful(selecting,
+                      search_select_mixed(selection, selecting->sure, RECORD_KEY_DISPOSITION));
+        if (rules.names_reason) {
+            make_doubtful(selecting,
+                          search_select_mixed(selection, selecting->sure, RECORD_KEY_REASON));
+        }
+    }
+    apply_terms(selecting, true);
+    if (rules.may_repeat_rejection || rules.excludes_finding) {
+        apply_to_originals(selecting, rules);
+    }
+}
+
+/* ---- Reading ---- */
+
+/* NULL after a failure, for a record that was deleted meanwhile, and for one of another appliance. */
+static const struct message_story *read_story(struct selection *selection,
+                                              const struct search_plan *plan, uint64_t sequence,
+                                              struct arena *arena)
+{
     const struct record_view *record;
     struct codec_list list = {0};
-    struct status status = store_find_record(store, arena, sequence, &record);
+    selection->status = store_find_record(selection->store, arena, sequence, &record);
     if (record == NULL || (plan->serial.size > 0 && !slice_equal(record->serial, plan->serial))) {
-        return status;
+        return NULL;
     }
     const struct story_query query = {.kind = record->kind,
                                       .serial = record->serial,
                                       .id = record->id,
                                       .time_ms = record->observed_at_ms};
-    status = message_stories(store, arena, &query, &list);
+    selection->status = message_stories(selection->store, arena, &query, &list);
     const struct message_story *stories = list.items;
-    for (size_t i = 0; !failed(status) && i < list.count; i++) {
+    for (size_t i = 0; !failed(selection->status) && i < list.count; i++) {
         if (stories[i].newest.revision >= record->revision) {
-            *matches = search_terms_match(&plan->terms, &stories[i].whole);
-            break;
+            return &stories[i];
         }
     }
-    return status;
+    return NULL;
+}
+
+static bool is_answer(const struct selecting *selecting, const struct message_story *story)
+{
+    struct selection *selection = selecting->selection;
+    bool is_repeated = false;
+    if (story == NULL || !search_terms_match(&selecting->plan->terms, &story->whole)) {
+        return false;
+    }
+    selection->status = message_copies_repeat(selection->store, selecting->report->reach,
+                                              selecting->plan, story, &is_repeated);
+    return !is_repeated;
 }
 
 static bool decide(void *context, size_t word, uint64_t bit, uint64_t sequence)
 {
     struct selecting *selecting = context;
     struct arena arena = {0};
-    bool matches = false;
     if ((selecting->sure[word] & bit) != 0) {
         return true;
     }
@@ -332,11 +428,10 @@ static bool decide(void *context, size_t word, uint64_t bit, uint64_t sequence)
     if (clock_monotonic_ms() > end_at_ms) {
         return false;
     }
-    selecting->selection->status = read_message(selecting, sequence, &arena, &matches);
-    arena_release(&arena);
-    if (matches) {
+    if (is_answer(selecting, read_story(selecting->selection, selecting->plan, sequence, &arena))) {
         selecting->sure[word] |= bit;
     }
+    arena_release(&arena);
     return !failed(selecting->selection->status);
 }
 
@@ -446,14 +541,15 @@ void search_select_until(struct report *report, const struct search_plan *plan, 
     if (selecting.sure == NULL) {
         selecting.sure = selection_new_set(&out->selection);
     }
-    for (size_t i = 0; i < plan->terms.count; i++) {
-        if (plan->branches[0].chosen[i] == NULL) {
-            apply_term(&selecting, &plan->terms.items[i]);
-        }
-    }
+    apply_terms_and_rules(&selecting);
     remove_delegated(&selecting, selecting.sure);
     remove_delegated(&selecting, selecting.doubtful);
     out->messages = selecting.sure;
+    if (plan->tallied != NULL && selecting.doubtful != NULL) {
+        subtract(&out->selection, selecting.doubtful, selecting.sure);
+        unite(&out->selection, selecting.sure, selecting.doubtful);
+        out->unread = selecting.doubtful;
+    }
     out->is_exact = selecting.doubtful == NULL
                         ? !failed(out->selection.status)
                         : selection_each(&out->selection, selecting.doubtful, &selecting, decide);
@@ -476,4 +572,66 @@ void search_select(struct report *report, const struct search_plan *plan, struct
     if (!out->is_exact && !failed(out->selection.status)) {
         report->status = out->selection.status = search_select_refuse();
     }
+}
+
+/* ---- Parts of a set ---- */
+
+struct filtering {
+    struct selection *selection;
+    const struct search_plan *plan;
+    uint64_t *set;
+    struct message_filter filter;
+};
+
+static bool filter_member(void *context, size_t word, uint64_t bit, uint64_t sequence)
+{
+    const struct filtering *filtering = context;
+    struct selection *selection = filtering->selection;
+    struct arena arena = {0};
+    if ((filtering->set[word] & bit) == 0) {
+        return true;
+    }
+    if (!selection->has_time(selection->context)) {
+        selection->status = search_select_refuse();
+        return false;
+    }
+    const struct message_story *story = read_story(selection, filtering->plan, sequence, &arena);
+    if (story == NULL ||
+        !filtering->filter.keeps(filtering->filter.context, filtering->plan, &story->whole)) {
+        filtering->set[word] &= ~bit;
+    }
+    arena_release(&arena);
+    return !failed(selection->status);
+}
+
+void search_select_filter(struct selection *selection, const struct search_plan *plan,
+                          uint64_t *set, const uint64_t *candidates, struct message_filter filter)
+{
+    struct filtering filtering = {.selection = selection, .plan = plan, .filter = filter};
+    filtering.set = set;
+    (void)selection_each(selection, candidates, &filtering, filter_member);
+}
+
+static bool keeps_delivered(void *context, const struct search_plan *plan,
+                            const struct message_record *message)
+{
+    (void)context;
+    return search_results_is_delivered(&plan->terms, message);
+}
+
+struct message_filter search_select_delivery_filter(const struct search_plan *plan)
+{
+    const bool names_recipient = search_plan_rules(plan).names_recipient;
+    return (struct message_filter){.keeps = names_recipient ? keeps_delivered : NULL};
+}
+
+uint64_t *search_select_delivered(struct selection *selection, const struct search_plan *plan,
+                                  const uint64_t *set, struct message_filter filter)
+{
+    uint64_t *delivered = report_disposition(selection, set, MESSAGE_DELIVERED);
+    if (filter.keeps != NULL) {
+        search_select_filter(selection, plan, delivered,
+                             report_disposition(selection, delivered, MESSAGE_PARTIAL), filter);
+    }
+    return delivered;
 }

@@ -18,6 +18,8 @@ struct search_set {
     uint64_t *messages;
     /* If false, the time ran out, and `messages` has only some of them. */
     bool is_exact;
+    /* Of a plan with `tallied`: the doubtful ones, which `messages` includes unread. May be NULL. */
+    const uint64_t *unread;
 
     /* Private. */
     struct arena arena;
@@ -30,6 +32,28 @@ void search_select_until(struct report *report, const struct search_plan *plan, 
 
 /* The same with all of the report's time. A set that is not exact is a failure. */
 void search_select(struct report *report, const struct search_plan *plan, struct search_set *out);
+
+/* A new set of those in `set` that have several values of a key of results. */
+uint64_t *search_select_mixed(struct selection *selection, const uint64_t *set,
+                              enum record_key_kind kind);
+
+/* Decides about messages that keys cannot. Zero keeps all without reading them. */
+struct message_filter {
+    bool (*keeps)(void *context, const struct search_plan *plan,
+                  const struct message_record *message);
+    void *context;
+};
+
+/* Read the members of `set` that are among `candidates`, and remove those that the filter does not keep. */
+void search_select_filter(struct selection *selection, const struct search_plan *plan,
+                          uint64_t *set, const uint64_t *candidates, struct message_filter filter);
+
+/* Keeps the messages that were delivered to the recipients whom the plan names. */
+struct message_filter search_select_delivery_filter(const struct search_plan *plan);
+
+/* A new set of those in `set` that were delivered. The filter decides those that reached only some recipients. */
+uint64_t *search_select_delivered(struct selection *selection, const struct search_plan *plan,
+                                  const uint64_t *set, struct message_filter filter);
 
 /* STATUS_BUSY: the search of a report has more doubtful messages than can be read. */
 MUST_USE struct status search_select_refuse(void);

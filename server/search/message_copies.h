@@ -7,7 +7,8 @@
 #ifndef SERVER_MESSAGE_COPIES_H
 #define SERVER_MESSAGE_COPIES_H
 
-#include "message_finder.h"
+#include "archive/archive_reach.h"
+#include "search_plan.h"
 
 #define MESSAGE_FAMILY_MAX 64
 
@@ -19,9 +20,15 @@ struct message_family {
     struct arena arena;
 };
 
-/* The copy with this MID, from the finder's store or archive. `*out` is NULL if it is not stored. */
-MUST_USE struct status message_copies_find(const struct message_finder *finder,
+/* The copy with this MID, from the store or the archive. `reach` may be NULL. `*out` is NULL if it is not stored. */
+MUST_USE struct status message_copies_find(struct store *store, struct archive_reach *reach,
                                            const struct message_story *original, uint64_t mid,
                                            struct arena *arena, const struct message_story **out);
+
+/* Whether the plan asks for rejections, and finds those of this original in its last copy too. Only that copy is an
+ * answer then. The original stays one if the copy is not stored, has another subject, or was read by 0.3.0. */
+MUST_USE struct status message_copies_repeat(struct store *store, struct archive_reach *reach,
+                                             const struct search_plan *plan,
+                                             const struct message_story *story, bool *out);
 
 #endif

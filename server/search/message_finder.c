@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "message_copies.h"
 
 /* Records of all branches together in one step of message_finder_run(), and at least of each. */
 #define RUN_STEP_COUNT 1000
@@ -115,6 +116,20 @@ static struct status find_archived(const struct message_finder *finder,
     return archive_reach_check(reach);
 }
 
+static struct status visit_unless_repeated(struct message_finder *finder,
+                                           const struct message_story *story, bool *visited)
+{
+    bool is_repeated = false;
+    const struct status status =
+        message_copies_repeat(finder->store, finder->each_revision ? NULL : finder->reach,
+                              finder->plan, story, &is_repeated);
+    if (failed(status) || is_repeated) {
+        return status;
+    }
+    *visited = true;
+    return finder->visit(finder->context, story);
+}
+
 static struct status consider_document(struct message_finder *finder,
                                        const struct archive_hit *document, bool *visited)
 {
@@ -126,8 +141,7 @@ static struct status consider_document(struct message_finder *finder,
         (is_delegated(finder, &story) ||
          !archive_overlap_is_excluded(&finder->reach->overlap, document->id)) &&
         search_terms_match(&finder->plan->terms, &story.whole)) {
-        *visited = true;
-        status = finder->visit(finder->context, &story);
+        status = visit_unless_repeated(finder, &story, visited);
     }
     arena_release(&arena);
     return status;
@@ -164,8 +178,7 @@ static struct status consider(struct message_finder *finder, const struct hit *h
             status = find_archived(finder, &stories[i], &is_elsewhere);
         }
         if (!is_elsewhere && !failed(status)) {
-            *visited = true;
-            status = finder->visit(finder->context, &stories[i]);
+            status = visit_unless_repeated(finder, &stories[i], visited);
         }
     }
     arena_release(&arena);

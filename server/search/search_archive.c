@@ -162,6 +162,61 @@ static json_t *clause_of(const struct search_term *term)
                           : archive_query_any(choices);
 }
 
+/* ---- Recipients and originals: the clauses for the sets of reports/search_select.c ---- */
+
+static json_t *disposition_of(enum message_disposition disposition)
+{
+    return archive_query_key(RECORD_KEY_DISPOSITION,
+                             slice_of(message_disposition_name(disposition)));
+}
+
+static json_t *several_values_of(enum record_key_kind kind)
+{
+    struct slice values[SEARCH_RESULT_VALUES_MAX];
+    const size_t count = search_results_values(kind, values);
+    json_t *keys = json_pack("[o]", overflow_of(kind));
+    for (size_t i = 0; i < count; i++) {
+        keys = archive_query_add(keys, archive_query_key(kind, values[i]));
+    }
+    return json_pack("{s:{s:o,s:i}}", "bool", "should", keys, "minimum_should_match", 2);
+}
+
+/* Add the mixed messages to an array of alternatives, if the search needs to read them. */
+static json_t *add_mixed(json_t *any, struct result_rules rules)
+{
+    if (!rules.names_recipient || !rules.names_result) {
+        return any;
+    }
+    if (rules.names_reason) {
+        any = archive_query_add(any, several_values_of(RECORD_KEY_REASON));
+    }
+    return archive_query_add(any, several_values_of(RECORD_KEY_DISPOSITION));
+}
+
+static json_t *without_originals(struct result_rules rules)
+{
+    json_t *kept = json_pack("[o,o]", archive_query_not(disposition_of(MESSAGE_SPLIT)),
+                             archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)));
+    if (!rules.excludes_finding) {
+        kept = archive_query_add(kept, disposition_of(MESSAGE_REJECTED));
+    }
+    return archive_query_any(kept);
+}
+
+static json_t *add_doubtful_originals(json_t *any, struct result_rules rules)
+{
+    if (!rules.may_repeat_rejection) {
+        return any;
+    }
+    json_t *all = json_pack("[o]", disposition_of(MESSAGE_SPLIT));
+    if (!rules.excludes_result) {
+        all = archive_query_add(all, disposition_of(MESSAGE_REJECTED));
+    }
+    return archive_query_add(any, archive_query_all(all));
+}
+
+/* ---- The whole plan ---- */
+
 json_t *search_archive_query(const struct search_plan *plan)
 {
     json_t *all =
@@ -172,8 +227,21 @@ json_t *search_archive_query(const struct search_plan *plan)
     if (plan->counted.size > 0) {
         all = archive_query_add(all, archive_query_key(RECORD_KEY_CLASS, plan->counted));
     }
+    const struct result_rules rules = search_plan_rules(plan);
+    json_t *exclusions = json_array();
     for (size_t i = 0; i < plan->terms.count; i++) {
-        all = archive_query_add(all, clause_of(&plan->terms.items[i]));
+        const struct search_term *term = &plan->terms.items[i];
+        json_t **clauses = search_term_excludes_result(term) ? &exclusions : &all;
+        *clauses = archive_query_add(*clauses, clause_of(term));
+    }
+    if (exclusions != NULL && json_array_size(exclusions) == 0) {
+        json_decref(exclusions);
+    } else {
+        json_t *any = json_pack("[o]", archive_query_all(exclusions));
+        all = archive_query_add(all, archive_query_any(add_mixed(any, rules)));
+    }
+    if (rules.excludes_result || rules.excludes_finding) {
+        all = archive_query_add(all, without_originals(rules));
     }
     return archive_query_all(all);
 }
@@ -207,7 +275,8 @@ json_t *search_archive_doubts(const struct search_plan *plan)
             any = add_doubts(any, &term->choices[choice], &kinds);
         }
     }
-    return archive_query_any(any);
+    const struct result_rules rules = search_plan_rules(plan);
+    return archive_query_any(add_doubtful_originals(add_mixed(any, rules), rules));
 }
 
 void search_archive_note_unkeyed(struct archive_reach *reach, const struct search_plan *plan,

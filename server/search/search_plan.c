@@ -207,14 +207,15 @@ bool search_plan_answers(const struct search_plan *plan, const struct search_bra
     for (size_t i = 0; i < plan->terms.count && answers; i++) {
         const struct search_choice *choice = branch->chosen[i];
         if (choice == NULL) {
-            answers = search_term_matches(&plan->terms.items[i], &story->whole);
+            answers = search_term_excludes_result(&plan->terms.items[i]) ||
+                      search_term_matches(&plan->terms.items[i], &story->whole);
             continue;
         }
         bool may_have_changed = key_row_get(choice->kind)->may_change && story->revision_count > 1;
         answers = (branch->is_sure[i] && has_keys && !may_have_changed) ||
                   record_answers(&story->whole, choice->kind, choice->text);
     }
-    return answers;
+    return answers && search_results_match(&plan->terms, &story->whole);
 }
 
 static bool needs_single_letters(const struct search_terms *terms)
@@ -246,35 +247,19 @@ static bool has_new_values(enum record_key_kind kind)
            kind == RECORD_KEY_DOMAIN || kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_IP;
 }
 
-static bool is_key_of_recipient(enum record_key_kind kind)
-{
-    return kind == RECORD_KEY_RECIPIENT || kind == RECORD_KEY_RECIPIENT_DOMAIN ||
-           kind == RECORD_KEY_MAILBOX || kind == RECORD_KEY_PARENT_DOMAIN;
-}
-
-static bool term_asks_for(const struct search_term *term,
-                          bool (*is_meant)(enum record_key_kind kind))
-{
-    bool found = false;
-    for (size_t i = 0; i < term->count; i++) {
-        found = found || is_meant(term->choices[i].kind);
-    }
-    return found;
-}
-
 static bool asks_for(const struct search_plan *plan, const struct key_row *ranked,
                      bool (*is_meant)(enum record_key_kind kind))
 {
     bool found = ranked != NULL && is_meant(ranked->kind);
     for (size_t i = 0; i < plan->terms.count; i++) {
-        found = found || term_asks_for(&plan->terms.items[i], is_meant);
+        found = found || search_term_asks_for(&plan->terms.items[i], is_meant);
     }
     return found;
 }
 
 bool search_plan_needs_recipients(const struct search_plan *plan, const struct key_row *ranked)
 {
-    return !search_plan_is_web(plan) && asks_for(plan, ranked, is_key_of_recipient);
+    return !search_plan_is_web(plan) && asks_for(plan, ranked, search_key_is_recipient);
 }
 
 /* A part of a sender's address is looked up by a key that recipients or links give, too. */
@@ -294,7 +279,7 @@ struct search_plan search_plan_any_recipient(const struct search_plan *plan)
     wider.serial = plan->serial;
     for (size_t i = 0; i < plan->terms.count; i++) {
         const struct search_term *term = &plan->terms.items[i];
-        if (!term_asks_for(term, is_key_of_recipient) && !asks_for_sender_part(term)) {
+        if (!search_term_asks_for(term, search_key_is_recipient) && !asks_for_sender_part(term)) {
             wider.terms.items[wider.terms.count++] = *term;
         }
     }
@@ -318,7 +303,7 @@ static struct status find_overflow(const struct search_plan *plan,
         const struct record_key key = {.kind = (enum record_key_kind)branch->keys.keys[i].kind,
                                        .value = branch->keys.keys[i].value,
                                        .older = branch->keys.older[i]};
-        if (!is_key_of_recipient(key.kind)) {
+        if (!search_key_is_recipient(key.kind)) {
             search_query_add_key(&query, &key);
         }
     }

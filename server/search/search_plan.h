@@ -7,7 +7,8 @@
  *
  * All three take candidates from the keys of the terms. Wherever keys do not decide, they read the
  * message and ask search_terms_match(), so they agree. Keys do not decide a part of an address,
- * several words, or a record that had more values than fit (RECORD_KEY_OVERFLOW).
+ * several words, a record that had more values than fit (RECORD_KEY_OVERFLOW), or which recipient
+ * had which of several results (protocol/search_results.h).
  *
  * A query finds the records that have all its keys. So each way to take one choice of every term is
  * a query of its own, a branch, and the search is their union. Terms that exclude, and terms that
@@ -20,7 +21,7 @@
 
 #include "merge/message_story.h"
 #include "protocol/period.h"
-#include "protocol/search_terms.h"
+#include "protocol/search_results.h"
 
 /* One term alone may make more. */
 #define SEARCH_BRANCHES_MAX 36
@@ -45,6 +46,9 @@ struct search_plan {
     struct slice counted;
     /* For `hide_browsing` of the request, a last term was added that excludes web requests. */
     bool hides_requests;
+    /* The key of a top list whose rows depend on each recipient's result, or NULL. Messages that keys do
+     * not decide are then not compared, but left to reports/row_tally.h. */
+    const struct key_row *tallied;
 
     const struct search_branch *branches;
     /* At least 1. */
@@ -75,6 +79,13 @@ void search_query_add_key(struct record_query *query, const struct record_key *k
 static inline bool search_plan_is_web(const struct search_plan *plan)
 {
     return slice_equal(plan->counted, slice_of(RECORD_DIRECTION_WEB));
+}
+
+/* Web requests have neither recipients nor copies, and need no rules. */
+static inline struct result_rules search_plan_rules(const struct search_plan *plan)
+{
+    return search_plan_is_web(plan) ? (struct result_rules){0}
+                                    : search_results_rules(&plan->terms, plan->tallied);
 }
 
 /* Whether a message belongs to a branch. `has_keys`: the branch found it by a record with all keys. */

@@ -38,6 +38,20 @@ bool message_is_made_from(const struct message_record *made, const struct messag
 /* Whether the message was rewritten and not split. MESSAGE_SPLIT stands for both. */
 bool message_was_rewritten(const struct message_record *record);
 
+/* Whether the message, or any of its recipients, has this disposition. */
+bool message_has_disposition(const struct message_record *record,
+                             enum message_disposition disposition);
+
+/* Whether it was split or rewritten, and reports do not count it. Its keys tell that, too: `split`, and no class. */
+static inline bool message_is_uncounted_original(const struct message_record *record)
+{
+    return message_has_disposition(record, MESSAGE_SPLIT) && !record_is_counted(record);
+}
+
+/* The outcome's value of the key `reason`. NULL unless it is a rejection, or a bounce whose answer is stored. */
+const char *message_outcome_reason(const struct message_record *record,
+                                   const struct message_outcome *outcome);
+
 /* Whether a rewrite for this reason, such as "by alt-rcpt-to-filter filter 'f'", replaces the recipients. */
 bool message_rewrite_redirects(struct slice reason);
 

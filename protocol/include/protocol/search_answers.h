@@ -39,7 +39,7 @@ struct rpc_offer {
      *     any_time      no period
      *     person        `value` is an address that the typed name may stand for
      *     browsing      the web requests that have the words `value`, which `hide_browsing` left out
-     *     counted       only what reports count; with `hide_browsing`, `count` may be 0
+     *     counted       only what reports count; from nodes of 0.4.0 alone
      *     near_miss     `value`, an address or a domain, in place of what was typed for `key`
      *     connections   the rejected connections from the domain `value`, which have no sender
      */

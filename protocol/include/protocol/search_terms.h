@@ -87,8 +87,11 @@ bool search_needs_level_4(const struct rpc_search *search);
 MUST_USE struct status search_terms_add(struct search_terms *terms, struct search_choice choice,
                                         struct arena *arena);
 
+bool search_term_asks_for(const struct search_term *term,
+                          bool (*is_meant)(enum record_key_kind kind));
+
+/* One term against the whole message. For a search, see search_terms_match() in search_results.h. */
 bool search_term_matches(const struct search_term *term, const struct message_record *message);
-bool search_terms_match(const struct search_terms *terms, const struct message_record *message);
 
 /* Whether the message has what one of the terms excludes. */
 bool search_terms_exclude(const struct search_terms *terms, const struct message_record *message);

@@ -1,0 +1,506 @@
+/*
+ * Comparing the results of single recipients with a search.
+ *
+ * A result is a word of bits: one for its disposition, and one for its reason. Each result term becomes the bits that
+ * satisfy it, so a mailing costs one comparison of words for each recipient and term.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/search_results.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocol/record_outcome.h"
+
+#define ANY_RESULT UINT64_MAX
+#define DISPOSITION_BIT(disposition) (UINT64_C(1) << (unsigned)(disposition))
+
+/* ---- Terms ---- */
+
+bool search_key_is_recipient(enum record_key_kind kind)
+{
+    return kind == RECORD_KEY_RECIPIENT || kind == RECORD_KEY_RECIPIENT_DOMAIN ||
+           kind == RECORD_KEY_MAILBOX || kind == RECORD_KEY_PARENT_DOMAIN;
+}
+
+bool search_key_is_result(enum record_key_kind kind)
+{
+    return kind == RECORD_KEY_DISPOSITION || kind == RECORD_KEY_REASON ||
+           kind == RECORD_KEY_TLS_OUT;
+}
+
+size_t search_results_values(enum record_key_kind kind, struct slice out[SEARCH_RESULT_VALUES_MAX])
+{
+    size_t count = 0;
+    if (kind == RECORD_KEY_DISPOSITION) {
+        for (; count < MESSAGE_DISPOSITION_COUNT; count++) {
+            out[count] = slice_of(message_disposition_name((enum message_disposition)count));
+        }
+        return count;
+    }
+    const char *rest = key_row_get(kind)->example;
+    while (*rest != '\0' && count < SEARCH_RESULT_VALUES_MAX) {
+        const struct slice word = {rest, strcspn(rest, ", ")};
+        if (!slice_equal(word, slice_of("or"))) {
+            out[count++] = word;
+        }
+        rest += word.size + strspn(rest + word.size, ", ");
+    }
+    return count;
+}
+
+static bool is_result_term(const struct search_term *term)
+{
+    return search_term_asks_for(term, search_key_is_result) &&
+           !search_term_asks_for(term, search_key_is_recipient);
+}
+
+static bool is_recipient_term(const struct search_term *term)
+{
+    return !term->excludes && search_term_asks_for(term, search_key_is_recipient) &&
+           !search_term_asks_for(term, search_key_is_result);
+}
+
+bool search_term_excludes_result(const struct search_term *term)
+{
+    return term->excludes && is_result_term(term);
+}
+
+static bool is_choice(const struct search_choice *choice, enum record_key_kind kind,
+                      const char *text)
+{
+    return choice->kind == kind && slice_equal(choice->text, slice_of(text));
+}
+
+static bool is_split(const struct search_choice *choice)
+{
+    return is_choice(choice, RECORD_KEY_DISPOSITION, "split") ||
+           is_choice(choice, RECORD_KEY_DISPOSITION, "rewritten");
+}
+
+/* The classes `mail` and `web` tell kinds of records apart, and say nothing of what became of one. */
+static bool is_outcome(const struct search_choice *choice)
+{
+    return key_row_get(choice->kind)->is_outcome &&
+           !is_choice(choice, RECORD_KEY_CLASS, RECORD_CLASS_MAIL) &&
+           !is_choice(choice, RECORD_KEY_CLASS, RECORD_DIRECTION_WEB);
+}
+
+struct result_rules search_results_rules(const struct search_terms *terms,
+                                         const struct key_row *ranked)
+{
+    struct result_rules rules = {0};
+    bool wants_originals = false;
+    for (size_t i = 0; i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        const bool is_result = is_result_term(term);
+        rules.names_recipient |= is_recipient_term(term);
+        rules.names_result |= is_result;
+        rules.excludes_result |= is_result && term->excludes;
+        for (size_t k = 0; k < term->count; k++) {
+            const struct search_choice *choice = &term->choices[k];
+            rules.names_reason |= choice->kind == RECORD_KEY_REASON;
+            rules.may_repeat_rejection |= is_choice(choice, RECORD_KEY_DISPOSITION, "rejected");
+            rules.excludes_finding |= term->excludes && !is_result && is_outcome(choice);
+            wants_originals |= !term->excludes && is_split(choice);
+        }
+    }
+    rules.may_repeat_rejection |= rules.names_reason || rules.excludes_result;
+    if (wants_originals) {
+        rules.may_repeat_rejection = rules.excludes_result = rules.excludes_finding = false;
+    }
+    if (ranked != NULL) {
+        rules.names_recipient |= search_key_is_recipient(ranked->kind);
+        rules.names_result |= search_key_is_result(ranked->kind);
+        rules.names_reason |= ranked->kind == RECORD_KEY_REASON;
+    }
+    return rules;
+}
+
+/* ---- Results as bits ---- */
+
+static uint64_t disposition_bit(struct slice name)
+{
+    enum message_disposition disposition = MESSAGE_PENDING;
+    (void)message_disposition_parse(name, &disposition);
+    return DISPOSITION_BIT(disposition);
+}
+
+static uint64_t reason_bit(struct slice reason)
+{
+    struct slice all[SEARCH_RESULT_VALUES_MAX];
+    const size_t count = reason.size > 0 ? search_results_values(RECORD_KEY_REASON, all) : 0;
+    for (size_t i = 0; i < count; i++) {
+        if (slice_equal(all[i], reason)) {
+            return UINT64_C(1) << (MESSAGE_DISPOSITION_COUNT + i);
+        }
+    }
+    return 0;
+}
+
+/* The results with which a recipient of this message answers the choice. */
+static uint64_t bits_of_choice(const struct message_record *message,
+                               const struct search_choice *choice)
+{
+    enum message_disposition disposition;
+    if (!record_answers(message, choice->kind, choice->text)) {
+        return 0;
+    }
+    if (message->outcomes.count <= 1) {
+        return ANY_RESULT;
+    }
+    if (choice->kind == RECORD_KEY_REASON) {
+        return reason_bit(choice->text);
+    }
+    if (choice->kind == RECORD_KEY_TLS_OUT &&
+        message_disposition_is(message->disposition, MESSAGE_PARTIAL)) {
+        return DISPOSITION_BIT(MESSAGE_DELIVERED);
+    }
+    if (is_split(choice)) {
+        return DISPOSITION_BIT(MESSAGE_SPLIT);
+    }
+    if (choice->kind == RECORD_KEY_DISPOSITION &&
+        message_disposition_parse(choice->text, &disposition) && disposition != MESSAGE_PARTIAL) {
+        return DISPOSITION_BIT(disposition);
+    }
+    return ANY_RESULT;
+}
+
+/* ---- One message ---- */
+
+struct recipient {
+    struct slice address;
+    uint64_t result;
+};
+
+/* A copy may get further requirements. */
+struct comparison {
+    const struct search_terms *terms;
+    const struct message_record *message;
+    struct recipient *recipients;
+    size_t count;
+    /* A result needs a bit of each. Beside the terms, there is space for a row's value and for its delivery. */
+    uint64_t required[SEARCH_TERMS_MAX + 2];
+    size_t required_count;
+    uint64_t excluded;
+    bool skips_split;
+};
+
+static bool has_outcome(const struct message_record *message, struct slice address)
+{
+    const struct message_outcome *outcomes = message->outcomes.items;
+    for (size_t i = 0; i < message->outcomes.count; i++) {
+        if (outcomes[i].recipient.size == address.size &&
+            slice_compare_caseless(outcomes[i].recipient, address) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* An address without an outcome, such as an alias, has the results of the accepted recipients. */
+static void list_recipients(struct comparison *comparison, struct arena *arena)
+{
+    const struct message_record *message = comparison->message;
+    const struct message_outcome *outcomes = message->outcomes.items;
+    const struct slice *addresses = message->recipients.items;
+    struct recipient *all =
+        arena_alloc(arena, message->outcomes.count + message->recipients.count, sizeof *all);
+    const uint64_t whole = disposition_bit(message->disposition);
+    uint64_t shared = whole;
+    for (size_t i = 0; i < message->outcomes.count; i++) {
+        const uint64_t own = disposition_bit(outcomes[i].disposition);
+        const uint64_t result =
+            own | reason_bit(slice_of(message_outcome_reason(message, &outcomes[i])));
+        all[comparison->count++] = (struct recipient){outcomes[i].recipient, result};
+        if (own != DISPOSITION_BIT(MESSAGE_REJECTED) || own == whole) {
+            shared |= result;
+        }
+    }
+    for (size_t i = 0; i < message->recipients.count; i++) {
+        if (!has_outcome(message, addresses[i])) {
+            all[comparison->count++] = (struct recipient){addresses[i], shared};
+        }
+    }
+    comparison->recipients = all;
+}
+
+static struct comparison compare(const struct search_terms *terms,
+                                 const struct message_record *message, struct arena *arena)
+{
+    const struct result_rules rules = search_results_rules(terms, NULL);
+    struct comparison comparison = {
+        .terms = terms, .message = message, .skips_split = rules.excludes_result};
+    for (size_t i = 0; i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        uint64_t bits = 0;
+        if (!is_result_term(term)) {
+            continue;
+        }
+        for (size_t k = 0; k < term->count; k++) {
+            bits |= bits_of_choice(message, &term->choices[k]);
+        }
+        if (term->excludes) {
+            comparison.excluded |= bits;
+        } else {
+            comparison.required[comparison.required_count++] = bits;
+        }
+    }
+    list_recipients(&comparison, arena);
+    return comparison;
+}
+
+static struct comparison require(struct comparison comparison, enum record_key_kind kind,
+                                 struct slice value)
+{
+    const struct search_choice choice = {.kind = kind, .text = value};
+    comparison.required[comparison.required_count++] = bits_of_choice(comparison.message, &choice);
+    return comparison;
+}
+
+static bool passes(const struct comparison *comparison, uint64_t result)
+{
+    for (size_t i = 0; i < comparison->required_count; i++) {
+        if ((result & comparison->required[i]) == 0) {
+            return false;
+        }
+    }
+    return (result & comparison->excluded) == 0 &&
+           !(comparison->skips_split && result == DISPOSITION_BIT(MESSAGE_SPLIT));
+}
+
+static struct message_record without_recipients(struct message_record message)
+{
+    message.recipients = message.outcomes = (struct codec_list){0};
+    message.roster = (struct slice){0};
+    return message;
+}
+
+/* Whether only a recipient of the message can answer the term. */
+static bool needs_recipient(const struct search_term *term, const struct message_record *message)
+{
+    const struct message_record rest = without_recipients(*message);
+    bool needs = is_recipient_term(term);
+    for (size_t i = 0; needs && i < term->count; i++) {
+        const struct search_choice *choice = &term->choices[i];
+        needs = !record_answers(search_key_is_recipient(choice->kind) ? &rest : message,
+                                choice->kind, choice->text);
+    }
+    return needs;
+}
+
+static bool names_any(const struct search_term *term, struct codec_list addresses)
+{
+    const struct message_record alone = {.recipients = addresses};
+    bool found = false;
+    for (size_t i = 0; addresses.count > 0 && !found && i < term->count; i++) {
+        const struct search_choice *choice = &term->choices[i];
+        found = search_key_is_recipient(choice->kind) &&
+                record_answers(&alone, choice->kind, choice->text);
+    }
+    return found;
+}
+
+/* The addresses are compared as many at a time as a record lists. */
+static bool has_passing_recipient(const struct comparison *comparison,
+                                  const struct search_term *term)
+{
+    struct slice addresses[MESSAGE_RECIPIENTS_MAX];
+    bool found = false;
+    for (size_t next = 0; !found && next < comparison->count;) {
+        size_t count = 0;
+        for (; next < comparison->count && count < MESSAGE_RECIPIENTS_MAX; next++) {
+            if (passes(comparison, comparison->recipients[next].result)) {
+                addresses[count++] = comparison->recipients[next].address;
+            }
+        }
+        found = names_any(term, (struct codec_list){addresses, count});
+    }
+    return found;
+}
+
+enum named { NAMED_NOBODY, NAMED_PASS, NAMED_FAIL };
+
+static enum named judge_named(const struct comparison *comparison)
+{
+    enum named named = NAMED_NOBODY;
+    for (size_t i = 0; named != NAMED_FAIL && i < comparison->terms->count; i++) {
+        const struct search_term *term = &comparison->terms->items[i];
+        if (needs_recipient(term, comparison->message)) {
+            named = has_passing_recipient(comparison, term) ? NAMED_PASS : NAMED_FAIL;
+        }
+    }
+    return named;
+}
+
+static bool matches(const struct comparison *comparison)
+{
+    const struct message_record *message = comparison->message;
+    const enum named named = message->outcomes.count > 1 ? judge_named(comparison) : NAMED_NOBODY;
+    if (named != NAMED_NOBODY) {
+        return named == NAMED_PASS;
+    }
+    /* A choice has bits only if the message answers it. */
+    return passes(comparison, ANY_RESULT) &&
+           !(comparison->skips_split &&
+             message_disposition_is(message->disposition, MESSAGE_SPLIT));
+}
+
+static bool is_delivered(const struct comparison *comparison)
+{
+    const struct comparison delivered = require(
+        *comparison, RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(MESSAGE_DELIVERED)));
+    return matches(&delivered);
+}
+
+bool search_results_match(const struct search_terms *terms, const struct message_record *message)
+{
+    const struct result_rules rules = search_results_rules(terms, NULL);
+    if (rules.excludes_finding && message_is_uncounted_original(message)) {
+        return false;
+    }
+    if (rules.excludes_result && message_is_uncounted_original(message) &&
+        !message_has_disposition(message, MESSAGE_REJECTED)) {
+        return false;
+    }
+    if (!rules.names_result) {
+        return true;
+    }
+    struct arena arena = {0};
+    const struct comparison comparison = compare(terms, message, &arena);
+    const bool found = matches(&comparison);
+    arena_release(&arena);
+    return found;
+}
+
+static bool matches_other_terms(const struct search_terms *terms,
+                                const struct message_record *message)
+{
+    for (size_t i = 0; i < terms->count; i++) {
+        if (!is_result_term(&terms->items[i]) && !search_term_matches(&terms->items[i], message)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool search_terms_match(const struct search_terms *terms, const struct message_record *message)
+{
+    return matches_other_terms(terms, message) && search_results_match(terms, message);
+}
+
+bool search_results_is_delivered(const struct search_terms *terms,
+                                 const struct message_record *message)
+{
+    struct arena arena = {0};
+    const struct comparison comparison = compare(terms, message, &arena);
+    const bool found = is_delivered(&comparison);
+    arena_release(&arena);
+    return found;
+}
+
+/* ---- Rows of a top list ---- */
+
+struct row_list {
+    enum record_key_kind kind;
+    struct arena *arena;
+    /* Of struct result_row. */
+    struct buffer rows;
+};
+
+static void add_rows_of(struct row_list *list, const struct message_record *record, bool delivered)
+{
+    struct arena scratch = {0};
+    struct record_key_list keys;
+    record_keys(record, &scratch, &keys);
+    for (size_t i = 0; i < keys.count; i++) {
+        const struct record_key *key = &keys.items[i];
+        if (key->kind == list->kind && !slice_equal(key->value, slice_of(RECORD_KEY_OVERFLOW))) {
+            const struct result_row row = {arena_copy(list->arena, key->value), delivered};
+            buffer_append(&list->rows, &row, sizeof row);
+        }
+    }
+    arena_release(&scratch);
+}
+
+static void add_recipient_rows(struct row_list *list, const struct comparison *comparison)
+{
+    if (judge_named(comparison) == NAMED_FAIL) {
+        return;
+    }
+    for (size_t i = 0; i < comparison->count; i++) {
+        struct recipient *recipient = &comparison->recipients[i];
+        if (passes(comparison, recipient->result)) {
+            add_rows_of(list, &(struct message_record){.recipients = {&recipient->address, 1}},
+                        (recipient->result & DISPOSITION_BIT(MESSAGE_DELIVERED)) != 0);
+        }
+    }
+    /* Senders and links have domains, too. */
+    if (list->kind == RECORD_KEY_PARENT_DOMAIN && matches(comparison)) {
+        const struct message_record rest = without_recipients(*comparison->message);
+        add_rows_of(list, &rest, is_delivered(comparison));
+    }
+}
+
+static void add_result_rows(struct row_list *list, const struct comparison *comparison)
+{
+    struct record_key_list keys;
+    record_keys(comparison->message, list->arena, &keys);
+    for (size_t i = 0; i < keys.count; i++) {
+        if (keys.items[i].kind != list->kind) {
+            continue;
+        }
+        const struct comparison narrowed = require(*comparison, list->kind, keys.items[i].value);
+        if (matches(&narrowed)) {
+            const struct result_row row = {keys.items[i].value, is_delivered(&narrowed)};
+            buffer_append(&list->rows, &row, sizeof row);
+        }
+    }
+}
+
+/* Of equal values, a delivered one comes first. */
+static int compare_rows(const void *left, const void *right)
+{
+    const struct result_row *l = left;
+    const struct result_row *r = right;
+    const int order = slice_compare(l->value, r->value);
+    return order != 0 ? order : (int)r->is_delivered - (int)l->is_delivered;
+}
+
+static struct codec_list copy_distinct(struct row_list *list)
+{
+    struct result_row *all = (void *)list->rows.data;
+    const size_t count = list->rows.size / sizeof *all;
+    if (count == 0) {
+        return (struct codec_list){0};
+    }
+    struct result_row *distinct = arena_alloc(list->arena, count, sizeof *distinct);
+    struct codec_list out = {.items = distinct};
+    qsort(all, count, sizeof *all, compare_rows);
+    for (size_t i = 0; i < count; i++) {
+        if (i == 0 || !slice_equal(all[i].value, all[i - 1].value)) {
+            distinct[out.count++] = all[i];
+        }
+    }
+    return out;
+}
+
+struct codec_list search_results_rows(const struct search_terms *terms,
+                                      const struct message_record *message,
+                                      enum record_key_kind kind, struct arena *arena)
+{
+    if (!matches_other_terms(terms, message)) {
+        return (struct codec_list){0};
+    }
+    struct row_list list = {.kind = kind, .arena = arena};
+    const struct comparison comparison = compare(terms, message, arena);
+    if (search_key_is_result(kind)) {
+        add_result_rows(&list, &comparison);
+    } else {
+        add_recipient_rows(&list, &comparison);
+    }
+    const struct codec_list rows = copy_distinct(&list);
+    buffer_release(&list.rows);
+    return rows;
+}
