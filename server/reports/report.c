@@ -165,7 +165,8 @@ static void count_steps(struct selection *selection, const struct search_plan *p
     stepping.spam = of_class(selection, plan, messages, "spam");
     stepping.refused = of_class(selection, plan, messages, "refused");
     stepping.threat = of_class(selection, plan, messages, "threat");
-    stepping.threat_delivered = report_disposition(selection, stepping.threat, MESSAGE_DELIVERED);
+    stepping.threat_delivered = search_select_delivered(selection, plan, stepping.threat,
+                                                        search_select_delivery_filter(plan));
     selection_steps(selection, messages, (struct selection_ruler){stepping.steps->at_ms, step_ms},
                     &stepping, add_to_step);
 }

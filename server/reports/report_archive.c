@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "https/json_read.h"
 #include "report_overlap.h"
+#include "search/message_copies.h"
 #include "search/search_archive.h"
 #include "search_select.h"
 
@@ -158,26 +159,33 @@ struct doubts {
     const struct search_plan *plan;
     /* Monotonic. One request is made in any case. */
     uint64_t end_at_ms;
-    /* For each that matches the plan. False when memory runs out. */
+    /* For each that matches the plan, or for all if it has `tallied`. False when memory runs out. */
     bool (*visit)(void *context, const struct archive_hit *hit,
                   const struct message_record *message);
     void *context;
 };
 
-static struct status visit_doubtful(const struct doubts *doubts, const struct archive_hit *hit,
-                                    struct arena *arena)
+static struct status visit_doubtful(const struct report *report, const struct doubts *doubts,
+                                    const struct archive_hit *hit, struct arena *arena)
 {
+    const struct search_plan *plan = doubts->plan;
     struct message_story story;
-    const struct status status = archive_hit_story(hit, arena, &story);
-    if (!failed(status) && search_terms_match(&doubts->plan->terms, &story.whole) &&
-        !doubts->visit(doubts->context, hit, &story.whole)) {
+    bool is_repeated = false;
+    struct status status = archive_hit_story(hit, arena, &story);
+    if (failed(status) ||
+        (plan->tallied == NULL && !search_terms_match(&plan->terms, &story.whole))) {
+        return status;
+    }
+    status = message_copies_repeat(report->store, report->reach, plan, &story, &is_repeated);
+    if (!failed(status) && !is_repeated && !doubts->visit(doubts->context, hit, &story.whole)) {
         return fail(STATUS_NO_MEMORY, "read documents");
     }
     return status;
 }
 
-/* False if there are too many, the time runs out, or the archive fails. */
-static bool read_doubtful(struct report *report, struct doubts doubts)
+/* Read the plan's documents that fit `among`, which is taken over. False if there are too many, the time runs out, or
+ * the archive fails. */
+static bool read_among(struct report *report, struct doubts doubts, json_t *among)
 {
     const uint64_t began_ms = clock_monotonic_ms();
     struct record_position after = {0};
@@ -187,19 +195,25 @@ static bool read_doubtful(struct report *report, struct doubts doubts)
                           (read == 0 || clock_monotonic_ms() < doubts.end_at_ms);
          read += READ_COUNT) {
         struct arena arena = {0};
-        json_t *query = both(search_archive_query(doubts.plan), search_archive_doubts(doubts.plan));
+        json_t *query = both(search_archive_query(doubts.plan), json_incref(among));
         status = archive_query_find(report->reach->link, archive_reach_query(report->reach, query),
                                     after, READ_COUNT, &arena, &found);
         const struct archive_hit *hits = found.items;
         for (size_t i = 0; i < found.count && !failed(status); i++) {
-            status = visit_doubtful(&doubts, &hits[i], &arena);
+            status = visit_doubtful(report, &doubts, &hits[i], &arena);
             after = hits[i].position;
         }
         arena_release(&arena);
     }
+    json_decref(among);
     report_exclude_archive_time(report, began_ms);
     return status.code != STATUS_TIMEOUT && archive_reach_note(report->reach, status) &&
            found.count < READ_COUNT;
+}
+
+static bool read_doubtful(struct report *report, struct doubts doubts)
+{
+    return read_among(report, doubts, search_archive_doubts(doubts.plan));
 }
 
 static bool add_id(void *ids, const struct archive_hit *hit, const struct message_record *message)
@@ -214,19 +228,47 @@ static json_t *or_ids(json_t *query, json_t *ids)
     return archive_query_any(json_pack("[o,{s:{s:o}}]", query, "ids", "values", ids));
 }
 
-/* A query for exactly the plan's messages. If they cannot be told, the report or the archive fails. */
-static json_t *select_exactly(struct report *report, const struct search_plan *plan)
+struct kept_ids {
+    const struct search_plan *plan;
+    struct message_filter filter;
+    json_t *ids;
+};
+
+static bool add_kept_id(void *context, const struct archive_hit *hit,
+                        const struct message_record *message)
+{
+    const struct kept_ids *kept = context;
+    if (kept->filter.keeps != NULL &&
+        !kept->filter.keeps(kept->filter.context, kept->plan, message)) {
+        return true;
+    }
+    return add_id(kept->ids, hit, message);
+}
+
+/* The documents of `query`, but of the `doubtful` only those that match the plan and are kept. Takes over both. If they
+ * cannot be told, the report or the archive fails. */
+static json_t *decide_doubtful(struct report *report, const struct search_plan *plan, json_t *query,
+                               json_t *doubtful, struct message_filter keeping)
+{
+    struct kept_ids kept = {plan, keeping, json_array()};
+    const struct doubts doubts = {plan, clock_monotonic_ms() + REPORT_MS_MAX, add_kept_id, &kept};
+    if (!failed(report->status) && !failed(report->reach->status) &&
+        !read_among(report, doubts, json_incref(doubtful)) && !failed(report->reach->status)) {
+        report->status = search_select_refuse();
+    }
+    return or_ids(both(query, archive_query_not(doubtful)), kept.ids);
+}
+
+/* A query for exactly the plan's messages. `tally` may be NULL unless the plan has `tallied`. */
+static json_t *select_exactly(struct report *report, const struct search_plan *plan,
+                              struct row_tally *tally)
 {
     if (plan->terms.count == 0) {
         return search_archive_query(plan);
     }
-    json_t *ids = json_array();
-    const struct doubts doubts = {plan, clock_monotonic_ms() + REPORT_MS_MAX, add_id, ids};
-    if (!read_doubtful(report, doubts) && !failed(report->reach->status)) {
-        report->status = search_select_refuse();
-    }
-    json_t *decided = json_pack("{s:{s:o}}", "bool", "must_not", search_archive_doubts(plan));
-    return or_ids(both(search_archive_query(plan), decided), ids);
+    return decide_doubtful(report, plan, search_archive_query(plan), search_archive_doubts(plan),
+                           plan->tallied != NULL ? row_tally_filter(tally)
+                                                 : (struct message_filter){0});
 }
 
 /* ---- Searches ---- */
@@ -289,13 +331,26 @@ static json_t *of_disposition(enum message_disposition disposition)
                              slice_of(message_disposition_name(disposition)));
 }
 
-static json_t *flow_aggregations(struct slice direction, uint64_t from_ms, uint64_t step_ms)
+/* A query for the delivered threats, as search_select_delivered() decides them. */
+static json_t *select_delivered(struct report *report, const struct search_plan *plan,
+                                struct message_filter keeping)
+{
+    json_t *delivered = both(of_class("threat"), of_disposition(MESSAGE_DELIVERED));
+    if (keeping.keeps == NULL) {
+        return delivered;
+    }
+    json_t *partial = both(json_incref(delivered), of_disposition(MESSAGE_PARTIAL));
+    return decide_doubtful(report, plan, delivered, partial, keeping);
+}
+
+static json_t *flow_aggregations(struct slice direction, uint64_t from_ms, uint64_t step_ms,
+                                 json_t *delivered)
 {
     json_t *classes =
         json_pack("{s:o,s:o,s:o,s:o,s:o,s:o}", "clean", filter(of_class("clean")), "graymail",
                   filter(of_class("graymail")), "spam", filter(of_class("spam")), "refused",
                   filter(of_class("refused")), "threat", filter(of_class("threat")), "delivered",
-                  filter(both(of_class("threat"), of_disposition(MESSAGE_DELIVERED))));
+                  filter(delivered));
     json_t *inner =
         json_pack("{s:{s:o,s:o},s:{s:{s:s,s:i,s:{s:s}}}}", "steps", "date_histogram",
                   histogram(from_ms, step_ms), "aggs", classes, "serials", "terms", "field",
@@ -361,8 +416,9 @@ uint64_t report_archive_flow(struct report *report, const struct search_plan *pl
         aggregate(report, archive_query_key(RECORD_KEY_CLASS, plan->counted),
                   json_pack("{s:o,s:{s:o,s:{s:o}}}", "first", extreme_time("min"), "clean",
                             "filter", class_key("clean"), "aggs", "first", extreme_time("min")));
-    json_t *answer = aggregate(report, select_exactly(report, &before),
-                               flow_aggregations(direction, from_ms, step_ms));
+    json_t *delivered = select_delivered(report, &before, search_select_delivery_filter(plan));
+    json_t *answer = aggregate(report, select_exactly(report, &before, NULL),
+                               flow_aggregations(direction, from_ms, step_ms, delivered));
     const json_t *found = json_object_get(results_of(answer), "scope");
     if (answer != NULL) {
         read_steps(buckets_in(found, "steps"), step_ms, out);
@@ -422,13 +478,12 @@ struct ranked_values report_archive_rank(struct archive_ranking *ranking, size_t
     return out;
 }
 
-static json_t *column_aggregations(const struct key_row *key)
+static json_t *column_aggregations(const struct key_row *key, json_t *delivered)
 {
-    json_t *columns =
-        json_pack("{s:o,s:o,s:o,s:o}", "threats", filter(of_class("threat")), "delivered",
-                  filter(both(of_class("threat"), of_disposition(MESSAGE_DELIVERED))), "blocked",
-                  filter(both(class_key(RECORD_DIRECTION_WEB), of_disposition(MESSAGE_DROPPED))),
-                  "last", extreme_time("max"));
+    json_t *columns = json_pack(
+        "{s:o,s:o,s:o,s:o}", "threats", filter(of_class("threat")), "delivered", filter(delivered),
+        "blocked", filter(both(class_key(RECORD_DIRECTION_WEB), of_disposition(MESSAGE_DROPPED))),
+        "last", extreme_time("max"));
     if (key->has_labels &&
         json_object_set_new(columns, "newest",
                             json_pack("{s:o}", "top_hits", archive_query_newest(1))) != 0) {
@@ -466,7 +521,11 @@ void report_archive_rank_begin(struct archive_ranking *ranking)
         return;
     }
     search_archive_note_unkeyed(report->reach, ranking->plan, ranking->asked.key);
-    ranking->query = select_exactly(report, ranking->plan);
+    ranking->query = select_exactly(report, ranking->plan, ranking->tally);
+    ranking->delivered =
+        select_delivered(report, ranking->plan,
+                         ranking->tally != NULL ? row_tally_delivery_filter(ranking->tally)
+                                                : (struct message_filter){0});
     ranking->cut_ms = end(report, cut_ms);
 }
 
@@ -484,9 +543,10 @@ void report_archive_rows(struct archive_ranking *ranking, struct rpc_top *out)
     }
     json_t *query = archive_query_all(
         json_pack("[O,o]", ranking->query, archive_query_any(json_incref(values))));
-    json_t *answer = aggregate(ranking->report, query,
-                               json_pack("{s:{s:{s:o},s:o}}", "rows", "filters", "filters", values,
-                                         "aggs", column_aggregations(key)));
+    json_t *answer =
+        aggregate(ranking->report, query,
+                  json_pack("{s:{s:{s:o},s:o}}", "rows", "filters", "filters", values, "aggs",
+                            column_aggregations(key, json_incref(ranking->delivered))));
     for (size_t i = 0; i < out->values.count; i++) {
         read_row(ranking, json_array_get(buckets_in(results_of(answer), "rows"), i), &rows[i]);
     }
@@ -497,7 +557,8 @@ void report_archive_rows(struct archive_ranking *ranking, struct rpc_top *out)
 void report_archive_rank_release(struct archive_ranking *ranking)
 {
     json_decref(ranking->query);
-    ranking->query = NULL;
+    json_decref(ranking->delivered);
+    ranking->query = ranking->delivered = NULL;
 }
 
 /* ---- Totals ---- */

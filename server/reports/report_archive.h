@@ -12,6 +12,7 @@
 #include <jansson.h>
 
 #include "protocol/cases.h"
+#include "row_tally.h"
 #include "search_count.h"
 
 /* See search_count(). */
@@ -28,12 +29,15 @@ struct archive_ranking {
     struct report *report;
     const struct search_plan *plan;
     struct report_ranking asked;
+    /* Whose plan that is. NULL: keys alone give the rows of a message. */
+    struct row_tally *tally;
 
     /* The functions below set the cut here, instead of returning it. */
     uint64_t cut_ms;
 
-    /* Private: for exactly the plan's messages. */
+    /* Private: for exactly the plan's messages that are not tallied, and for the delivered threats among them. */
     json_t *query;
+    json_t *delivered;
 };
 
 /* The values that one side ranks highest, in their order. */

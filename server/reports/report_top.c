@@ -14,7 +14,7 @@
 #include "ranked_values.h"
 #include "report_archive.h"
 #include "report_overlap.h"
-#include "search_select.h"
+#include "row_tally.h"
 
 /* With an archive: values beyond the limit that are counted, and that each side ranks at first. */
 #define SPARE_ROWS 40U
@@ -28,6 +28,7 @@ struct columns {
     struct report *report;
     struct selection *selection;
     const struct key_row *key;
+    struct row_tally *tally;
     const uint64_t *messages;
     const uint64_t *threats;
     /* Of the threats. */
@@ -126,17 +127,21 @@ static const void *describe_row(void *context, struct top_value row, const uint6
     return out;
 }
 
-static struct columns select_columns(struct report *report, const struct search_plan *plan,
+static struct columns select_columns(struct report *report, struct row_tally *tally,
                                      struct report_ranking asked, struct search_set *set)
 {
     struct selection *selection = &set->selection;
-    const bool is_web = search_plan_is_web(plan);
-    search_select(report, plan, set);
-    struct columns columns = {
-        .report = report, .selection = selection, .key = asked.key, .messages = set->messages};
+    const bool is_web = search_plan_is_web(&tally->plan);
+    row_tally_select(tally, set);
+    struct columns columns = {.report = report,
+                              .selection = selection,
+                              .key = asked.key,
+                              .tally = tally,
+                              .messages = set->messages};
     columns.threats =
         report_class(selection, set->messages, is_web ? RECORD_DIRECTION_WEB " threat" : "threat");
-    columns.delivered = report_disposition(selection, columns.threats, MESSAGE_DELIVERED);
+    columns.delivered = search_select_delivered(selection, &tally->plan, columns.threats,
+                                                row_tally_delivery_filter(tally));
     if (is_web) {
         columns.blocked = report_disposition(selection, set->messages, MESSAGE_DROPPED);
     }
@@ -158,7 +163,7 @@ static struct top_values find_top(struct columns *columns, size_t limit, bool de
                                           .describe = describes ? describe_row : NULL,
                                           .filter = filter,
                                           .context = columns};
-    const struct top_values top = selection_top(columns->selection, question);
+    const struct top_values top = row_tally_top(columns->tally, columns->selection, question);
     ranked_values_release(filter);
     return top;
 }
@@ -172,6 +177,7 @@ static void rank_in_cluster(struct columns *columns, size_t limit, struct rpc_to
     for (size_t i = 0; i < top.count && !failed(report->status); i++) {
         rows[i] = *(const struct rpc_top_value *)top.items[i].details;
         rows[i].value = arena_copy(&report->arena, top.items[i].value);
+        row_tally_add_to(columns->tally, &rows[i]);
     }
     out->values = (struct codec_list){.items = rows, .count = top.count};
     out->exact = top.is_exact;
@@ -296,6 +302,7 @@ static void add_own_numbers(struct columns *columns, struct rpc_top *out)
         const struct index_key key = {.kind = columns->key->kind, .value = rows[i].value};
         const uint64_t count =
             selection_narrow(columns->selection, columns->messages, &key, members);
+        row_tally_add_to(columns->tally, &rows[i]);
         if (count == 0) {
             continue;
         }
@@ -348,7 +355,7 @@ static void count_rows(struct archive_ranking *ranking, struct rpc_top *out)
 {
     struct report *report = ranking->report;
     struct search_set set;
-    const struct columns columns = select_columns(report, ranking->plan, ranking->asked, &set);
+    const struct columns columns = select_columns(report, ranking->tally, ranking->asked, &set);
     const uint64_t began_ms = clock_monotonic_ms();
     const uint64_t archive_before_ms = report->archive_ms;
     const bool needs_more = rank_both(ranking, columns, ranking->asked.limit + SPARE_ROWS, out);
@@ -364,12 +371,16 @@ static void count_rows(struct archive_ranking *ranking, struct rpc_top *out)
 static bool rank_with_archive(struct report *report, const struct search_plan *plan,
                               struct report_ranking asked, struct rpc_top *out)
 {
-    struct archive_ranking ranking = {.report = report, .plan = plan, .asked = asked};
+    struct row_tally tally;
+    row_tally_init(&tally, report, plan, asked);
+    struct archive_ranking ranking = {
+        .report = report, .plan = &tally.plan, .tally = &tally, .asked = asked};
     report_archive_rank_begin(&ranking);
     if (ranking.cut_ms != 0) {
         count_rows(&ranking, out);
     }
     report_archive_rank_release(&ranking);
+    row_tally_release(&tally);
     return ranking.cut_ms != 0;
 }
 
@@ -390,8 +401,11 @@ void report_top(struct report *report, const struct search_plan *plan, struct re
         return;
     }
     struct search_set set;
-    struct columns columns = select_columns(report, plan, asked, &set);
+    struct row_tally tally;
+    row_tally_init(&tally, report, plan, asked);
+    struct columns columns = select_columns(report, &tally, asked, &set);
     rank_in_cluster(&columns, asked.limit, out);
+    row_tally_release(&tally);
     out->exact = out->exact && key_level >= asked.key->level;
     report_selection_end(report, &set.selection);
 }
