@@ -552,13 +552,10 @@ static void collect_tls(struct collector *to, enum record_key_kind kind, struct 
     collect(to, kind, slice_of(row < COUNT(rows) ? rows[row][1] : "other"));
 }
 
-/* A roster keeps no answers, so the reason of a bounce that only the roster has is not known. */
 static void collect_reason(struct collector *to, const struct message_record *record,
                            struct slice disposition, struct slice response)
 {
-    if (record->roster.size > 0 && response.size == 0 &&
-        message_disposition_is(disposition, MESSAGE_BOUNCED) &&
-        !message_disposition_is(record->overall.disposition, MESSAGE_BOUNCED)) {
+    if (record_reason_is_lost(record, disposition, response)) {
         to->overflow |= UINT64_C(1) << RECORD_KEY_REASON;
     } else {
         collect(to, RECORD_KEY_REASON, slice_of(record_reason(disposition, response)));

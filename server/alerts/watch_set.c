@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "protocol/indicators.h"
+#include "protocol/search_results.h"
 #include "reports/case_trend.h"
 
 /* Of a list's lines, with comments; and of its indicators, with repeated ones. */

@@ -14,6 +14,7 @@
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "search/message_copies.h"
+#include "search/message_finder.h"
 #include "triage_features.h"
 
 /* Rows that each list keeps, however long its texts are. */
@@ -226,8 +227,8 @@ static struct status add_with_copies(struct walk *walk, const struct message_sto
     for (size_t i = 0; i < story->whole.relations.count && !failed(status); i++) {
         const struct message_story *copy = NULL;
         if (message_relation_is_to_copy(&relations[i])) {
-            status =
-                message_copies_find(&walk->finder, story, relations[i].mid, &family->arena, &copy);
+            status = message_copies_find(walk->finder.store, walk->finder.reach, story,
+                                         relations[i].mid, &family->arena, &copy);
         }
         has_copy |= copy != NULL;
         if (copy != NULL && family->count == MESSAGE_FAMILY_MAX) {
