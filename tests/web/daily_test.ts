@@ -260,19 +260,6 @@ test('the first sentence says that a message was removed later, or expired', asy
   });
 });
 
-test('a question about a recipient says that an outcome may be that of another', async () => {
-  await stage.visit({ at: 'messages?q=to:ann result:delivered' }, async page => {
-    const note = page.getByText('another recipient');
-    await note.waitFor();
-    await page.getByLabel('Search messages').fill('result:delivered');
-    await page.keyboard.press('Enter');
-    await note.waitFor({ state: 'detached' });
-    await page.getByRole('button', { name: 'Group by' }).click();
-    await page.getByRole('menuitem', { name: /^(recipient|to)$/i }).click();
-    await note.waitFor();
-  });
-});
-
 test('a rewritten original is folded into its copy, unless it has a finding of its own', async () => {
   await stage.visit({ who: 'helpdesk' }, async page => {
     const { mail } = stage.mock.world;

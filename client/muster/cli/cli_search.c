@@ -1,6 +1,5 @@
 /*
- * Reading a search from the command line: a text, or pairs of key and value. And saying what its
- * answer lacks.
+ * Reading a search from the command line: a text, or pairs of key and value.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -194,37 +193,4 @@ bool record_search_read(struct cli *cli, struct rpc_search *search)
         search->until_ms--;
     }
     return true;
-}
-
-static bool names_key(const struct search_terms *terms, const struct key_row *group,
-                      enum record_key_kind kind)
-{
-    bool found = group != NULL && group->kind == kind;
-    for (size_t i = 0; i < terms->count; i++) {
-        for (size_t k = 0; k < terms->items[i].count; k++) {
-            found = found || terms->items[i].choices[k].kind == kind;
-        }
-    }
-    return found;
-}
-
-void cli_note_keys(struct cli *cli, const struct rpc_search *search, struct slice grouped_by)
-{
-    const struct key_row *group = grouped_by.size > 0 ? key_row_find_ranked(grouped_by) : NULL;
-    struct search_terms terms = {0};
-    if (cli->json || failed(search_terms_of(search, &cli->arena, &terms))) {
-        return;
-    }
-    const bool has_recipient = names_key(&terms, group, RECORD_KEY_RECIPIENT) ||
-                               names_key(&terms, group, RECORD_KEY_RECIPIENT_DOMAIN) ||
-                               names_key(&terms, group, RECORD_KEY_MAILBOX);
-    const bool has_result = names_key(&terms, group, RECORD_KEY_DISPOSITION) ||
-                            names_key(&terms, group, RECORD_KEY_REASON) ||
-                            names_key(&terms, group, RECORD_KEY_TLS_OUT);
-    if (has_recipient && has_result) {
-        (void)fflush(stdout);
-        (void)fputs("note: a result, reason or TLS may be that of another recipient of the same "
-                    "message. `muster records show MID` has each recipient's result\n",
-                    stderr);
-    }
 }

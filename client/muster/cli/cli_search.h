@@ -18,8 +18,4 @@
 /* The search of the arguments, --serial, --since and --until. False after saying what is wrong. */
 bool record_search_read(struct cli *cli, struct rpc_search *search);
 
-/* After the rows: say what the keys of the question cannot tell, such as which recipient had a
- * result. `grouped_by` is the key of a top list, or empty. */
-void cli_note_keys(struct cli *cli, const struct rpc_search *search, struct slice grouped_by);
-
 #endif

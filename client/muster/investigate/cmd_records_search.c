@@ -404,9 +404,6 @@ static int print_all(struct cli *cli, struct rpc_search *search)
     if (exit_code != 0 && continues) {
         (void)fputs("\"" CSV_INCOMPLETE "\"\r\n", stdout);
     }
-    if (exit_code == 0) {
-        cli_note_keys(cli, search, (struct slice){0});
-    }
     return exit_code;
 }
 
@@ -447,10 +444,6 @@ static void print_offer(struct cli *cli, const struct rpc_offer *offer)
     (void)fputs("  ", stderr);
     if (slice_equal(offer->change, slice_of("near_miss"))) {
         (void)fprintf(stderr, "Did you mean %s? ", value);
-    }
-    if (slice_equal(offer->change, slice_of("counted"))) {
-        (void)fputs("Only what reports count, such as copies instead of rewritten originals: ",
-                    stderr);
     }
     (void)fputs(offer->at_least ? "at least " : "", stderr);
     if (slice_equal(offer->change, slice_of("connections"))) {
@@ -579,9 +572,6 @@ static int run_records_search(struct cli *cli)
     exit_code = exit_code != 0 ? exit_code : show_records(cli, &records);
     if (exit_code == 0 && !cli_has(cli, "--before")) {
         print_offers(cli, &search, records.records.count == 0);
-    }
-    if (exit_code == 0) {
-        cli_note_keys(cli, &search, (struct slice){0});
     }
     return exit_code;
 }

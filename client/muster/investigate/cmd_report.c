@@ -287,7 +287,6 @@ static int run_report_flow(struct cli *cli)
             stderr);
     }
     name_default_period(cli, query.from_ms);
-    cli_note_keys(cli, &query.search, (struct slice){0});
     return exit_code;
 }
 
@@ -345,26 +344,6 @@ static int list_top(struct cli *cli, const struct rpc_top *top, const struct col
                        "No top entries in this period.");
 }
 
-/* Beside a recipient, the column would read as deliveries to that recipient. */
-static void note_deliveries(struct slice kind, const struct rpc_top *top)
-{
-    const struct key_row *key = key_row_find_ranked(kind);
-    const struct rpc_top_value *values = top->values.items;
-    bool has_deliveries = false;
-    for (size_t i = 0; i < top->values.count; i++) {
-        has_deliveries = has_deliveries || values[i].delivered > 0;
-    }
-    if (has_deliveries && (key == key_row_get(RECORD_KEY_RECIPIENT) ||
-                           key == key_row_get(RECORD_KEY_RECIPIENT_DOMAIN) ||
-                           key == key_row_get(RECORD_KEY_PARENT_DOMAIN))) {
-        (void)fflush(stdout);
-        (void)fputs(
-            "note: THREATS DELIVERED counts messages that reached any recipient, not "
-            "necessarily this one. `muster report affected class:threat` shows who got them\n",
-            stderr);
-    }
-}
-
 static void point_to_web(struct slice kind)
 {
     const struct key_row *key = key_row_find_ranked(kind);
@@ -417,8 +396,6 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
         return exit_code;
     }
     exit_code = list_top(cli, &top, columns, count);
-    note_deliveries(query.kind, &top);
-    cli_note_keys(cli, &query.search, query.kind);
     if (top.values.count == 0) {
         explain_empty_top(cli, &query, top.searched);
     }

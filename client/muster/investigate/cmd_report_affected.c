@@ -283,9 +283,6 @@ static int run_report_held(struct cli *cli)
     }
     exit_code = output_list(cli, &codec, &(struct codec_list){rows, held.places.count}, columns,
                             COUNT(columns), "No mail is held or waiting.");
-    if (held.places.count > 0) {
-        cli_note_keys(cli, &search, slice_of("disposition"));
-    }
     return exit_code;
 }
 

@@ -516,15 +516,6 @@ function showGroups(query: Query, key: Key, records: StoredRecord[], count: Coun
   go(address('reports', 'groups', { ...criteriaOf(query), serial: query.serial, direction, ...period, key }));
 }
 
-/* Criteria match whole messages. Says so if `keys`, alone or in a text, name both a recipient and an outcome. */
-export function AnyRecipient({ keys }: { keys: unknown }) {
-  const text = JSON.stringify(keys);
-  return /\b(to|recipient(_domain)?|address|mailbox)[:"]|[" ][^\s":]*@/.test(text) &&
-    /\b(result|disposition|reason|tls_out)[:"]/.test(text) ? (
-    <p class="help foot">{t('any_recipient')}</p>
-  ) : null;
-}
-
 export function MessagesPage() {
   const { query } = route.value;
   const range = rangeOf();
@@ -539,8 +530,6 @@ export function MessagesPage() {
   const { terms, offers } = (query.q && explained) || {};
   const records = reply.value?.records ?? [];
   const open = records.find(one => String(one.sequence) === query.open);
-  /* The number of delivered messages is shown unasked, and includes these. */
-  const countsPartial = records.some(one => one.record.disposition === 'partial');
   const people = query.view === 'affected';
   const hasWeb = useHasWeb();
   return (
@@ -583,7 +572,6 @@ export function MessagesPage() {
         }
       />
       <Failed reply={reply} />
-      {!people && <AnyRecipient keys={[search, countsPartial && 'result']} />}
       {records.length > 0 && <Offers offers={offers} />}
       {reply.value && records.length === 0 && (
         <div class="panel none">

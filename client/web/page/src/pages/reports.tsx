@@ -22,7 +22,7 @@ import { number, t, word } from '../words/words';
 import { classes, FlowChart, sumOf } from './charts';
 import { dayRuns, joinDays, joinParts } from './flow_days';
 import { Failed, Freshness, feedCommand } from './freshness';
-import { AnyRecipient, Chip, GroupMenu, useHasWeb } from './messages';
+import { Chip, GroupMenu, useHasWeb } from './messages';
 import { SearchForm } from './search_box';
 import { addressKey, criteriaOf, groupKeys, type Key, narrowed, searchOf } from './search_key';
 import { TimeMenu } from './time_menu';
@@ -185,10 +185,6 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
         )}
       </header>
       <Failed reply={reply} />
-      {!web && <AnyRecipient keys={params} />}
-      {/^(recipient|parent_domain)/.test(kind) && !web && values.some(one => one.delivered > 0) && (
-        <p class="help foot">{t('top_delivered')}</p>
-      )}
       {values.length > 0 ? (
         <table class="fixed">
           <thead>

@@ -121,8 +121,6 @@ function offerText({ change, key, value: text, count }: Offer) {
       return parts('offer_without', { value });
     case 'browsing':
       return t('offer_browsing');
-    case 'counted':
-      return t('offer_counted');
     case 'connections':
       return parts('offer_connections', { n: count, value });
     case 'person':
@@ -148,8 +146,9 @@ function OfferLink({ offer }: { offer: Offer }) {
 /* What may answer the question comes before what only changes it. */
 export function Offers({ offers = [], instead }: { offers: Offer[] | undefined; instead?: boolean }) {
   const rejected = offers.filter(one => one.change === 'connections');
-  const meant = offers.filter(one => ['person', 'near_miss', 'counted'].includes(one.change));
-  const others = offers.filter(one => !rejected.includes(one) && !meant.includes(one));
+  const meant = offers.filter(one => ['person', 'near_miss'].includes(one.change));
+  /* Only a node of 0.4.0 offers `counted`. */
+  const others = offers.filter(one => !rejected.includes(one) && !meant.includes(one) && one.change !== 'counted');
   const bar = (name: string, some: Offer[]) =>
     some.length > 0 && (
       <div class="bar offers">

@@ -1016,14 +1016,6 @@ export const sentences = {
   share: ['Share', '割合'],
   share_of: ['{n} of {total}, {percent} %', '{total} 件中 {n} 件 ({percent}%)'],
   top_cut: ['The first {n} entries are shown.', '上位 {n} 件を表示しています。'],
-  top_delivered: [
-    '“Delivered” counts threats that reached any recipient, not necessarily this one.',
-    '配信の件数は、いずれかの受信者に届いた脅威の数です。この受信者に届いたとは限りません。',
-  ],
-  any_recipient: [
-    'An outcome may be that of another recipient of the same message.',
-    '結果は、同じメッセージの別の受信者のものである場合があります。',
-  ],
   top_unproven: [
     'This ranking is not proven, and may lack entries. Reload the page, or choose a shorter period.',
     'この順位は未確定で、項目が欠けている可能性があります。ページを再読み込みするか、期間を短くしてください。',
@@ -1117,7 +1109,6 @@ export const sentences = {
   offers_instead: ['These searches find some:', '次の検索では見つかります:'],
   offers_meant: ['Did you mean', 'もしかして'],
   offer_browsing: ['Web requests with these words', 'この語を含む Web リクエスト'],
-  offer_counted: ['No originals, as in reports', 'レポートの対象のみ（元のメッセージを除く）'],
   offer_connections: [
     '{n} {n:connection|connections} from {value} {n:was|were} rejected',
     '{value} からの接続 {n} 件が拒否されています',
