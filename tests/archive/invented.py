@@ -14,7 +14,7 @@ from testenv.cluster import World
 from testenv.wait import check, wait_for
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
-from agreement_checks import check_cases, check_overflow, check_rounds  # noqa: E402
+from agreement_checks import check_cases, check_overflow, check_rejections, check_rounds, submit_rejections  # noqa: E402
 from chromium import new_tab  # noqa: E402
 from compare import Comparison, numbered  # noqa: E402
 from fates import DAY  # noqa: E402
@@ -88,4 +88,7 @@ def play(world: World, ports: list[int]) -> None:
     check_rounds(comparison, 20)
     check_cases(comparison.answers.installation, comparison.truth)
     check_overflow(comparison.answers.installation, plan.start * 1000)
+    submit_rejections(comparison.answers.installation, plan.start * 1000)
+    archive.wait_complete()
+    check_rejections(comparison.answers.installation)
     check_away(comparison.answers.installation, archive)

@@ -11,12 +11,12 @@ from typing import Protocol
 
 from answers import csv_cells, flow_rows, iso
 from true_answers import (LISTS, TEXT_KEYS, UNKNOWN, People, check_people, check_search, people_in_csv,
-                          random_search, true_people, with_familiar)
-from expected import CLASSES, REACHED, values_of
+                          random_terms, text_and_condition, true_people, with_familiar)
+from expected import CLASSES, is_about_result, terms_condition, values_of
 from fates import DAY
 from installation import Browser, check, wait_for
 from testenv.cluster import Node
-from questions import MAIL_TOPS, WEB_TOPS, Questioner
+from questions import MAIL_TOPS, WEB_TOPS, Criterion, Questioner, Term
 
 DAY_MS = 1000 * DAY
 ROWS = 7
@@ -34,6 +34,8 @@ GROUPS = {
     "message_id": "SELECT id, message_id, '' FROM records",
     "network": "SELECT DISTINCT id, network_of(ip), '' FROM (" + values_of("ip") + ")",
 }
+# Their rows depend on which recipient had which result.
+OWN_GROUPS = ("recipient", "recipient_domain", "disposition", "reason", "tls_out")
 WEB_GROUPS = {key: values_of(key) for key in WEB_TOPS}
 # The records that cause a note if they have no value of the key.
 SHOULD_HAVE = {"tls_out": "result IN ('delivered', 'partial')", "from_domain": "message_id != ''"}
@@ -64,16 +66,19 @@ class Round:
     """One search, in one period."""
 
     def __init__(self, site: Asked, questioner: Questioner, has_short_period: bool,
-                 serials: tuple[str, ...] = ()) -> None:
+                 serials: tuple[str, ...] = (), terms: list[Term] | None = None) -> None:
         self.site, self.truth = site, questioner.truth
         self.truth.create_function("network_of", 1, network_of, deterministic=True)
         self.chance = questioner.chance
-        self.text, self.where = random_search(questioner, self.chance.choice((1, 1, 2)))
+        self.terms = terms or random_terms(questioner, self.chance.choice((1, 1, 2)))
+        self.text, self.where = text_and_condition(self.terms)
+        self.from_ms, self.until_ms = questioner.period() if has_short_period else questioner.whole_period()
+        self.scope = f"at_ms >= {self.from_ms} AND at_ms < {self.until_ms}"
         if serials:
             self.text += " " + " or ".join(f"serial:{serial}" for serial in serials)
             self.where += f" AND serial IN {serials}"
-        self.from_ms, self.until_ms = questioner.period() if has_short_period else questioner.whole_period()
-        self.in_period = f"({self.where}) AND at_ms >= {self.from_ms} AND at_ms < {self.until_ms}"
+            self.scope += f" AND serial IN {serials}"
+        self.in_period = f"({self.where}) AND {self.scope}"
         self.is_web = bool(self.truth.execute(
             f"SELECT 2 * sum(kind = 'request') > count(*) FROM records WHERE {self.in_period}").fetchone()[0])
         self.counted = f"{self.in_period} AND counts AND kind {'=' if self.is_web else '!='} 'request'"
@@ -82,6 +87,11 @@ class Round:
 
     def same(self, what: str, told: object, expected: object) -> None:
         check(told == expected, f"{what} of {self.params}:\n  muster: {told}\n  truth:  {expected}")
+
+    def narrowed(self, key: str, value: str) -> str:
+        """The condition of the search with one more criterion."""
+        criterion = Criterion("result" if key == "disposition" else key, value, value)
+        return terms_condition([*self.terms, Term((criterion,))])
 
     def muster(self, *words: str) -> str:
         return self.site.run("muster", "--timeout=120", *words, "--", self.text)
@@ -97,8 +107,9 @@ class Round:
     def flow(self) -> None:
         told = flow_rows(self.site.node.call("report.flow", {**self.params, "step": "day"}))
         expected = collections.Counter()
+        delivered = self.narrowed("result", "delivered")
         for day, name, reached in self.truth.execute(
-                f"SELECT (at_ms - {self.from_ms}) / {DAY_MS}, class, {REACHED} FROM records WHERE {self.counted}"):
+                f"SELECT (at_ms - {self.from_ms}) / {DAY_MS}, class, {delivered} FROM records WHERE {self.counted}"):
             expected.update([(day, name)] + [(day, "threat_delivered")] * (name == "threat" and reached))
         self.same("the flow", {(day, name): step[name] for day, step in enumerate(told)
                                for name in (*CLASSES, "threat_delivered") if step[name]}, dict(expected))
@@ -106,9 +117,21 @@ class Round:
     def group_keys(self) -> list[str]:
         return sorted(WEB_GROUPS if self.is_web else GROUPS)
 
+    def own_rows(self, key: str) -> list[tuple]:
+        """A row has the messages that the search finds together with its value."""
+        others = terms_condition([term for term in self.terms if not is_about_result(term)])
+        values = self.truth.execute(f"""
+            WITH named (record, value, label) AS ({GROUPS[key]})
+            SELECT value, group_concat(id) FROM records JOIN named ON record = id
+            WHERE value != '' AND counts AND kind != 'request' AND {self.scope} AND {others} GROUP BY value""")
+        rows = [(value, *self.truth.execute("SELECT count(*), sum(class = 'threat'), max(at_ms) FROM records "
+                                            f"WHERE id IN ({ids}) AND {self.narrowed(key, value)}").fetchone())
+                for value, ids in values.fetchall()]
+        return sorted((row for row in rows if row[1]), key=lambda row: (-row[1], row[0]))[:ROWS]
+
     def top(self, key: str) -> int:
         groups = WEB_GROUPS if self.is_web else GROUPS
-        expected = list(map(tuple, self.truth.execute(f"""
+        expected = self.own_rows(key) if key in OWN_GROUPS else list(map(tuple, self.truth.execute(f"""
             WITH named (record, value, label) AS ({groups[key]})
             SELECT value, count(*) AS messages, sum(class = 'threat'), max(at_ms)
             FROM records JOIN named ON record = id WHERE value != '' AND {self.counted}

@@ -5,13 +5,28 @@ SPDX-License-Identifier: Apache-2.0
 import sqlite3
 from typing import Any
 
-from agreement import Round, count
+from agreement import OWN_GROUPS, Round, count
 from answers import csv_cells
 from compare import Comparison
 from installation import Installation, check, wait_for
-from questions import Questioner
+from questions import Questioner, Term
 from stories import PAYROLL_LINK, TERMS
 from true_answers import UNKNOWN, where_of
+
+
+def check_own_results(comparison: Comparison, rounds: int) -> None:
+    """A recipient and a result: together, and each alone, where the rows of a top list name the other."""
+    for number in range(rounds):
+        questioner = Questioner(comparison.truth, comparison.plan, number)
+        who, what = questioner.recipient_and_result()
+        person, result, no_result = Term((who,)), Term((what,)), Term((what,), excludes=True)
+        terms = ([person, no_result], [result], [person, result], [no_result], [person])[number % 5]
+        one = Round(comparison.answers.installation, questioner, has_short_period=False, terms=terms)
+        one.list_and_count()
+        one.flow()
+        for key in sorted(set(OWN_GROUPS) & set(one.group_keys())):
+            one.top(key)
+        one.affected()
 
 
 def check_rounds(comparison: Comparison, rounds: int) -> None:
@@ -26,6 +41,7 @@ def check_rounds(comparison: Comparison, rounds: int) -> None:
         one.affected()
     print(f"{rounds} searches, {found} find something; lists by {len(ranked)} keys")
     check(found > rounds / 3 and len(ranked) > min(rounds / 3, 10), "too few of the searches find anything")
+    check_own_results(comparison, max(5, rounds // 4))
 
 
 def check_cases(site: Installation, truth: sqlite3.Connection) -> None:
@@ -76,3 +92,22 @@ def check_overflow(site: Installation, at_ms: int) -> None:
     case = site.node.call("case.new", {"observables": [{"type": "file_name", "value": last}]})["case"]["id"]
     told = wait_for("the case is counted", lambda: case_counts(site, case), 60)
     check(told == {last: 2}, f"{told}")
+
+
+def submit_rejections(site: Installation, at_ms: int) -> None:
+    """Two rewritten messages have a rejected recipient. The copy of the second is not stored."""
+    rejected = {"recipient": "gone@once.example", "disposition": "rejected", "response": "Rejected by RAT"}
+    for mid, whole, own, relation, other in ((31, "split", "split", "rewritten_as", 32),
+                                             (32, "partial", "delivered", "rewritten_from", 31),
+                                             (33, "split", "split", "rewritten_as", 34)):
+        outcomes = [{"recipient": "ann@once.example", "disposition": own}, rejected]
+        submit(site, mid, at_ms, disposition=whole, recipients=["ann@once.example"], recipient_count=1,
+               outcomes=[{**one, "at_ms": at_ms} for one in outcomes], relations=[{"relation": relation, "mid": other}])
+
+
+def check_rejections(site: Installation) -> None:
+    for text, mids in (("to:gone@once.example result:rejected", [32, 33]), ("serial:EXTRA reason:recipient", [32, 33]),
+                       ("to:ann@once.example not result:delivered", [])):
+        rows = csv_cells(site.run("muster", "records", "search", "--limit=all", "-o", "csv", text))
+        told = sorted(int(row["mid"]) for row in rows), count(site, text)
+        check(told == (mids, len(mids)), f"{text}: {told}")

@@ -17,7 +17,7 @@ import zoneinfo
 import pytest
 
 from agreement import DAY_MS
-from agreement_checks import check_cases, check_overflow, check_rounds, submit
+from agreement_checks import check_cases, check_overflow, check_rejections, check_rounds, submit, submit_rejections
 from answers import csv_cells
 from chromium import new_tab, shown_at
 from compare import Comparison
@@ -135,8 +135,7 @@ def test_page(world: World) -> None:
         (undelivered,) = truth.execute(f"""SELECT count(*) FROM records
             WHERE counts AND kind != 'request' AND NOT ({where_of(('result', 'delivered'))})""").fetchone()
         until("undelivered mail is asked for", "location.hash = '#/messages?q=-class:web -result:delivered'")
-        press(".offers span", "No originals, as in reports")
-        until("the offer opens it", f"/\\b{undelivered} found/.test(document.body.innerText)")
+        until("no original is among it", f"/\\b{undelivered} found/.test(document.body.innerText)")
         (visits,) = truth.execute("SELECT count(*) FROM facts WHERE kind = 'category' GROUP BY value "
                                   "ORDER BY 1 DESC").fetchone()
         shown_at(command, f"{address}#/messages?q=-mid:1", "web requests found")
@@ -190,3 +189,8 @@ def test_cases(fed: Comparison) -> None:
 
 def test_overflow(site: Installation) -> None:
     check_overflow(site, PLAN.start * 1000)
+
+
+def test_rejections(site: Installation) -> None:
+    submit_rejections(site, PLAN.start * 1000)
+    check_rejections(site)

@@ -87,6 +87,9 @@ def topics(keys: list[str]) -> Iterator[Topic]:
         yield Topic("history", way, Questioner.history)
     for kind in list(OBSERVABLES) * 2:
         yield Topic(f"relay-{kind}", "relay", lambda q, kind=kind: q.investigation(kind))
+    for way in ("rpc", "page", "terminal", "terminal_csv"):
+        yield Topic("own-result", way, lambda q: Search(q.recipient_and_result(), limit=100))
+    yield Topic("own-result", "rpc", lambda q: Count(Search(q.recipient_and_result())))
 
 
 def limit_of(question: Question) -> int:

@@ -12,17 +12,22 @@ import itertools
 import pathlib
 import sqlite3
 import zoneinfo
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from company import INTRANET
-from questions import (Count, Criterion, Export, Flow, History, Investigation, LastSeen, Question, Search, Shares, Top,
-                       Week)
+from questions import (Count, Criterion, Export, Flow, History, Investigation, LastSeen, Question, Search, Shares, Term,
+                       Top, Week)
 from truth import DOMAINS, fold, words
 
 Row = dict[str, Any]
 CLASSES = ("clean", "graymail", "spam", "refused", "threat")
 RELAY_ROWS_MAX = 100
 REACHED = "(result IN ('delivered', 'partial'))"
+RECIPIENT_KEYS = ("recipient", "recipient_domain", "mailbox", "parent_domain")
+RESULT_KEYS = ("result", "reason", "tls_out")
+OUTCOME_KEYS = (*RESULT_KEYS, "verdict", "class", "quarantine")
+OWN_RESULT = "iif(own.result = '', records.result, own.result)"  # An alias has that of its members.
 
 
 class Mentions(list):
@@ -98,16 +103,28 @@ def has_words(column: str, text: str) -> str:
                         for word in words(text).split())
 
 
+def address_condition(criterion: Criterion) -> str:
+    """For a row of recipients."""
+    if criterion.key == "recipient_domain":
+        return f"address GLOB {quote('*@' + criterion.value)}"
+    return (is_below if criterion.key == "parent_domain" else is_address)("address", criterion.value)
+
+
 def condition(criterion: Criterion) -> str:
+    if criterion.key in RECIPIENT_KEYS:
+        return f"{condition_without_addresses(criterion)} OR {has_recipient(address_condition(criterion))}"
+    return condition_without_addresses(criterion)
+
+
+def condition_without_addresses(criterion: Criterion) -> str:
+    """Whether a record answers in another way than by the address of a recipient."""
     key, text = criterion.key, criterion.value
     equal = f"= {quote(text)}"
     match key:
-        case "sender":
+        case "sender" | "mailbox":
             return is_address("sender", text)
-        case "recipient":
-            return has_recipient(is_address("address", text))
-        case "mailbox":
-            return f"{is_address('sender', text)} OR {has_recipient(is_address('address', text))}"
+        case "recipient" | "recipient_domain":
+            return "0"
         case "subject":
             return f"{has_words('subject_words', text)} OR {has_words('name_words', text)}"
         case "from" if text.startswith("@"):
@@ -130,7 +147,7 @@ def condition(criterion: Criterion) -> str:
         case "domain":
             return has_fact(DOMAINS, f"value {equal}")
         case "parent_domain":
-            return f"{has_fact(DOMAINS, is_below('value', text))} OR {has_recipient(is_below('address', text))}"
+            return has_fact(DOMAINS, is_below("value", text))
         case "sha256" | "file":
             return f"id IN (SELECT record FROM files WHERE {'name' if key == 'file' else key} {equal})"
         case "mid":
@@ -146,8 +163,54 @@ def all_of(*conditions: object) -> str:
     return " AND ".join(f"({one})" for one in conditions if one) or "1"
 
 
+def term_condition(term: Term, of_criterion: Callable[[Criterion], str] = condition) -> str:
+    return "NOT " * term.excludes + f"coalesce({' OR '.join(f'({of_criterion(one)})' for one in term.criteria)}, 0)"
+
+
+def own_condition(criterion: Criterion) -> str:
+    """For the recipient `own`."""
+    match criterion.key:
+        case "result" if criterion.value == "partial":
+            return "records.result = 'partial'"
+        case "result":
+            return f"{OWN_RESULT} = {quote(criterion.value)}"
+        case "reason":
+            return f"own.reason = {quote(criterion.value)}"
+        case "tls_out":
+            return f"{OWN_RESULT} = 'delivered' AND {condition(criterion)}"
+    return condition(criterion)
+
+
+def is_about_result(term: Term) -> bool:
+    return term.asks_for(RESULT_KEYS) and not term.asks_for(RECIPIENT_KEYS)
+
+
+def terms_condition(terms: Sequence[Term]) -> str:
+    """A result is that of each recipient who is named. An original has no outcome that could be excluded."""
+    asked = {(term.excludes, one.key, one.value) for term in terms for one in term.criteria}
+    hides_originals = (False, "result", "split") not in asked and any(
+        excludes and key in OUTCOME_KEYS and (key, value) not in (("class", "mail"), ("class", "web"))
+        for excludes, key, value in asked)
+    rest = all_of(*(term_condition(term) for term in terms if not is_about_result(term)),
+                  hides_originals and "result != 'split'")
+    results = list(filter(is_about_result, terms))
+    if not results:
+        return rest
+    people = [term for term in terms
+              if term.asks_for(RECIPIENT_KEYS) and not term.asks_for(RESULT_KEYS) and not term.excludes]
+    own = all_of(*(term_condition(term, own_condition) for term in results))
+
+    def has_own_result(term: Term) -> str:
+        named = term_condition(term, lambda one: address_condition(one) if one.key in RECIPIENT_KEYS else "0")
+        return (f"{term_condition(term, condition_without_addresses)} OR "
+                f"EXISTS (SELECT 1 FROM recipients AS own WHERE own.record = id AND {named} AND {own})")
+    names_nobody = all_of(*(term_condition(term, condition_without_addresses) for term in people))
+    return (f"{rest} AND iif({names_nobody}, {all_of(*map(term_condition, results))}, "
+            f"{all_of(*map(has_own_result, people))})")
+
+
 def search_condition(search: Search) -> str:
-    return all_of(*map(condition, search.criteria), f"at_ms >= {search.since_ms}",
+    return all_of(terms_condition([Term((one,)) for one in search.criteria]), f"at_ms >= {search.since_ms}",
                   search.until_ms and f"at_ms <= {search.until_ms}", search.serial and f"serial = '{search.serial}'")
 
 
@@ -247,10 +310,12 @@ class Expected:
             GROUP BY direction HAVING direction = '' ORDER BY serial""")
 
     def top(self, question: Top) -> list[Row]:
+        reached = REACHED if question.kind != "recipient" else f"""EXISTS (
+            SELECT 1 FROM recipients AS own WHERE own.record = id AND address = value AND {OWN_RESULT} = 'delivered')"""
         return self.rows(f"""
             WITH named (record, value, label) AS ({values_of(question.kind)})
             SELECT value, label, count(*) AS messages, sum(class = 'threat') AS threats,
-                sum(class = 'threat' AND {REACHED}) AS delivered,
+                sum(class = 'threat' AND {reached}) AS delivered,
                 sum(kind = 'request' AND result = 'dropped') AS blocked, max(at_ms) AS last_seen_ms, 1 AS exact
             FROM records JOIN named ON record = id
             WHERE value != ''

@@ -36,6 +36,16 @@ class Criterion:
 
 
 @dataclasses.dataclass(frozen=True)
+class Term:
+    """Any of the criteria, or none of them."""
+    criteria: tuple[Criterion, ...]
+    excludes: bool = False
+
+    def asks_for(self, keys: tuple[str, ...]) -> bool:
+        return any(one.key in keys for one in self.criteria)
+
+
+@dataclasses.dataclass(frozen=True)
 class Search:
     criteria: tuple[Criterion, ...] = ()
     since_ms: int = 0
@@ -252,6 +262,19 @@ class Questioner:
                       second_ms - margin_ms() if chance.random() < 0.3 else 0,
                       second_ms + margin_ms() if chance.random() < 0.3 else 0,
                       record["serial"] if chance.random() < 0.2 else "", chance.choice((5, 100, 100, 250)))
+
+    def recipient_and_result(self) -> tuple[Criterion, Criterion]:
+        """Of a message that reached only some, if there is one. The result is often another recipient's."""
+        query = "SELECT address, recipients.result, reason FROM recipients WHERE record = ? AND result != '' ORDER BY 1"
+        records = self.column("SELECT id FROM records WHERE result = 'partial' ORDER BY 1")
+        rows = self.truth.execute(query, (self.chance.choice(records or [self.record_with("recipient")[0]["id"]]),)
+                                  ).fetchall()
+        address, (_, result, reason) = self.chance.choice(rows)[0], self.chance.choice(rows)
+        name, _, domain = address.partition("@")
+        who = self.chance.choice((("recipient", address), ("recipient", address), ("recipient", f"@{domain}"),
+                                  ("mailbox", name), ("recipient_domain", domain), ("parent_domain", domain)))
+        what = ("reason", reason) if reason and self.chance.random() < 0.5 else ("result", result)
+        return Criterion(*who, who[1]), Criterion(*what, what[1])
 
     def affordable_since_ms(self) -> int:
         """Where a question without a limit begins: 0, unless the site is large."""

@@ -682,12 +682,14 @@ def test_spam_released_by_some(one: Gateway) -> None:
         gateway.has("", (1, "Offer", {ANN: "split", BOB: "split", CARLA: "quarantined"}),
                     (2, "Offer", {BOB: "delivered"}), (3, "Offer", {ANN: "delivered"}))
         gateway.finds("result:quarantined", 1)
+        gateway.finds(f"to:{CARLA} not result:delivered", 1)
+        gateway.finds(f"to:{ANN} not result:delivered")
         gateway.same("the results", {(result["disposition"], result["cause"], result["quarantine"])
                                      for row in gateway.rows() for result in row["results"]},
                      {("split", "released", "Spam"), ("delivered", "released", "Spam"),
                       ("quarantined", "spam", "Spam")})
         for words, said in ((("records", "search", "result:quarantined"), f"{CARLA} +2"),
-                            (("report", "held", f"to:{ANN}"), "of another recipient")):
+                            (("report", "held", f"to:{ANN}"), "No mail is held")):
             check(said in (shown := gateway.on_terminal(*words)), shown)
         shown = gateway.on_terminal("records", "show", "1")
         check("rewritten from 1" in shown and "rewritten as" not in shown, shown)
@@ -755,7 +757,11 @@ def test_rewritten_with_unknown_recipient(one: Gateway) -> None:
                 *rewritten(1, 2), *leaves(2)))
     one.same("the rows", [(row["record"]["disposition"], row["class"]) for row in one.rows()],
              [("split", "clean"), ("partial", "clean")])
-    one.finds("to:gone result:rejected", 1, 2)
+    for text in ("to:gone result:rejected", "result:rejected", "reason:recipient", "to:gone not result:delivered"):
+        one.finds(text, 2)
+    for text in ("not result:delivered", "to:ann not result:delivered", "to:ann result:rejected"):
+        one.finds(text)
+    one.finds("mid:1 result:rejected", 1)
     one.finds("result:partial", 2)
     one.same("the messages of the affected", one.affected("from:mia")["messages"], 1)
     table = one.on_terminal("records", "search", "from:mia").splitlines()
@@ -839,19 +845,65 @@ def test_rejected_recipient_counts_once(one: Gateway) -> None:
     gateway.finds("to:gone90 result:partial", 92)
 
 
+def bounces(mid: int, rid: int, answer: str = "5.1.1 No such user") -> str:
+    return f"Bounced: DCID 1 MID {mid} to RID {rid} - 5.1.0 - Unknown address error ('550', ['{answer}'])"
+
+
 def test_result_of_another_recipient(one: Gateway) -> None:
-    """Criteria match a message, not one of its recipients, and the terminal says so."""
-    one.feed(at(0, *arrives(1, "Order", ANN, BOB),
-                "Bounced: DCID 1 MID 1 to RID 1 - 5.1.0 - Unknown address error ('550', ['no such user'])", *leaves(1)))
-    one.has("to:bob result:delivered", (1, "Order", {ANN: "delivered", BOB: "bounced"}))
-    for command, has_note in (("records search to:bob result:delivered", True),
-                              (f"records search {BOB} not result:delivered", True),
-                              ("report flow to:bob result:delivered", True),
-                              ("report top recipient result:bounced", True), ("report top reason to:ann", True),
-                              ("report top recipient_domain tls_out:none", True),
-                              ("records search to:bob", False), ("report top sender result:bounced", False)):
-        one.same(command, "another recipient" in one.on_terminal(*command.split(), "--since", "2025-06-01",
-                                                                 "--until", "2025-06-05"), has_note)
+    """A virus reached Ann, and bounced for Bob and Kim. A second message reached nobody, for two reasons."""
+    kim = "kim@far.test"
+    one.feed(at(0, *arrives(1, "Order", ANN, BOB, kim), "MID 1 antivirus positive 'Troj/Agent-A'",
+                bounces(1, 1), bounces(1, 2, "5.2.2 Full"), *leaves(1),
+                *arrives(2, "Again", BOB, kim), bounces(2, 0), bounces(2, 1, "5.2.2 Full"), finishes(2),
+                *arrives(3, "Hello", ANN, kim), *leaves(3, 2)))
+    for text, mids in ((f"to:{BOB} result:delivered", ()), ("to:bob result:delivered", ()),
+                       (f"to:{BOB} not result:delivered", (1, 2)), (f"{BOB} not result:delivered", (1, 2)),
+                       (f"to:{ANN} not result:bounced", (1, 3)), ("to:ann to:kim result:delivered", (3,)),
+                       ("to:ann or bob result:delivered", (1, 3)), (f"to:{BOB} reason:full", ()),
+                       (f"to:{BOB} not reason:full", (1, 2)), ("recipient_domain:far.test result:delivered", (3,)),
+                       ("far.test reason:recipient", ()), (f"to:{kim} tls_out:none", (3,)),
+                       (f"to:{BOB} result:partial", (1,)), ("mia@partner.test not result:delivered", (2,)),
+                       (f"to:{BOB} result:delivered or verdict:virus", (1,)), ("-to:ann result:bounced", (2,))):
+        one.finds(text, *mids)
+    for key, text, rows in (("recipient", "result:bounced", {BOB: 2, kim: 2}),
+                            ("recipient", "not result:delivered", {BOB: 2, kim: 2}),
+                            ("recipient", "result:delivered", {ANN: 2, kim: 1}),
+                            ("recipient_domain", "reason:full", {"far.test": 2}),
+                            ("parent_domain", "reason:full", {"far.test": 2, "partner.test": 2}),
+                            ("reason", f"to:{BOB}", {"recipient": 2}), ("reason", "to:ann", {})):
+        one.same(f"{text} by {key}", (one.top(key, text), one.is_proven(key, text)), (rows, True))
+    for key, text, rows in (("recipient", "", {ANN: 1, BOB: 0, kim: 0}), ("sender", "to:bob", {"mia@partner.test": 0}),
+                            ("recipient_domain", "", {"corp.example": 1, "far.test": 0})):
+        told = {row["value"]: row.get("delivered", 0) for row in one.ranking(key, text)["values"]}
+        one.same(f"delivered threats of {text} by {key}", told, rows)
+    for name, delivered in ((ANN, 1), (BOB, 0)):
+        flow = one.site.node.call("report.flow", {"from_ms": round(JUNE) * 1000, "until_ms": round(JUNE + 60) * 1000,
+                                                  "serial": one.serial, "search": {"key": "recipient", "value": name}})
+        one.same(f"the flow of {name}", flow["steps"][0].get("threat_delivered", 0), delivered)
+        one.same(f"affected with {name}", one.affected(f"to:{name} result:delivered mid:1")["messages"], delivered)
+    shown = one.on_terminal("records", "search", "to:bob result:bounced")
+    one.same(shown, "note:" in shown, False)
+
+
+def test_bounces_of_a_mailing(one: Gateway) -> None:
+    """Each of 150 people has a bounce of their own. The last has another in a mailing that reached the rest."""
+    people = [f"p{number:03}@corp.example" for number in range(150)]
+    one.feed(at(0, *arrives(1, "News", *people), bounces(1, 149), *leaves(1, 149),
+                *(line for mid, to in enumerate(people, 2)
+                  for line in (*arrives(mid, "Hello", to), bounces(mid, 0), finishes(mid)))))
+    one.same("the list", (one.top("recipient", "result:bounced"), one.is_proven("recipient", "result:bounced")),
+             ({people[149]: 2, **dict.fromkeys(people[:9], 1)}, True))
+    one.finds(f"to:{people[148]} result:delivered", 1)
+    one.finds(f"to:{people[149]} result:delivered")
+
+
+@pytest.mark.alone
+def test_watch_for_own_result(one: Gateway) -> None:
+    for name, text in (("reached", f"to:{BOB} result:delivered"), ("missed", f"to:{BOB} not result:delivered")):
+        one.site.run("muster", "watch", "add", name, text)
+    one.feed(at(datetime.datetime.now().timestamp() - JUNE, *arrives(1, "Order", ANN, BOB), bounces(1, 1), *leaves(1)))
+    alerts = wait_for("a watch has an alert", lambda: one.site.node.call("alert.list").get("alerts"))
+    one.same("the watches", [alert["watch"] for alert in alerts], ["missed"])
 
 
 def test_one_wave(one: Gateway) -> None:
@@ -1283,19 +1335,17 @@ def test_end_of_period(one: Gateway) -> None:
 
 
 def test_not_delivered(one: Gateway) -> None:
-    """Originals are listed, and the search without them is offered."""
+    """Originals have left their outcome to their copies."""
     one.feed(at(0, *arrives(1, "Order", ANN), *rewritten(1, 2), *rewritten(2, 3), *leaves(3),
                 *arrives(4, "Prize", BOB), *rewritten(4, 5), *held_as_spam(5),
                 *arrives(6, "Both", ANN, BOB), *split_off(6, 7, ANN), *split_off(6, 8, BOB), finishes(6),
                 *leaves(7), *held_as_spam(8)))
     one.finds("class:mail -result:delivered", 5, 8)
-    one.finds("from:mia -result:delivered", 1, 2, 4, 5, 6, 8)
-    person = Gateway(one.site, one.serial, hide_browsing=True)
-    for text, counts in (("from:mia -result:delivered", [2]), ("to:ann -result:delivered", [0]), ("-class:spam", [2]),
-                         ("class:mail -result:delivered", []), ("-class:mail", []), ("from:mia -to:bob", [])):
-        one.same(f"the offer for {text}", list(person.offers(text, "counted").values()), counts)
-    table = one.on_terminal("records", "search", "to:ann -result:delivered")
-    one.same(table, "originals: 0 messages found by: class:mail to:ann -result:delivered" in table, True)
+    for text, mids in (("-result:delivered", (5, 8)), ("from:mia -result:delivered", (5, 8)),
+                       ("to:ann -result:delivered", ()), ("-class:spam", (3, 7)), ("-verdict:spam", (3, 7)),
+                       ("-quarantine:Spam", (3, 7)), ("-class:mail", (1, 2, 4, 6)), ("-to:bob", (1, 2, 3, 7)),
+                       ("result:split -verdict:virus", (1, 2, 4, 6))):
+        one.finds(text, *mids)
     one.same("what became of it", f"Held for {BOB}" in one.on_terminal("records", "show", "4"), True)
     one.same("not of its sibling", f"Held for {BOB}" in one.on_terminal("records", "show", "7"), False)
 
@@ -1311,7 +1361,7 @@ def test_rewritten_campaign(one: Gateway) -> None:
     one.feed([request(60, "ann", link)])
     for text in ("subject:Payroll", "subject:Payroll class:mail", "subject:Payroll result:delivered"):
         one.same(f"the clicks of {text}", one.affected(f"{text} since:2025-06-03")["requests"], 1)
-    one.same("the offer keeps the click", one.offers("campaign.test -result:blocked", "counted"), {"": 4})
+    one.same("the copies and the click", len(one.rows("campaign.test -result:blocked")), 4)
 
 
 def test_campaign_before_the_period(one: Gateway) -> None:

@@ -7,9 +7,9 @@ import io
 import sqlite3
 from typing import Any
 
-from expected import condition
+from expected import condition, terms_condition
 from installation import Installation, check
-from questions import KEYS, Criterion, Questioner
+from questions import KEYS, Criterion, Questioner, Term
 from stories import SUPPLIER
 
 TEXT_KEYS = {"from": "header_from", "domain": "exact_domain", "parent_domain": "domain", "recipient": "to"}
@@ -24,21 +24,28 @@ def written(criterion: Criterion) -> str:
     return TEXT_KEYS.get(criterion.key, criterion.key) + ':"' + criterion.typed.replace('"', '""') + '"'
 
 
-def random_search(questioner: Questioner, terms_min: int = 2) -> tuple[str, str]:
-    """A text, and its condition in SQL. Its terms come from few records, so that they overlap."""
+def random_terms(questioner: Questioner, terms_min: int) -> list[Term]:
+    """They come from few records, so that they overlap."""
     chance = questioner.chance
     records = [questioner.record() for _ in range(3)]
-    texts, conditions = [], []
-    while len(texts) < terms_min or (len(texts) < 4 and chance.random() < 0.4):
-        excludes = chance.random() < (0.5 if texts else 0.1)
+    terms: list[Term] = []
+    while len(terms) < terms_min or (len(terms) < 4 and chance.random() < 0.4):
+        excludes = chance.random() < (0.5 if terms else 0.1)
         key = chance.choice(KEYS)
         criteria = [questioner.criterion(record, key if chance.random() < 0.7 else chance.choice(KEYS))
                     for record in (records[1:2] if excludes else records)]
-        if chosen := [one for one in criteria if one]:
-            texts.append("-" * excludes + " or ".join(map(written, chosen)))
-            either = " OR ".join(f"({condition(one)})" for one in chosen)
-            conditions.append("NOT " * excludes + f"coalesce({either}, 0)")
-    return " ".join(texts), " AND ".join(conditions)
+        if chosen := tuple(one for one in criteria if one):
+            terms.append(Term(chosen, excludes))
+    return terms
+
+
+def text_and_condition(terms: list[Term]) -> tuple[str, str]:
+    return (" ".join("-" * term.excludes + " or ".join(map(written, term.criteria)) for term in terms),
+            terms_condition(terms))
+
+
+def random_search(questioner: Questioner) -> tuple[str, str]:
+    return text_and_condition(random_terms(questioner, 2))
 
 
 def found(site: Installation, text: str, page_size: int) -> list[tuple[int, str]]:

@@ -31,7 +31,7 @@ CREATE TABLE records (
     user TEXT DEFAULT '', url TEXT DEFAULT '',  -- as logged
     subject_words TEXT DEFAULT '', name_words TEXT DEFAULT ''  -- of a request: those of its URL and user
 );
-CREATE TABLE recipients (record INTEGER, address TEXT, result TEXT);  -- an alias has no result
+CREATE TABLE recipients (record INTEGER, address TEXT, result TEXT, reason TEXT);  -- an alias has no result
 CREATE TABLE files (record INTEGER, name TEXT, sha256 TEXT);
 
 -- kind is one of: url, link_host, sender_domain, from_domain, sending_host, server_ip, verdict, threat, policy,
@@ -113,6 +113,12 @@ def results_of(message: Message) -> dict[str, str]:
     return results
 
 
+def reasons_of(message: Message) -> dict[str, str]:
+    reasons = {message.recipients[rid]: REASONS.get(step.reason, "other")
+               for step in message.did(Action.BOUNCE, Action.REFUSE) for rid in step.rids}
+    return reasons | dict.fromkeys((message.unknown_recipient, message.malformed_recipient), "recipient")
+
+
 def shows_content(message: Message) -> bool:
     return message.is_scanned or (message.original is not None and message.original.is_scanned)
 
@@ -191,8 +197,9 @@ class Truth:
             facts.add(("from_domain", mail.from_address.partition("@")[2]))
         record = self.insert(row, facts)
         results |= {message.alias: ""} if message.alias else {}
-        self.database.executemany("INSERT INTO recipients VALUES (?, ?, ?)",
-                                  [(record, *outcome) for outcome in results.items()])
+        reasons = reasons_of(message)
+        self.database.executemany("INSERT INTO recipients VALUES (?, ?, ?, ?)",
+                                  [(record, to, result, reasons.get(to, "")) for to, result in results.items()])
         self.database.executemany("INSERT INTO files VALUES (?, ?, ?)",
                                   [(record, file.name, file.sha256) for file in mail.files if shows_content(message)])
 
