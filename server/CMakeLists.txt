@@ -208,6 +208,7 @@ add_room(server
         reports/search_gaps.c
         reports/search_offers.c
         reports/search_similar.c
+        reports/search_tls.c
         reports/search_select.c
         alerts/account_habit.c
         alerts/alert_look.c

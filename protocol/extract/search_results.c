@@ -307,17 +307,18 @@ static bool has_passing_recipient(const struct comparison *comparison,
                                   const struct search_term *term)
 {
     struct slice addresses[MESSAGE_RECIPIENTS_MAX];
+    struct codec_list passing = {.items = addresses};
     bool found = false;
-    for (size_t next = 0; !found && next < comparison->count;) {
-        size_t count = 0;
-        for (; next < comparison->count && count < MESSAGE_RECIPIENTS_MAX; next++) {
-            if (passes(comparison, comparison->recipients[next].result)) {
-                addresses[count++] = comparison->recipients[next].address;
-            }
+    for (size_t i = 0; !found && i < comparison->count; i++) {
+        if (passes(comparison, comparison->recipients[i].result)) {
+            addresses[passing.count++] = comparison->recipients[i].address;
         }
-        found = names_any(term, (struct codec_list){addresses, count});
+        if (passing.count == MESSAGE_RECIPIENTS_MAX) {
+            found = names_any(term, passing);
+            passing.count = 0;
+        }
     }
-    return found;
+    return found || names_any(term, passing);
 }
 
 enum named { NAMED_NOBODY, NAMED_PASS, NAMED_FAIL };

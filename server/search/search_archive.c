@@ -339,6 +339,16 @@ bool search_archive_may_have(struct archive_reach *reach, const struct search_pl
     return found;
 }
 
+bool search_archive_may_mix(struct archive_reach *reach, const struct search_plan *plan,
+                            enum record_key_kind kind)
+{
+    bool found = false;
+    if (was_read(reach, plan)) {
+        (void)failed(find_any(reach, *plan, several_values_of(kind), &found));
+    }
+    return found;
+}
+
 /* Documents of 0.3.0 have no overflow of recipients. Those that fit `suspects` count as cut. */
 static json_t *cut_recipients(json_t *suspects)
 {

@@ -35,4 +35,8 @@ bool search_archive_may_have(struct archive_reach *reach, const struct search_pl
 /* Whether a document lacks recipients that could change the plan's answer. */
 bool search_archive_may_cut_recipients(struct archive_reach *reach, const struct search_plan *plan);
 
+/* Like search_archive_may_have(), for a message with several values of this key of results. */
+bool search_archive_may_mix(struct archive_reach *reach, const struct search_plan *plan,
+                            enum record_key_kind kind);
+
 #endif

@@ -14,7 +14,8 @@ from testenv.cluster import World
 from testenv.wait import check, wait_for
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
-from agreement_checks import check_cases, check_overflow, check_rejections, check_rounds, submit_rejections  # noqa: E402
+from agreement_checks import (check_cases, check_overflow, check_rejections, check_rounds,  # noqa: E402
+                              submit_rejections)
 from chromium import new_tab  # noqa: E402
 from compare import Comparison, numbered  # noqa: E402
 from fates import DAY  # noqa: E402

@@ -797,6 +797,7 @@ def test_rejected_recipient_counts_once(one: Gateway) -> None:
         gateway.feed(lines)
         gateway.finds("result:partial", 12, 23, 30, 41, 61)
         gateway.same("the recipients", {to: n for to, n in gateway.top("recipient").items() if to in gone}, gone)
+        gateway.same("the listed rejections", len(gateway.rows("result:rejected")), 6)
         gateway.same("the reasons", gateway.top("reason"), {"recipient": 6})
         affected = gateway.affected("from:mia")
         (stopped,) = (rows["rows"] for rows in affected["lists"] if rows["list"] == "stopped")
@@ -805,8 +806,8 @@ def test_rejected_recipient_counts_once(one: Gateway) -> None:
     one.feed(at(20, *comes(70, ANN), *rewritten(70, 71), *leaves(71), *arrives(72, "Order", BOB), *leaves(72)))
     one.same("an original without its copy", one.affected("mid:70 or mid:72 not mid:71")["messages"], 2)
     one.feed(at(30, *comes(80, ANN), "MID 80 antivirus positive 'Eicar'", *leaves(80)))
-    check("not necessarily" in one.on_terminal("report", "top", "recipient", "--since", "2025-06-01"),
-          "a list of recipients says whose deliveries it counts")
+    delivered = {row["value"]: row.get("delivered", 0) for row in one.ranking("recipient", "mid:80")["values"]}
+    one.same("whom the threat reached", delivered, {ANN: 1, "gone80@corp.example": 0})
 
     listed = "SL/BL configuration for following recipients: "
     steps = [[*comes(10, ANN, BOB), *comes(20, ANN, BOB), *comes(30, ANN, BOB), *comes(40, ANN, BOB)],
@@ -1205,6 +1206,12 @@ def test_the_way_of_mail(one: Gateway) -> None:
         one.same(story, told in story, True)
     sure = "tls_out:none not tls_out:1.3, 1.2, 1.1, 1.0, ssl, other"
     one.same("surely without TLS", one.top("recipient_domain", sure), {"plain.test": 1})
+    for key, text, has_note in (("recipient_domain", "tls_out:none", True), ("tls_out", "to:kim", True),
+                                ("sender", "to:lee not tls_out:1.2", True), ("sender", "tls_out:none", False),
+                                ("recipient_domain", "tls_out:none mid:2", False), ("tls_out", "to:max", False)):
+        codes = [note["code"] for note in one.ranking(key, text)["freshness"].get("notes", [])]
+        one.same(f"the note of {text} by {key}", "tls_of_other_recipient" in codes, has_note)
+    one.same("the note of a list", "different TLS" in one.on_terminal("records", "search", "to:kim tls_out:none"), True)
 
 
 def test_at_a_domain(one: Gateway) -> None:

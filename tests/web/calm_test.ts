@@ -130,9 +130,6 @@ test('mail flow counts the threats that were delivered, and opens them', async (
     await page.reload();
     await page.getByRole('row', { name: 'Threats delivered 3' }).getByRole('link').click();
     await page.getByText('3 found, newest first', { exact: true }).waitFor();
-    await page.goBack();
-    await page.getByRole('link', { name: 'Recipients', exact: true }).click();
-    await page.getByText('reached any recipient, not necessarily this one').waitFor();
   });
 });
 

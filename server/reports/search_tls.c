@@ -1,0 +1,76 @@
+/*
+ * Looking for messages that were delivered with several protocols.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "search_tls.h"
+
+#include "base/clock.h"
+#include "catalogue/search_tls.h"
+#include "protocol/note_list.h"
+#include "search/search_archive.h"
+#include "search_select.h"
+
+/* The answer waits for this. If the time runs out, it gets the note. */
+#define SELECTING_MS_MAX 1000U
+
+static bool is_tls(enum record_key_kind kind)
+{
+    return kind == RECORD_KEY_TLS_OUT;
+}
+
+static bool keeps_match(void *context, const struct search_plan *plan,
+                        const struct message_record *message)
+{
+    (void)context;
+    return search_terms_match(&plan->terms, message);
+}
+
+/* With `tallied` the selection reads nothing, so only doubtful messages with several protocols are read. */
+static struct status find_in_cluster(struct store *store, struct search_plan plan, bool *found)
+{
+    struct report report = {.store = store, .end_at_ms = clock_monotonic_ms() + SELECTING_MS_MAX};
+    struct search_set set;
+    plan.tallied = key_row_get(RECORD_KEY_TLS_OUT);
+    search_select(&report, &plan, &set);
+    uint64_t *mixed = search_select_mixed(&set.selection, set.messages, RECORD_KEY_TLS_OUT);
+    if (set.unread != NULL) {
+        search_select_filter(&set.selection, &plan, mixed, set.unread,
+                             (struct message_filter){.keeps = keeps_match});
+    }
+    *found = selection_count(&set.selection, mixed) > 0;
+    report_selection_end(&report, &set.selection);
+    if (report.status.code == STATUS_BUSY) {
+        *found = true;
+        return OK;
+    }
+    return report.status;
+}
+
+struct status search_tls_note(struct read_job *job, const struct search_plan *plan,
+                              const struct key_row *ranked, struct codec_list *notes)
+{
+    /* An excluded protocol may be another recipient's, too, so such terms are left out. */
+    struct search_plan wider = *plan;
+    bool asks_for_tls = ranked != NULL && is_tls(ranked->kind);
+    wider.terms.count = 0;
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        const struct search_term *term = &plan->terms.items[i];
+        const bool has_tls = search_term_asks_for(term, is_tls);
+        asks_for_tls |= has_tls;
+        if (!has_tls || !term->excludes) {
+            wider.terms.items[wider.terms.count++] = *term;
+        }
+    }
+    if (!asks_for_tls || !search_results_rules(&plan->terms, ranked).names_recipient) {
+        return OK;
+    }
+    bool found = false;
+    search_plan_branch(&wider, job->arena);
+    const struct status status = find_in_cluster(job->store, wider, &found);
+    if (!failed(status) &&
+        (found || search_archive_may_mix(&job->reach, &wider, RECORD_KEY_TLS_OUT))) {
+        note_list_add(notes, job->arena, CODED_TLS_OF_OTHER_RECIPIENT());
+    }
+    return status;
+}
