@@ -19,6 +19,7 @@
 #include "reports/search_count.h"
 #include "reports/search_gaps.h"
 #include "reports/search_offers.h"
+#include "reports/search_tls.h"
 #include "search/reads.h"
 
 /* A count that must read records gives up soon. */
@@ -60,6 +61,9 @@ static struct status run_job(struct read_job *read)
     if (!failed(status)) {
         status = search_note_gaps(&read->reach, &job->plan, job->ranking.key, job->report.store,
                                   job->freshness);
+    }
+    if (!failed(status)) {
+        status = search_tls_note(read, &job->plan, job->ranking.key, &job->freshness->notes);
     }
     if (job->ranking.key != NULL && job->freshness->recipients_cut) {
         job->view.top.exact = false;
