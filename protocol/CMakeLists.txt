@@ -82,6 +82,7 @@ add_room(protocol
         extract/observable_table.c
         extract/pasted.c
         extract/plain_text.c
+        extract/search_results.c
         extract/search_terms.c
         extract/search_text.c
         extract/search_value.c
@@ -136,6 +137,7 @@ add_room(protocol
         rpc_frame.h
         rpc_level.h
         search_answers.h
+        search_results.h
         search_terms.h
         sender_tag.h
         sighting.h

@@ -206,10 +206,12 @@ add_room(server
         reports/triage_others.c
         reports/triage_identify.c
         reports/triage_wave.c
+        reports/row_tally.c
         reports/search_count.c
         reports/search_gaps.c
         reports/search_offers.c
         reports/search_similar.c
+        reports/search_tls.c
         reports/search_select.c
         alerts/account_habit.c
         alerts/alert_look.c

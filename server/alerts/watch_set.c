@@ -10,6 +10,7 @@
 #include "catalogue/indicators.h"
 #include "protocol/indicators.h"
 #include "protocol/observable_table.h"
+#include "protocol/search_results.h"
 
 /* Of a list's lines, with comments; and of its indicators, with repeated ones. */
 #define LINES_MAX ((size_t)2 * STORE_INDICATORS_MAX)
