@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -11,6 +12,7 @@ import type { Page } from 'playwright-core';
 import { until } from './browser';
 import { dropFile } from './dropping';
 import { atRest, hands, stage } from './harness';
+import { note } from './mock/notes';
 import { sketch } from './mock/sketch';
 import { reportedMail } from './mock/triage';
 
@@ -34,17 +36,22 @@ async function openPlan(page: Page, name = 'Contain the wave') {
 
 const sent = (method: string) => stage.calls(method).map(one => one.id ?? (one.observable as { value: string }).value);
 
-for (const [when, gap, note] of [
-  ['an upgrade is indexing', { reindexing: true }, /has not indexed all older records/],
-  ['the archive is away', { missing: { until: '2026-01-01T00:00:00Z', reason: 'down' } }, /archive’s records/],
+for (const [when, gap, code, said] of [
+  ['an upgrade is indexing', { reindexing: true }, 'records_reindexing', /has not indexed all older records/],
+  [
+    'the archive is away',
+    { missing: { until: '2026-01-01T00:00:00Z', reason: 'down' } },
+    'archive_missing_all',
+    /archive's records/,
+  ],
 ] as const) {
   test(`contain: it is not offered for a triage made while ${when}`, async () => {
     await stage.visit(HELD, async page => {
       const { status } = stage.mock.world;
-      status.freshness = sketch({ ...status.freshness, ...gap });
+      status.freshness = sketch({ ...status.freshness, ...gap, notes: [note(code)] });
       await dropFile(page, reportedMail(stage.mock.world));
       await page.getByText(/^Found by its Message-ID/).waitFor();
-      await page.getByText(note).waitFor();
+      await page.getByText(said).waitFor();
       assert.equal(await page.getByRole('button', { name: 'Contain the wave' }).count(), 0);
     });
   });

@@ -3,12 +3,13 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from './browser';
 import { atRest, hands, stage } from './harness';
 import { wave } from './mock/mail';
-import { sketch } from './mock/sketch';
+import { note } from './mock/notes';
 import { STILL_AT } from './still';
 
 for (const { name: by, press, write } of hands) {
@@ -289,14 +290,14 @@ test('a bookmark of the last hours moves on, and one with two times stays', asyn
     assert.match(page.url(), /#\/reports\?last=168$/);
   });
   await stage.visit({ who: 'analyst', at: 'reports?last=1' }, async () => {
-    const { from, until } = stage.calls('report.flow')[0] as { from: string; until: string };
-    assert.equal(Date.parse(until) - Date.parse(from), 3_600_000);
-    assert.ok(Date.parse(from) <= STILL_AT && STILL_AT < Date.parse(until));
+    const times = (name: string) => stage.calls('report.flow').map(one => Date.parse(String(one[name])));
+    assert.equal(Math.min(...times('from')), STILL_AT - (STILL_AT % 60_000) - 3_600_000);
+    assert.ok(STILL_AT < Math.max(...times('until')));
   });
   await stage.visit(
     { who: 'analyst', at: 'reports?last=1&from=2026-01-01T00:00Z&until=2026-01-02T00:00Z' },
     async () => {
-      assert.equal(stage.calls('report.flow')[0]?.from, '2026-01-01T00:00Z');
+      assert.equal(stage.calls('report.flow')[0]?.from, '2026-01-01T00:00:00.000Z');
     },
   );
 });
@@ -359,10 +360,10 @@ test('people: a protected change asks for the password once', async () => {
 test('a report says that an upgrade is still indexing, until it has ended', async () => {
   await stage.visit({ at: 'reports' }, async page => {
     const { status } = stage.mock.world;
-    status.freshness = { ...status.freshness, reindexing: true };
+    status.freshness = { ...status.freshness, notes: [note('records_reindexing')] };
     await page.reload();
     await page.getByText(/has not indexed all older records/).waitFor();
-    status.freshness = { ...status.freshness, reindexing: false };
+    status.freshness = { ...status.freshness, notes: [] };
     await page.getByRole('link', { name: 'Recipients' }).click();
     await page.getByText(/has not indexed all older records/).waitFor({ state: 'detached' });
   });
@@ -372,10 +373,13 @@ test('a report says what is not stored, and how many messages may count twice', 
   await stage.visit({ at: 'reports' }, async page => {
     const { status } = stage.mock.world;
     const before = status.freshness;
-    status.freshness = { ...before, lacks_tls_out: true, lone_scans: 12 };
+    status.freshness = {
+      ...before,
+      notes: [note('lacks_tls_out'), note('lone_scans', { name: 'messages', count: 12 })],
+    };
     await page.reload();
     await page.getByText(/TLS of some deliveries is not stored/).waitFor();
-    await page.getByText(/only from a scanner’s log: 12\./).waitFor();
+    await page.getByText(/12 messages are known only from a scanner's log/).waitFor();
     status.freshness = before;
     await page.getByRole('link', { name: 'Recipients' }).click();
     await page.getByText(/not_stored/).waitFor({ state: 'detached' });
@@ -394,12 +398,12 @@ test('who is affected says that older clicks have been deleted', async () => {
     const { status } = stage.mock.world;
     status.freshness = {
       ...status.freshness,
-      deleted: sketch({ mail_before: null, web_before: '2026-01-02T03:04:05.000Z' }),
+      notes: [note('web_deleted', { name: 'before', at: '2026-01-02T03:04:05.000Z' })],
     };
     await page.reload();
-    await page.getByText(/^Web requests from before .* have been deleted\.$/).waitFor();
+    await page.getByText(/^muster has deleted web requests from before .*\d/).waitFor();
     await page.getByRole('link', { name: 'Cases' }).click();
-    await page.getByText(/have been deleted/).waitFor({ state: 'detached' });
+    await page.getByText(/has deleted/).waitFor({ state: 'detached' });
   });
 });
 

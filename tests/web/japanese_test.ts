@@ -3,11 +3,13 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import type { Problem } from '../../client/web/page/src/wire/types';
 import { atRest, stage } from './harness';
+import { note } from './mock/notes';
 import { directory } from './mock/organisation';
 import { type Sketch, sketch } from './mock/sketch';
 
@@ -264,17 +266,17 @@ test('Japanese: a failure goes with the next attempt, and does not follow to ano
 test('the notes on what is not stored are Japanese', async () => {
   await stage.visit({ at: 'reports', ...ja }, async page => {
     const { status } = stage.mock.world;
-    const gaps = { lacks_tls_out: true, lacks_reply_to: true, lacks_reply_address: true, lacks_from_domain: true };
-    status.freshness = { ...status.freshness, ...gaps, lone_scans: 12 };
+    const gaps = ['tls_out', 'reply_to', 'reply_address', 'from_domain'].map(fact => note(`lacks_${fact}`));
+    status.freshness = { ...status.freshness, notes: [...gaps, note('lone_scans', { name: 'messages', count: 12 })] };
     await page.reload();
-    for (const note of [
+    for (const said of [
       /TLS が保存されて/,
       /Reply-To が保存されて/,
       /From ドメインが/,
       /アドレスが保存されて/,
       /メッセージが 12 件/,
     ]) {
-      await page.getByText(note).waitFor();
+      await page.getByText(said).waitFor();
     }
   });
 });

@@ -4,6 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+
 import {
   type Case,
   type CaseBrief,
@@ -26,6 +27,7 @@ import { apiTokenMethods } from './api_tokens';
 import { affected, explained, heldPlaces } from './daily';
 import { deliveries } from './helpdesk';
 import { clock } from './mail';
+import { note } from './notes';
 import { accesses, directory } from './organisation';
 import { remedyMethods } from './remedies';
 import { confirmPlans, deletionLog, retentionOf } from './retention';
@@ -187,13 +189,14 @@ function top(world: World, params: Required<Params<'report.top'>>): Result<'repo
     last_seen: all.at(-1)?.record.start ?? null,
   }));
   const by = params.by;
+  const exact = params.kind !== 'ip'; /* So that both can be seen. */
   return sketch({
     values: values
       .filter(one => one[by] > 0)
       .sort((a, b) => b[by] - a[by])
       .slice(0, params.limit),
-    exact: params.kind !== 'ip' /* So that both can be seen. */,
-    freshness: world.status.freshness,
+    exact,
+    freshness: exact ? world.status.freshness : { ...world.status.freshness, notes: [note('ranking_approximate')] },
   });
 }
 

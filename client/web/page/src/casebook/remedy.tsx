@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useRef, useState } from 'preact/hooks';
-import { useReply } from '../live/reply';
+import { useReply, useSideReply } from '../live/reply';
 import { Dialog, Field } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { tell } from '../show/notice';
@@ -126,9 +126,10 @@ const ENVELOPES_MAX = 3;
 /* What an address is in the stored mail. The filter for senders tests the envelope, and people see the header. */
 function useEnvelopes({ type, value }: Observable, listing: Listing) {
   const isAsked = type === 'email' && listing === 'list';
-  const sent = useReply('records.search', isAsked ? { key: 'sender', value, limit: 1 } : null).value;
+  const sent = useSideReply('records.search', isAsked ? { key: 'sender', value, limit: 1 } : null).value;
   const isUnseen = Boolean(sent && !sent.records?.length && !sent.more);
-  const shown = useReply('records.search', isUnseen ? { key: 'from', value, limit: 25 } : null).value?.records ?? [];
+  const shown =
+    useSideReply('records.search', isUnseen ? { key: 'from', value, limit: 25 } : null).value?.records ?? [];
   const senders = new Set(shown.flatMap(({ record }) => record.sender || []));
   const isTagged = sent?.records?.[0]?.record.sender?.includes('=');
   return { isUnseen, isTagged, isOnlyHeader: shown.length > 0, others: [...senders].slice(0, ENVELOPES_MAX) };

@@ -3,9 +3,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { FLAGS } from '../live/missing';
+
 import { Foreign } from '../show/foreign';
-import { moment } from '../show/time';
+import { NoteList } from '../show/note_list';
 import type { Wave } from '../wire/types';
 import { number, t, word } from '../words/words';
 
@@ -45,12 +45,7 @@ export function WaveFacts({ of: { messages = [], lists = [], malware, has_web, c
         ))}
       </dl>
       {!has_web && <p class="dim">{t('affected_no_web')}</p>}
-      {(['mail', 'web'] as const).map(kind => {
-        const time = gaps?.deleted?.[`${kind}_before`];
-        return time && <p class="danger">{t(`deleted_${kind}`, { time: moment(time) })}</p>;
-      })}
-      {gaps?.deleted?.misdated && <p class="danger">{t('misdated')}</p>}
-      {FLAGS.map(flag => !!gaps?.[flag] && <p class="danger">{t(flag, { n: Number(gaps[flag]) })}</p>)}
+      <NoteList notes={gaps?.notes} />
       {!complete && <p class="danger">{t('affected_incomplete')}</p>}
     </>
   );

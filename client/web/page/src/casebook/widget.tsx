@@ -6,7 +6,7 @@
 import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { apiClients, has } from '../live/cluster';
-import { useReply } from '../live/reply';
+import { useReply, useSideReply } from '../live/reply';
 import { Button, Dialog, Field, Menu } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { Icon } from '../show/icon';
@@ -28,7 +28,7 @@ const NEW_CASE = 'new';
 
 /* Keeps the current case up to date for all who show it. */
 export function useCurrentCase(): void {
-  const { value, error, at } = useReply('case.show', {}, ['cases']);
+  const { value, error, at } = useSideReply('case.show', {}, ['cases']);
   useEffect(() => {
     if (error && (error.code === code.notFound || error.code >= code.refused)) {
       current.value = null;

@@ -11,7 +11,7 @@ import { exists } from '../wire/session';
 import { code, type Method, type Params, type Result } from '../wire/types';
 import { blocked } from './cluster';
 import { counters, type Topic } from './events';
-import { noteMissing } from './missing';
+import { takeNotes } from './notes';
 
 const GAP_MS = 2000; /* A busy cluster moves its counters all the time. */
 const KEPT_MAX = 40;
@@ -56,7 +56,8 @@ async function readAnywhere<M extends Method>(method: M, params: Params<M>): Pro
 
 export async function read<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
   const answer = await readAnywhere(method, params);
-  noteMissing(`${method} ${JSON.stringify(params)}`, answer);
+  /* A triage with other indicators replaces the one before, at the same address. */
+  takeNotes(method === 'report.triage' ? method : `${method} ${JSON.stringify(params)}`, answer);
   return answer;
 }
 
@@ -145,4 +146,14 @@ export function useReply<M extends Method>(
 ): Reply<Result<M>> {
   const key = params && exists(method) && `${method} ${JSON.stringify(params)}`;
   return useAnswer(key || null, () => read(method, params as Params<M>), topics, gapMs);
+}
+
+/* The same for a question beside the page's subject. Its notes are not shown above the page. */
+export function useSideReply<M extends Method>(
+  method: M,
+  params: Params<M> | null,
+  topics: Topic[] = [],
+): Reply<Result<M>> {
+  const key = params && exists(method) && `${method} ${JSON.stringify(params)}`;
+  return useAnswer(key || null, () => readAnywhere(method, params as Params<M>), topics);
 }

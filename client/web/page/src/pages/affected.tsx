@@ -8,7 +8,6 @@ import { MailAddress } from '../casebook/observable';
 import { useReply } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
-import { Icon } from '../show/icon';
 import { Moment } from '../show/time';
 import { affectedFile } from '../wire/files';
 import type { AffectedList, AffectedQuery, Affected as Answer } from '../wire/types';
@@ -129,18 +128,9 @@ export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: b
         (isWeb(one.list) || one.list === 'replied') === did &&
         one !== familiar && <People of={one} all={of} {...source} />,
     );
-  /* Before 0.4.0 a node has no `limited`, and calls lists complete that lack addresses. */
-  const isIncomplete = of.limited || (!of.complete && of.unnamed === 0);
-  /* A failure of the archive has a note of its own. */
-  const limited = isIncomplete && !of.freshness?.missing?.until;
+  const limited = of.freshness?.notes?.some(note => note.code === 'search_limited');
   return (
     <>
-      {(limited || of.unnamed > 0) && (
-        <div class="note" role="alert">
-          <Icon name="warn" />
-          {limited ? t('affected_incomplete') : t('affected_unnamed', { n: of.unnamed })}
-        </div>
-      )}
       <dl class="facts">
         {headline.map(name => {
           const list = listOf(name) ?? { list: name, people: 0, recipients: 0, rows: [], next: '' };

@@ -5,10 +5,12 @@
  */
 import { useEffect } from 'preact/hooks';
 import { knownUntil, silent } from '../live/events';
-import { deleted, FLAGS, flagged, missing } from '../live/missing';
+import { joinNotes, noted } from '../live/notes';
 import type { Reply } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
+import { NoteList } from '../show/note_list';
+import { rangeOf } from '../show/range';
 import { Reason } from '../show/reason';
 import { route } from '../show/route';
 import { ago, moment } from '../show/time';
@@ -48,59 +50,29 @@ export function Failed({ reply }: { reply: Asked }) {
   ) : null;
 }
 
-function Notes() {
-  const sentences = (['mail', 'web'] as const).flatMap(kind => {
-    const times = Object.values(deleted.value).map(one => one[`${kind}_before`] ?? '');
-    const time = times.sort().at(-1);
-    return time ? [t(`deleted_${kind}`, { time: moment(time) })] : [];
-  });
-  if (Object.values(deleted.value).some(one => one.misdated)) {
-    sentences.push(t('misdated'));
-  }
-  for (const flag of FLAGS) {
-    const n = Math.max(...Object.values(flagged.value).map(one => Number(one?.[flag] ?? 0)));
-    if (n > 0) {
-      sentences.push(t(flag, { n }));
-    }
-  }
-  return sentences.length > 0 ? (
-    <div class="note" role="status">
-      <Icon name="warn" />
-      <span>{sentences.join(' ')}</span>
-    </div>
-  ) : null;
-}
-
 /* One notice for all answers of a page. */
 export function Incomplete() {
   const { page, id, query } = route.value;
-  /* Opening a row asks nothing again. */
-  const asked = JSON.stringify([page, id, { ...query, open: undefined }]);
+  /* Opening a row asks nothing again. A report whose period has moved on asks everything again. */
+  const asked = JSON.stringify([page, id, { ...query, open: undefined }, page === 'reports' && rangeOf(24)]);
   useEffect(() => {
-    missing.value = {};
-    deleted.value = {};
-    flagged.value = {};
+    noted.value = {};
   }, [asked]);
-  const periods = Object.values(missing.value);
-  const since = periods.map(one => one.since ?? '').sort()[0];
-  const until = periods.map(one => one.until ?? '').sort()[periods.length - 1];
-  return until ? (
-    <div class="note bad" role="alert">
-      <Icon name="warn" />
-      <span>
-        {since
-          ? t('archive_missing', { since: moment(since), until: moment(until) })
-          : t('archive_missing_all', { until: moment(until) })}{' '}
-        <span class="dim">
-          <Foreign text={outcomeText(periods[0]?.reason)} max={512} />
-        </span>
-      </span>
-      <span class="sp" />
-      <button type="button" class="link" onClick={() => location.reload()}>
-        {t('try_again')}
-      </button>
-    </div>
-  ) : (
-    <Notes />
+  const answers = Object.values(noted.value);
+  const missing = answers.find(one => one.missing?.until)?.missing;
+  return (
+    <NoteList notes={joinNotes(answers.flatMap(one => one.notes))}>
+      {missing && (
+        <>
+          <span class="dim">
+            <Foreign text={outcomeText(missing.reason)} max={512} />
+          </span>
+          <span class="sp" />
+          <button type="button" class="link" onClick={() => location.reload()}>
+            {t('try_again')}
+          </button>
+        </>
+      )}
+    </NoteList>
   );
 }

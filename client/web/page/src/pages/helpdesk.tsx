@@ -3,12 +3,14 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+
 import { useState } from 'preact/hooks';
 import { useReply } from '../live/reply';
 import { Button, Field } from '../show/controls';
 import { Foreign } from '../show/foreign';
-import { Brand, Icon } from '../show/icon';
-import { Moment, moment } from '../show/time';
+import { Brand } from '../show/icon';
+import { NoteList } from '../show/note_list';
+import { Moment } from '../show/time';
 import type { Deliveries, DeliveryResult, MailDelivery, Time } from '../wire/types';
 import { t, word } from '../words/words';
 import { NoticeLine, Person } from './frame';
@@ -65,24 +67,16 @@ interface Position {
 
 function Found({ found, goBack }: { found: Deliveries; goBack: (position: Position) => void }) {
   const older = { before_sequence: found.next ?? 0, before_time: found.next_time ?? null };
-  const mayLack = found.incomplete || (found.more && found.messages.length === 0);
+  const mayLack = found.notes?.some(note => note.incomplete);
   return (
     <>
-      {mayLack && (
-        <div class="note bad" role="alert">
-          <Icon name="warn" />
-          <span>{t('desk_incomplete')}</span>
-        </div>
-      )}
+      <NoteList notes={found.notes} />
       <ul>
         {found.messages.map(message => (
           <Message message={message} />
         ))}
       </ul>
       {found.messages.length === 0 && !mayLack && <p class="none">{t('desk_none')}</p>}
-      {found.recipients_cut && <p class="dim">{t('recipients_cut')}</p>}
-      {found.deleted_before && <p class="dim">{t('deleted_mail', { time: moment(found.deleted_before) })}</p>}
-      {found.misdated && <p class="dim">{t('misdated')}</p>}
       {found.more && <Button onPress={() => goBack(older)}>{t('desk_older')}</Button>}
     </>
   );

@@ -4,10 +4,9 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { MessageButton } from '../casebook/message_menu';
-import { useReply } from '../live/reply';
+import { useReply, useSideReply } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
-import { Icon } from '../show/icon';
 import { rangeOf } from '../show/range';
 import { address, route } from '../show/route';
 import { Moment } from '../show/time';
@@ -161,7 +160,7 @@ export function QuarantinesPage() {
   const { query } = route.value;
   const range = rangeOf();
   const reply = useReply('report.held', searchOf({}, rangeOf()));
-  const newest = useReply('records.search', { ...searchOf({ q: HELD }, rangeOf()), limit: NEWEST });
+  const newest = useSideReply('records.search', { ...searchOf({ q: HELD }, rangeOf()), limit: NEWEST });
   const places = reply.value?.places ?? [];
   const records = newest.value?.records ?? [];
   return (
@@ -178,12 +177,6 @@ export function QuarantinesPage() {
         <TimeMenu range={range} any />
       </div>
       <Failed reply={reply.error ? reply : newest} />
-      {reply.value && !reply.value.complete && (
-        <div class="note" role="alert">
-          <Icon name="warn" />
-          {t('held_incomplete')}
-        </div>
-      )}
       <HeldNow
         key={`${query.quarantine} ${query.recipient}`}
         known={places.flatMap(one => (one.disposition === 'quarantined' && one.place) || [])}

@@ -7,7 +7,7 @@ import { useState } from 'preact/hooks';
 import { Obs, PivotButton, VerdictMark } from '../casebook/observable';
 import { quotaUntil } from '../casebook/verdicts';
 import { applianceName, appliances, byName, cluster, has } from '../live/cluster';
-import { type Reply, read, useAnswer, useReply } from '../live/reply';
+import { type Reply, read, useAnswer, useReply, useSideReply } from '../live/reply';
 import { Button, Menu, onRowClick } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { nextHour, type Range, rangeOf } from '../show/range';
@@ -211,7 +211,6 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
       ) : (
         reply.value && <p class="none">{t('none_stands_out')}</p>
       )}
-      {reply.value && !reply.value.exact && <p class="help foot">{t('top_unproven')}</p>}
       {!all && values.length === params.limit && <p class="help foot">{t('top_cut', { n: values.length })}</p>}
     </section>
   );
@@ -358,7 +357,7 @@ function WhereMailIs({ view }: { view: View }) {
     { ...view.criteria, direction: view.direction ?? 'mail', serial: view.serial ?? '' },
     undefined,
   );
-  const newest = useReply('records.search', { ...search, limit: 1 }).value?.records?.[0]?.record.start;
+  const newest = useSideReply('records.search', { ...search, limit: 1 }).value?.records?.[0]?.record.start;
   if (!newest) {
     return null;
   }

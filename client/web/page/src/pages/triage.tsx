@@ -9,7 +9,7 @@ import { Contain } from '../casebook/contain';
 import { Guesses } from '../casebook/guesses';
 import { examplesOf } from '../casebook/wave_facts';
 import { applianceName } from '../live/cluster';
-import { noteMissing } from '../live/missing';
+import { takeNotes } from '../live/notes';
 import { read, useAnswer } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -39,7 +39,7 @@ async function triageFile(file: Blob): Promise<Triage> {
     throw new CallError(code.invalid, t('triage_unreadable'));
   });
   const answer = await sendMail(bytes);
-  noteMissing('report.triage of a file', answer);
+  takeNotes('report.triage', answer);
   return answer;
 }
 

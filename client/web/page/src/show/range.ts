@@ -33,6 +33,8 @@ const view = computed(() => `${route.value.page} ${route.value.query.last}`);
 const present = computed(() =>
   view.value.startsWith('reports ') ? minute.value : Math.max(minute.peek(), endOfHour.value - HOUR_MS),
 );
+/* It must notice a visit to a page that has no period, too. */
+present.subscribe(() => undefined);
 
 /* Whole minutes are enough in an address. */
 const text = (at: number) => new Date(at).toISOString().replace(/:00\.000Z$/, 'Z');

@@ -430,10 +430,6 @@ export const sentences = {
     'メッセージは見つかりませんでした。氏名ではなくアドレスで検索してください。送信者が示される前に拒否された接続は、ここには表示されません。',
   ],
   desk_older: ['Older messages', 'さらに古いメッセージ'],
-  desk_incomplete: [
-    'Some messages may be missing. Try again later.',
-    '一部のメッセージが欠けている可能性があります。後でもう一度お試しください。',
-  ],
   desk_no_sender: ['no sender', '送信者なし'],
   desk_code: ['the server answered {code}', 'サーバーの応答は {code}'],
   desk_code_unknown: ['there is no such mailbox ({code})', 'メールボックスが存在しません ({code})'],
@@ -958,51 +954,6 @@ export const sentences = {
   threats_alone: ['Threats only', '脅威のみ'],
   as_table: ['Show as table', '表で表示'],
   as_chart: ['Show as chart', 'グラフで表示'],
-  archive_missing: [
-    'Incomplete: the archive’s records from {since} until {until} are missing.',
-    '不完全な結果です: {since} から {until} までのアーカイブのレコードが含まれていません。',
-  ],
-  archive_missing_all: [
-    'Incomplete: the archive’s records until {until} are missing.',
-    '不完全な結果です: {until} までのアーカイブのレコードが含まれていません。',
-  ],
-  recipients_cut: [
-    'A message of this period has more recipients than are stored, so this answer may lack them.',
-    'この期間には、受信者の数が保存の上限を超えるメッセージがあるため、一部が表示されないことがあります。',
-  ],
-  lacks_tls_out: [
-    'The TLS of some deliveries is not stored. Search for not_stored:tls_out.',
-    '一部のメールは配信時の TLS が保存されていません。not_stored:tls_out で検索してください。',
-  ],
-  lacks_from_domain: [
-    'The From domain of some mail is not stored. Search for not_stored:from_domain.',
-    '一部のメールは From ドメインが保存されていません。not_stored:from_domain で検索してください。',
-  ],
-  lacks_reply_to: [
-    'The Reply-To of some mail is not stored. Search for not_stored:reply_to.',
-    '一部のメールは Reply-To が保存されていません。not_stored:reply_to で検索してください。',
-  ],
-  lacks_reply_address: [
-    'The Reply-To of some mail is stored only as a domain. Search for the domain.',
-    '一部のメールは Reply-To のアドレスが保存されていません。ドメインで検索してください。',
-  ],
-  lone_scans: [
-    'Messages known only from a scanner’s log: {n}. They may count twice or be missed. Search for not_stored:message.',
-    'スキャナーのログにしかないメッセージが {n} 件あり、重複や漏れの可能性があります。not_stored:message で検索してください。',
-  ],
-  reindexing: [
-    'The upgrade has not indexed all older records yet, so some may be missing.',
-    'アップグレード後の索引の再作成が完了していないため、一部が表示されないことがあります。',
-  ],
-  deleted_mail: ['Mail from before {time} has been deleted.', '{time} より前のメールは削除されています。'],
-  deleted_web: [
-    'Web requests from before {time} have been deleted.',
-    '{time} より前の Web リクエストは削除されています。',
-  ],
-  misdated: [
-    'Records of this period have been deleted, because their dates were taken for wrong.',
-    'この期間には、日付が誤りとして削除されたレコードがあります。',
-  ],
   begins: ['Data available since {time}.', '{time} から集計しています。'],
   n_messages: ['{n} {n:message|messages}', 'メッセージ {n} 件'],
   on_machine: ['On {name}', '{name}'],
@@ -1023,10 +974,6 @@ export const sentences = {
   any_recipient: [
     'An outcome may be that of another recipient of the same message.',
     '結果は、同じメッセージの別の受信者のものである場合があります。',
-  ],
-  top_unproven: [
-    'This ranking is not proven, and may lack entries. Reload the page, or choose a shorter period.',
-    'この順位は未確定で、項目が欠けている可能性があります。ページを再読み込みするか、期間を短くしてください。',
   ],
   top_threat_names: ['Top threats', '多い脅威'],
   other_appliances: ['Other appliances', 'その他のアプライアンス'],
@@ -1275,10 +1222,6 @@ export const sentences = {
     'No proxy log is stored, so clicks are unknown.',
     'プロキシのログがないため、クリックの有無は不明です。',
   ],
-  affected_unnamed: [
-    'These lists are incomplete: the addresses of at least {n} more recipients are not stored.',
-    '一覧は不完全です。ほかに、アドレスが保存されていない受信者が少なくとも {n} 件あります。',
-  ],
   affected_incomplete: [
     'These lists are incomplete: the search finds too much. Narrow it, or choose a shorter period.',
     '該当が多すぎるため、一覧は不完全です。条件を絞るか、期間を短くしてください。',
@@ -1435,10 +1378,6 @@ export const sentences = {
   held_unnamed: ['not logged', '記録なし'],
   held_newest: ['Newest', '最新のメッセージ'],
   held_all: ['All held and waiting mail', '隔離中と配信待ちのすべてのメール'],
-  held_incomplete: [
-    'There is more than could be counted. Choose a shorter period.',
-    '多すぎて数えきれません。期間を短くしてください。',
-  ],
   held_help: [
     'A message counts as held until a log says otherwise. Release or delete it on the appliance, or here if muster has REST access.',
     'ログに解放や削除が記録されるまでは隔離中として数えます。解放と削除はアプライアンスで行います。REST アクセスがあれば、このページでも行えます。',

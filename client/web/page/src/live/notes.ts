@@ -1,0 +1,35 @@
+/*
+ * The notes of the answers on this page. The node decides which an answer has.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { signal } from '@preact/signals';
+import type { AnswerNote, CodedValue, Freshness } from '../wire/types';
+
+/* By question, if its last answer had a note. Another address asks its own. */
+export const noted = signal<Record<string, Freshness>>({});
+
+export function takeNotes(question: string, answer: unknown): void {
+  const freshness = (answer as { freshness?: Freshness } | null)?.freshness;
+  const { [question]: before, ...others } = noted.value;
+  if (freshness?.notes?.length) {
+    noted.value = { ...noted.value, [question]: freshness };
+  } else if (before) {
+    noted.value = others;
+  }
+}
+
+function wider(one: CodedValue, other = one): CodedValue {
+  const isLater = (other.at ?? '') > (one.at ?? '');
+  return other.count > one.count || (one.name === 'since' ? !isLater : isLater) ? other : one;
+}
+
+/* Each code once, with the highest counts and the longest period, as note_list_merge() has it. */
+export function joinNotes(notes: AnswerNote[]): AnswerNote[] {
+  const joined = new Map<string, AnswerNote>();
+  for (const note of notes) {
+    const kept = new Map(joined.get(note.code)?.values.map(value => [value.name, value]));
+    joined.set(note.code, { ...note, values: note.values.map(value => wider(value, kept.get(value.name))) });
+  }
+  return [...joined.values()];
+}

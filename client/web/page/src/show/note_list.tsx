@@ -1,0 +1,31 @@
+/*
+ * The notes of an answer, in the words of the catalogue.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import type { ComponentChildren } from 'preact';
+import type { AnswerNote } from '../wire/types';
+import { codedWords } from '../words/coded';
+import { Icon } from './icon';
+import { Reason } from './reason';
+
+/* The catalogue's English follows "note:" in a terminal. The product's name has no capital. */
+const asSentence = (text: string) => text.replace(/^(?!muster)[a-z]/, letter => letter.toUpperCase());
+
+/* One box for all. `children` follow the notes. */
+export function NoteList({ notes = [], children }: { notes: AnswerNote[] | undefined; children?: ComponentChildren }) {
+  const isIncomplete = notes.some(note => note.incomplete);
+  return notes.length > 0 ? (
+    <div class={isIncomplete ? 'note bad' : 'note'} role={isIncomplete ? 'alert' : 'status'}>
+      <Icon name="warn" />
+      <div>
+        {notes.map(codedWords).map(words => (
+          <div>
+            <Reason {...words} text={asSentence(words.text)} even />
+          </div>
+        ))}
+      </div>
+      {children}
+    </div>
+  ) : null;
+}
