@@ -23,7 +23,6 @@ add_room(protocol
         record/unicode_repertoire.c
         record/web_category.c
         rpc/answer_gaps.c
-        rpc/answer_notes.c
         rpc/note_list.c
         rpc/join_proof.c
         rpc/join_token.c
@@ -78,6 +77,7 @@ add_room(protocol
         extract/search_terms.c
         extract/search_text.c
         extract/search_value.c
+        notes/answer_notes.c
     DOOR
         access_messages.h
         affected.h

@@ -71,14 +71,14 @@ static uint64_t earlier(uint64_t one_ms, uint64_t other_ms)
     return one_ms == 0 || (other_ms != 0 && other_ms < one_ms) ? other_ms : one_ms;
 }
 
-/* 0 if there is nobody, or the answer does not have all rows. */
+/* Of the rows in the answer. 0 if there is nobody, or a whole list is left out. */
 static uint64_t first_affected_ms(const struct rpc_affected *affected)
 {
     const struct rpc_affected_list *lists = affected->lists.items;
     uint64_t first_ms = 0;
     for (size_t i = 0; i < affected->lists.count; i++) {
         const struct rpc_affected_row *rows = lists[i].rows.items;
-        if (lists[i].next.size > 0 || lists[i].rows.count < lists[i].people) {
+        if (lists[i].people > 0 && lists[i].rows.count == 0) {
             return 0;
         }
         for (size_t k = 0; k < lists[i].rows.count; k++) {
