@@ -51,7 +51,7 @@ def check_notice(installation: Installation) -> None:
             return found["result"].get("value", "")
         command("Network.setCookie", name="__Host-muster", value=installation.page.cookie, url=address, secure=True)
         command("Page.navigate", url=f"{address}#/messages?q=from:nobody@example.org")
-        wait_for("the page says what is missing", lambda: "Incomplete: the archive" in text(), 120, poll_s=0.2)
+        wait_for("the page says what is missing", lambda: "The archive's records" in text(), 120, poll_s=0.2)
 
 
 def check_away(installation: Installation, archive: Archive) -> None:

@@ -79,6 +79,14 @@ def check_pages(cluster: Cluster, _archive: Archive) -> None:
         check(count == len(expected), f"{text}: {count}")
     said = cluster.leader().muster("-o", "json", "records", "search", "sender", "list@example.org", "--before", "50")
     check(mids(json.loads(said)["records"]) == list(range(49, 0, -1)), "a page begins at a sequence alone")
+    check_shares(cluster)
+
+
+def check_shares(cluster: Cluster) -> None:
+    """Of the 130 messages, the archive has 120."""
+    top = ask_whole(cluster, "report.top", {"kind": "sender", "from_ms": OLD - DAY, "until_ms": NOW,
+                                            "search": {"key": "query", "value": "from:list subject:even"}})
+    check([(row["messages"], row.get("total")) for row in top["values"]] == [(65, 130)], f"{top}")
 
 
 def check_text(cluster: Cluster, _archive: Archive) -> None:

@@ -145,6 +145,9 @@ class Round:
         if downloads:
             self.same(f"the notes of the file by {key}", LACKING_NOTE.findall(downloads[0]), lacking)
             downloads[0] = LACKING_NOTE.sub("", downloads[0])
+            if key == "from":
+                downloads[0], _, note = downloads[0].rpartition('"NOTE: ')
+                check("only logged From headers" in note, note)
         for text in (file, *downloads):
             self.same(f"the file by {key}", [(row["value"], int(row.get("messages") or row["requests"]))
                                              for row in csv_cells(text)], expected)

@@ -249,7 +249,7 @@ class Answers:
         return [{"value": cells["value"], "label": cells["name"], "messages": int(cells["messages"]),
                  "threats": int(cells["threats"]), "delivered": int(cells["threats delivered"]),
                  "last_seen_ms": parse_ms(cells["last seen"]), "exact": cells["ranking"] == "exact"}
-                for cells in csv_cells(text)]
+                for cells in csv_cells(text.partition('"NOTE: this ranking')[0])]
 
     # ---- The cloud ----
 

@@ -7,7 +7,8 @@ import urllib.parse
 
 import pytest
 
-from answers import csv_cells, parse_ms
+from answers import csv_cells, iso, parse_ms
+from chromium import new_tab, shown_at
 from compare import Comparison
 from fates import DAY
 from installation import Clock, World, check
@@ -29,7 +30,7 @@ def comparison(module_world: World) -> Comparison:
     return Comparison(module_world, PLAN)
 
 
-@pytest.mark.parametrize("days", (1, 20))
+@pytest.mark.parametrize("days", (1, 4))
 def test_a_relative_period_is_counted_exactly(comparison: Comparison, days: int) -> None:
     """The period begins just after a message, which a whole hour would include."""
     (at_ms,) = comparison.truth.execute(f"""SELECT max(at_ms) FROM records
@@ -72,3 +73,16 @@ def test_shares(comparison: Comparison, search: str, base: str, matching: str) -
         check_equal(search, [(row["value"], int(row["messages"]), int(row["total"])) for row in rows], true)
     _, messages, total = true[0]
     check(f"{messages} of {total}, {100 * messages / total:.0f} %" in site.run(*words), site.run(*words))
+
+
+def test_the_page_shows_shares(comparison: Comparison) -> None:
+    site = comparison.answers.installation
+    messages, total = comparison.truth.execute(
+        f"SELECT sum(class = 'spam') AS spam, count(*) FROM records WHERE {MAIL} GROUP BY serial ORDER BY spam DESC"
+    ).fetchone()
+    address = f"https://{site.page.address}/"
+    period = f"from={iso((NOW - 60 * DAY) * 1000)}&until={iso((NOW + DAY) * 1000)}"
+    with new_tab(site.world.directory) as command:
+        command("Network.setCookie", name="__Host-muster", value=site.page.cookie, url=address, secure=True)
+        shown_at(command, f"{address}#/reports/groups?key=serial&q=class:spam&{period}",
+                 f"{messages} of {total}, {100 * messages / total:.0f} %")

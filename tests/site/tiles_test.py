@@ -35,20 +35,21 @@ def shorten(comparison: Comparison, days: int) -> list[str]:
 def check_shortened(comparison: Comparison) -> None:
     site = comparison.answers.installation
     mail, web = shorten(comparison, 20)
-    of_mail, of_web = f"mail from before {mail}", f"web requests from before {web}"
+    of_mail, of_web = (f"muster has deleted mail from before {mail}. For older mail, see the gateways' logs.",
+                       f"muster has deleted web requests from before {web}. For older requests, see the proxies' logs.")
     check_tiles(comparison, NOW, ("last_7_days",))
     tiles = {tile: wait_for(f"the relay serves {tile}", lambda tile=tile: ask(
         site, "/tiles/tile-data", {"tile_id": tile, "period": "last_30_days"}).get("data"), 120) for tile in TILES}
     for tile, content in tiles.items():
         begin, what = (web, of_web) if tile.startswith("web") else (mail, of_mail)
         check(content["observed_time"]["start_time"] == begin, f"{tile} begins at {begin}: {content}")
-        check(tile not in LISTS or content["data"][0] == f"**muster has deleted {what}.**", f"{tile}: {content}")
+        check(tile not in LISTS or content["data"][0] == f"**{what}**", f"{tile}: {content}")
     bars, metrics = tiles["mail-flow"]["data"], tiles["mail-threats"]["data"]
     labels = [one["label"] for one in (bars[0], bars[-1], metrics[0])]
     true = [f"{mail[5:10]} (part)", text_of(NOW * 1000)[5:10], f"Messages since {mail[:10]} {mail[11:16]} UTC"]
     check(labels == true, f"{labels} are not {true}")
 
-    both = f"muster has deleted {of_mail} and {of_web}."
+    both = f"muster has deleted mail from before {mail}; muster has deleted web requests from before {web}."
     for urls, expected in (([PAYROLL_LINK], []), (["https://a.example/", "https://b.example/"], [both])):
         answer = wait_for("the relay answers", lambda urls=urls: "data" in (found := ask(
             site, "/observe/observables", [{"type": "url", "value": url} for url in urls])) and found, 120)
@@ -58,20 +59,21 @@ def check_shortened(comparison: Comparison) -> None:
     for days, expected in ((30, True), (7, False)):
         since = text_of((NOW - days * DAY) * 1000)
         search = {"key": "url", "value": PAYROLL_LINK, "since": since}
-        for path, params, note in (
-                ("messages/messages", search, both), ("report/affected", {"list": "clicked", "search": search}, both),
-                ("report/top", {"kind": "sender", "from": since, "until": text_of(NOW * 1000)},
-                 f"muster has deleted {of_mail}.")):
+        for path, params, notes in (
+                ("messages/messages", search, [of_mail, of_web]),
+                ("report/affected", {"list": "clicked", "search": search}, [of_mail, of_web]),
+                ("report/top", {"kind": "sender", "from": since, "until": text_of(NOW * 1000)}, [of_mail])):
             query = urllib.parse.urlencode({"params": json.dumps(params)})
-            last = site.page.ask("GET", f"/api/v1/file/{path}.csv?{query}")[2].splitlines()[-1]
-            check(last == f'"NOTE: {note[:-1]}"' if expected else "NOTE" not in last, f"{path}, {days} days: {last}")
-    check_case(site, {"type": "url", "value": PAYROLL_LINK}, both[:-1])
-    check_case(site, {"type": "email", "value": "ann@a.example"}, f"muster has deleted {of_mail}")
+            last = site.page.ask("GET", f"/api/v1/file/{path}.csv?{query}")[2].splitlines()[-len(notes):]
+            check(last == [f'"NOTE: {note}"' for note in notes] if expected else "NOTE" not in last[-1],
+                  f"{path}, {days} days: {last}")
+    check_case(site, {"type": "url", "value": "https://a.example/"}, of_web)
+    check_case(site, {"type": "email", "value": "ann@a.example"}, of_mail)
     check_long_list(site, text_of((NOW - 30 * DAY) * 1000))
 
 
 def check_case(site: Installation, observable: dict[str, str], note: str) -> None:
-    """A case counts over all times."""
+    """A case that finds nothing may be about what was deleted."""
     case = site.node.call("case.new", {"observables": [observable]})["case"]["id"]
     query = urllib.parse.urlencode({"params": json.dumps({"case": case})})
     last = site.page.ask("GET", f"/api/v1/file/case/case.csv?{query}")[2].splitlines()[-1]
@@ -89,8 +91,8 @@ def check_long_list(site: Installation, since: str) -> None:
     with new_tab(site.world.directory) as command:
         command("Network.setCookie", name="__Host-muster", value=site.page.cookie, url=address, secure=True)
         shown_at(command, f"{address}#/messages?from={since}&until={text_of(NOW * 1000)}", "Show more",
-                 "Mail from before")
-        shown_at(command, f"{address}#/cases/1", "Observables", "Mail from before")
+                 "deleted mail from before")
+        shown_at(command, f"{address}#/cases/1", "Observables", "deleted mail from before")
 
 
 def test_tiles(world: World) -> None:

@@ -19,7 +19,7 @@ import pytest
 
 from testenv.cluster import World
 from testenv.fake_node import DONE, EXPORT, FRESH, REGISTRATION, STATUS, Checker, FakeNode, member, shown
-from testenv.wait import Failure, check_equal
+from testenv.wait import check, Failure, check_equal
 
 CREDENTIAL = {"name": "main", "client_id": "client-1", "region": "AMERICAS", "selected": True,
               "verified": True, "verified_at_ms": 1700000000000, "scopes": "casebook", "error": "",
@@ -313,6 +313,23 @@ def test_reports_follow_the_local_clock(c: Checker) -> None:
     check_equal("the first step is cut", flow["steps"][0]["at"], flow["from"])
     check_equal("then whole local hours", {step["at"][14:19] for step in flow["steps"][1:]}, {"30:00"})
     c.run("too many days", ["report", "flow", "--since", "402d"], code=2, answers=answers, err=["400 days"])
+
+
+def test_notes_of_older_and_newer_nodes(c: Checker) -> None:
+    """A node of 0.4.0 sends only flags, and a later one may send a code that this tool does not know."""
+    def part(asked: dict) -> dict:
+        missing = {"since_ms": asked["from_ms"], "until_ms": asked["until_ms"], "reason": "down"}
+        return {**a_message_a_minute(asked), "freshness": {**FRESH, "missing": missing, "reindexing": True}}
+
+    text = c.run("two parts", ["report", "flow", "--since", "2026-10-01 12:00", "--until", "2026-10-08", "-o", "json"],
+                 code=4, answers={"report.flow": part}, environment={"TZ": "UTC"},
+                 err=["has not indexed", "from 2026-10-01 12:00:00 until 2026-10-09 00:00:00 are missing"]).stdout
+    check_equal("one list", [(note["code"], note["incomplete"]) for note in json.loads(text)["freshness"]["notes"]],
+                [("records_reindexing", False), ("archive_missing", True)])
+    later = {"code": "of_a_later_release", "text": 'a "new" gap\nWait.', "incomplete": True}
+    c.run("an unknown code", ["report", "top", "ip", "-o", "csv"], err=['incomplete: a "new" gap. Wait.'],
+          out=['is incomplete: a ""new"" gap. Wait."'],
+          answers={"report.top": {"values": [], "exact": True, "freshness": {**FRESH, "notes": [later]}}})
 
 
 def test_the_doctor_judges_the_status(c: Checker) -> None:
