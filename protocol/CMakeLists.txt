@@ -23,7 +23,6 @@ add_room(protocol
         record/unicode_repertoire.c
         record/web_category.c
         rpc/answer_gaps.c
-        rpc/answer_notes.c
         rpc/note_list.c
         rpc/join_proof.c
         rpc/join_token.c
@@ -87,6 +86,7 @@ add_room(protocol
         extract/search_text.c
         extract/search_value.c
         extract/stix_pattern.c
+        notes/answer_notes.c
     DOOR
         access_messages.h
         affected.h
