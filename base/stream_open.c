@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/un.h>
 
+#include "catalogue/stream.h"
 #include "listener.h"
 #include "socket_address.h"
 #include "stream_state.h"
@@ -152,7 +153,8 @@ static void fail_attempt(struct stream *stream, int error)
 {
     stream->address = stream->address == NULL ? NULL : stream->address->ai_next;
     if (stream->address == NULL) {
-        stream_close_because(stream, fail(STATUS_UNREACHABLE, "connect: %s", uv_strerror(error)));
+        stream_close_because(stream,
+                             fail_as(STATUS_UNREACHABLE, CODED_STREAM_CONNECT(uv_strerror(error))));
         return;
     }
     uv_close(&stream->socket.handle, on_attempt_closed);

@@ -60,6 +60,7 @@ add_room(protocol
         rpc/protocol_service.c
         rpc/recovery_key.c
         rpc/rpc_error.c
+        rpc/rpc_failure.c
         rpc/rpc_frame.c
         rpc/rpc_level.c
         rpc/snapshot_file.c
@@ -124,6 +125,7 @@ add_room(protocol
         resume_messages.h
         retention_messages.h
         roster.h
+        rpc_failure.h
         rpc_frame.h
         rpc_level.h
         search_answers.h

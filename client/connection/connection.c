@@ -27,6 +27,7 @@
 #include "base/skim.h"
 #include "known_nodes.h"
 #include "protocol/answer_notes.h"
+#include "protocol/rpc_failure.h"
 #include "protocol/rpc_frame.h"
 #include "protocol/rpc_level.h"
 #include "rpc_request.h"
@@ -443,9 +444,11 @@ static void fill_error(struct connection_error *error, uint64_t code, struct sli
     }
     error->code = code;
     (void)snprintf(error->message, sizeof(error->message), "%.*s", SLICE_ARG(message));
+    failure = rpc_failure_complete(&failure, message);
     bool fits = slice_to_text(failure.name, error->name, sizeof error->name);
     for (size_t i = 0; fits && i < failure.value_count; i++) {
-        fits = slice_to_text(failure.values[i], error->values[i], sizeof error->values[i]);
+        fits = slice_to_text(slice_cut(failure.values[i], sizeof error->values[i] - 1),
+                             error->values[i], sizeof error->values[i]);
     }
     error->value_count = fits ? failure.value_count : 0;
     if (!fits) {

@@ -5,16 +5,14 @@
  */
 #include "client/connection.h"
 
-static struct status status_of_reply(const struct connection_reply *reply)
-{
-    return fail(rpc_status_of_error(reply->error), "%.*s", SLICE_ARG(reply->message));
-}
+#include "protocol/rpc_failure.h"
 
 struct status connection_decode(const struct connection_reply *reply, struct arena *arena,
                                 void *result)
 {
     if (reply->error != RPC_OK) {
-        return status_of_reply(reply);
+        return rpc_failure_status(rpc_status_of_error(reply->error), &reply->failure,
+                                  reply->message);
     }
     struct slice bytes = arena_try_copy(arena, reply->result);
     if (bytes.data == NULL) {

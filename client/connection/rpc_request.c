@@ -54,7 +54,9 @@ struct status rpc_request_encode(const struct connection_request *request, uint3
         return wrap(status, "%s", row->name);
     }
     struct buffer options = {0};
-    status = codec_encode(&rpc_options_codec, CODEC_NAMES, &request->options, &options);
+    struct rpc_options named = request->options;
+    named.named_errors = true;
+    status = codec_encode(&rpc_options_codec, CODEC_NAMES, &named, &options);
     if (!failed(status) && !append_options(out, map_at, &options)) {
         status = fail(STATUS_NO_MEMORY, "prepare the request");
     }

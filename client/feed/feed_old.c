@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "catalogue/records.h"
 
 #define TELL_EVERY_MS 600000
 
@@ -18,8 +19,7 @@
 bool feed_old_note_refusal(struct feed_old *old, const struct message_record *record,
                            struct status refusal)
 {
-    const char *mark = strstr(refusal.message, RPC_SUBMIT_TOO_OLD);
-    if (mark == NULL) {
+    if (!failed_as(refusal, CODE_RECORD_TOO_OLD)) {
         return false;
     }
     if (old->refused.count == 0 || record->start_ms < old->first_ms) {
@@ -29,7 +29,8 @@ bool feed_old_note_refusal(struct feed_old *old, const struct message_record *re
         old->last_ms = record->start_ms;
     }
     old->refused.count++;
-    (void)snprintf(old->reason, sizeof old->reason, "%s", mark + strlen(RPC_SUBMIT_TOO_OLD));
+    const struct slice reason = coded_failure_of_status(&refusal).values[0];
+    (void)snprintf(old->reason, sizeof old->reason, "%.*s", SLICE_ARG(reason));
     return true;
 }
 

@@ -12,6 +12,7 @@
 
 #include "base/hex.h"
 #include "base/secret.h"
+#include "catalogue/access.h"
 #include "client/json_params.h"
 #include "client/json_view.h"
 #include "page_files.h"
@@ -316,9 +317,8 @@ static void sign_in(const struct web_api *api, const struct web_request *request
     }
     if (failed(status)) {
         say_failure(answer, status, &error);
-        /* The node or its socket may also refuse muster-web itself. A node of 0.3.0 sends no `error.name`. */
-        if (strcmp(error.name, "sign_in_wrong") == 0 ||
-            strcmp(error.message, "the name or the password is wrong") == 0) {
+        /* The node or its socket may also refuse muster-web itself. */
+        if (failed_as(status, CODE_SIGN_IN_WRONG)) {
             answer->status = HTTP_SIGN_IN;
         }
     } else {
@@ -357,7 +357,8 @@ static void handle_session(struct web_api *api, const struct web_request *reques
         if (atomic_fetch_add(&api->signing_in, 1) < WEB_SIGNING_IN_MAX) {
             sign_in(api, request, answer);
         } else {
-            say_error(answer, HTTP_WAIT, RPC_BUSY, "too many sign-ins at the moment\nTry again.");
+            say_failure(answer, fail_as(STATUS_BUSY, CODED_SIGN_INS_BUSY()),
+                        &(struct connection_error){0});
         }
         (void)atomic_fetch_sub(&api->signing_in, 1);
     } else if (strcmp(request->verb, "DELETE") == 0) {

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "catalogue/calls.h"
 
 #define CONNECT_MS 2000U
 
@@ -92,13 +93,9 @@ static struct status call_once(struct web_node *node, const struct connection_re
     struct connection *connection = NULL;
     struct status status = take(node, &connection);
     if (failed(status)) {
-        error->code = RPC_UNREACHABLE;
-        (void)snprintf(error->message, sizeof error->message,
-                       "the node on this machine cannot be reached\nIs musterd running?");
+        connection_error_of(fail_as(STATUS_UNREACHABLE, CODED_WEB_NODE_DOWN()), error);
     } else {
-        struct connection_request named = *request;
-        named.options.named_errors = true;
-        status = connection_call(connection, &named, arena, result, error);
+        status = connection_call(connection, request, arena, result, error);
     }
     *lost = connection != NULL && connection_is_broken(connection);
     give_back(node, connection);

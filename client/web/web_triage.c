@@ -5,6 +5,7 @@
  */
 #include "web_triage.h"
 
+#include "catalogue/calls.h"
 #include "client/mail_reader.h"
 #include "web_params.h"
 
@@ -17,10 +18,9 @@ struct status web_triage_call(struct web_triage *triage, struct web_node *node,
         return fail(STATUS_INVALID, "the address has an unknown argument\nTo switch features, call "
                                     "report.triage with the `mails` of the answer.");
     }
-    const struct status status =
-        atomic_fetch_add(&triage->reading, 1) < WEB_UPLOADS_MAX
-            ? mail_reader_read(request->body, arena, &query)
-            : fail(STATUS_BUSY, "too many mails are being read at the moment\nTry again.");
+    const struct status status = atomic_fetch_add(&triage->reading, 1) < WEB_UPLOADS_MAX
+                                     ? mail_reader_read(request->body, arena, &query)
+                                     : fail_as(STATUS_BUSY, CODED_WEB_TRIAGE_BUSY());
     (void)atomic_fetch_sub(&triage->reading, 1);
     const struct connection_request ask = {
         .method = RPC_REPORT_TRIAGE, .params = &query, .options = web_params_caller(request)};

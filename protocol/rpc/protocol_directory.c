@@ -36,5 +36,6 @@ static const struct codec_field directory_fields[] = {
     CODEC_NESTED(struct rpc_directory, 2, settings, CODEC_MESSAGE, 0,
                  &rpc_directory_settings_codec),
     CODEC_OPTIONAL(struct rpc_directory, 3, error, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_directory, 4, failure, CODEC_MESSAGE, 0, &coded_codec),
 };
 const struct codec rpc_directory_codec = CODEC(struct rpc_directory, "directory", directory_fields);

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "catalogue/access.h"
 #include "node/daemon.h"
 
 #define WRITE_EVERY_MS 1000U
@@ -136,7 +137,7 @@ struct status access_log_read(struct access_log *log, struct access_read *read)
         count++;
     }
     if (count >= ACCESS_READS_MAX) {
-        return fail(STATUS_BUSY, "too many reads of the access log are waiting; try again");
+        return fail_as(STATUS_BUSY, CODED_ACCESS_LOG_BUSY());
     }
     read->next = NULL;
     *end = read;

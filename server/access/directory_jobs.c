@@ -9,6 +9,8 @@
 
 #include "base/alloc.h"
 #include "base/log.h"
+#include "catalogue/cluster.h"
+#include "catalogue/directory.h"
 #include "node/daemon.h"
 
 static void destroy(struct directory_job *job)
@@ -86,7 +88,7 @@ static void on_done(uv_work_t *work, int code)
     }
     remember(jobs, job);
     if (jobs->is_stopped) {
-        job->status = fail(STATUS_BUSY, "musterd is stopping");
+        job->status = fail_as(STATUS_BUSY, CODED_DAEMON_STOPPING());
     }
     job->done(job);
     destroy(job);
@@ -120,7 +122,7 @@ void directory_jobs_step(struct directory_jobs *jobs, uint64_t now_ms)
             continue;
         }
         *link = job->next;
-        job->status = fail(STATUS_UNREACHABLE, "no answer in time");
+        job->status = fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_TIMED_OUT());
         job->done(job);
         destroy(job);
     }
@@ -157,7 +159,7 @@ static struct status take_settings(struct directory_job *job, struct daemon *dae
     if (!failed(status) && job->view.place.sealed_password.size > 0 &&
         failed(keyring_open(&daemon->identity.keys, &purpose, job->view.place.sealed_password,
                             &job->own_password))) {
-        return fail(STATUS_UNREACHABLE, "this node cannot decrypt the directory's password");
+        return fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_PASSWORD_SEALED());
     }
     return status;
 }
@@ -179,7 +181,7 @@ static struct status enqueue(struct directory_jobs *jobs, struct directory_job *
         jobs->server = 0;
     }
     if (jobs->is_stopped || count >= DIRECTORY_WAITING_MAX) {
-        return fail(STATUS_BUSY, "too many questions wait for the directory");
+        return fail_as(STATUS_BUSY, CODED_DIRECTORY_BUSY());
     }
     if (failed(jobs->last) && is_running && !job->checks_place) {
         return jobs->last;

@@ -16,6 +16,7 @@
 
 #include "base/clock.h"
 #include "base/secret.h"
+#include "catalogue/directory.h"
 #include "node/file.h"
 
 #define SYSTEM_CAS "/etc/ssl/certs/ca-certificates.crt"
@@ -87,8 +88,8 @@ struct status directory_link_status(struct directory_link *link, int code)
     if (code == LDAP_SUCCESS) {
         return OK;
     }
-    return fail(STATUS_UNREACHABLE, "%s",
-                is_late(link) ? "no answer in time" : link->ldap->err2string(code));
+    return is_late(link) ? fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_TIMED_OUT())
+                         : fail(STATUS_UNREACHABLE, "%s", link->ldap->err2string(code));
 }
 
 /* ---- URLs ---- */
@@ -116,16 +117,15 @@ static struct status split_urls(const char *urls, struct url_list *out)
     for (const char *url = strtok_r(out->text, ", ", &rest); url != NULL;
          url = strtok_r(NULL, ", ", &rest)) {
         if (out->count == DIRECTORY_SERVERS_MAX) {
-            return fail(STATUS_INVALID, "name at most %d servers", DIRECTORY_SERVERS_MAX);
+            return fail_as(STATUS_INVALID, CODED_DIRECTORY_SERVERS_LIMIT(DIRECTORY_SERVERS_MAX));
         }
         /* The URL is not repeated, because it may hold a password. */
         if (!is_url(url)) {
-            return fail(STATUS_INVALID, "URL %zu must be ldaps://HOST[:PORT] or ldap://HOST[:PORT]",
-                        out->count + 1);
+            return fail_as(STATUS_INVALID, CODED_DIRECTORY_URL_FORM(out->count + 1));
         }
         out->urls[out->count++] = url;
     }
-    return out->count > 0 ? OK : fail(STATUS_INVALID, "a URL is required");
+    return out->count > 0 ? OK : fail_as(STATUS_INVALID, CODED_DIRECTORY_URL_NEEDED());
 }
 
 struct status directory_urls_check(const char *urls)
@@ -212,7 +212,7 @@ static struct status configure(struct directory_link *link, struct slice ca_pem)
         (void)snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
     }
     if (!failed(status) && !set_options(link, path)) {
-        status = fail(STATUS_UNREACHABLE, "the CA certificates cannot be read");
+        status = fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_CA_UNREADABLE());
     }
     if (fd >= 0) {
         (void)close(fd);
@@ -229,7 +229,7 @@ static struct status check_tls_version(struct directory_link *link)
     const char *minor = name == NULL ? NULL : strstr(name, "1.");
     const bool is_good = minor != NULL && minor[2] >= '2';
     link->ldap->memfree(name);
-    return is_good ? OK : fail(STATUS_UNREACHABLE, "TLS failed: version 1.2 or later is needed");
+    return is_good ? OK : fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_TLS_VERSION());
 }
 
 static struct status start_tls(struct directory_link *link, bool is_implicit)
@@ -237,11 +237,11 @@ static struct status start_tls(struct directory_link *link, bool is_implicit)
     const int code = is_implicit ? link->ldap->install_tls(link->handle)
                                  : link->ldap->start_tls_s(link->handle, NULL, NULL);
     if (code == LDAP_CONNECT_ERROR && !is_late(link)) {
-        return fail(STATUS_UNREACHABLE, "TLS failed: the certificate must be valid, from the CA, "
-                                        "and for the host in the URL");
+        return fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_UNTRUSTED());
     }
     const struct status status = directory_link_status(link, code);
-    return failed(status) ? wrap(status, "start TLS") : check_tls_version(link);
+    return failed(status) ? fail_as(status.code, CODED_DIRECTORY_START_TLS(&status))
+                          : check_tls_version(link);
 }
 
 /* Active Directory answers "Invalid credentials" to all of these, and puts a Windows error code into
@@ -302,7 +302,7 @@ struct status directory_link_bind(struct directory_link *link, const char *dn,
 {
     /* Servers take an empty password for an anonymous bind, and accept it (RFC 4513, 5.1.2). */
     if (password.size == 0 || dn[0] == '\0') {
-        return fail(STATUS_UNAUTHORIZED, "the name or the password is empty");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_DIRECTORY_LOGIN_EMPTY());
     }
     struct secret copy = {0};
     const struct status status = secret_copy(&copy, password);
@@ -335,7 +335,7 @@ static struct status open_server(struct directory_link *link, const char *url, s
     LDAPURLDesc *parts = NULL;
     int fd = -1;
     if (link->ldap->url_parse(url, &parts) != 0) {
-        return fail(STATUS_UNREACHABLE, "this is no valid URL");
+        return fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_URL_INVALID());
     }
     const bool is_implicit = strcmp(parts->lud_scheme, "ldaps") == 0;
     struct status status = connect_host(link, parts, end_at_ms, &fd);
@@ -369,7 +369,7 @@ struct status directory_link_open(struct directory_link *link, const struct dire
                              share_of(end_at_ms, list.count - i));
         if (!failed(status) && place->user.size > 0) {
             status = directory_link_bind(link, place->user.data, password);
-            status = failed(status) ? wrap(status, "bind as muster's own user") : OK;
+            status = failed(status) ? fail_as(status.code, CODED_DIRECTORY_BIND(&status)) : OK;
         }
         if (!failed(status)) {
             link->server = server;
@@ -377,7 +377,7 @@ struct status directory_link_open(struct directory_link *link, const struct dire
             return OK;
         }
         directory_link_close(link);
-        status = fail(STATUS_UNREACHABLE, "%s: %s", list.urls[server], status.message);
+        status = fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_SERVER(list.urls[server], &status));
     }
     return status;
 }

@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "base/clock.h"
+#include "catalogue/directory.h"
 
 /* Active Directory's matching rules for "all these bits" and for "through any chain of groups". The
  * bit 2 of userAccountControl marks a disabled account. */
@@ -227,8 +228,8 @@ struct status directory_check_place(struct directory_link *link,
     bool has_more = false;
     struct status status = search_users(link, place, NULL, &found, &has_more);
     if (!failed(status) && link->ldap->count_entries(link->handle, found) < 1) {
-        status = fail(STATUS_UNREACHABLE, "no entry below the base has %s and passes the filter",
-                      (const char *)place->attribute.data);
+        status = fail_as(STATUS_UNREACHABLE,
+                         CODED_DIRECTORY_NO_USERS((const char *)place->attribute.data));
     }
     (void)link->ldap->msgfree(found);
     for (size_t i = 0; i < GROUP_COUNT && !failed(status); i++) {
@@ -237,7 +238,7 @@ struct status directory_check_place(struct directory_link *link,
             status = test_entry(link, group_at(place, i), "(objectClass=*)", &exists);
         }
         if (!failed(status) && !exists) {
-            status = fail(STATUS_UNREACHABLE, "there is no group %s", group_at(place, i));
+            status = fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_GROUP_UNKNOWN(group_at(place, i)));
         }
     }
     return status;

@@ -10,6 +10,8 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "catalogue/directory.h"
+
 static pthread_once_t once = PTHREAD_ONCE_INIT;
 static struct ldap_library library;
 static bool is_loaded;
@@ -42,7 +44,5 @@ struct status ldap_library_load(const struct ldap_library **out)
 {
     (void)pthread_once(&once, load);
     *out = &library;
-    return is_loaded ? OK
-                     : fail(STATUS_UNREACHABLE,
-                            "libldap is missing: install libldap2 or libldap-2.5-0, and restart");
+    return is_loaded ? OK : fail_as(STATUS_UNREACHABLE, CODED_DIRECTORY_LIBRARY_MISSING());
 }

@@ -75,6 +75,7 @@ struct joiner {
     char leader[ADDRESS_SIZE];
     uint64_t error; /* UNLOCKING: what the call will be answered. */
     char message[RPC_ERROR_SIZE_MAX + 1];
+    struct status failure; /* Gives that answer its code and values. */
     bool stopped;
 };
 
@@ -150,7 +151,8 @@ static void on_unlocked(void *argument, struct status status, struct apply_outco
     become(joiner, JOINER_IDLE);
     struct call *call = take_call(joiner);
     if (call != NULL) {
-        call_error(call, joiner->error, slice_of(joiner->message));
+        call_named_error(call, joiner->error, slice_of(joiner->message),
+                         coded_failure_of_status(&joiner->failure));
         call_release(call);
     }
 }
@@ -180,6 +182,7 @@ static void give_up(struct joiner *joiner, struct status status, uint64_t error,
         message = slice_of(status.message);
     }
     joiner->error = error;
+    joiner->failure = status;
     (void)snprintf(joiner->message, sizeof joiner->message, "%.*s", SLICE_ARG(message));
     drop_connection(joiner);
     unlock(joiner);
@@ -317,7 +320,7 @@ static void on_checked(void *context, struct status status, uint64_t error, stru
         admission_merge(&joiner->own, &admitted.problems, &arena, &joined.problems);
     }
     if (failed(status) && error != 0) {
-        call_error(call, error, result);
+        call_named_error(call, error, result, coded_failure_of_status(&status));
     } else if (failed(status)) {
         call_fail(call, status);
     } else {

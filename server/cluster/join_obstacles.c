@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/address_scope.h"
+#include "catalogue/stream.h"
 #include "node/call.h"
 #include "node/config.h"
 
@@ -70,14 +71,13 @@ void join_obstacles_of_leader(struct join_obstacles *obstacles, const struct con
     }
 }
 
-static const char *cause_of(const struct status *reason)
+static struct slice cause_of(const struct status *reason)
 {
-    static const char prefix[] = "connect: ";
     if (reason->code == STATUS_UNAUTHORIZED) {
-        return "another node or program answers there";
+        return slice_of("another node or program answers there");
     }
-    const bool has_prefix = strncmp(reason->message, prefix, sizeof prefix - 1) == 0;
-    return reason->message + (has_prefix ? sizeof prefix - 1 : 0);
+    return failed_as(*reason, CODE_STREAM_CONNECT) ? coded_failure_of_status(reason).values[0]
+                                                   : slice_of(reason->message);
 }
 
 void join_obstacles_add_unreached(struct join_obstacles *obstacles, const struct config *config,
@@ -90,8 +90,9 @@ void join_obstacles_add_unreached(struct join_obstacles *obstacles, const struct
     }
     struct join_obstacle *obstacle = add(obstacles);
     (void)snprintf(obstacle->what, sizeof obstacle->what,
-                   "The leader %.64s cannot reach " JOINER " at its %s_address, %.127s: %.200s.",
-                   config->name, prefixes[port], address, cause_of(&reason));
+                   "The leader %.64s cannot reach " JOINER " at its %s_address, %.127s: %.*s.",
+                   config->name, prefixes[port], address,
+                   SLICE_ARG(slice_cut(cause_of(&reason), 200)));
     (void)snprintf(obstacle->remedy, sizeof obstacle->remedy,
                    "Check %s_listen and %s_address on " JOINER
                    ", and that firewalls let the members connect to %s.",
@@ -103,8 +104,8 @@ void join_obstacles_add_no_route(struct join_obstacles *obstacles, const char *a
 {
     struct join_obstacle *obstacle = add(obstacles);
     (void)snprintf(obstacle->what, sizeof obstacle->what,
-                   "This node cannot reach the leader at its peer_address, %.127s: %.200s.",
-                   address, cause_of(&reason));
+                   "This node cannot reach the leader at its peer_address, %.127s: %.*s.", address,
+                   SLICE_ARG(slice_cut(cause_of(&reason), 200)));
     (void)snprintf(obstacle->remedy, sizeof obstacle->remedy,
                    "Check that firewalls let this host connect to that port of every member.");
 }
@@ -176,10 +177,10 @@ void join_obstacles_explain_token(const struct join_token *token, struct status 
         for (size_t i = 0; i < token->address_count; i++) {
             buffer_print(&text, "%s%s, ", i == 0 ? "cannot reach " : "", token->addresses[i]);
         }
-        buffer_print(&text, "%s %s; nothing was changed\n",
+        buffer_print(&text, "%s %.*s; nothing was changed\n",
                      token->address_count == 1 ? "the address in the token:"
                                                : "the addresses in the token; at the last:",
-                     cause_of(&reason));
+                     SLICE_ARG(cause_of(&reason)));
     }
     print_remedy_for_token(token, &text);
     (void)snprintf(

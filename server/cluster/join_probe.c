@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/stream.h"
 #include "base/x509.h"
+#include "catalogue/cluster.h"
 #include "node/ask.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -59,10 +60,9 @@ static void on_timer_closed(uv_handle_t *handle)
 {
     struct join_probe *probe = handle->data;
     struct call *call = probe->call;
-    const struct status status =
-        call->daemon->stopping || !daemon_leads(call->daemon)
-            ? fail(STATUS_UNREACHABLE, "this node is no longer the leader\nAsk again.")
-            : list_obstacles(probe);
+    const struct status status = call->daemon->stopping || !daemon_leads(call->daemon)
+                                     ? fail_as(STATUS_UNREACHABLE, CODED_LEADER_STEPPED_DOWN())
+                                     : list_obstacles(probe);
     if (call->answered) {
         /* Its deadline passed meanwhile. */
     } else if (failed(status)) {

@@ -91,18 +91,19 @@ struct leaver *leaver_create(struct daemon *daemon)
     return leaver;
 }
 
-static void give_up(struct leaver *leaver, uint64_t error, struct slice message)
+static void give_up(struct leaver *leaver, struct status status, uint64_t error,
+                    struct slice message)
 {
     struct call *call = leaver->call;
     leaver->call = NULL;
     become(leaver, LEAVER_IDLE);
-    call_error(call, error, message);
+    call_named_error(call, error, message, coded_failure_of_status(&status));
     call_release(call);
 }
 
 static void give_up_status(struct leaver *leaver, struct status status)
 {
-    give_up(leaver, rpc_error_of_status(status.code), slice_of(status.message));
+    give_up(leaver, status, rpc_error_of_status(status.code), slice_of(status.message));
 }
 
 void leaver_stop(struct leaver *leaver)
@@ -163,7 +164,7 @@ static void on_asked(void *context, struct status status, uint64_t error, struct
         become(leaver,
                LEAVER_WAITING); /* Another may have left, or led, just now: let it settle. */
     } else if (error >= RPC_REFUSED || error == RPC_INVALID || error == RPC_NO_QUORUM) {
-        give_up(leaver, error, result);
+        give_up(leaver, status, error, result);
     } else {
         become(leaver, LEAVER_WAITING); /* Until the call's deadline. */
     }

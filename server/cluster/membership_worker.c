@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
+#include "catalogue/cluster.h"
 #include "node/call.h"
 #include "node/daemon.h"
 
@@ -248,7 +249,7 @@ void membership_stop(struct membership *membership)
     if (membership != NULL && membership->waiting != NULL) {
         struct call *call = membership->waiting;
         membership->waiting = NULL;
-        call_fail_unchanged(call, fail(STATUS_BUSY, "musterd is stopping"));
+        call_fail_unchanged(call, fail_as(STATUS_BUSY, CODED_DAEMON_STOPPING()));
         call_release(call);
     }
 }

@@ -21,6 +21,7 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
+#include "catalogue/cluster.h"
 #include "node/ask.h"
 #include "node/daemon.h"
 
@@ -464,7 +465,7 @@ struct status saved_discard(struct saved *saved, struct slice lineage)
         return not_found(lineage);
     }
     if (saved->state == SAVED_OPENING) {
-        return fail(STATUS_BUSY, "the saved data is being opened\nAsk again.");
+        return fail_as(STATUS_BUSY, CODED_SAVED_DATA_OPENING());
     }
     if (saved->state == SAVED_GIVING) { /* Of whichever life: its place in the list may change. */
         ask_cancel(saved->ask);

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "catalogue/cases.h"
 #include "https/investigate.h"
 #include "https/region.h"
 #include "node/call.h"
@@ -35,9 +36,7 @@ struct status case_parse_id(struct slice text, uint64_t *out)
     if (slice_to_text(text, digits, sizeof digits) && digits[0] >= '0' && digits[0] <= '9') {
         *out = strtoull(digits, &end, 10);
     }
-    return *end == '\0' && *out != 0
-               ? OK
-               : fail(STATUS_NOT_FOUND, "there is no such case\nList them: muster case list.");
+    return *end == '\0' && *out != 0 ? OK : fail_as(STATUS_NOT_FOUND, CODED_CASE_NOT_FOUND());
 }
 
 struct status case_find(struct call *call, struct slice name, uint64_t *out)
@@ -47,11 +46,9 @@ struct status case_find(struct call *call, struct slice name, uint64_t *out)
     }
     struct status status =
         store_case_current(call->daemon->store, &call->arena, slice_of(call->caller.actor), out);
-    return status.code == STATUS_NOT_FOUND ? fail(STATUS_NOT_FOUND,
-                                                  "%s has no current case\nCreate one (muster case "
-                                                  "create), or choose one: muster case use CASE.",
-                                                  call->caller.actor)
-                                           : status;
+    return status.code == STATUS_NOT_FOUND
+               ? fail_as(STATUS_NOT_FOUND, CODED_CASE_NOT_CHOSEN(call->caller.actor))
+               : status;
 }
 
 static const char *const tlps[] = {

@@ -18,6 +18,7 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "base/x509.h"
+#include "catalogue/cluster.h"
 #include "cluster/admission.h"
 #include "cluster/join_probe.h"
 #include "handlers.h"
@@ -127,8 +128,7 @@ struct status handle_token_create(struct call *call, const struct rpc_token_crea
     struct rpc_token_created *state = arena_alloc(&call->arena, 1, sizeof *state);
     uint64_t ttl_s = in->ttl_s == 0 ? TOKEN_TTL_DEFAULT_S : in->ttl_s;
     if (ttl_s < TOKEN_TTL_MIN_S) {
-        return fail(STATUS_INVALID, "a join token must be valid for at least %d s",
-                    TOKEN_TTL_MIN_S);
+        return fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_TTL(TOKEN_TTL_MIN_S));
     }
     struct status status = make_token(call, state, hash);
     if (failed(status)) {
@@ -230,8 +230,7 @@ static struct status verify_statement(struct call *call, struct admit_state *sta
     buffer_release(&statement);
     if (!failed(status) && (state->admit.stated_at_ms > now_ms + STATEMENT_AGE_MAX_MS ||
                             now_ms > state->admit.stated_at_ms + STATEMENT_AGE_MAX_MS)) {
-        status = fail(STATUS_INVALID, "the clocks of this node and the joining one differ by more "
-                                      "than ten minutes: set them, then join again");
+        status = fail_as(STATUS_INVALID, CODED_JOIN_CLOCKS());
     }
     return status;
 }
@@ -283,7 +282,7 @@ static struct status reply_admitted(struct call *call, bool with_secrets)
     admitted.cloud_check =
         slice_of(is_cloud_unused(call) ? "unused" : cloud_check_name(state->cloud));
     if (with_secrets && keyring_find(&identity->keys, cluster.key_epoch).size == 0) {
-        return fail(STATUS_UNREACHABLE, "this node does not have the cluster key yet");
+        return fail_as(STATUS_UNREACHABLE, CODED_CLUSTER_KEY_MISSING());
     }
     if (with_secrets) {
         admitted.cluster_id = slice_of(identity->cluster_id);
@@ -393,8 +392,7 @@ static void on_looked_up(void *argument, enum cloud_check answer, const char *re
     }
     /* The cloud is not unreachable then: it is for another leader to ask. */
     if (!daemon_leads(call->daemon) || call->daemon->stopping) {
-        call_fail_unchanged(
-            call, fail(STATUS_UNREACHABLE, "this node is no longer the leader\nAsk again."));
+        call_fail_unchanged(call, fail_as(STATUS_UNREACHABLE, CODED_LEADER_STEPPED_DOWN()));
         call_release(call);
         return;
     }

@@ -6,6 +6,7 @@
 #include "alerts/alert_text.h"
 #include "alerts/alerter.h"
 #include "alerts/watch_set.h"
+#include "catalogue/alerts.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -81,8 +82,7 @@ static struct status find_alert(struct call *call, uint64_t number, struct alert
     }
     const struct status status = store_alert(call->daemon->store, &call->arena, number, out);
     if (status.code == STATUS_NOT_FOUND) {
-        return fail(STATUS_NOT_FOUND, "there is no alert %llu\nList them: muster alert list.",
-                    (unsigned long long)number);
+        return fail_as(STATUS_NOT_FOUND, CODED_ALERT_UNKNOWN(number));
     }
     return status;
 }
@@ -130,8 +130,7 @@ static struct status check_case(struct store *store, uint64_t id)
     const struct status status = store_case(store, &arena, id, &casebook);
     arena_release(&arena);
     if (status.code == STATUS_NOT_FOUND || (!failed(status) && casebook.closed_ms != 0)) {
-        return fail(STATUS_NOT_FOUND, "there is no open case %llu\nList them: muster case list.",
-                    (unsigned long long)id);
+        return fail_as(STATUS_NOT_FOUND, CODED_ALERT_CASE_NOT_OPEN(id));
     }
     return status;
 }
@@ -143,7 +142,7 @@ static struct status check_name(struct slice name)
         unsigned code;
         is_good = slice_control_at(name, at, &code) == 0;
     }
-    return is_good ? OK : fail(STATUS_INVALID, "a watch needs a name, without control characters");
+    return is_good ? OK : fail_as(STATUS_INVALID, CODED_WATCH_NAME_INVALID());
 }
 
 static struct status check_space(struct call *call, const struct watch_add *add)
@@ -158,14 +157,10 @@ static struct status check_space(struct call *call, const struct watch_add *add)
         count += ((const struct watch_view *)watches.items)[i].indicator_count;
     }
     if (has_watch(watches, add->name)) {
-        return fail(STATUS_REFUSED,
-                    "there is already a watch of that name\nChoose another, or remove it first.");
+        return fail_as(STATUS_REFUSED, CODED_WATCH_EXISTS());
     }
     if (watches.count == STORE_WATCHES_MAX || count > STORE_INDICATORS_MAX) {
-        return fail(
-            STATUS_REFUSED,
-            "a cluster has at most %d watches, with %d indicators in all\nRemove one first.",
-            STORE_WATCHES_MAX, STORE_INDICATORS_MAX);
+        return fail_as(STATUS_REFUSED, CODED_WATCHES_FULL(STORE_WATCHES_MAX, STORE_INDICATORS_MAX));
     }
     return OK;
 }
@@ -176,7 +171,7 @@ static struct status read_watch(struct call *call, const struct rpc_watch_add *p
     *out = (struct watch_add){
         .name = params->name, .search = params->search, .casebook = params->case_id};
     if ((params->search.size > 0) + (params->indicators.size > 0) + (params->case_id != 0) != 1) {
-        return fail(STATUS_INVALID, "give one of a search, a list of indicators and a case");
+        return fail_as(STATUS_INVALID, CODED_WATCH_SUBJECT_NEEDED());
     }
     const struct status status = check_name(params->name);
     if (failed(status)) {
@@ -258,8 +253,7 @@ struct status handle_watch_remove(struct call *call, const struct rpc_name *in)
     }
     struct status status = store_watches(call->daemon->store, &call->arena, &watches);
     if (!failed(status) && !has_watch(watches, in->name)) {
-        status =
-            fail(STATUS_NOT_FOUND, "there is no watch of that name\nList them: muster watch list.");
+        status = fail_as(STATUS_NOT_FOUND, CODED_WATCH_UNKNOWN());
     }
     if (failed(status)) {
         return status;

@@ -42,7 +42,7 @@ static struct status parse_role(struct slice name, uint64_t *out)
             return OK;
         }
     }
-    return fail(STATUS_INVALID, "the role must be monitor, helpdesk, viewer, operator or admin");
+    return fail_as(STATUS_INVALID, CODED_API_TOKEN_ROLE());
 }
 
 static struct status check_name(struct call *call, struct slice name)
@@ -51,7 +51,7 @@ static struct status check_name(struct call *call, struct slice name)
     struct codec_list tokens;
     if (name.size == 0 || !slice_to_text(name, text, sizeof text) ||
         text[strspn(text, NAME_CHARACTERS)] != '\0') {
-        return fail(STATUS_INVALID, "the name must be letters, digits, '.', '_' and '-'");
+        return fail_as(STATUS_INVALID, CODED_API_TOKEN_NAME());
     }
     const struct status status = store_api_tokens(call->daemon->store, &call->arena, &tokens);
     if (failed(status)) {
@@ -62,8 +62,7 @@ static struct status check_name(struct call *call, struct slice name)
     }
     return tokens.count < STORE_API_TOKENS_MAX
                ? OK
-               : fail(STATUS_REFUSED, "there are already %d API tokens\nRevoke one first.",
-                      STORE_API_TOKENS_MAX);
+               : fail_as(STATUS_REFUSED, CODED_API_TOKENS_FULL(STORE_API_TOKENS_MAX));
 }
 
 /* The text lies in the call's arena, which is wiped. */
@@ -145,8 +144,7 @@ struct status handle_api_token_revoke(struct call *call, const struct rpc_name *
     struct codec_list tokens;
     struct status status = store_api_tokens(call->daemon->store, &call->arena, &tokens);
     if (!failed(status) && !has_token(tokens, in->name)) {
-        status = fail(STATUS_NOT_FOUND,
-                      "there is no API token of that name\nList them: muster api token list.");
+        status = fail_as(STATUS_NOT_FOUND, CODED_API_TOKEN_UNKNOWN());
     }
     if (failed(status)) {
         return status;

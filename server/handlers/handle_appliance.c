@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "catalogue/site.h"
 #include "handlers.h"
 #include "health/appliance_list.h"
 #include "health/arrivals.h"
@@ -47,8 +48,7 @@ struct status handle_appliance_forget(struct call *call, const struct rpc_applia
     struct status status =
         store_appliance(call->daemon->store, &call->arena, clock_now_ms(), in->serial, &view);
     if (status.code == STATUS_NOT_FOUND) {
-        status = fail(STATUS_NOT_FOUND, "no appliance has this serial number; `muster appliance "
-                                        "list` shows them");
+        status = fail_as(STATUS_NOT_FOUND, CODED_APPLIANCE_SERIAL_UNKNOWN());
     }
     if (failed(status)) {
         return call_fail_unchanged(call, status);

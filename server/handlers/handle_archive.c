@@ -9,6 +9,7 @@
 #include "archive/archive_origin.h"
 #include "archive/archiver.h"
 #include "base/clock.h"
+#include "catalogue/site.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -253,10 +254,7 @@ static struct status store_place(struct call *call, const struct trial *trial)
     struct buffer sealed = {0};
     const struct slice question = question_of(call, trial);
     if (needs_claim(trial) && !store_takes(call->daemon->store, COMMAND_ARCHIVE_COUNT)) {
-        return call_fail_unchanged(
-            call,
-            fail(STATUS_REFUSED, "the archive has another cluster's documents\n"
-                                 "Upgrade all nodes to adopt them, or choose another prefix."));
+        return call_fail_unchanged(call, fail_as(STATUS_REFUSED, CODED_ARCHIVE_NEEDS_ADOPTION()));
     }
     if (question.size > 0 && !in->confirmed) {
         return reply_status(call, question);
@@ -304,7 +302,7 @@ struct status handle_archive_enable(struct call *call, const struct rpc_archive_
         return call_refuse(call, REFUSAL_LEVEL);
     }
     if ((in->user.size == 0) != (in->password.size == 0)) {
-        return fail(STATUS_INVALID, "give both a user and a password, or neither");
+        return fail_as(STATUS_INVALID, CODED_ARCHIVE_LOGIN_INCOMPLETE());
     }
     static const struct read_kind kind = {.run = try_archive,
                                           .done = on_tried,
@@ -332,7 +330,8 @@ static struct status read_view(struct call *call, struct archive_view *out)
         return call_refuse(call, REFUSAL_LEVEL);
     }
     const struct status status = store_archive(call->daemon->store, &call->arena, out);
-    return status.code == STATUS_NOT_FOUND ? fail(STATUS_REFUSED, "no archive is enabled") : status;
+    return status.code == STATUS_NOT_FOUND ? fail_as(STATUS_REFUSED, CODED_ARCHIVE_NOT_ENABLED())
+                                           : status;
 }
 
 struct status handle_archive_verify(struct call *call, const struct rpc_archive_verify *in)
@@ -401,15 +400,15 @@ struct status handle_archive_retention(struct call *call, const struct rpc_archi
                                         {expiry.sum.count, sum_text(call, expiry.sum), now_ms}};
     call->state = change;
     if (in->days != 0 && !view.is_counted) {
-        return fail(STATUS_BUSY, "the archive has not been counted yet\nAsk again.");
+        return fail_as(STATUS_BUSY, CODED_ARCHIVE_UNCOUNTED());
     }
     if (in->trial) {
         return call_reply(call, &change->answer);
     }
     if (in->documents != expiry.sum.count) {
         return call_fail_unchanged(
-            call, fail(STATUS_REFUSED, "this would delete %llu documents, not %llu",
-                       (unsigned long long)expiry.sum.count, (unsigned long long)in->documents));
+            call,
+            fail_as(STATUS_REFUSED, CODED_ARCHIVE_EXPIRY_DIFFERS(expiry.sum.count, in->documents)));
     }
     struct command command = {.type = COMMAND_ARCHIVE_RETAIN, .body.archive_retain = {in->days}};
     return call_propose(call, &command, on_retained);

@@ -12,6 +12,7 @@
 #include "base/random.h"
 #include "case_view.h"
 #include "catalogue/actions.h"
+#include "catalogue/cases.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -373,7 +374,7 @@ static struct status change_observables(struct call *call, const struct rpc_case
     struct status status = case_find(call, in->casebook, &id);
     if (!failed(status)) {
         status = in->observables.count == 0
-                     ? fail(STATUS_INVALID, "observables: at least one is required")
+                     ? fail_as(STATUS_INVALID, CODED_CASE_OBSERVABLE_NEEDED())
                      : take_observables(call, &in->observables, &observables);
     }
     if (!failed(status)) {
@@ -416,7 +417,7 @@ struct status handle_case_edit(struct call *call, const struct rpc_case_edit *in
         status = check_text("the description", in->description, MARKDOWN_UNITS_MAX);
     }
     if (!failed(status) && in->tlp.size > 0 && !case_view_tlp_parse(in->tlp, &edit->tlp)) {
-        status = fail(STATUS_INVALID, "the TLP must be white, green, amber or red");
+        status = fail_as(STATUS_INVALID, CODED_CASE_TLP_INVALID());
     }
     return propose_change(call, status, &command, edit->casebook, 0);
 }
@@ -432,10 +433,10 @@ struct status handle_case_note(struct call *call, const struct rpc_case_note *in
     }
     if (!failed(status) && in->remove.size > 0 &&
         failed(case_parse_id(in->remove, &note->remove))) {
-        status = fail(STATUS_INVALID, "remove: the id of a note must be a number");
+        status = fail_as(STATUS_INVALID, CODED_CASE_NOTE_ID_INVALID());
     }
     if (!failed(status) && in->text.size == 0 && note->remove == 0) {
-        status = fail(STATUS_INVALID, "the note is empty");
+        status = fail_as(STATUS_INVALID, CODED_CASE_NOTE_EMPTY());
     }
     return propose_change(call, status, &command, note->casebook, 0);
 }

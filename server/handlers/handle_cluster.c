@@ -140,8 +140,7 @@ struct status handle_cluster_set(struct call *call, const struct rpc_settings_se
 /* The leader makes one change of the members at a time, and its own take a moment: `muster` waits for that. */
 static struct status again_if_busy(struct status status)
 {
-    return status.code == STATUS_BUSY ? fail(STATUS_BUSY, "%s\nAsk again.", status.message)
-                                      : status;
+    return status.code == STATUS_BUSY ? fail_as(STATUS_BUSY, CODED_NOT_NOW(&status)) : status;
 }
 
 static struct status on_removed(struct call *call)
@@ -281,8 +280,7 @@ static void remove_again(struct call *call)
     if (daemon_leads(call->daemon)) {
         call_fail_if(call, handle_cluster_remove(call, call->in));
     } else {
-        call_fail_unchanged(call,
-                            fail(STATUS_UNREACHABLE, "another node is now the leader\nAsk again."));
+        call_fail_unchanged(call, fail_as(STATUS_UNREACHABLE, CODED_LEADER_REPLACED()));
     }
 }
 
@@ -321,11 +319,7 @@ static void on_handed_over(struct membership_change *change, struct status statu
     if (failed(status)) {
         call_fail(call, wrap(status, "transfer the leadership first"));
     } else {
-        call_fail(
-            call,
-            fail(STATUS_UNREACHABLE,
-                 "this node has transferred the leadership to another; nothing else was changed\n"
-                 "Ask again."));
+        call_fail(call, fail_as(STATUS_UNREACHABLE, CODED_LEADER_TRANSFERRED()));
     }
     call_release(call);
 }
@@ -352,9 +346,7 @@ static struct status give_way(struct call *call)
     struct status status = consensus_transfer(daemon->consensus, 0, call_patience_ms(call),
                                               &call->change, on_handed_over);
     if (status.code == STATUS_NOT_FOUND && membership_make_heir(daemon->membership)) {
-        status =
-            fail(STATUS_BUSY,
-                 "this node is the leader and is preparing a successor; nothing else was changed");
+        status = fail_as(STATUS_BUSY, CODED_LEADER_PREPARES_SUCCESSOR());
     }
     if (failed(status)) {
         return again_if_busy(wrap(status, "transfer the leadership first"));
@@ -403,10 +395,7 @@ static struct status may_lead(const struct call *call, const struct member *memb
         return fail_as(STATUS_REFUSED, CODED_NO_VOTE(member->name));
     }
     if (member->quarantine != QUARANTINE_NONE) {
-        return fail(STATUS_REFUSED,
-                    "the data of %.*s is damaged\n"
-                    "`muster cluster status` shows how to repair it.",
-                    SLICE_ARG(member->name));
+        return fail_as(STATUS_REFUSED, CODED_MEMBER_DAMAGED(member->name));
     }
     if (told != NULL && told->suspended && !is_heard(call, member->node_id)) {
         return fail(STATUS_REFUSED, "%.*s is suspended: %s\n%s", SLICE_ARG(member->name),

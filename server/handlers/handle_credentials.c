@@ -175,8 +175,7 @@ static struct status choose_region(struct call *call, struct addition *addition)
         wanted = registration.region;
     }
     if (!failed(status) && wanted.size == 0) {
-        status = fail(STATUS_INVALID, "no region was given and none is set: specify one, or enable "
-                                      "the registration in a region first");
+        status = fail_as(STATUS_INVALID, CODED_REGION_NEEDED());
     }
     if (!failed(status)) {
         status = region_parse(wanted, &region);
@@ -217,8 +216,9 @@ static struct status prepare(struct call *call, const struct rpc_credential_add 
                              struct addition *addition)
 {
     *addition = (struct addition){.params = *params};
-    struct status status = params->name.size == 0 ? fail(STATUS_INVALID, "the name is empty")
-                                                  : find_present(call, addition);
+    struct status status = params->name.size == 0
+                               ? fail_as(STATUS_INVALID, CODED_CREDENTIAL_NAME_EMPTY())
+                               : find_present(call, addition);
     if (!failed(status)) {
         addition->next = (struct credential_view){
             .name = params->name,

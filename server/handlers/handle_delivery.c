@@ -9,6 +9,7 @@
  */
 #include <ctype.h>
 
+#include "catalogue/records.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -206,7 +207,7 @@ static struct status encode_question(const struct call *call,
 {
     /* A sequence alone is looked up, which would tell the time of any record. */
     if ((params->before_sequence == 0) != (params->before_time_ms == 0)) {
-        return fail(STATUS_INVALID, "give both before_sequence and before_time, or neither");
+        return fail_as(STATUS_INVALID, CODED_PAGING_INCOMPLETE());
     }
     struct buffer query = {0};
     struct status status = delivery_query_print(params->text, &query);

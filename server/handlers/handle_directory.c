@@ -3,6 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "catalogue/directory.h"
+#include "catalogue/site.h"
 #include "directory_sessions.h"
 #include "handlers.h"
 #include "node/call.h"
@@ -45,6 +47,7 @@ struct status handle_directory_status(struct call *call, const struct rpc_empty 
                      .helpdesk = place->helpdesk,
                      .recheck_s = place->recheck_s},
         .error = slice_of(was_asked ? jobs_of(call)->last.message : ""),
+        .failure = coded_of_status(&call->arena, was_asked ? &jobs_of(call)->last : &OK),
     };
     return call_reply(call, &answer);
 }
@@ -56,15 +59,15 @@ static void on_checked(struct directory_job *job)
     struct call *call = job->context;
     const struct directory_user *user = job->users;
     if (failed(job->status)) {
-        call_fail(call,
-                  fail(STATUS_REFUSED, "the directory cannot be used: %s", job->status.message));
+        call_fail(call, fail_as(STATUS_REFUSED, CODED_DIRECTORY_UNUSABLE(&job->status)));
     } else if (job->user_count == 0) {
         call_done(call, "%s can use the directory", call->daemon->config.name);
     } else if (session_is_local_name(call->daemon->store, &call->arena, slice_of(user->name))) {
         call_done(call, "%s is a local user with a password; the directory is not asked",
                   user->name);
     } else if (user->role == RPC_ROLE_ANYONE) {
-        call_fail(call, fail(STATUS_REFUSED, "%s cannot sign in: %s", user->name, user->reason));
+        call_fail(call,
+                  fail_as(STATUS_REFUSED, CODED_DIRECTORY_USER_REFUSED(user->name, user->reason)));
     } else {
         call_done(call, "%s has the role %s: %.*s", user->name, rpc_role_name(user->role),
                   SLICE_ARG(slice_cut(slice_of(user->dn), STATUS_MESSAGE_SIZE / 2)));
@@ -82,7 +85,7 @@ struct status handle_directory_check(struct call *call, const struct rpc_name *i
                                                 .context = call};
     const struct status status = directory_ask(jobs_of(call), call->daemon, &question);
     if (status.code == STATUS_NOT_FOUND) {
-        return fail(STATUS_REFUSED, "no directory is enabled");
+        return fail_as(STATUS_REFUSED, CODED_DIRECTORY_DISABLED());
     }
     if (failed(status)) {
         return status;
@@ -116,8 +119,7 @@ static void on_tried(struct directory_job *job)
     if (call->answered) {
         /* Its deadline passed meanwhile. */
     } else if (failed(job->status)) {
-        call_fail_unchanged(
-            call, fail(STATUS_REFUSED, "the directory cannot be used: %s", job->status.message));
+        call_fail_unchanged(call, fail_as(STATUS_REFUSED, CODED_DIRECTORY_UNUSABLE(&job->status)));
     } else {
         call_fail_if(call, store_place(call, job));
     }
@@ -148,22 +150,22 @@ static struct status judge_place(const struct directory_place *place, struct sli
 {
     char text[RPC_TEXT_SIZE_MAX + 1];
     if ((place->user.size == 0) != (password.size == 0)) {
-        return fail(STATUS_INVALID, "give both a user and a password, or neither");
+        return fail_as(STATUS_INVALID, CODED_ARCHIVE_LOGIN_INCOMPLETE());
     }
     if (place->base.size == 0) {
-        return fail(STATUS_INVALID, "the base is required: the DN below which the users are");
+        return fail_as(STATUS_INVALID, CODED_DIRECTORY_BASE_NEEDED());
     }
     if (place->admins.size + place->operators.size + place->viewers.size + place->helpdesk.size ==
         0) {
-        return fail(STATUS_INVALID, "name a group of admins, operators, viewers or the help desk");
+        return fail_as(STATUS_INVALID, CODED_DIRECTORY_GROUP_NEEDED());
     }
     (void)slice_to_text(place->attribute, text, sizeof text);
     if (text[strspn(text, ATTRIBUTE_CHARACTERS)] != '\0') {
-        return fail(STATUS_INVALID, "the attribute must be letters, digits and '-'");
+        return fail_as(STATUS_INVALID, CODED_DIRECTORY_ATTRIBUTE_INVALID());
     }
     (void)slice_to_text(place->filter, text, sizeof text);
     if (place->filter.size > 0 && (text[0] != '(' || text[place->filter.size - 1] != ')')) {
-        return fail(STATUS_INVALID, "the filter must be in parentheses: (objectClass=person)");
+        return fail_as(STATUS_INVALID, CODED_DIRECTORY_FILTER_INVALID());
     }
     (void)slice_to_text(place->urls, text, sizeof text);
     return directory_urls_check(text);

@@ -174,8 +174,7 @@ static struct status join_domains(const struct codec_list *list, struct buffer *
     }
     return out->size <= STORE_OWN_DOMAINS_SIZE_MAX
                ? OK
-               : fail(STATUS_INVALID, "the domains have more than %d bytes together",
-                      STORE_OWN_DOMAINS_SIZE_MAX);
+               : fail_as(STATUS_INVALID, CODED_DOMAINS_TOO_LONG(STORE_OWN_DOMAINS_SIZE_MAX));
 }
 
 struct status handle_domain_set(struct call *call, const struct rpc_domain_names *in)

@@ -81,9 +81,7 @@ static struct status find_entry(struct call *call, struct slice name, struct ent
         return status;
     }
     *out = entry_find(view, name);
-    return *out != NULL ? OK
-                        : fail(STATUS_NOT_FOUND, "no appliance was added under this name\n`muster "
-                                                 "appliance login list` lists them.");
+    return *out != NULL ? OK : fail_as(STATUS_NOT_FOUND, CODED_APPLIANCE_LOGIN_UNKNOWN());
 }
 
 static struct status reply_entries(struct call *call)
@@ -259,8 +257,7 @@ struct status handle_entry_add(struct call *call, const struct rpc_entry_add *in
     status = entry_form_check(&errand->params, &view);
     if (!failed(status) && entry_is_manager(&errand->access) &&
         !visits_have_level(call->daemon, ENTRY_MANAGER_LEVEL)) {
-        status = fail(STATUS_REFUSED, "not all members know management appliances yet\n"
-                                      "Finish the upgrade first.");
+        status = fail_as(STATUS_REFUSED, CODED_MANAGEMENT_NEEDS_UPGRADE());
     }
     if (failed(status)) {
         return call_fail_unchanged(call, status);
@@ -398,9 +395,8 @@ struct status handle_entry_accept(struct call *call, const struct rpc_entry_acce
         return call_fail_unchanged(call, fail_as(STATUS_INVALID, CODED_REASON_NEEDED()));
     }
     if (entry->look.sight == SIGHT_NONE || sight_is_unregistered(entry->look.sight)) {
-        return call_fail_unchanged(call, fail(STATUS_REFUSED,
-                                              "there is nothing to accept: the appliance is %s",
-                                              sight_name(entry->look.sight)));
+        return call_fail_unchanged(
+            call, fail_as(STATUS_REFUSED, CODED_NOTHING_TO_ACCEPT(sight_name(entry->look.sight))));
     }
     struct command command = {.type = COMMAND_ENTRY_ACCEPT,
                               .body.entry_accept = {in->name, in->reason}};

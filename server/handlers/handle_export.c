@@ -6,6 +6,7 @@
 #include <stdbool.h>
 
 #include "base/clock.h"
+#include "catalogue/cloud.h"
 #include "handlers.h"
 #include "health/views.h"
 #include "node/call.h"
@@ -49,7 +50,7 @@ struct status handle_export_select(struct call *call, const struct rpc_select *i
     struct command command = {.type = COMMAND_EXPORT_SELECT,
                               .body.export_select.only_threats = true};
     if (!slice_equal(in->only, slice_of("threats"))) {
-        return fail(STATUS_INVALID, "only threats can be selected");
+        return fail_as(STATUS_INVALID, CODED_EXPORT_SELECTION_INVALID());
     }
     return call_change(call, &command,
                        "enabled for threats only; `muster export status` shows the progress");
@@ -90,9 +91,7 @@ struct status handle_export_omit(struct call *call, const struct rpc_omit *in)
 {
     struct command command = {.type = COMMAND_EXPORT_OMIT};
     if (!sighting_omitted_parse(in->omitted, &command.body.export_omit.omitted)) {
-        return fail(STATUS_INVALID,
-                    "specify what to leave out: a comma-separated list of subjects, "
-                    "recipients, internal and web-urls, or the word nothing");
+        return fail_as(STATUS_INVALID, CODED_EXPORT_OMIT_INVALID());
     }
     return call_change(call, &command, "applies from now on; data already sent stays in the cloud");
 }

@@ -37,14 +37,13 @@ static bool role_parse(struct slice name, uint64_t *out)
 static struct status check_added(const struct rpc_operator_add *params, uint64_t *role)
 {
     if (!role_parse(params->role, role)) {
-        return fail(STATUS_INVALID, "the role must be helpdesk, viewer, operator, admin or feed");
+        return fail_as(STATUS_INVALID, CODED_USER_ROLE_INVALID());
     }
     if (params->web.size > 0 && *role == ROLE_FEED) {
-        return fail(STATUS_INVALID, "a feed has a certificate and cannot sign in with a password");
+        return fail_as(STATUS_INVALID, CODED_FEED_HAS_NO_PASSWORD());
     }
     if (params->web.size > 0 && params->days > 0) {
-        return fail(STATUS_INVALID,
-                    "days has no effect without a certificate: a password does not expire");
+        return fail_as(STATUS_INVALID, CODED_USER_DAYS_UNUSED());
     }
     return OK;
 }
@@ -239,10 +238,7 @@ struct status handle_audit_list(struct call *call, const struct rpc_audit_query 
     struct codec_list lines = {0};
     uint64_t next = 0;
     if (in->method.size > 0 && !is_audited(in->method)) {
-        return fail(STATUS_INVALID,
-                    "the audit log has no command %.*s\n`muster audit list` shows them "
-                    "under COMMAND, such as registration_begin or export_pause.",
-                    SLICE_ARG(in->method));
+        return fail_as(STATUS_INVALID, CODED_AUDIT_COMMAND_UNKNOWN(in->method));
     }
     const struct audit_filter filter = {
         .after_sequence = in->after,

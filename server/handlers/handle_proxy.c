@@ -65,7 +65,7 @@ struct status handle_proxy_enable(struct call *call, const struct rpc_proxy_grou
     struct proxy_enable row = {0};
     uint8_t hash[STORE_HASH_SIZE];
     if (has_comma(in->operators) || has_comma(in->viewers) || has_comma(in->helpdesk)) {
-        return fail(STATUS_INVALID, "a group cannot contain a comma: commas separate them");
+        return fail_as(STATUS_INVALID, CODED_PROXY_GROUP_COMMA());
     }
     struct rpc_proxy *answer = arena_alloc(&call->arena, 1, sizeof *answer);
     *answer = (struct rpc_proxy){.enabled = true, .groups = *in};
@@ -157,8 +157,7 @@ static struct status check_secret(struct call *call, struct slice secret, struct
     (void)SHA256(secret.data, secret.size, hash);
     return !failed(status) && secret_equal(out->hash, (struct slice){hash, sizeof hash})
                ? OK
-               : fail(STATUS_REFUSED, "the reverse proxy's secret is not known here\n"
-                                      "An administrator sets it up: muster proxy enable.");
+               : fail_as(STATUS_REFUSED, CODED_PROXY_SECRET_UNKNOWN());
 }
 
 static struct status reply_with_session(struct call *call, const struct operator_view *user,

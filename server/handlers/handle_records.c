@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "catalogue/records.h"
 #include "handlers.h"
 #include "health/arrivals.h"
 #include "merge/ingest.h"
@@ -29,8 +30,7 @@ static struct status answered(void)
 
 static struct status leadership_lost(void)
 {
-    return fail(STATUS_UNKNOWN,
-                "leadership was lost before all records were compared; submit them again");
+    return fail_as(STATUS_UNKNOWN, CODED_RECORDS_LEADERSHIP_LOST());
 }
 
 static void on_not_applied(struct call *call)

@@ -229,7 +229,7 @@ static void begin_noted(struct call *note, struct slice bytes)
         }
         snapshotter_begin(call->daemon->snapshotter, call, noted_index(call, &frame), call->in);
     } else {
-        call_error(call, frame.error, frame.message);
+        call_named_error(call, frame.error, frame.message, frame.failure);
     }
     call_release(call);
 }

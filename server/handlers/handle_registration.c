@@ -10,6 +10,7 @@
 #include "appliance/survey.h"
 #include "base/secret.h"
 #include "catalogue/cloud.h"
+#include "catalogue/cluster.h"
 #include "cloud/device_secrets.h"
 #include "cluster/registration_advice.h"
 #include "handlers.h"
@@ -32,36 +33,18 @@ struct scope {
     struct slice machine;
 };
 
-static int shown(struct slice text, size_t size_max)
-{
-    return (int)(text.size > size_max ? size_max : text.size);
-}
-
 static struct status refuse_mode(struct call *call, const struct scope *scope,
                                  const struct member *machine)
 {
-    char message[RPC_ERROR_SIZE_MAX];
-    (void)snprintf(
-        message, sizeof message,
-        "this command works in machine mode only, not in %.*s mode, and you are connected to %.*s\n"
-        "Run on %.*s: muster registration %s --mode machine",
-        shown(scope->mode, RPC_WORD_SIZE_MAX), (const char *)scope->mode.data,
-        SLICE_ARG(machine->name), SLICE_ARG(machine->name), scope->verb);
-    return call_error(call, RPC_REFUSED, slice_of(message));
+    return call_error_as(call, RPC_REFUSED,
+                         CODED_MACHINE_MODE_ONLY(scope->mode, machine->name, scope->verb));
 }
 
 static struct status refuse_machine(struct call *call, const struct scope *scope,
                                     const struct member *machine)
 {
-    char message[RPC_ERROR_SIZE_MAX];
-    int size = shown(scope->machine, RPC_NAME_SIZE_MAX);
-    const char *wanted = scope->machine.data;
-    (void)snprintf(message, sizeof message,
-                   "you are connected to %.*s, and in machine mode the command applies only to "
-                   "that machine, not to %.*s\n"
-                   "Log in to %.*s and run: muster registration %s",
-                   SLICE_ARG(machine->name), size, wanted, size, wanted, scope->verb);
-    return call_error(call, RPC_REFUSED, slice_of(message));
+    return call_error_as(call, RPC_REFUSED,
+                         CODED_MACHINE_NOT_CONNECTED(machine->name, scope->machine, scope->verb));
 }
 
 /* The machine is the node that the caller is connected to, whoever leads. */
@@ -72,10 +55,10 @@ static struct status check_scope(struct call *call, const struct scope *scope,
         store_member(call->daemon->store, &call->arena, call->caller.node_id, machine);
     if (status.code == STATUS_NOT_FOUND && call->caller.node_id == call->daemon->identity.node_id) {
         /* Its first entry says who it is, and is not applied yet. */
-        return fail(STATUS_NO_QUORUM, "this node has just started\nAsk again.");
+        return fail_as(STATUS_NO_QUORUM, CODED_NODE_STARTING());
     }
     if (failed(status)) {
-        return fail(STATUS_REFUSED, "the node that you are connected to is not known here");
+        return fail_as(STATUS_REFUSED, CODED_NODE_UNLISTED());
     }
     if (scope->mode.size > 0 && !slice_equal(scope->mode, slice_of("machine"))) {
         return refuse_mode(call, scope, machine);
@@ -151,12 +134,12 @@ static struct slice way_of(const struct call *call, const struct rpc_enable *par
 static struct status check_way(struct slice through, struct slice *url)
 {
     if (find_next_step(through) == NULL) {
-        return fail(STATUS_INVALID, "a cluster registers through: relay, appliance or connector");
+        return fail_as(STATUS_INVALID, CODED_REGISTRATION_METHOD_INVALID());
     }
     if (slice_equal(through, slice_of(REGISTRATION_THROUGH_RELAY))) {
         return relay_url_check(url);
     }
-    return url->size == 0 ? OK : fail(STATUS_INVALID, "only a relay has a URL");
+    return url->size == 0 ? OK : fail_as(STATUS_INVALID, CODED_REGISTRATION_URL_UNUSED());
 }
 
 struct status handle_registration_enable(struct call *call, const struct rpc_enable *in)
@@ -311,9 +294,7 @@ static struct status record_appliance(struct call *call, const struct rpc_regist
                                       const struct member *machine, uint64_t epoch)
 {
     if (params->token.size > 0) {
-        return fail(STATUS_REFUSED,
-                    "here the appliance registers itself\nEnter the token in its own "
-                    "interface, then run `muster registration register` without one.");
+        return fail_as(STATUS_REFUSED, CODED_REGISTRATION_BY_APPLIANCE());
     }
     struct command command = {
         .type = COMMAND_REGISTRATION_RECORD,
@@ -328,10 +309,9 @@ static struct status begin_relay(struct call *call, const struct rpc_register *p
                                  const struct member *machine,
                                  const struct registration_view *present)
 {
-    struct status status =
-        params->token.size > 0
-            ? fail(STATUS_REFUSED, "a relay needs no token\nRun the command without one.")
-            : cloud_may_relay(call->daemon->cloud, present);
+    struct status status = params->token.size > 0
+                               ? fail_as(STATUS_REFUSED, CODED_REGISTRATION_TOKEN_UNUSED())
+                               : cloud_may_relay(call->daemon->cloud, present);
     if (failed(status)) {
         return call_named_error(call, RPC_REFUSED, slice_of(status.message),
                                 coded_failure_of_status(&status));
@@ -393,8 +373,7 @@ static struct status check_deregistration(struct call *call,
         return OK;
     }
     if (present->through.size == 0 && !speaks_exchange(call)) {
-        return fail(STATUS_REFUSED, "without sse_url there is no cloud to ask\nRun "
-                                    "`muster registration deregister --forget`.");
+        return fail_as(STATUS_REFUSED, CODED_REGISTRATION_WITHOUT_CLOUD());
     }
     if (registration_is_through(present, REGISTRATION_THROUGH_RELAY)) {
         status = cloud_may_relay(call->daemon->cloud, present);

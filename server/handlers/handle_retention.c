@@ -230,8 +230,7 @@ static struct status on_planned_to_set(struct retention_job *job)
 static struct status read_setting(const struct rpc_retention_set *params, struct retention_set *out)
 {
     if (params->forever == (params->days != 0)) {
-        return fail(STATUS_INVALID, "give either days, from 1 to %d, or forever",
-                    RETENTION_DAYS_MAX);
+        return fail_as(STATUS_INVALID, CODED_RETENTION_DAYS_INVALID(RETENTION_DAYS_MAX));
     }
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
         if (slice_equal(params->kind, slice_of(retention_class_name((enum retention_class)i)))) {
@@ -240,7 +239,7 @@ static struct status read_setting(const struct rpc_retention_set *params, struct
             return OK;
         }
     }
-    return fail(STATUS_INVALID, "the kind must be mail, web or blocked");
+    return fail_as(STATUS_INVALID, CODED_RETENTION_KIND_INVALID());
 }
 
 /* Plan only with the records that the trial has seen. */
@@ -345,7 +344,7 @@ struct status handle_retention_confirm(struct call *call, const struct rpc_reten
 {
     struct deletion_confirm confirm = {0};
     if (!read_id(in->id, &confirm)) {
-        return call_fail_unchanged(call, fail(STATUS_INVALID, "this is not the id of a plan"));
+        return call_fail_unchanged(call, fail_as(STATUS_INVALID, CODED_PLAN_ID_INVALID()));
     }
     const struct status status = make_job(call, NULL, on_planned_to_confirm);
     if (failed(status)) {

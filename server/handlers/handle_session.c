@@ -11,6 +11,7 @@
 #include "base/random.h"
 #include "base/secret.h"
 #include "catalogue/access.h"
+#include "catalogue/refusals.h"
 #include "directory_sessions.h"
 #include "handlers.h"
 #include "node/call.h"
@@ -104,8 +105,7 @@ static struct status fail_without_directory(struct call *call, struct slice name
                                             struct slice origin)
 {
     session_untry(call->daemon->sessions, name, origin);
-    return fail(STATUS_UNREACHABLE, "[directory] the directory does not answer; "
-                                    "only local users can sign in");
+    return fail_as(STATUS_UNREACHABLE, CODED_REFUSAL_DIRECTORY());
 }
 
 /* Look the user up and try the password. If this succeeds, `done` must release the call. */
@@ -185,7 +185,7 @@ struct status handle_session_open(struct call *call, const struct rpc_session_op
 {
     struct operator_view found;
     if (in->name.size == 0 || in->password.size == 0) {
-        return fail(STATUS_INVALID, "a name and a password are required");
+        return fail_as(STATUS_INVALID, CODED_SIGN_IN_INCOMPLETE());
     }
     struct status status = count_try(call, in->name, in->origin);
     if (failed(status)) {
@@ -216,7 +216,7 @@ struct status handle_session_invite(struct call *call, const struct rpc_name *in
     struct operator_view found;
     char code[2 * RPC_SECRET_SIZE + 1];
     if (!find_operator(call, in->name, &found)) {
-        return fail(STATUS_NOT_FOUND, "there is no user of that name with a password");
+        return fail_as(STATUS_NOT_FOUND, CODED_USER_WITHOUT_PASSWORD());
     }
     session_invite(call->daemon->sessions, in->name, clock_monotonic_ms(), code);
     log_event(LOG_LEVEL_NOTICE, "a user is invited to sign in", log_slice("operator", in->name),
@@ -241,7 +241,7 @@ static struct session *own_session(struct call *call, struct operator_view *foun
 
 static struct status fail_without_session(void)
 {
-    return fail(STATUS_INVALID, "this call was not made with a session");
+    return fail_as(STATUS_INVALID, CODED_SESSION_NEEDED());
 }
 
 static struct status show_token(struct call *call)
@@ -340,7 +340,7 @@ struct status handle_session_confirm(struct call *call, const struct rpc_passwor
         return fail_without_session();
     }
     if (session->is_proxied) {
-        return fail(STATUS_INVALID, "a user of the single sign-on has no password here");
+        return fail_as(STATUS_INVALID, CODED_PASSWORD_IN_PROXY());
     }
     const struct status status =
         count_try(call, slice_of(session->name), slice_of(session->origin));

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "catalogue/records.h"
 #include "handlers.h"
 #include "protocol/record_outcome.h"
 #include "search/record_page.h"
@@ -117,7 +118,7 @@ static struct status add_found(struct show *show, enum record_key_kind kind, uin
         struct arena arena = {0};
         struct codec_list found = {0};
         if (clock_monotonic_ms() > show->end_at_ms) {
-            return fail(STATUS_TIMEOUT, "the deadline passed before all records were searched");
+            return fail_as(STATUS_TIMEOUT, CODED_MESSAGE_SEARCH_TIMED_OUT());
         }
         status = store_find(show->page.job.store, &arena, &query, SHOW_MESSAGES_MAX, &found,
                             &query.before_sequence);
@@ -186,24 +187,22 @@ static struct status read_messages(struct record_page *page)
     archive_reach_cover(reach, show->asked.mid != 0 ? ARCHIVE_MAIL : ARCHIVE_ALL, 0, 0);
     struct status status = add_asked(show);
     if (!failed(status) && list->count == 0 && failed(reach->status)) {
-        return fail(STATUS_UNREACHABLE,
-                    "the cluster has no such message, and the archive cannot be asked: %.120s\n"
-                    "See `muster archive status`.",
-                    reach->status.message);
+        /* Shortened, so that the remedy fits. */
+        struct status cause = reach->status;
+        cause.message[slice_cut(slice_of(cause.message), STATUS_MESSAGE_SIZE / 2).size] = '\0';
+        return fail_as(STATUS_UNREACHABLE, CODED_MESSAGE_ARCHIVE_FAILS(&cause));
     }
     const struct archive_sum lost = archive_reach_absent(reach, reach->scope, 0, UINT64_MAX);
     if (!failed(status) && list->count == 0 && lost.count > 0) {
         char text[ARCHIVE_SUM_TEXT_SIZE];
-        return fail(STATUS_UNREACHABLE,
-                    "no such message is stored, but the archive has lost %s\n"
-                    "See `muster archive status`.",
-                    archive_sum_format(lost, text));
+        return fail_as(STATUS_UNREACHABLE,
+                       CODED_MESSAGE_ARCHIVE_LOST(archive_sum_format(lost, text)));
     }
     if (!failed(status) && list->count == 0) {
         char deleted[RPC_DELETED_TEXT_SIZE];
         return rpc_deleted_text(reach->deleted, deleted)
-                   ? fail(STATUS_NOT_FOUND, "no such message is stored; %s", deleted)
-                   : fail(STATUS_NOT_FOUND, "no such message is stored");
+                   ? fail_as(STATUS_NOT_FOUND, CODED_MESSAGE_MAYBE_DELETED(deleted))
+                   : fail_as(STATUS_NOT_FOUND, CODED_MESSAGE_NOT_STORED());
     }
     for (size_t i = 0; i < list->count && !failed(status) && !page->view.more; i++) {
         status = add_relatives(show, &rows[i].record);
@@ -216,8 +215,7 @@ static struct status read_messages(struct record_page *page)
 struct status handle_records_show(struct call *call, const struct rpc_message *in)
 {
     if (in->mid == 0 && (in->icid == 0 || in->serial.size == 0)) {
-        return fail(STATUS_INVALID, "specify a MID; a connection or a web request also needs the "
-                                    "appliance's serial (--serial)");
+        return fail_as(STATUS_INVALID, CODED_MESSAGE_MID_NEEDED());
     }
     struct show *show = record_page_create(call, sizeof *show, SHOW_MESSAGES_MAX, read_messages);
     show->page.tells_history = true;

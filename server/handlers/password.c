@@ -12,6 +12,7 @@
 
 #include "base/alloc.h"
 #include "base/secret.h"
+#include "catalogue/access.h"
 #include "node/call.h"
 #include "node/daemon.h"
 
@@ -121,12 +122,11 @@ struct status password_hash(struct passwords *passwords, struct call *call, stru
                             struct slice like, password_done done)
 {
     struct password_job *job = NULL;
-    struct status status =
-        passwords->waiting >= PASSWORD_WAITING_MAX
-            ? fail(STATUS_BUSY, "too many passwords are being checked; try again in a few seconds")
-        : password.size > PASSWORD_SIZE_MAX
-            ? fail(STATUS_INVALID, "a password must have at most %d bytes", PASSWORD_SIZE_MAX)
-            : make_job(call, password, like, &job);
+    struct status status = passwords->waiting >= PASSWORD_WAITING_MAX
+                               ? fail_as(STATUS_BUSY, CODED_PASSWORDS_BUSY())
+                           : password.size > PASSWORD_SIZE_MAX
+                               ? fail_as(STATUS_INVALID, CODED_PASSWORD_TOO_LONG(PASSWORD_SIZE_MAX))
+                               : make_job(call, password, like, &job);
     if (failed(status)) {
         return done(call, status, (struct slice){0});
     }

@@ -18,6 +18,8 @@
 #include "base/random.h"
 #include "base/secret.h"
 #include "catalogue/access.h"
+#include "catalogue/cluster.h"
+#include "catalogue/refusals.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/resume_messages.h"
@@ -291,24 +293,18 @@ struct status session_find_token(struct call *call, struct api_token_view *out)
         if (secret_equal(out->hash, (struct slice){hash, sizeof hash})) {
             return clock_now_ms() < out->expires_at_ms
                        ? OK
-                       : fail(STATUS_UNAUTHORIZED,
-                              "[session] the API token %.*s has expired\n"
-                              "Ask an administrator for another: muster api token create.",
-                              SLICE_ARG(out->name));
+                       : fail_as(STATUS_UNAUTHORIZED, CODED_API_TOKEN_EXPIRED(out->name));
         }
     }
-    return fail(STATUS_UNAUTHORIZED, "[session] this node does not know the API token\n"
-                                     "It is mistyped or revoked. If it is seconds old, try again.");
+    return fail_as(STATUS_UNAUTHORIZED, CODED_API_TOKEN_INVALID());
 }
 
 /* For callers who have no password to give. */
 static struct status check_without_password(struct call *call, const char *who)
 {
-    return wants_password(call) ? fail(STATUS_UNAUTHORIZED,
-                                       "%s needs a password, which %s does not have\n"
-                                       "Use the terminal, or sign in to the page with a password.",
-                                       call->row->name, who)
-                                : OK;
+    return wants_password(call)
+               ? fail_as(STATUS_UNAUTHORIZED, CODED_PASSWORD_NEEDED(call->row->name, who))
+               : OK;
 }
 
 static struct status become_token(struct call *call, struct slice address)
@@ -332,7 +328,7 @@ static struct status become_operator(struct call *call)
     struct session *session = session_find(call->daemon->sessions, call->daemon->store,
                                            &call->arena, call->options.session, now_ms, &found);
     if (session == NULL) {
-        return fail(STATUS_UNAUTHORIZED, "[session] the session has expired\nSign in again.");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_REFUSAL_SESSION());
     }
     if (call->row != &rpc_methods[RPC_SESSION_SHOW]) { /* A page that is left open asks that. */
         session->used_at_ms = now_ms;
@@ -348,8 +344,7 @@ static struct status become_operator(struct call *call)
         return fail_as(STATUS_UNAUTHORIZED, CODED_PASSWORD_IN_DIRECTORY());
     }
     if (now_ms > session->confirmed_at_ms + SESSION_CONFIRMED_MS && wants_password(call)) {
-        return fail(STATUS_UNAUTHORIZED, "[confirm] this action requires your password\n"
-                                         "Give it with session.confirm.");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_REFUSAL_CONFIRM());
     }
     return OK;
 }
@@ -370,8 +365,7 @@ struct status session_take_call(struct call *call)
     call->options.session = options.session; /* So that it is wiped, however this ends. */
     call->options.named_errors = options.named_errors;
     if (!failed(status) && daemon->store == NULL) {
-        status = fail(STATUS_UNREACHABLE,
-                      "this node's state is closed, so the caller cannot be identified");
+        status = fail_as(STATUS_UNREACHABLE, CODED_NODE_CLOSED());
     }
     if (!failed(status)) {
         status = options.client_address.size > 0 ? become_token(call, options.client_address)

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #include "base/clock.h"
+#include "catalogue/findings.h"
 #include "https/region.h"
 #include "views.h"
 
@@ -67,46 +68,20 @@ static void host_of(const char *url, char out[HOST_SIZE])
     (void)snprintf(out, HOST_SIZE, "%.*s%s", REGION_URL_SIZE, host, has_port ? "" : ":443");
 }
 
-struct host_words {
+static const struct {
+    const char *name; /* On the wire. */
     const char *code;
-    const char *what;   /* Of the subject; "%s" is the detail, and must be there. */
-    const char *remedy; /* "%s" is the host, and need not be there. */
-};
-
-static const struct host_words host_words[] = {
-    [HTTP_BREAK_NONE] = {"ok", "%s", ""},
-    [HTTP_BREAK_PROXY_NAME] = {"proxy-name", "the proxy's name cannot be resolved: %s",
-                               "Correct cloud_proxy, or the DNS servers in /etc/resolv.conf."},
-    [HTTP_BREAK_PROXY_CONNECTION] =
-        {"proxy-connection", "the proxy is unreachable: %s",
-         "Correct cloud_proxy, or check that the proxy is running and that no firewall blocks it."},
-    [HTTP_BREAK_PROXY_REFUSAL] =
-        {"proxy-refusal", "the proxy refuses to connect: %s",
-         "Configure the proxy to allow CONNECT to %s from this node without a password."},
-    [HTTP_BREAK_NAME] = {"name", "its name cannot be resolved: %s",
-                         "Check that a DNS server in /etc/resolv.conf answers this node and can "
-                         "resolve %s: run `getent hosts` with that name, as root."},
-    [HTTP_BREAK_CONNECTION] = {"connection", "no TCP connection: %s",
-                               "Open HTTPS (TCP 443) from this node to %s in every firewall on the "
-                               "path, or set cloud_proxy if outbound traffic must use a proxy."},
-    [HTTP_BREAK_TLS] = {"tls", "connected, but the TLS handshake was interrupted: %s",
-                        "Something on the network path is interrupting TLS: have firewalls, "
-                        "proxies and TLS inspection pass traffic to %s unchanged."},
-    [HTTP_BREAK_CERTIFICATE_NAME] = {"certificate-name",
-                                     "its certificate is for a different name: %s",
-                                     "Another server is answering in its place: check DNS, the "
-                                     "proxy and TLS inspection for %s."},
-    [HTTP_BREAK_CERTIFICATE_TIME] = {"certificate-time",
-                                     "its certificate has expired or is not yet valid: %s",
-                                     "Set this node's clock (chrony or systemd-timesyncd); if the "
-                                     "clock is correct, the certificate of %s really is invalid."},
-    [HTTP_BREAK_CERTIFICATE_ISSUER] =
-        {"certificate-issuer", "its certificate was not issued by a trusted CA: %s",
-         "If your network inspects TLS, exempt %s or name the inspecting CA in cloud_ca_file; "
-         "otherwise update ca-certificates."},
-    [HTTP_BREAK_ANSWER] =
-        {"answer", "the TLS handshake succeeded, but there was no response: %s",
-         "Try again; if the problem persists, something on the path to %s is stalling HTTPS."},
+} host_findings[] = {
+    [HTTP_BREAK_PROXY_NAME] = {"proxy-name", CODE_FINDING_PROXY_NAME},
+    [HTTP_BREAK_PROXY_CONNECTION] = {"proxy-connection", CODE_FINDING_PROXY_CONNECTION},
+    [HTTP_BREAK_PROXY_REFUSAL] = {"proxy-refusal", CODE_FINDING_PROXY_REFUSAL},
+    [HTTP_BREAK_NAME] = {"name", CODE_FINDING_NAME},
+    [HTTP_BREAK_CONNECTION] = {"connection", CODE_FINDING_CONNECTION},
+    [HTTP_BREAK_TLS] = {"tls", CODE_FINDING_TLS},
+    [HTTP_BREAK_CERTIFICATE_NAME] = {"certificate-name", CODE_FINDING_CERTIFICATE_NAME},
+    [HTTP_BREAK_CERTIFICATE_TIME] = {"certificate-time", CODE_FINDING_CERTIFICATE_TIME},
+    [HTTP_BREAK_CERTIFICATE_ISSUER] = {"certificate-issuer", CODE_FINDING_CERTIFICATE_ISSUER},
+    [HTTP_BREAK_ANSWER] = {"answer", CODE_FINDING_ANSWER},
 };
 
 static const char *connection_detail(const struct http_trace *trace)
@@ -138,27 +113,29 @@ static struct slice host_detail(struct findings *findings, const struct http_tra
     return slice_of(connection ? connection_detail(trace) : trace->words);
 }
 
-/* The "%s" of a row's words replaced; they are ours, and have one at most. */
-static struct slice fill(struct findings *findings, const char *words, struct slice value)
+static void add_coded(struct findings *findings, const char *subject, enum verdict verdict,
+                      const char *name, const struct coded_draft *draft)
 {
-    const char *mark = strstr(words, "%s");
-    if (mark == NULL) {
-        return slice_of(words);
-    }
-    return view_text(findings->arena, "%.*s%.*s%s", (int)(mark - words), words, SLICE_ARG(value),
-                     mark + 2);
+    const struct coded coded = coded_make(findings->arena, draft);
+    const struct coded_words words = coded_word(findings->arena, &coded, &(struct coded_style){0});
+    add(findings, subject, verdict, name, slice_cut(words.what, RPC_TEXT_SIZE_MAX),
+        slice_cut(words.help, RPC_TEXT_SIZE_MAX));
 }
 
 void checks_host(struct findings *findings, const char *url, const char *proxy,
                  const struct http_trace *trace)
 {
     char host[HOST_SIZE];
-    const struct host_words *words = &host_words[trace->at];
     findings->group = "cloud";
     host_of(url, host);
-    struct slice what = fill(findings, words->what, host_detail(findings, trace, proxy));
-    add(findings, host, trace->at == HTTP_BREAK_NONE ? VERDICT_OK : VERDICT_FAILURE, words->code,
-        what, fill(findings, words->remedy, slice_of(host)));
+    const struct slice detail = host_detail(findings, trace, proxy);
+    if (trace->at == HTTP_BREAK_NONE) {
+        add(findings, host, VERDICT_OK, "ok", detail, slice_of(""));
+        return;
+    }
+    const struct coded_argument values[] = {CODED_TEXT("name", host), CODED_TEXT("reason", detail)};
+    add_coded(findings, host, VERDICT_FAILURE, host_findings[trace->at].name,
+              &(struct coded_draft){host_findings[trace->at].code, values, 2});
 }
 
 void checks_no_region(struct findings *findings)
@@ -187,18 +164,17 @@ void checks_clock(struct findings *findings, bool known, int64_t skew_ms)
                                                               : VERDICT_OK;
     findings->group = "cloud";
     if (!known) {
-        add(findings, "clock", VERDICT_WARNING, "clock-unknown",
-            slice_of("not compared with the cloud's: no host reported its time"),
-            slice_of("Fix the problems with the hosts above, then run the check again."));
+        add_coded(findings, "clock", VERDICT_WARNING, "clock-unknown",
+                  CODED_FINDING_CLOCK_UNKNOWN());
         return;
     }
-    add(findings, "clock", verdict, verdict == VERDICT_OK ? "ok" : "clock",
-        view_text(findings->arena, "%llu s %s the cloud's", (unsigned long long)(off_ms / 1000),
-                  direction),
-        slice_of(
-            verdict == VERDICT_OK
-                ? ""
-                : "Set this node's clock and keep it synchronised (chrony or systemd-timesyncd)."));
+    const struct slice skew = view_text(findings->arena, "%llu s %s the cloud's",
+                                        (unsigned long long)(off_ms / 1000), direction);
+    if (verdict == VERDICT_OK) {
+        add(findings, "clock", verdict, "ok", skew, slice_of(""));
+    } else {
+        add_coded(findings, "clock", verdict, "clock", CODED_FINDING_CLOCK(skew));
+    }
 }
 
 /* ---- The disk ---- */

@@ -10,6 +10,7 @@
 
 #include "appliance_list.h"
 #include "base/clock.h"
+#include "catalogue/cluster.h"
 #include "cluster/neighbours.h"
 #include "cluster/saved.h"
 #include "problem_list.h"
@@ -100,11 +101,10 @@ static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
                !problem_unknown_caller(daemon, list)) {
         struct status status = daemon_no_leader(daemon);
         const size_t reason_size = strcspn(status.message, "\n");
-        const struct slice name = coded_failure_of_status(&status).name;
-        const bool is_since_start = is(name, "no_quorum_since_start");
+        const bool is_since_start = failed_as(status, CODE_NO_QUORUM_SINCE_START);
         add(list,
-            is_since_start || is(name, "no_quorum") ? CODE_PROBLEM_NO_QUORUM
-                                                    : CODE_PROBLEM_NO_LEADER,
+            is_since_start || failed_as(status, CODE_NO_QUORUM) ? CODE_PROBLEM_NO_QUORUM
+                                                                : CODE_PROBLEM_NO_LEADER,
             VALUES(.said = {status.message, reason_size},
                    .more = is_since_start ? CODE_PHRASE_MAYBE_REMOVED : NULL));
         severe(list);

@@ -26,7 +26,7 @@ void problems_web(struct daemon *daemon, struct problem_list *list)
     if (failed(daemon->directory_failure)) {
         topic(list, "directory");
         add(list, CODE_PROBLEM_DIRECTORY_FAILS,
-            VALUES(.reason = slice_of(daemon->directory_failure.message)));
+            VALUES(.cause = coded_of_status(list->arena, &daemon->directory_failure)));
     }
 }
 

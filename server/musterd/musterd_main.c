@@ -21,6 +21,7 @@
 #include "base/alloc.h"
 #include "base/fault.h"
 #include "base/log.h"
+#include "catalogue/stream.h"
 #include "life.h"
 #include "node/config.h"
 #include "process.h"
@@ -160,8 +161,10 @@ static void warn_if_foreign(const char *option, const char *address)
     int fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd >= 0) {
         if (bind(fd, found->ai_addr, found->ai_addrlen) != 0 && errno == EADDRNOTAVAIL) {
-            (void)fprintf(stderr, "musterd: warning: %s: %s is not an address of this machine\n",
-                          option, host);
+            /* `muster doctor` reads the code. */
+            const struct status warning =
+                fail_as(STATUS_INVALID, CODED_ADDRESS_NOT_LOCAL(option, host));
+            (void)fprintf(stderr, "musterd: warning: %s [%s]\n", warning.message, warning.name);
         }
         (void)close(fd);
     }

@@ -21,6 +21,7 @@
 #include "consensus/consensus.h"
 #include "daemon.h"
 #include "protocol/protocol.h"
+#include "protocol/rpc_failure.h"
 #include "protocol/rpc_frame.h"
 
 struct ask {
@@ -148,9 +149,10 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
     if (helpless && ask->at + 1 < ask->question.addresses.count) {
         ask->asked = false;        /* Nothing was changed: another one may know the leader. */
         buffer_clear(&ask->input); /* The skim is at its beginning again. */
-        stream_close_because(stream, fail(STATUS_UNREACHABLE, "%.*s", SLICE_ARG(frame.message)));
+        stream_close_because(stream,
+                             rpc_failure_status(STATUS_UNREACHABLE, &frame.failure, frame.message));
     } else if (frame.error != 0) {
-        finish(ask, fail(STATUS_REFUSED, "%.*s", SLICE_ARG(frame.message)), frame.error,
+        finish(ask, rpc_failure_status(STATUS_REFUSED, &frame.failure, frame.message), frame.error,
                frame.message);
     } else {
         finish(ask, OK, 0, frame.result);

@@ -17,8 +17,10 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "base/secret.h"
+#include "catalogue/calls.h"
 #include "daemon.h"
 #include "protocol/answer_notes.h"
+#include "protocol/rpc_failure.h"
 
 #define UTF8_SIZE_MAX 4 /* Bytes of a character. */
 #define REPEATS_MAX 10  /* One a tick. The leader takes a new key into use within a tick or two. */
@@ -93,10 +95,24 @@ static struct slice presentable(struct slice message)
     return slice_of("the reason is not valid text; see the node's log");
 }
 
+/* A call may fail before its options were read. Another node acts on the name, or relays it. */
+static bool wants_names(struct call *call)
+{
+    struct rpc_options options;
+    const bool is_of_node = call->is_passed_on || call->caller.role == RPC_ROLE_PEER ||
+                            call->row == &rpc_methods[RPC_CLUSTER_ADMIT];
+    return is_of_node || call->options.named_errors ||
+           (call->params.size > 0 && !failed(call_read_options(call, &options)) &&
+            options.named_errors);
+}
+
 struct status call_named_error(struct call *call, uint64_t error, struct slice message,
                                struct coded_failure failure)
 {
-    if (!call->options.named_errors) {
+    if (failure.name.size == 0) {
+        failure = rpc_failure_of_refusal(message);
+    }
+    if (failure.name.size > 0 && !wants_names(call)) {
         failure = (struct coded_failure){0}; /* MessagePack-RPC has no result beside an error. */
     }
     if (!call->answered) {
@@ -198,10 +214,7 @@ struct status call_reply(struct call *call, const void *result)
     const size_t start = frame.size;
     struct status status = encode_with_notes(call, result, &frame);
     if (!failed(status) && frame.size > RPC_FRAME_SIZE_MAX) {
-        status = fail(STATUS_BUSY,
-                      "the answer to %s is larger than a message may be: ask for fewer "
-                      "rows",
-                      call->row->name);
+        status = fail_as(STATUS_BUSY, CODED_CALL_ANSWER_TOO_LARGE(call->row->name));
     }
     if (failed(status)) {
         call_fail(call, wrap(status, "answer"));
@@ -298,10 +311,7 @@ static void on_proposed(struct proposal *proposal, struct status status, struct 
     struct call *call = proposal->context;
     fault_step(FAULT_CALL_APPLIED);
     if (status.code == STATUS_UNKNOWN) {
-        call_fail(call, fail(STATUS_UNKNOWN,
-                             "%s: the outcome is not known because leadership was lost; check the "
-                             "state before you try again",
-                             call->row->name));
+        call_fail(call, fail_as(STATUS_UNKNOWN, CODED_CALL_LEADERSHIP_LOST(call->row->name)));
     } else if (failed(status)) {
         fail_proposal(call, status);
     } else if (outcome.code != REFUSAL_NONE) {
@@ -468,13 +478,9 @@ void call_sweep(struct daemon *daemon, uint64_t now_ms)
             continue;
         }
         if (call->changing) {
-            call_fail(call, fail(STATUS_UNKNOWN,
-                                 "%s: the deadline passed while it was in progress; it may still "
-                                 "take effect: check the state before you try again",
-                                 call->row->name));
+            call_fail(call, fail_as(STATUS_UNKNOWN, CODED_CALL_UNFINISHED(call->row->name)));
         } else {
-            call_fail(call, fail(STATUS_TIMEOUT, "%s: the deadline passed; nothing was changed",
-                                 call->row->name));
+            call_fail(call, fail_as(STATUS_TIMEOUT, CODED_CALL_TIMED_OUT(call->row->name)));
         }
     }
     repeat_waiting(daemon);

@@ -67,6 +67,7 @@ struct call {
     bool answered;
     bool changing;      /* Proposed: a time-out means "outcome unknown". */
     bool part_done;     /* Of what it changes: a failure means "outcome unknown", too. */
+    bool is_passed_on;  /* By another member, to this one. */
     bool retried;       /* Forwarded a second time. */
     bool awaits_repeat; /* It met a change of the cluster key, and is held for call_sweep(). */
     unsigned repeats;

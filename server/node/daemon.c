@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/x509.h"
+#include "catalogue/cluster.h"
 #include "view_text.h"
 
 /* ---- What the program does when asked ---- */
@@ -209,7 +210,7 @@ struct status daemon_rpc_address(struct daemon *daemon, uint64_t node_id, char o
     struct member member;
     struct status status = store_member(daemon->store, &arena, node_id, &member);
     if (failed(status) || !address_book_rpc(&daemon->addresses, &member, out)) {
-        status = fail(STATUS_UNREACHABLE, "the leader's address is not known here yet\nAsk again.");
+        status = fail_as(STATUS_UNREACHABLE, CODED_LEADER_ADDRESS_UNKNOWN());
     }
     arena_release(&arena);
     return status;

@@ -70,7 +70,7 @@ struct status daemon_no_leader(struct daemon *daemon)
         return no_quorum(daemon, reached, voters, down);
     }
     if (voters == 0) {
-        return fail(STATUS_NO_QUORUM, "this node has not heard from its cluster yet\nAsk again.");
+        return fail_as(STATUS_NO_QUORUM, CODED_CLUSTER_UNHEARD());
     }
     return fail_as(STATUS_NO_QUORUM, CODED_NO_LEADER());
 }

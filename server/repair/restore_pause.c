@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "base/clock.h"
+#include "catalogue/refusals.h"
 #include "node/names.h"
 #include "node/view_text.h"
 #include "protocol/withheld.h"
@@ -27,8 +28,7 @@ struct status restore_pause_check(struct store *store, enum rpc_method method)
 {
     for (size_t i = 0; i < sizeof refused_methods / sizeof refused_methods[0]; i++) {
         if (method == refused_methods[i] && store_is_paused(store)) {
-            return fail(STATUS_REFUSED, "[paused] the cluster is paused since a restore\n"
-                                        "An administrator ends that with `muster cluster resume`.");
+            return fail_as(STATUS_REFUSED, CODED_REFUSAL_PAUSED());
         }
     }
     return OK;

@@ -6,6 +6,7 @@
 #include "intake.h"
 
 #include "base/clock.h"
+#include "catalogue/records.h"
 #include "protocol/protocol.h"
 #include "protocol/record.h"
 #include "store/archive.h"
@@ -158,12 +159,11 @@ static struct status check_future(struct intake *intake, const char *limit)
         deletion_plans_find(&deleter->plans, DELETION_FUTURE, RETENTION_MAIL);
     if (plan == NULL && rules->can_delete &&
         rules->classes[RETENTION_MAIL].future.complete_from_ms != 0) {
-        return fail(STATUS_BUSY, "the cluster is at %s, and counts its records", limit);
+        return fail_as(STATUS_BUSY, CODED_STORE_COUNTING(limit));
     }
     refusals->met_future_mail = intake_is_filled_by(plan, intake->store);
     if (refusals->met_future_mail) {
-        return fail(STATUS_FULL, "mail that is dated in the future fills %s: see `muster status`",
-                    limit);
+        return fail_as(STATUS_FULL, CODED_STORE_FULL_OF_FUTURE(limit));
     }
     return OK;
 }
@@ -174,7 +174,6 @@ static struct status check_ages(struct store *store, const struct records_put *p
     const uint64_t now_ms = clock_now_ms();
     const struct record_put *records = put->records.items;
     uint64_t oldest_ms[RETENTION_CLASS_COUNT];
-    char time[CLOCK_TEXT_SIZE];
     const struct status status = read_oldest(store, oldest_ms);
     if (failed(status)) {
         return status;
@@ -182,9 +181,9 @@ static struct status check_ages(struct store *store, const struct records_put *p
     for (size_t i = 0; i < put->records.count; i++) {
         const uint64_t from_ms = find_oldest_taken(oldest_ms, &records[i], now_ms);
         if (records[i].observed_at_ms < from_ms && !is_of_stored_message(store, &records[i])) {
-            return fail(STATUS_INVALID,
-                        RPC_SUBMIT_TOO_OLD "the cluster is at %s, and takes none from before %s",
-                        limit, clock_format(from_ms, time));
+            /* Feeds of every release leave out an invalid record, and count it. */
+            return fail_as(STATUS_INVALID,
+                           CODED_RECORD_TOO_OLD(CODED_STORE_TAKES_NEWER(limit, from_ms)));
         }
     }
     return OK;
@@ -205,10 +204,8 @@ struct status intake_admit(struct intake *intake, const struct records_put *put)
     }
     deleter->refusals.lacked_room = !has_room(intake, &size, size_max);
     if (deleter->refusals.lacked_room) {
-        return deleter_is_stuck(deleter)
-                   ? fail(STATUS_FULL, "the store is full, and nothing can be deleted: see `muster "
-                                       "status`")
-                   : fail(STATUS_BUSY, "the store is full; room is being made");
+        return deleter_is_stuck(deleter) ? fail_as(STATUS_FULL, CODED_STORE_STUCK())
+                                         : fail_as(STATUS_BUSY, CODED_STORE_MAKING_ROOM());
     }
     const bool is_full = size.used + size.max / 100 * BELOW_LIMIT_PERCENT > size_max;
     const bool has_too_many = size.record_count + put->records.count > deleter->records_max;

@@ -23,6 +23,8 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "catalogue/access.h"
+#include "catalogue/calls.h"
+#include "catalogue/cluster.h"
 #include "cluster/announce.h"
 #include "forward.h"
 #include "handlers/handlers.h"
@@ -70,7 +72,7 @@ static void on_turn(void *context)
     if (call->answered) {
         /* Its deadline passed meanwhile. */
     } else if (call->daemon->phase == DAEMON_CLOSING) {
-        call_fail_unchanged(call, fail(STATUS_BUSY, "musterd is stopping"));
+        call_fail_unchanged(call, fail_as(STATUS_BUSY, CODED_DAEMON_STOPPING()));
     } else if (call->connection == NULL || !daemon_leads(call->daemon)) {
         call_fail(call, daemon_no_leader(call->daemon));
     } else {
@@ -237,11 +239,7 @@ static struct status refuse_role(const struct call *call)
         return fail(STATUS_UNAUTHORIZED, "%s", call->caller.reason);
     }
     if (call->row->role == RPC_ROLE_GATEWAY && strncmp(actor, "uid ", 4) == 0) {
-        return fail(STATUS_UNAUTHORIZED,
-                    "%s needs the role gateway, and %s is not the node's web_user\n"
-                    "In musterd.conf, set web_user to the user that runs muster-web. "
-                    "Then restart musterd.",
-                    call->row->name, actor);
+        return fail_as(STATUS_UNAUTHORIZED, CODED_WEB_USER_WRONG(call->row->name, actor));
     }
     return fail_as(
         STATUS_UNAUTHORIZED,
@@ -296,7 +294,7 @@ void dispatch_early(struct daemon *daemon)
         if (call->answered) {
             /* Its deadline passed meanwhile. */
         } else if (daemon->phase > DAEMON_RUNNING) {
-            call_fail_unchanged(call, fail(STATUS_BUSY, "musterd is stopping"));
+            call_fail_unchanged(call, fail_as(STATUS_BUSY, CODED_DAEMON_STOPPING()));
         } else {
             call_fail_if(call, route(call));
         }
@@ -315,7 +313,7 @@ static struct status unwrap_forward(struct call *call)
     enum rpc_method method = rpc_method_find(forward->method);
     if (method == RPC_METHOD_COUNT || rpc_methods[method].routing == RPC_HERE ||
         forward->role >= RPC_ROLE_PEER) {
-        return fail(STATUS_INVALID, "a member cannot pass this on");
+        return fail_as(STATUS_INVALID, CODED_CALL_NOT_FORWARDABLE());
     }
     if (forward->node_id != call->caller.peer_id || forward->actor.size == 0) {
         return fail(STATUS_INVALID,
@@ -325,8 +323,7 @@ static struct status unwrap_forward(struct call *call)
         call->deadline_at_ms = clock_monotonic_ms() + forward->deadline_ms;
     }
     if (!daemon_leads(call->daemon)) {
-        return call_fail_unchanged(
-            call, fail(STATUS_UNREACHABLE, "the node asked is no longer the leader\nAsk again."));
+        return call_fail_unchanged(call, fail_as(STATUS_UNREACHABLE, CODED_LEADER_ASKED_IN_VAIN()));
     }
     struct buffer params = {0};
     if (!slice_to_text(forward->actor, call->caller.actor, sizeof call->caller.actor) ||
@@ -353,15 +350,14 @@ static struct status find_and_route(struct call *call, struct slice name)
 {
     enum rpc_method method = rpc_method_find(name);
     if (method == RPC_METHOD_COUNT) {
-        char message[STATUS_MESSAGE_SIZE];
-        (void)snprintf(
-            message, sizeof message, "there is no method %.*s; rpc.describe lists them",
-            SLICE_ARG(name.size > RPC_METHOD_SIZE_MAX ? slice_of("with such a long name") : name));
-        return call_error(call, RPC_UNKNOWN_METHOD, slice_of(message));
+        const struct slice shown =
+            name.size > RPC_METHOD_SIZE_MAX ? slice_of("with such a long name") : name;
+        return call_error_as(call, RPC_UNKNOWN_METHOD, CODED_METHOD_UNKNOWN(shown));
     }
     call->row = &rpc_methods[method];
     if (method == RPC_PEER_FORWARD && call->caller.role == RPC_ROLE_PEER) {
         call->deadline_at_ms = clock_monotonic_ms() + RPC_DEADLINE_MAX_MS;
+        call->is_passed_on = true;
         return unwrap_forward(call);
     }
     access_note_call(call);
@@ -377,9 +373,7 @@ bool dispatch(struct daemon *daemon, const struct rpc_frame *frame, const struct
         return false;
     }
     if (daemon->calls_size > CALLS_SIZE_MAX) {
-        call_fail(call,
-                  fail(STATUS_BUSY, "this node is already processing %u MiB of requests; try again",
-                       CALLS_SIZE_MAX >> 20U));
+        call_fail(call, fail_as(STATUS_BUSY, CODED_CALLS_TOO_LARGE(CALLS_SIZE_MAX >> 20U)));
     } else {
         call_fail_if(call, find_and_route(call, frame->method));
     }

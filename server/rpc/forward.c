@@ -30,11 +30,14 @@
 #include "base/secret.h"
 #include "base/skim.h"
 #include "base/stream.h"
+#include "catalogue/actions.h"
+#include "catalogue/calls.h"
 #include "cluster/doubt.h"
 #include "handlers/session.h"
 #include "node/ask.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/rpc_failure.h"
 #include "protocol/rpc_frame.h"
 
 #define FORWARD_CALLS_MAX 8192  /* Waiting for the leader. */
@@ -89,13 +92,10 @@ static void take_back(struct forwarder *forwarder, struct call *call)
 static void answer_lost(struct call *call, bool was_sent)
 {
     if (was_sent && call->row->routing == RPC_LEADER) {
-        call_fail(call, fail(STATUS_UNKNOWN,
-                             "%s: the connection to the leader was lost and the outcome is not "
-                             "known; check the state before you try again",
-                             call->row->name));
+        call_fail(call, fail_as(STATUS_UNKNOWN, CODED_CALL_CONNECTION_LOST(call->row->name)));
     } else {
-        call_fail_unchanged(
-            call, fail(STATUS_UNREACHABLE, "%s: the leader could not be reached", call->row->name));
+        call_fail_unchanged(call,
+                            fail_as(STATUS_UNREACHABLE, CODED_LEADER_UNREACHABLE(call->row->name)));
     }
 }
 
@@ -234,39 +234,24 @@ static void on_open(struct stream *stream, void *context)
     }
 }
 
-/* The leader checks this option itself, after this node has checked the role of the method. */
-static bool names_respond_role(struct slice message)
-{
-    static const char option[] = "`respond_role`";
-    return message.size > 0 && memmem(message.data, message.size, option, strlen(option)) != NULL;
-}
-
 /* What the leader says of this node, in words for the caller; OK if it speaks to him. */
 static struct status about_this_node(struct forwarder *forwarder, const struct call *call,
                                      const struct rpc_frame *frame)
 {
     struct daemon *daemon = forwarder->daemon;
-    /* The first release calls a method that it does not know invalid, in these words. */
-    bool is_newer = frame->error == RPC_UNKNOWN_METHOD ||
-                    (frame->error == RPC_INVALID &&
-                     slice_equal(frame->message, slice_of("a member cannot pass this on")));
-    if (is_newer) {
-        return fail(STATUS_UNREACHABLE,
-                    "%s: the leader runs an older version, which does not know this\nUpdate "
-                    "musterd on all nodes, then try again.",
-                    call->row->name);
+    const struct slice code = rpc_failure_complete(&frame->failure, frame->message).name;
+    if (frame->error == RPC_UNKNOWN_METHOD ||
+        slice_equal(code, slice_of(CODE_CALL_NOT_FORWARDABLE))) {
+        return fail_as(STATUS_UNREACHABLE, CODED_LEADER_OUTDATED(call->row->name));
     }
-    /* Of an admission it may be said of the joiner's signature. */
+    /* Of an admission it may be said of the joiner's signature, and the leader checks `respond_role` itself. */
     if (frame->error != RPC_UNAUTHORIZED || call->row == &rpc_methods[RPC_CLUSTER_ADMIT] ||
-        names_respond_role(frame->message)) {
+        slice_equal(code, slice_of(CODE_RESPOND_ROLE))) {
         return OK;
     }
     doubt_hurry(daemon->doubt);
-    return daemon->removed
-               ? daemon_no_leader(daemon)
-               : fail(STATUS_UNREACHABLE,
-                      "the leader does not recognise this node as a member\nThe cluster may have "
-                      "removed it: then `muster status` says so in a moment. If not, try again.");
+    return daemon->removed ? daemon_no_leader(daemon)
+                           : fail_as(STATUS_UNREACHABLE, CODED_LEADER_REJECTS_NODE());
 }
 
 static void take_answer(struct forwarder *forwarder, const struct rpc_frame *frame)
@@ -388,8 +373,7 @@ static struct status wrap_call(struct forwarder *forwarder, const struct call *c
     }
     struct status status = codec_encode(&rpc_forward_codec, CODEC_NAMES, &forward, out);
     if (!failed(status) && out->size > RPC_FRAME_SIZE_MAX) {
-        return fail(STATUS_INVALID, "the request is too large to be passed on to the leader: send "
-                                    "fewer rows at once");
+        return fail_as(STATUS_INVALID, CODED_CALL_TOO_LARGE());
     }
     return status;
 }
@@ -404,7 +388,7 @@ static struct status send_call(struct forwarder *forwarder, const struct call *c
         struct slice bytes = buffer_slice(&frame);
         status = stream_write(forwarder->stream, &bytes, 1);
     } else if (!failed(status) && forwarder->unsent.size + frame.size > FORWARD_UNSENT_MAX) {
-        status = fail(STATUS_BUSY, "the connection to the leader is congested; try again");
+        status = fail_as(STATUS_BUSY, CODED_LEADER_CONGESTED());
     } else if (!failed(status) && !buffer_try_append(&forwarder->unsent, frame.data, frame.size)) {
         status = fail(STATUS_NO_MEMORY, "forward %s", call->row->name);
     }
@@ -425,8 +409,7 @@ void forward_call(struct forwarder *forwarder, struct call *call)
     }
     if (!failed(status) &&
         forwarder->waiting[(forwarder->last_id + 1) % FORWARD_CALLS_MAX] != NULL) {
-        status = fail(STATUS_BUSY, "%d calls are already waiting for the leader; try again",
-                      FORWARD_CALLS_MAX);
+        status = fail_as(STATUS_BUSY, CODED_CALLS_WAITING(FORWARD_CALLS_MAX));
     }
     if (!failed(status)) {
         session_strip_call(call); /* The caller is known: the leader needs no secret of his. */

@@ -12,6 +12,8 @@
  */
 #include "mixed.h"
 
+#include "catalogue/cluster.h"
+#include "catalogue/records.h"
 #include "node/daemon.h"
 #include "protocol/affected.h"
 #include "protocol/mail_report.h"
@@ -69,8 +71,7 @@ static struct status bind_to_leader(struct call *call)
          leader.level >= UNMIXED_LEVEL)) {
         return OK;
     }
-    return fail(STATUS_BUSY, "rejected connections can be stored once an upgraded node "
-                             "leads: `muster cluster transfer NODE`");
+    return fail_as(STATUS_BUSY, CODED_CONNECTIONS_NEED_UPGRADE());
 }
 
 static bool has_older_leader(struct call *call, uint64_t needed)
@@ -158,16 +159,14 @@ static struct status check_at_level_1(struct call *call, enum rpc_method method)
         return status;
     }
     if (!knows_level(call)) {
-        return fail(STATUS_NO_QUORUM,
-                    "this node is still catching up with its cluster\nAsk again.");
+        return fail_as(STATUS_NO_QUORUM, CODED_NODE_CATCHING_UP());
     }
     if (reads) {
         call->options.stale = true;
         return OK;
     }
     if (method == RPC_RECORDS_SUBMIT) {
-        return fail(STATUS_BUSY, "records of access, AMP and anti-virus logs can be "
-                                 "stored once all nodes are upgraded");
+        return fail_as(STATUS_BUSY, CODED_RECORDS_NEED_UPGRADE());
     }
     return call_refuse(call, REFUSAL_LEVEL);
 }

@@ -32,6 +32,7 @@ endif()
 
 add_fuzzer(base msgpack_fuzz SOURCES fuzz_value.c NEEDS PkgConfig::MSGPACK)
 add_fuzzer(base text_fuzz)
+add_fuzzer(protocol coded_fuzz)
 add_fuzzer(base tls_chain_fuzz)
 add_fuzzer(base x509_fuzz NEEDS OpenSSL::Crypto)
 set(unit ${PROJECT_SOURCE_DIR}/tests/unit)

@@ -15,7 +15,7 @@ import threading
 
 import pytest
 
-from testenv.cluster import ASK_AGAIN, PASSING, Cluster, Node, World
+from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.fault import Mortal
 from testenv.ledger import check_replicas, external_id, record
 from testenv.rpc import BUSY, RpcClient, RpcError, Unpacker, pack
@@ -298,7 +298,7 @@ class Admission:
                 errors = [Unpacker(client.take).value()[2] for _ in range(2)]
             return [error[1] for error in errors if error and error[0] == BUSY]
         message = wait_for("one change meets another", busy)[0]
-        check(message.endswith(ASK_AGAIN), message)
+        check(message.endswith("\nAsk again."), message)
 
     # ---- Own records ----
 

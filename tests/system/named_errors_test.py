@@ -4,6 +4,7 @@ SPDX-License-Identifier: Apache-2.0
 """
 import contextlib
 import copy
+import json
 import os
 import socket
 import socketserver
@@ -24,7 +25,8 @@ ROWS = [
      "credential_empty", []),
     ("records.search", {"key": "query", "value": "since:1d since:2d"}, "search_period", ["since"]),
     ("pivot.menu", {"observable": {"type": "ip", "value": "10.0.0.7"}}, "internal_address", []),
-    ("registration.enable", {"region": "EUROPE", "through": "pigeon"}, None, None),
+    ("registration.enable", {"region": "EUROPE", "through": "pigeon"}, "registration_method_invalid", []),
+    ("credentials.select", {"name": "nobody"}, "refusal.credential_unknown", []),
 ]
 
 
@@ -111,3 +113,13 @@ def test_names_reach_those_who_ask_for_them(world: World) -> None:
         check_equal("as released", result_beside_error(node, APJC), None)
         check_equal("when asked", result_beside_error(node, {**APJC, "named_errors": True}),
                     ["region_unsupported", "APJC"])
+
+
+def test_a_script_gets_the_code(node: Node) -> None:
+    error = json.loads(node.muster("alert", "show", "4711", "-o", "json", expect=3))
+    check_equal("the tool", (error["name"], error["failure"], error["values"]),
+                ("not found", "alert_unknown", ["4711"]))
+    with pytest.raises(RpcError) as raised:
+        node.call("weather.forecast")
+    check_equal("before the options are read", (raised.value.name, raised.value.values),
+                ("method_unknown", ["weather.forecast"]))

@@ -1,6 +1,6 @@
 /*
  * refusal_doc: prints the last section of docs/troubleshooting.md, every refusal with its reason, from
- * the table in store/apply/refusal.c. A test compares the page with what this prints.
+ * catalogue/refusals.txt. A test compares the page with what this prints.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

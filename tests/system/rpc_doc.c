@@ -123,7 +123,8 @@ static void print_errors(void)
     print_error(RPC_REFUSED, "Refused by the state; nothing was changed. The message begins with "
                              "the refusal's name in brackets, and its second line is the remedy.");
     (void)printf("\nWith the option `named_errors`, an error that has a name carries `[name, "
-                 "value, ...]`, all texts, in place of the nil result.\n");
+                 "value, ...]`, all texts, in place of the nil result. "
+                 "[Codes and values](api.md#codes-and-values) explains them.\n");
 }
 
 static void print_example(void)

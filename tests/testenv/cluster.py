@@ -22,6 +22,7 @@ import tempfile
 import time
 import traceback
 
+from testenv.catalogue import ROWS, is_transient
 from testenv.cloud import Cloud
 from testenv.rpc import Lost, RpcClient, RpcError
 from testenv.wait import PATIENCE, POLL_S, Failure, check, wait_for
@@ -47,8 +48,7 @@ STEADY = {"election_timeout_ms": max(500, 3000 / SLOWNESS)}
 PATIENTLY = ["--timeout", "120"]  # How the tool is asked, unless a test says otherwise.
 
 # What the tool says while an election is under way: nothing was changed, and the same may be asked again.
-ELECTING = ("muster: no quorum:", "muster: not reachable: the node asked is no longer the leader")
-ASK_AGAIN = "\nAsk again."  # How a node ends an error that passes in a moment and has changed nothing.
+ELECTING = ("muster: no quorum:", "muster: not reachable: " + ROWS["leader_asked_in_vain"]["en"])
 
 # What a call to a node that is starting, stopping or electing may meet.
 PASSING = (OSError, Lost, RpcError)
@@ -362,9 +362,9 @@ class Node:
         end = time.monotonic() + timeout_s * SLOWNESS
         while True:
             try:
-                return self.call_once(method, params, timeout_s)
+                return self.call_once(method, {"named_errors": True, **(params or {})}, timeout_s)
             except RpcError as problem:
-                if not problem.message.endswith(ASK_AGAIN) or time.monotonic() > end:
+                if not is_transient(problem.name, problem.message) or time.monotonic() > end:
                     raise
             time.sleep(POLL_S)
 

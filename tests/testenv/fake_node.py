@@ -104,6 +104,7 @@ class FakeNode:
                 unpacker.feed(data)
                 for kind, number, method, params in unpacker:
                     assert kind == 0 and len(params) == 1
+                    params[0].pop("named_errors", None)  # Every call has it.
                     self.seen.append((method, params[0]))
                     answer = self.answer_of(method, params[0])
                     if answer is FakeNode.CLOSE:

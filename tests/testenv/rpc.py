@@ -22,10 +22,12 @@ PROMISES_NOTHING = {INVALID, UNKNOWN_METHOD, UNAUTHORIZED, NO_QUORUM, UNREACHABL
 class RpcError(Exception):
     """The node answered with an error."""
 
-    def __init__(self, code, message):
+    def __init__(self, code: int, message: str, name: str = "", *values: str) -> None:
         super().__init__(f"error {code}: {message}")
         self.code = code
         self.message = message
+        self.name = name  # With the option named_errors.
+        self.values = list(values)
 
 
 class Lost(Exception):
@@ -195,5 +197,5 @@ class RpcClient:
         if kind != 1 or number != self.last_id:
             raise ValueError(f"{method}: answer {kind} {number} to request {self.last_id}")
         if error is not None:
-            raise RpcError(*error)
+            raise RpcError(*error, *(result or []))
         return result

@@ -27,14 +27,8 @@ add_test(NAME tidy.faults_can_fail
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/faults_test.sh ${CMAKE_CURRENT_SOURCE_DIR}/faults.sh
         ${CMAKE_C_COMPILER})
 
-# The page can word every problem and refusal.
-find_program(NODE node)
-if(NODE)
-    set(check_codes ${PROJECT_SOURCE_DIR}/client/web/page/check_codes.mjs)
-    add_test(NAME tidy.codes COMMAND ${NODE} ${check_codes} ${PROJECT_SOURCE_DIR})
-    add_test(NAME tidy.codes_can_fail
-        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/codes_test.sh ${NODE} ${check_codes} ${PROJECT_SOURCE_DIR})
-endif()
+add_test(NAME tidy.catalogue_can_fail
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/catalogue_test.sh ${NODE} ${CMAKE_C_COMPILER} ${PROJECT_SOURCE_DIR})
 
 if(WEB_PAGE)
     add_test(NAME tidy.page_can_fail

@@ -19,7 +19,7 @@ RETIRED = {
     r"in this time\b": "in this period",
 }
 SOURCES = ("client/muster/**/*.c", "client/web/*.c", "server/handlers/*.c", "server/health/*.c",
-           "store/apply/refusal.c", "protocol/include/protocol/method_table.h")
+           "protocol/include/protocol/method_table.h")
 TERMINAL = "client/muster/access/audit_text.c"
 PAGE = "client/web/page/src/words/sentences.ts"
 C_TOKEN = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])'|((?:"(?:\\.|[^"\\\n])*"[\s\\]*)+)""", re.DOTALL)
@@ -77,6 +77,8 @@ def main(tree: pathlib.Path) -> int:
         found += [] if paths else [f"no file matches {pattern}"]
         found += [f"{path}: {what}" for path in paths for what in retired(c_texts(read(path)))]
     found += [f"{PAGE}: {what}" for what in retired(page_texts(read(PAGE)))]
+    for path in sorted(tree.glob("catalogue/*.txt")):
+        found += [f"{path}: {what}" for what in retired(re.findall(r"^ +[a-z ]+: (.*)", read(path), re.MULTILINE))]
     found += unworded(read("store/include/store/command_table.h"), read(TERMINAL), read(PAGE))
     found += without_infinitive(read(TERMINAL))
     print("\n".join(found))

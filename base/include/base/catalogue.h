@@ -38,6 +38,8 @@ struct catalogue_row {
     const char *help[LANGUAGE_COUNT]; /* Empty if there is none. */
     const struct catalogue_hole *holes;
     size_t hole_count;
+    bool
+        is_transient; /* It passes in a moment and has changed nothing: the call may be repeated. */
 };
 
 /* Sorted by code. */

@@ -57,7 +57,7 @@ struct connection_request {
 struct connection_error {
     uint64_t code; /* enum rpc_error, or a refusal above RPC_REFUSED. */
     char message[RPC_ERROR_SIZE_MAX + 1];
-    /* With the option `named_errors`, if the error has a name; else empty. */
+    /* Its code in the catalogue; empty if it has none. */
     char name[RPC_NAME_SIZE_MAX + 1];
     size_t value_count;
     char values[STATUS_VALUES_MAX][STATUS_MESSAGE_SIZE];

@@ -98,6 +98,8 @@ struct error_view {
     struct slice name;
     struct slice message;
     struct slice remedy;
+    struct slice failure; /* Its code in the catalogue. */
+    struct codec_list values;
 };
 
 static const struct codec_field error_view_fields[] = {
@@ -106,6 +108,8 @@ static const struct codec_field error_view_fields[] = {
     CODEC_FIELD(struct error_view, 3, name, CODEC_TEXT, RPC_ERROR_SIZE_MAX),
     CODEC_FIELD(struct error_view, 4, message, CODEC_TEXT, RPC_ERROR_SIZE_MAX),
     CODEC_FIELD(struct error_view, 5, remedy, CODEC_TEXT, RPC_ERROR_SIZE_MAX),
+    CODEC_OPTIONAL(struct error_view, 6, failure, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct error_view, 7, values, CODEC_TEXTS, STATUS_VALUES_MAX),
 };
 static const struct codec error_view_codec = CODEC(struct error_view, "error", error_view_fields);
 
@@ -144,12 +148,18 @@ int cli_explain(const struct cli *cli, const struct connection_error *error)
     struct slice remedy = split_remedy(&message, explanation->remedy);
     int exit_code =
         error->code >= RPC_REFUSED ? CLI_EXIT_REFUSED : rpc_exit_code((enum rpc_error)error->code);
+    struct slice values[STATUS_VALUES_MAX];
+    for (size_t i = 0; i < error->value_count; i++) {
+        values[i] = slice_of(error->values[i]);
+    }
     struct error_view view = {
         .code = error->code,
         .exit_code = (uint64_t)exit_code,
         .name = name.size > 0 ? name : slice_of(explanation->words),
         .message = message,
         .remedy = remedy,
+        .failure = slice_of(error->name),
+        .values = {values, error->value_count},
     };
     print_error(cli, &view, explanation->words, label);
     return exit_code;
@@ -157,8 +167,8 @@ int cli_explain(const struct cli *cli, const struct connection_error *error)
 
 int cli_explain_status(const struct cli *cli, struct status status)
 {
-    struct connection_error error = {.code = rpc_error_of_status(status.code)};
-    (void)snprintf(error.message, sizeof(error.message), "%s", status.message);
+    struct connection_error error;
+    connection_error_of(status, &error);
     return cli_explain(cli, &error);
 }
 
@@ -200,8 +210,7 @@ struct status cli_try(struct cli *cli, enum rpc_method method, const void *param
 {
     struct status status = connect_once(cli);
     if (failed(status)) {
-        error->code = rpc_error_of_status(status.code);
-        (void)snprintf(error->message, sizeof(error->message), "%s", status.message);
+        connection_error_of(status, error);
         return status;
     }
     uint64_t deadline_ms =
@@ -231,11 +240,10 @@ static void say_age(const struct rpc_freshness *freshness)
     }
 }
 
-/* Nodes end a message with "Ask again." if the error passes in a moment and nothing was changed. */
 static bool passes(const struct connection_error *error)
 {
-    const char *remedy = strchr(error->message, '\n');
-    return remedy != NULL && strcmp(remedy, "\nAsk again.") == 0;
+    const struct catalogue_row *row = catalogue_find(slice_of(error->name));
+    return row != NULL && row->is_transient;
 }
 
 struct status cli_try_patiently(struct cli *cli, enum rpc_method method, const void *params,

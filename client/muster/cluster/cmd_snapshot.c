@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "catalogue/refusals.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cmd_cluster_recover.h"
@@ -130,7 +131,7 @@ static void report_saved(struct cli *cli, const struct snapshot_header *header)
     struct rpc_done done;
     struct connection_error error;
     if (failed(cli_try(cli, RPC_SNAPSHOT_SAVED, &saved, &done, &error)) &&
-        error.code != RPC_UNKNOWN_METHOD && strstr(error.message, "[level]") == NULL) {
+        error.code != RPC_UNKNOWN_METHOD && strcmp(error.name, CODE_REFUSAL_LEVEL) != 0) {
         error.message[strcspn(error.message, "\n")] = '\0'; /* Its advice is to try again. */
         (void)fprintf(stderr,
                       "muster: warning: `muster status` may not know of this snapshot: %s\n",

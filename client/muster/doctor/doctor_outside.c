@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "catalogue/stream.h"
 #include "doctor.h"
 
 #define OUTPUT_SIZE_MAX 400 /* Bytes of what `musterd --check-config` says. */
@@ -126,7 +127,7 @@ static void look_at_config(struct doctor *doctor)
                    slice_of("Install the package muster, or add the folder of musterd to $PATH."));
         return;
     }
-    if (code == 0 && strstr(said, "is not an address of this machine") != NULL) {
+    if (code == 0 && strstr(said, "[" CODE_ADDRESS_NOT_LOCAL "]") != NULL) {
         doctor_add(
             doctor, "configuration", DOCTOR_FAILURE, "configuration",
             doctor_text(doctor, "%s", said),

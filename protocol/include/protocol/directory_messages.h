@@ -8,6 +8,8 @@
 
 #include "protocol/protocol.h"
 
+#include "base/coded.h"
+
 #define RPC_DIRECTORY_CA_SIZE_MAX 16384
 #define RPC_DIRECTORY_RECHECK_S 60U
 #define RPC_DIRECTORY_RECHECK_MAX_S 300U
@@ -48,6 +50,7 @@ struct rpc_directory {
     struct rpc_directory_settings settings;
     /* Why this node's last attempt to ask the directory failed; empty if it did not. */
     struct slice error;
+    struct coded failure; /* The same, with its code. */
 };
 extern const struct codec rpc_directory_codec;
 

@@ -692,10 +692,6 @@ struct rpc_submitted {
 };
 extern const struct codec rpc_submitted_codec;
 
-/* How the error of records.submit begins if a record is too old for a cluster at a limit. Its code is that of an
- * invalid record, which feeds of every release leave out and count. */
-#define RPC_SUBMIT_TOO_OLD "it does not fit: "
-
 struct rpc_search_key {
     struct slice key; /* As below. */
     struct slice value;

@@ -1,5 +1,6 @@
 add_unit_test(protocol record_test)
 add_unit_test(protocol protocol_test SOURCES message_values.c)
+add_unit_test(protocol rpc_failure_test)
 add_unit_test(protocol join_token_test)
 add_unit_test(protocol casebook_test)
 add_unit_test(protocol pasted_test)

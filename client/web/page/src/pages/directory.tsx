@@ -7,7 +7,7 @@ import { useReply } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { Reason } from '../show/reason';
-import { keptWords } from '../words/trouble';
+import { codedWords } from '../words/coded';
 import { parts, t, word } from '../words/words';
 
 export function Directory() {
@@ -24,7 +24,7 @@ export function Directory() {
         <div class="note" role="status">
           <Icon name="warn" />
           <span>
-            {t('directory_down')} <Reason {...keptWords(directory.error, '')} />
+            {t('directory_down')} <Reason {...codedWords({ ...directory.failure, text: directory.error })} />
           </span>
         </div>
       )}

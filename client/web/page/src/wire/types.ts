@@ -1586,6 +1586,7 @@ export interface Tables {
     enabled: boolean;
     settings: DirectorySettings;
     error: string;
+    failure: Coded;
   };
   directory_settings: {
     url: string;
@@ -1599,6 +1600,11 @@ export interface Tables {
     viewers: string;
     recheck_s: number;
     helpdesk: string;
+  };
+  coded: {
+    code: string;
+    values: CodedValue[];
+    text: string;
   };
   access_query: {
     before?: number;
@@ -1837,6 +1843,7 @@ export type QuarantineAct = Narrowed<'quarantine_act'>;
 export type Archive = Narrowed<'archive'>;
 export type Directory = Narrowed<'directory'>;
 export type DirectorySettings = Narrowed<'directory_settings'>;
+export type Coded = Narrowed<'coded'>;
 export type AccessQuery = Narrowed<'access_query'>;
 export type Accesses = Narrowed<'accesses'>;
 export type Access = Narrowed<'access'>;
