@@ -41,7 +41,7 @@ export const sentences = {
   key_keys: ['Show these shortcuts', 'このキー一覧'],
   needs_admin: [
     '“{page}” is for administrators. Ask an administrator for help or for the role.',
-    '「{page}」は管理者用です。管理者に操作を依頼するか、権限をもらってください。',
+    '「{page}」は管理者用です。管理者に操作を依頼するか、権限の付与を依頼してください。',
   ],
   silent: [
     'Live updates have stopped. This page may be out of date.',
@@ -91,7 +91,7 @@ export const sentences = {
   span_s: ['{n} s', '{n} 秒'],
   span_min: ['{n} min', '{n} 分'],
   span_h: ['{n} h', '{n} 時間'],
-  up_to_date: ['up to date, {ago}', '最新、{ago}'],
+  up_to_date: ['up to date, {ago}', '{ago}に更新'],
   as_of: ['as of {time}', '{time} 時点'],
   any_time: ['Any time', '全期間'],
   last_1: ['Last hour', '直近 1 時間'],
@@ -163,7 +163,7 @@ export const sentences = {
   registration_registered: ['Registered', '登録済み'],
   registration_deregistering: ['Deregistering', '登録解除中'],
   registration_failed: ['Failed', '失敗'],
-  registered_as: ['{region}, as {machine}, since {day}', '{region}、{machine} として {day} から'],
+  registered_as: ['{region}, as {machine}, since {day}', '{region}地域、{machine} で登録 ({day})'],
   region_americas: ['Americas', 'アメリカ'],
   region_europe: ['Europe', 'ヨーロッパ'],
   region_apjc: ['Asia-Pacific', 'アジア太平洋'],
@@ -226,7 +226,7 @@ export const sentences = {
   ],
   records_none_help: [
     'Cases and automatic lookups stop too, and pending records can be deleted for their age or number. For a break, pause the export instead.',
-    'ケースの保存と自動照会も停止し、待機中のレコードは保存期間や件数の上限により削除されることがあります。一時的に止めるには一時停止を使ってください。',
+    'ケースの保存と自動照会も停止し、待機中のレコードは保持期間や件数の上限により削除されることがあります。一時的に止めるには一時停止を使ってください。',
   ],
   omit_subjects: ['Withhold subjects', '件名を送信しない'],
   omit_recipients: ['Withhold recipients', '受信者を送信しない'],
@@ -435,7 +435,7 @@ export const sentences = {
     '一部のメッセージが欠けている可能性があります。後でもう一度お試しください。',
   ],
   desk_no_sender: ['no sender', '送信者なし'],
-  desk_code: ['the server answered {code}', 'サーバーの応答は {code}'],
+  desk_code: ['the server answered {code}', 'サーバの応答は {code}'],
   desk_code_unknown: ['there is no such mailbox ({code})', 'メールボックスが存在しません ({code})'],
   desk_code_full: ['the mailbox is full ({code})', 'メールボックスがいっぱいです ({code})'],
   desk_code_large: ['the message is too large ({code})', 'メッセージが大きすぎます ({code})'],
@@ -1028,7 +1028,7 @@ export const sentences = {
     'This ranking is not proven, and may lack entries. Reload the page, or choose a shorter period.',
     'この順位は未確定で、項目が欠けている可能性があります。ページを再読み込みするか、期間を短くしてください。',
   ],
-  top_threat_names: ['Top threats', '多い脅威'],
+  top_threat_names: ['Top threats', '検出数の多い脅威'],
   other_appliances: ['Other appliances', 'その他のアプライアンス'],
   unknown_direction: [
     '{n} more {n:message has|messages have} no known direction.',
@@ -1259,7 +1259,7 @@ export const sentences = {
   ],
   affected_recipients: ['Users with a recipient’s name', '受信者と同じ名前のユーザー'],
   affected_others: ['Other visitors', 'その他の閲覧者'],
-  affected_wrapped: ['only the wrapper was seen', 'ラッパーのみ確認'],
+  affected_wrapped: ['only the wrapper was seen', '書き換え URL へのアクセスのみ確認'],
   affected_same_host: ['Connected to the host', 'ホストに接続'],
   affected_same_host_help: [
     'The proxy did not decrypt these connections, so it is not known which page was opened.',
@@ -1410,7 +1410,7 @@ export const sentences = {
   ],
   guess_wrapped: [
     'For {n} {n:click|clicks} the proxy saw only the wrapper, which may have shown a warning.',
-    'クリック {n} 件はラッパーへの接続しか確認できず、警告が表示された可能性があります。',
+    'クリック {n} 件は書き換え URL へのアクセスしか確認できず、警告が表示された可能性があります。',
   ],
   guess_reply_to: [
     'Messages without a logged Reply-To are assumed to have this mail’s.',
@@ -1596,12 +1596,12 @@ export const sentences = {
   ],
   wave_malware: ['Threats found', '検出された脅威'],
   wave_cut: ['The case keeps only the first {n} rows.', 'ケースには最初の {n} 行のみ保存されています。'],
-  indicators: ['Look up indicators', 'インジケーターを照合'],
+  indicators: ['Look up indicators', 'インジケータを照合'],
   indicators_about: [
     'Paste up to 10,000, or choose a text or CSV file',
     '最大 10,000 件を貼り付けるか、テキストまたは CSV ファイルを選択',
   ],
-  indicators_file: ['File of indicators', 'インジケーターのファイル'],
+  indicators_file: ['File of indicators', 'インジケータのファイル'],
   indicators_ask: ['Look up', '照合'],
   indicators_busy: ['{n} looked up …', '{n} 件を照合済み…'],
   indicators_seen: ['Seen: {hits} of {n} {n:indicator|indicators}.', '{n} 件中 {hits} 件が見つかりました。'],
@@ -1798,7 +1798,7 @@ export const sentences = {
   /* Cases */
   case: ['Case', 'ケース'],
   case_search: ['Title or observable', 'タイトルまたは観測対象'],
-  current_of: ['Current case for', '現在のケースにしている人'],
+  current_of: ['Current case for', '作業中のユーザー'],
   in_cloud: ['Saved to cloud', 'クラウド'],
   changed: ['Updated', '更新'],
   your_current: ['your current case', '現在のケース'],
@@ -2040,14 +2040,14 @@ export const sentences = {
   outlook_fits: ['With these settings the limit is not reached.', 'この設定では上限に達しません。'],
   outlook_fills: ['The limit is reached within {n} {n:day|days}.', '{n} 日以内に上限に達します。'],
   outlook_full: ['The limit is reached.', '上限に達しています。'],
-  cluster_reaches: ['In the cluster: {kinds}.', 'クラスター内: {kinds}。'],
+  cluster_reaches: ['In the cluster: {kinds}.', '保存範囲: {kinds}。'],
   reach_of: ['{kind} since {time}', '{kind}は {time} 以降'],
 
   /* Access to appliances */
   entries: ['Access to appliances', 'アプライアンスへのアクセス'],
   entries_about: [
     'muster looks at the cloud menu of these appliances over SSH, and reaches dictionaries and quarantines through their REST API. Tried with a simulator only: the menu’s words are not confirmed, so a result is unproven until a change was seen on that release.',
-    'muster は SSH でこれらのアプライアンスのクラウドメニューを確認し、REST API で辞書と隔離を操作します。シミュレーターでのみ検証済みで、メニューの文言は未確認です。そのリリースで登録の変化を確認するまで、結果は未実証です。',
+    'muster は SSH でこれらのアプライアンスのクラウドメニューを確認し、REST API でディクショナリと隔離を操作します。シミュレーターでのみ検証済みで、メニューの文言は未確認です。そのリリースで登録の変化を確認するまで、結果は未実証です。',
   ],
   no_entries: [
     'muster logs in to no appliance, so their registrations are recorded, not verified.',
@@ -2074,7 +2074,7 @@ export const sentences = {
   rest_url: ['URL of the REST API', 'REST API の URL'],
   rest_url_about: [
     'For dictionaries and quarantines: https://esa1.example.com:6443. For a management appliance, append /sma.',
-    '辞書と隔離の操作に使います (例: https://esa1.example.com:6443)。管理アプライアンスの場合は末尾に /sma を付けます。',
+    'ディクショナリと隔離の操作に使います (例: https://esa1.example.com:6443)。管理アプライアンスの場合は末尾に /sma を付けます。',
   ],
   rest_user: ['User for the REST API, if another', 'REST API のユーザー (異なる場合のみ)'],
   rest_password: ['Password on the appliance', 'アプライアンスのパスワード'],
@@ -2128,7 +2128,7 @@ export const sentences = {
   sight_unknown: ['Unknown', '不明'],
   sight_unreachable: ['Unreachable', '接続不可'],
   sight_proven: ['proven', '実証済み'],
-  sight_unproven: ['seen, unproven', '表示を確認 (読み取り方は未実証)'],
+  sight_unproven: ['seen, unproven', 'メニューから推定'],
   sight_accepted: ['Accepted:', '容認の理由:'],
   logins_stopped: ['logins stopped until the next check', '次の確認までログインを停止中'],
   looking_at: ['Looking at {name} …', '{name} を確認しています…'],
@@ -2144,7 +2144,7 @@ export const sentences = {
     'muster はログインせず、登録の有無も確認しなくなります。アプライアンス側で muster のユーザーを削除してください。',
   ],
   verified_proven: ['seen on the appliance', 'アプライアンスで確認済み'],
-  verified_unproven: ['seen on the appliance, unproven', 'アプライアンスに登録の表示あり (読み取り方は未実証)'],
+  verified_unproven: ['seen on the appliance, unproven', 'アプライアンスのメニューから登録済みと推定'],
   verified_gone: ['the appliance no longer shows it', 'アプライアンス側に登録がありません'],
   verified_recorded: ['recorded, not verified', '記録のみ・未検証'],
   register_confirm: ['The appliance shows that it is registered', 'アプライアンスに登録済みと表示されている'],
