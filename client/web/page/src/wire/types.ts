@@ -1594,6 +1594,7 @@ export interface Tables {
     enabled: boolean;
     settings: DirectorySettings;
     error: string;
+    failure: Coded;
   };
   directory_settings: {
     url: string;
@@ -1607,6 +1608,11 @@ export interface Tables {
     viewers: string;
     recheck_s: number;
     helpdesk: string;
+  };
+  coded: {
+    code: string;
+    values: CodedValue[];
+    text: string;
   };
   access_query: {
     before?: number;
@@ -1846,6 +1852,7 @@ export type QuarantineAct = Narrowed<'quarantine_act'>;
 export type Archive = Narrowed<'archive'>;
 export type Directory = Narrowed<'directory'>;
 export type DirectorySettings = Narrowed<'directory_settings'>;
+export type Coded = Narrowed<'coded'>;
 export type AccessQuery = Narrowed<'access_query'>;
 export type Accesses = Narrowed<'accesses'>;
 export type Access = Narrowed<'access'>;
