@@ -121,6 +121,7 @@ struct encoder {
     struct buffer *out;
     struct repeats *repeats;
     enum codec_dialect dialect;
+    uint64_t level;
     struct status status; /* The first failure; nothing is packed after it. */
 };
 
@@ -218,12 +219,13 @@ static int pack_key(struct encoder *encoder, const struct codec_field *field)
 }
 
 /* A bit for each field that is written. */
-static uint64_t present_fields(const struct codec *codec, const void *value)
+static uint64_t present_fields(const struct codec *codec, uint64_t level, const void *value)
 {
     uint64_t present = 0;
     for (size_t i = 0; i < codec->field_count; i++) {
         const struct codec_field *field = &codec->fields[i];
-        if (!field->optional || !is_zero(field, (const char *)value + field->offset)) {
+        if (!field->optional ||
+            (!is_zero(field, (const char *)value + field->offset) && field->level <= level)) {
             present |= UINT64_C(1) << i;
         }
     }
@@ -237,7 +239,7 @@ __attribute__((flatten)) static void encode_message(struct encoder *encoder,
     if (failed(encoder->status)) {
         return;
     }
-    uint64_t left = present_fields(codec, value);
+    uint64_t left = present_fields(codec, encoder->level, value);
     int rv = msgpack_pack_map(PACKER(encoder), (size_t)__builtin_popcountll(left));
     for (; rv == 0 && left != 0; left &= left - 1) {
         const struct codec_field *field = &codec->fields[__builtin_ctzll(left)];
@@ -259,19 +261,32 @@ __attribute__((flatten)) static void encode_message(struct encoder *encoder,
     }
 }
 
-struct status codec_encode(const struct codec *codec, enum codec_dialect dialect, const void *value,
-                           struct buffer *out)
+static struct status encode(const struct codec *codec, enum codec_dialect dialect, uint64_t level,
+                            const void *value, struct buffer *out)
 {
     struct repeats repeats; /* Its tables need no zeros. */
     repeats.count = repeats.gain = 0;
     repeats.size_bits = 0;
-    struct encoder encoder = {.out = out, .repeats = &repeats, .dialect = dialect, .status = OK};
+    struct encoder encoder = {
+        .out = out, .repeats = &repeats, .dialect = dialect, .level = level, .status = OK};
     size_t size_before = out->size;
     encode_message(&encoder, codec, value);
     if (failed(encoder.status)) {
         out->size = size_before;
     }
     return encoder.status;
+}
+
+struct status codec_encode(const struct codec *codec, enum codec_dialect dialect, const void *value,
+                           struct buffer *out)
+{
+    return encode(codec, dialect, UINT64_MAX, value, out);
+}
+
+struct status codec_encode_at(const struct codec *codec, uint64_t level, const void *value,
+                              struct buffer *out)
+{
+    return encode(codec, CODEC_TAGS, level, value, out);
 }
 
 /* ---- Copying ---- */
@@ -313,7 +328,8 @@ static bool keep_list(struct keeper *keeper, const struct codec *of, struct code
 static bool keep_message(struct keeper *keeper, const struct codec *codec, void *value)
 {
     bool kept = true;
-    for (uint64_t left = present_fields(codec, value); kept && left != 0; left &= left - 1) {
+    for (uint64_t left = present_fields(codec, UINT64_MAX, value); kept && left != 0;
+         left &= left - 1) {
         const struct codec_field *field = &codec->fields[__builtin_ctzll(left)];
         void *member = (char *)value + field->offset;
         if (!within_limits(field, member)) {

@@ -59,6 +59,14 @@ bool store_is_paused(struct store *store)
     return failed(status) ? status.code != STATUS_NOT_FOUND : cluster.is_paused;
 }
 
+struct status store_encode_command(struct store *store, const struct command *command,
+                                   struct buffer *out)
+{
+    uint64_t level;
+    /* A store that is not initialised yet has no level. */
+    return command_encode_at(command, failed(store_level(store, &level)) ? 1 : level, out);
+}
+
 bool store_takes(struct store *store, enum command_type type)
 {
     uint64_t needed = command_level(type);

@@ -356,7 +356,7 @@ struct status call_propose(struct call *call, struct command *command, call_step
     buffer_clear(&daemon->scratch);
     struct status status = fault_fires(FAULT_CALL_PROPOSE)
                                ? fail(STATUS_NO_MEMORY, "propose")
-                               : command_encode(command, &daemon->scratch);
+                               : store_encode_command(daemon->store, command, &daemon->scratch);
     if (!failed(status)) {
         call->proposal.context = call;
         call->applied = applied;

@@ -73,7 +73,7 @@ struct status daemon_propose(struct daemon *daemon, const struct command *comman
     own->done = done;
     own->argument = argument;
     struct buffer bytes = {0};
-    struct status status = command_encode(&stamped, &bytes);
+    struct status status = store_encode_command(daemon->store, &stamped, &bytes);
     if (!failed(status)) {
         status = consensus_propose(daemon->consensus, &own->proposal, buffer_slice(&bytes),
                                    on_own_proposed);

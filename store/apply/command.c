@@ -39,7 +39,7 @@ uint64_t command_level(enum command_type type)
     return command_exists(type) ? rows[type].level : 1;
 }
 
-struct status command_encode(const struct command *command, struct buffer *out)
+struct status command_encode_at(const struct command *command, uint64_t level, struct buffer *out)
 {
     const struct codec *codec = command_codec(command->type);
     if (codec == NULL) {
@@ -52,13 +52,18 @@ struct status command_encode(const struct command *command, struct buffer *out)
     }
     struct status status = codec_encode(&stamp_codec, CODEC_TAGS, &command->stamp, out);
     if (!failed(status)) {
-        status = codec_encode(codec, CODEC_TAGS, &command->body, out);
+        status = codec_encode_at(codec, level, &command->body, out);
     }
     if (failed(status)) {
         out->size = size_before;
         return wrap(status, "encode %s", codec->name);
     }
     return OK;
+}
+
+struct status command_encode(const struct command *command, struct buffer *out)
+{
+    return command_encode_at(command, STORE_LEVEL, out);
 }
 
 struct status command_decode(struct slice entry, struct arena *arena, struct command *out)

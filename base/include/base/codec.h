@@ -59,7 +59,8 @@ struct codec_list {
 struct codec;
 
 struct codec_field {
-    uint8_t tag; /* On the wire for ever: never renumbered, never reused. */
+    uint8_t tag;   /* On the wire for ever: never renumbered, never reused. */
+    uint8_t level; /* The feature level that added it, for codec_encode_at(); or 0. */
     enum codec_kind kind;
     bool optional;
     size_t offset; /* Of the member in its struct. */
@@ -102,6 +103,13 @@ struct codec {
         .limit = (limit_), .of = (of_), .name = #member                                            \
     }
 
+/* An optional field that a feature level has added to a command of a lower level. */
+#define CODEC_SINCE(type, tag_, member, kind_, limit_, level_)                                     \
+    {                                                                                              \
+        .tag = (tag_), .level = (level_), .kind = (kind_), .optional = true,                       \
+        .offset = offsetof(type, member), .limit = (limit_), .name = #member                       \
+    }
+
 #define CODEC(type, name_, fields_)                                                                \
     {                                                                                              \
         .name = (name_), .size = sizeof(type), .fields = (fields_),                                \
@@ -115,6 +123,10 @@ struct codec {
  */
 MUST_USE struct status codec_encode(const struct codec *codec, enum codec_dialect dialect,
                                     const void *value, struct buffer *out);
+
+/* The same in CODEC_TAGS for a reader of this feature level: fields of later levels are left out. */
+MUST_USE struct status codec_encode_at(const struct codec *codec, uint64_t level, const void *value,
+                                       struct buffer *out);
 
 /* Make `value` borrow from nothing but `arena`, by copying its texts and lists there. `*size` gets an upper
  * bound of its size in CODEC_NAMES. Fails as codec_encode() does. */

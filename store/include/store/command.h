@@ -13,7 +13,8 @@
  * highest that every member is known to know. A command above the cluster's level is refused, by the
  * leader before it is proposed and, should it be proposed, by the state; so members of two versions
  * apply the same things. What a row of the store gains with a level is written by commands of that
- * level only. The cluster's level is raised by the leader and never falls.
+ * level only, or by fields that command_encode_at() leaves out below it.
+ * The cluster's level is raised by the leader and never falls.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -1214,6 +1215,10 @@ uint64_t command_level(enum command_type type);
 
 /* Append the encoding. STATUS_INVALID names the field out of its limits; STATUS_NO_MEMORY. */
 MUST_USE struct status command_encode(const struct command *command, struct buffer *out);
+
+/* The same for a cluster of this level, whose members would refuse the fields of later levels (CODEC_SINCE). */
+MUST_USE struct status command_encode_at(const struct command *command, uint64_t level,
+                                         struct buffer *out);
 
 /* Decode strictly. Everything in `*out` borrows from `entry` and `arena`. STATUS_INVALID,
  * STATUS_NO_MEMORY. */

@@ -250,6 +250,10 @@ MUST_USE struct status store_level(struct store *store, uint64_t *out);
 /* Whether the cluster's level lets the command be used yet (command.h). */
 bool store_takes(struct store *store, enum command_type type);
 
+/* command_encode_at() for the level of this store. */
+MUST_USE struct status store_encode_command(struct store *store, const struct command *command,
+                                            struct buffer *out);
+
 /* All members, removed ones included, by node id: a list of struct member. */
 MUST_USE struct status store_members(struct store *store, struct arena *arena,
                                      struct codec_list *out);
