@@ -63,8 +63,8 @@ struct status store_encode_command(struct store *store, const struct command *co
                                    struct buffer *out)
 {
     uint64_t level;
-    /* A store that is not initialised yet has no level. */
-    return command_encode_at(command, failed(store_level(store, &level)) ? 1 : level, out);
+    const struct status status = store_level(store, &level);
+    return failed(status) ? status : command_encode_at(command, level, out);
 }
 
 bool store_takes(struct store *store, enum command_type type)

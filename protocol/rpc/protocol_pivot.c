@@ -173,6 +173,10 @@ static const struct codec_field answer_fields[] = {
     CODEC_OPTIONAL(struct rpc_pivot_answer, 11, error, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_pivot_answer, 12, outcomes, CODEC_LIST, PIVOT_ROWS_MAX,
                           &rpc_action_outcome_codec),
+    CODEC_OPTIONAL(struct rpc_pivot_answer, 13, quarantine, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_pivot_answer, 14, number, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_pivot_answer, 15, mid, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_pivot_answer, 16, gateway, CODEC_TEXT, RPC_NAME_SIZE_MAX),
 };
 const struct codec rpc_pivot_answer_codec =
     CODEC(struct rpc_pivot_answer, "pivot_answer", answer_fields);

@@ -5,6 +5,7 @@
  */
 #include "action_request.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "appliance/visit.h"
@@ -15,6 +16,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "protocol/remedy.h"
 
 static struct slice state_name(uint64_t state)
 {
@@ -23,6 +25,35 @@ static struct slice state_name(uint64_t state)
                                         [ACTION_FAILED] = "failed",
                                         [ACTION_UNKNOWN] = "unknown"};
     return slice_of(state <= ACTION_UNKNOWN ? names[state] : "unknown");
+}
+
+/* Below feature level 5 only the title has the MID: "Delete message 8 (MID 7 of mx1.example.com) in ...". */
+static void read_older_title(struct arena *arena, struct rpc_pivot_answer *action)
+{
+    const struct slice mark =
+        view_text(arena, " message %llu (MID ", (unsigned long long)action->number);
+    const char *rest = strchr(arena_copy(arena, action->title).data, ' ');
+    if (rest == NULL || strncmp(rest, mark.data, mark.size) != 0) {
+        return;
+    }
+    char *end = NULL;
+    action->mid = strtoull(rest + mark.size, &end, 10);
+    if (strncmp(end, " of ", strlen(" of ")) == 0) {
+        end += strlen(" of ");
+        action->gateway = slice_cut((struct slice){end, strcspn(end, ")")}, RPC_NAME_SIZE_MAX);
+    }
+}
+
+static void show_message(struct arena *arena, const struct action_view *action,
+                         struct rpc_pivot_answer *out)
+{
+    out->quarantine = action->quarantine.size > 0 ? action->quarantine : slice_of(REMEDY_SPAM);
+    out->number = action->mid;
+    out->mid = action->gateway_mid;
+    out->gateway = action->gateway_host;
+    if (out->mid == 0) {
+        read_older_title(arena, out);
+    }
 }
 
 struct rpc_pivot_answer action_show(struct arena *arena, const struct action_view *action)
@@ -34,7 +65,7 @@ struct rpc_pivot_answer action_show(struct arena *arena, const struct action_vie
         outcomes[i] = (struct rpc_action_outcome){stored[i].appliance, state_name(stored[i].state),
                                                   stored[i].error};
     }
-    return (struct rpc_pivot_answer){
+    struct rpc_pivot_answer shown = {
         .id = view_text(arena, "%llu", (unsigned long long)action->number),
         .state = state_name(action->state),
         .at_ms = action->at_ms,
@@ -48,6 +79,10 @@ struct rpc_pivot_answer action_show(struct arena *arena, const struct action_vie
         .error = action->error,
         .outcomes = {outcomes, action->outcomes.count},
     };
+    if (action->remedy == REMEDY_RELEASE || action->remedy == REMEDY_DELETE) {
+        show_message(arena, action, &shown);
+    }
+    return shown;
 }
 
 static struct slice id_of(const struct call *call)

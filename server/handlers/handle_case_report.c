@@ -4,7 +4,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "action_request.h"
@@ -59,25 +58,6 @@ static bool is_about_message(const struct rpc_pivot_answer *action)
                                           slice_equal(action->action, slice_of("release")));
 }
 
-struct target {
-    /* The gateway's; 0 in the spam quarantine. */
-    uint64_t mid;
-    /* Then the action has the management appliance's name, not the gateway's. */
-    bool is_central;
-};
-
-/* An action keeps this only in its title: "(MID 12)", or centrally "(MID 12 of mx1.example.com)". */
-static struct target target_of(const struct rpc_pivot_answer *action)
-{
-    static const char mark[] = " (MID ";
-    char title[128];
-    char *end = NULL;
-    (void)snprintf(title, sizeof title, "%.*s", SLICE_ARG(action->title));
-    const char *at = strstr(title, mark);
-    const uint64_t mid = at != NULL ? strtoull(at + strlen(mark), &end, 10) : 0;
-    return (struct target){mid, end != NULL && *end != ')'};
-}
-
 enum { MESSAGE_OTHER = WAVE_MESSAGES_MAX, MESSAGE_UNKNOWN };
 
 static bool has_sender(const struct rpc_wave_message *message, struct slice sender)
@@ -94,15 +74,16 @@ static bool has_sender(const struct rpc_wave_message *message, struct slice send
 static size_t find_message(const struct rpc_wave *wave, const struct rpc_pivot_answer *action)
 {
     const struct rpc_wave_message *messages = wave->messages.items;
-    const struct target target = target_of(action);
-    bool may_be_member = target.mid == 0 || wave->messages.count < wave->message_count;
+    /* Then the action has the management appliance's name, not the gateway's. */
+    const bool is_central = action->gateway.size > 0;
+    bool may_be_member = action->mid == 0 || wave->messages.count < wave->message_count;
     size_t found = 0;
     size_t count = 0;
     for (size_t i = 0; i < wave->messages.count; i++) {
         const struct rpc_wave_message *one = &messages[i];
-        may_be_member |= one->mid == target.mid;
-        if (one->mid == target.mid && has_sender(one, action->value) &&
-            (target.is_central || slice_equal(one->appliance, action->module))) {
+        may_be_member |= one->mid == action->mid;
+        if (one->mid == action->mid && has_sender(one, action->value) &&
+            (is_central || slice_equal(one->appliance, action->module))) {
             found = i;
             count++;
         }

@@ -235,7 +235,6 @@ static struct status ask_for_act(struct held_search *search, const struct quaran
     }
     const struct slice gateway =
         search->visits[0].is_manager ? slice_cut(row->esa_host, STORE_NAME_SIZE_MAX) : slice_of("");
-    /* A case's report reads this back: see target_of() in handle_case_report.c. */
     const struct slice mid =
         row->esa_mid == 0
             ? slice_of("")
@@ -253,6 +252,8 @@ static struct status ask_for_act(struct held_search *search, const struct quaran
         .appliances = {&appliance, 1},
         .quarantine = search->query.quarantine,
         .mid = row->mid,
+        .gateway_mid = row->esa_mid,
+        .gateway_host = gateway,
         .generation = state->params.generation,
     };
     return action_request_remedy(call, &remedy);

@@ -87,6 +87,8 @@ static const struct codec_field remedy_ask_fields[] = {
     CODEC_OPTIONAL(struct remedy_ask, 5, mid, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct remedy_ask, 6, generation, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct remedy_ask, 7, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_SINCE(struct remedy_ask, 8, gateway_mid, CODEC_U64, UINT64_MAX, 5),
+    CODEC_SINCE(struct remedy_ask, 9, gateway_host, CODEC_TEXT, STORE_NAME_SIZE_MAX, 5),
 };
 COMMAND_CODEC(remedy_ask);
 
@@ -156,6 +158,8 @@ enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *reme
                                     .outcomes = {outcomes, remedy->appliances.count},
                                     .quarantine = remedy->quarantine,
                                     .mid = remedy->mid,
+                                    .gateway_mid = remedy->gateway_mid,
+                                    .gateway_host = remedy->gateway_host,
                                     .generation = remedy->generation,
                                     .casebook = remedy->casebook});
     return REFUSAL_NONE;

@@ -38,6 +38,8 @@ static const struct codec_field action_fields[] = {
     CODEC_OPTIONAL(struct action_view, 16, mid, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct action_view, 17, generation, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct action_view, 18, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct action_view, 19, gateway_mid, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct action_view, 20, gateway_host, CODEC_TEXT, STORE_NAME_SIZE_MAX),
 };
 const struct codec action_view_codec = CODEC(struct action_view, "action", action_fields);
 

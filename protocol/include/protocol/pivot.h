@@ -190,6 +190,12 @@ struct rpc_pivot_answer {
     struct slice reason;
     struct slice error;
     struct codec_list outcomes; /* rpc_action_outcome; none for an action of the cloud. */
+    /* Of a release or a deletion: the quarantine, and its number for the message. */
+    struct slice quarantine;
+    uint64_t number;
+    /* The gateway's MID, or 0; and that gateway's host name if a management appliance held the message. */
+    uint64_t mid;
+    struct slice gateway;
 };
 extern const struct codec rpc_pivot_answer_codec;
 

@@ -760,6 +760,8 @@ struct remedy_ask {
     uint64_t mid;                 /* The quarantine's number for the message. */
     uint64_t generation;          /* Of the entry at which the message was found. */
     uint64_t casebook;            /* That keeps a copy of the action; 0: none. */
+    uint64_t gateway_mid;         /* The gateway's MID of the message; 0 in the spam quarantine. */
+    struct slice gateway_host; /* Of that gateway, if a management appliance holds the message. */
 };
 
 /* What became of it at one gateway. Refused unless that was asked and not settled yet. */

@@ -633,6 +633,8 @@ struct action_view {
     uint64_t mid;
     uint64_t generation;
     uint64_t casebook;
+    uint64_t gateway_mid;
+    struct slice gateway_host;
 };
 
 /* Newest first, those below `before` (0: all), at most `count_max`. */

@@ -22,8 +22,8 @@ const wave = (search = ''): Wave =>
     at: ago(0),
     message_count: 4,
     held_count: 3,
-    first: minutesAgo(40),
-    last: minutesAgo(30),
+    first: '2026-05-03T08:12:00Z',
+    last: '2026-05-03T08:22:00Z',
     messages: [501, 502, 504, 505].map(mid => ({
       appliance: 'esa1',
       mid,

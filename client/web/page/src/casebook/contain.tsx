@@ -263,7 +263,7 @@ function Plan(props: ChoiceProps) {
 }
 
 /* The node's default title, in the page's language. */
-const titleOf = (plan: WavePlan) => plan.title.replace('Wave of mail, ', t('contain_title'));
+const titleOf = ({ wave }: WavePlan) => t('contain_title', { time: (wave.first ?? '').slice(0, 16).replace('T', ' ') });
 
 function Containing(props: ContainProps & { onClose: () => void }) {
   const { search, since, until, message, guesses, observables, onClose } = props;

@@ -52,6 +52,16 @@ export function actionName({ module, action, title, type, outcomes }: PivotAnswe
 export const isAboutMessage = ({ action, outcomes }: PivotAnswer) =>
   Boolean(outcomes?.length) && (action === 'release' || action === 'delete');
 
+/* An older node sends only the title. */
+export function messageTitle({ action, title, quarantine, number, mid, gateway }: PivotAnswer): string {
+  if (!quarantine) {
+    return title;
+  }
+  const origin = gateway ? t('remedy_mid_of', { mid: `${mid}`, gateway }) : `MID ${mid}`;
+  const message = mid ? `${number} (${origin})` : `${number}`;
+  return t(action === 'release' ? 'remedy_message_release' : 'remedy_message_delete', { message, quarantine });
+}
+
 export const isDoneToValue = (one: PivotAnswer) => one.state === 'done' && !isAboutMessage(one);
 
 export function StateTag({ state, error }: { state: PivotAnswer['state']; error?: string }) {

@@ -116,7 +116,7 @@ function Done({ actions, more, left, wave }: DoneProps) {
             dated(one.at),
             <>
               {actionName(one)}: <Foreign text={one.value} max={2048} />
-              {isAboutMessage(one) && <div class="dim">{/MID \d+/.exec(one.title ?? '')?.[0]}</div>}
+              {Boolean(one.mid) && <div class="dim">MID {one.mid}</div>}
               <Outcomes of={one} />
             </>,
             `${actorName(one.by)} – ${one.reason}`,

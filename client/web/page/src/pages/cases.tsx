@@ -7,7 +7,7 @@ import { useState } from 'preact/hooks';
 import { newCase } from '../casebook/current';
 import { Indicators } from '../casebook/indicators';
 import { OwnDomains } from '../casebook/own_domains';
-import { actionName, isAboutMessage, Outcomes, StateTag } from '../casebook/remedy';
+import { actionName, isAboutMessage, messageTitle, Outcomes, StateTag } from '../casebook/remedy';
 import { useReply } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -37,8 +37,8 @@ export function ActionLog({ actions = [] }: { actions: PivotAnswer[] | undefined
               <td>
                 {actionName(one)} <Foreign text={one.value} short />
                 {isAboutMessage(one) && (
-                  <div class="dim" lang="en">
-                    <Foreign text={one.title} />
+                  <div class="dim">
+<Foreign text={messageTitle(one)} />
                   </div>
                 )}
                 <Outcomes of={one} />
